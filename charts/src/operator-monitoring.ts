@@ -41,6 +41,15 @@ const alerts: readonly Alert[] = [
     description: "The last known objects stay in effect. The operator's log has the reason.",
   },
   {
+    name: "GatewrightEnvoyBehind",
+    severity: "critical",
+    for: "2m",
+    // The reason is left out of the result, because a change of it would start the alert's waiting time again.
+    expression: "max by (gateway, envoy) (gatewright_envoy_behind_seconds{OF})",
+    summary: "The Envoy {{ $labels.envoy }} of {{ $labels.gateway }} lacks the current configuration",
+    description: "It misses new guards and endpoints. The condition EnvoysBehind of its Gateway says why.",
+  },
+  {
     name: "GatewrightEnvoyRejects",
     severity: "warning",
     for: "0m",
@@ -55,6 +64,14 @@ const alerts: readonly Alert[] = [
     expression: "max(gatewright_infra_troubled{OF}) > 0",
     summary: "Gatewright cannot apply the objects of a Gateway",
     description: "The condition Programmed of the Gateway has the reason.",
+  },
+  {
+    name: "GatewrightRolloutStuck",
+    severity: "warning",
+    for: "10m",
+    expression: "max by (gateway) (gatewright_rollout_stuck{OF})",
+    summary: "New Envoys of the Gateway {{ $labels.gateway }} do not start",
+    description: "The condition RolloutStuck of the Gateway says why.",
   },
   {
     name: "GatewrightRateLimitFails",

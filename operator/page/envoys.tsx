@@ -1,3 +1,4 @@
+import type { EnvoyItem } from "../src/inspect/dashboard/items.ts";
 import { State, Table } from "./controls.tsx";
 import type { Tables } from "./live.ts";
 import { keyOf, sortedBy } from "./words.ts";
@@ -9,15 +10,17 @@ const states = {
   disconnected: { tone: "error", text: "not connected" },
 } as const;
 
+const toneOf = ({ state, lag }: EnvoyItem) => (lag === undefined ? states[state].tone : "error");
+
 export const failingEnvoys = ({ envoy }: Tables): number =>
-  [...envoy.values()].filter(({ state }) => states[state].tone === "error").length;
+  [...envoy.values()].filter((item) => toneOf(item) === "error").length;
 
 export const Envoys = ({ tables }: { readonly tables: Tables }) => (
   <>
     <h2>Envoys</h2>
     <Table
       label="Envoys"
-      items={sortedBy(tables.envoy.values(), ({ state, id }) => `${states[state].tone === "error" ? 0 : 1} ${id}`)}
+      items={sortedBy(tables.envoy.values(), (item) => `${toneOf(item) === "error" ? 0 : 1} ${item.id}`)}
       empty="There are no Envoys that you may see."
       columns={{
         Gateway: ({ object }) => (object.kind === "Nodes" ? "Mesh" : keyOf(object)),
@@ -27,10 +30,11 @@ export const Envoys = ({ tables }: { readonly tables: Tables }) => (
             {replica && <p class="facts">connected to {replica}</p>}
           </>
         ),
-        Configuration: ({ state, rejected }) => (
+        Configuration: (item) => (
           <>
-            <State tone={states[state].tone}>{states[state].text}</State>
-            {rejected.map(({ what, message }, index) => (
+            <State tone={toneOf(item)}>{states[item.state].text}</State>
+            {item.lag && <p>{item.lag}</p>}
+            {item.rejected.map(({ what, message }, index) => (
               <p key={index}>
                 Left out: {what} <code class="facts">{message}</code>
               </p>

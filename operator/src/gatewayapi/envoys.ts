@@ -1,5 +1,5 @@
 // What statuses say about the Envoys that are to apply an object.
-import { configurationTraits, nodesConfiguration } from "../core/ir/index.ts";
+import { configurationTraits, gatewayOf, nodesConfiguration } from "../core/ir/index.ts";
 import { isFalse, isTrue, repeats } from "./conditions.ts";
 import type { Inputs } from "./inputs.ts";
 import { listed } from "./messages.ts";
@@ -9,11 +9,17 @@ export const meshNotRunning = "MeshNotRunning";
 export const captureFailed = "CaptureFailed";
 
 /** Says on how many nodes the mesh applies. Undefined if that is not known, as in `check`. */
-export function programmedOnNodes({ meshNodes }: Pick<Inputs, "meshNodes">): DesiredCondition | undefined {
+export function programmedOnNodes({
+  meshNodes,
+  proxyStates,
+}: Pick<Inputs, "meshNodes"> & Partial<Pick<Inputs, "proxyStates">>): DesiredCondition | undefined {
   const nodes = meshNodes?.get(nodesConfiguration);
   if (nodes === undefined) return undefined;
+  // Other faults of single nodes are left to the XMesh, since each would rewrite the status of every route of the mesh.
+  const behind = proxyStates?.get(gatewayOf(nodesConfiguration))?.behind;
+  const tooOld = behind?.reason === "EnvoyTooOld" ? `; ${behind.message}` : "";
   if (nodes.kind === "none")
-    return repeats("Programmed", meshNotRunning, `the mesh applies on no node: ${nodes.message}`);
+    return repeats("Programmed", meshNotRunning, `the mesh applies on no node: ${nodes.message}${tooOld}`);
   const { ready, total, failing = [] } = nodes;
   const applies = `the mesh applies on ${ready} of ${total} nodes`;
   if (failing.length > 0) {
@@ -22,7 +28,7 @@ export function programmedOnNodes({ meshNodes }: Pick<Inputs, "meshNodes">): Des
     return repeats("Programmed", captureFailed, `${applies}: the capture test fails on ${listed(failing)}, ${effect}`);
   }
   const gap = ready < total ? "; its pod is not ready on the others" : "";
-  return isTrue("Programmed", "Programmed", `${applies}${gap}`);
+  return isTrue("Programmed", "Programmed", `${applies}${gap}${tooOld}`);
 }
 
 function appliesNowhere({ meshNodes }: Pick<Inputs, "meshNodes">): boolean {

@@ -11,6 +11,8 @@ export {
 } from "./attach/index.ts";
 export {
   contentOf,
+  type EnvoyFault,
+  type EnvoyFaults,
   type ExtensionCheck,
   type InEffect,
   type Inputs,
@@ -87,6 +89,7 @@ export {
 } from "./routes/index.ts";
 export { parseRouteKey, routeKey, type RouteKindName } from "./route-objects.ts";
 export { allowedAnywhere, describeLeaving, notAllowedWords, statusKey, withInvalidObjects } from "./status/index.ts";
+export { type BehindReason, envoyFaultsIn, type StuckReason } from "./status/index.ts";
 export { targetedServices } from "./refs/index.ts";
 export { createTranslation, type Inspected, type Translation } from "./translate.ts";
 export type {

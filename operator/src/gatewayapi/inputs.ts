@@ -171,10 +171,19 @@ export type PlacedAddress = {
   readonly routability?: "Cluster";
 };
 
+export type EnvoyFault = { readonly reason: string; readonly message: string };
+
+export type EnvoyFaults = {
+  /** Which Envoys lack the current configuration. */
+  readonly behind?: EnvoyFault;
+  /** Why new Envoys do not start. */
+  readonly stuck?: EnvoyFault;
+};
+
 export type ProxyState =
-  | { readonly kind: "ready" }
+  | ({ readonly kind: "ready" } & EnvoyFaults)
   /** The proxy is not ready yet, and `message` says what it waits for. */
-  | { readonly kind: "pending"; readonly message: string };
+  | ({ readonly kind: "pending"; readonly message: string } & EnvoyFaults);
 
 export type MeshNodes =
   /** `message` says what is missing. */

@@ -8,7 +8,7 @@ import type {
   TopologySpreadConstraint,
 } from "@gatewright/crd-types/core/v1";
 import { ownFolders, type Proxy } from "../../core/ir/index.ts";
-import { parseQuantity } from "../../core/lib/index.ts";
+import { parseQuantity, testedEnvoy } from "../../core/lib/index.ts";
 import { agentContainer, agentMount } from "./agent.ts";
 import { bootstrapFile, bootstrapNeeds, containerMemory, reservedPorts } from "./bootstrap-needs.ts";
 import { furtherContainers } from "./further-containers.ts";
@@ -22,7 +22,7 @@ import { needsRoot, securityOf } from "./security.ts";
  * Envoy's default image, which has no shell and runs as a non-root user. Its registry is spelled out, because CRI-O
  * rejects names without one.
  */
-export const defaultImage = "docker.io/envoyproxy/envoy:distroless-v1.40.2";
+export const defaultImage = `docker.io/envoyproxy/envoy:distroless-v${testedEnvoy}` as const;
 
 /** The default requests of Envoy, enough for 1,000 routes and 5,000 connections: docs/reference/proxies.md. */
 const defaultRequests: Readonly<Record<string, string>> = { cpu: "100m", memory: "256Mi" };

@@ -7,3 +7,4 @@ export {
 } from "./election.ts";
 export { leaseIdentity } from "./identity.ts";
 export { createOtherOperators, type OtherOperators } from "./other-operators.ts";
+export { createReportExchange, type ExchangeReports } from "./replica-reports.ts";

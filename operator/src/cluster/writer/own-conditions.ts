@@ -9,6 +9,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
   "DatabasesFresh",
   "DefaultGateway",
   "Detached",
+  "EnvoysBehind",
   "HTTP3",
   "SplitRouteTable",
   "HTTPFilterAffected",
@@ -20,6 +21,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
   "Programmed",
   "Ready",
   "ResolvedRefs",
+  "RolloutStuck",
   "Scheduled",
   "SupportedVersion",
 ]);
@@ -28,7 +30,9 @@ export const ownConditions: ReadonlySet<string> = new Set([
 export const faultConditions: ReadonlySet<string> = new Set([
   "Conflicted",
   "Detached",
+  "EnvoysBehind",
   "InsecureFrontendValidationMode",
   "OverlappingTLSConfig",
   "PartiallyInvalid",
+  "RolloutStuck",
 ]);

@@ -61,8 +61,8 @@ async function connect(context: string, { kubeconfig }: CheckCommandOptions, io:
 
 /** Runs the check with a real Envoy. Returns undefined if there is none, after it has printed the reason. */
 async function withEnvoy(inputs: readonly Input[], options: CheckOptions, io: Io) {
-  const { resolveEnvoy, validateConfig } = await import("../../serve/envoy/index.ts");
-  const envoy = await resolveEnvoy({ env: io.env, report: (line) => io.err(`${printable(line)}\n`) });
+  const { resolveSupportedEnvoy, validateConfig } = await import("../../serve/envoy/index.ts");
+  const envoy = await resolveSupportedEnvoy({ env: io.env, report: (line) => io.err(`${printable(line)}\n`) });
   if (envoy.kind === "unavailable") {
     io.err(`error: ${printableLines(envoy.message)}\n`);
     return undefined;

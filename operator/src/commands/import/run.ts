@@ -1,7 +1,7 @@
 // One run of the import: reads decisions, converts, writes, proves, and returns the report.
 import { join } from "node:path";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
-import { resolveEnvoy } from "../../serve/envoy/index.ts";
+import { resolveSupportedEnvoy } from "../../serve/envoy/index.ts";
 import { ownNamespace } from "./convert/gateway.ts";
 import { hasEnvoyGateway, importEnvoyGateway } from "./envoy-gateway/import.ts";
 import { attachFile } from "./envoy-gateway/routes.ts";
@@ -192,7 +192,7 @@ async function readFolder(folder: string): Promise<readonly Input[]> {
 
 async function runProof(inputs: readonly Input[], plan: Plan, options: RunOptions) {
   const { env, tell, controllerName, rootNamespace, against = [] } = options;
-  const envoy = await resolveEnvoy({ path: options.envoy, env, report: tell });
+  const envoy = await resolveSupportedEnvoy({ path: options.envoy, env, report: tell });
   if (envoy.kind === "unavailable") throw new ImportError(envoy.message);
   const { prove } = await import("./prove/prove.ts");
   const { objects, unreadable } = parseInputs(inputs);

@@ -2,6 +2,8 @@ import type { DashboardServer } from "../../inspect/dashboard/kubernetes/index.t
 import { managementPort } from "../../cluster/infra/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import { instanceOf } from "./election.ts";
+import { describeLag } from "./envoy-health/envoy-health.ts";
+import type { RollCall } from "./envoy-health/roll-call.ts";
 import type { Prerequisites } from "./prerequisites.ts";
 import { type OperatorOptions, StartError } from "./options.ts";
 import type { Pipeline } from "./parts/pipeline.ts";
@@ -11,6 +13,7 @@ export async function prepareDashboard(
   options: OperatorOptions,
   { api, namespace, identity }: Prerequisites,
   { ads, logs, reconciler }: Pipeline,
+  behind: RollCall["behind"],
 ): Promise<DashboardServer | undefined> {
   const { dashboardPort: port } = options;
   if (port === undefined) return undefined;
@@ -25,6 +28,10 @@ export async function prepareDashboard(
     port,
     replica: instanceOf(options),
     clients: ads.clients,
+    behind: () =>
+      [...behind()].flatMap(([proxy, envoys]) =>
+        envoys.map((each) => ({ proxy, nodeId: each.nodeId, lag: `It ${describeLag(each)}.` })),
+      ),
     envoyMetricsPort: managementPort,
   });
   return {

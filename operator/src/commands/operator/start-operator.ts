@@ -8,6 +8,7 @@ import type { OperatorOptions } from "./options.ts";
 import type { Assembly } from "./parts/assembly.ts";
 import { distributeChanges } from "./parts/changes.ts";
 import { createClassParts } from "./parts/classes.ts";
+import { createHealth } from "./parts/health.ts";
 import { createInput } from "./parts/input.ts";
 import { createKeepers } from "./parts/keepers.ts";
 import { createPipeline, type Later } from "./parts/pipeline.ts";
@@ -43,11 +44,18 @@ export async function startOperator(
     isLeader: () => replica.election.isLeader(),
     runtimeOf: (gateway, spec) => workloads.proxies.runtimeOf(gateway, spec),
     tryModule: (...trial) => workloads.tryInPod(...trial),
+    isViewCurrent: () =>
+      input.source
+        .state()
+        .values()
+        .every(({ trouble }) => trouble === undefined),
+    meshEnvoys: () => workloads.nodes?.envoys() ?? [],
   };
   const pipeline = await createPipeline(options, prerequisites, later);
-  const dashboard = await prepareDashboard(options, prerequisites, pipeline);
+  const dashboard = await prepareDashboard(options, prerequisites, pipeline, () => health.behind());
   const replica = createReplica(options, prerequisites, pipeline);
-  const writers = createWriters(options, replica, later);
+  const health = createHealth(options, replica, later);
+  const writers = createWriters(options, replica, health, later);
   const workloads = createWorkloads(options, replica, writers);
   const sharedState = createSharedState(options, replica, later);
   const keepers = createKeepers(options, replica, writers, workloads);
@@ -61,6 +69,7 @@ export async function startOperator(
     ...keepers,
     ...classes,
     dashboard,
+    health,
     admission,
   };
   const input = createInput(options, replica, distributeChanges(options, observers));

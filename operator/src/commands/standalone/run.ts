@@ -25,7 +25,7 @@ import { createFileSource, type FileSource, memoryProblem } from "../../cluster/
 import type { Board } from "./board.ts";
 import type { LocalDashboard } from "./dashboard.ts";
 import { createLogDisplay, type Display } from "./display.ts";
-import { createWatchdog, resolveEnvoy } from "../../serve/envoy/index.ts";
+import { createWatchdog, resolveSupportedEnvoy } from "../../serve/envoy/index.ts";
 import { probePort } from "./host.ts";
 import { createRunFolder, openOutputPipe, removeRunFolder, requestPipe } from "./run-folder.ts";
 import { type Session, type SessionOptions, startSession } from "./session.ts";
@@ -70,7 +70,7 @@ export async function runStandalone(options: StandaloneOptions): Promise<Standal
 
   const obstacle = await findObstacle(options);
   if (obstacle !== undefined) return { kind: "failed", message: obstacle };
-  const envoy = await resolveEnvoy({
+  const envoy = await resolveSupportedEnvoy({
     path: options.envoyPath,
     env,
     report: (line) => options.err(`${printable(line)}\n`),

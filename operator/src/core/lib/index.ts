@@ -80,6 +80,7 @@ export {
   missingLibraryMessage,
   rejectionMessage,
 } from "./envoy-errors.ts";
+export { isEnvoyTooOld, oldestEnvoy, testedEnvoy, tooOldWords } from "./envoy-versions.ts";
 export { trimmed } from "./few.ts";
 export { normalizeHtpasswd } from "./htpasswd.ts";
 export { createSharing } from "./sharing.ts";

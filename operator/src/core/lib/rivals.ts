@@ -28,6 +28,8 @@ export function createRivals(now: () => number): Rivals {
       return Math.max(0, fight.lastMs + growingPause(fight.rounds - 1, pauses) - now());
     },
     note: (ref) => {
+      // Drop fights that are over, since their objects may be deleted and never be asked for again.
+      for (const other of fights.keys()) current(other);
       fights.set(ref, { rounds: (current(ref)?.rounds ?? 0) + 1, lastMs: now() });
     },
   };

@@ -11,6 +11,7 @@ import {
 import { isTrue, observedAt, problemsIn, repeats, withWarnings } from "../conditions.ts";
 import { type AddressOutcome, addressOutcome, isServing } from "../gateway/index.ts";
 import type { DesiredCondition, DesiredStatus, GatewayView } from "../views.ts";
+import { envoyConditions } from "./envoy-faults.ts";
 import { type ListenerSurroundings, noAddress, pendingWords, refusedPorts, reportListeners } from "./listener.ts";
 import type { ProxyPort } from "../../core/ir/index.ts";
 import type { Problem } from "../problem.ts";
@@ -41,6 +42,7 @@ export function gatewayStatus(
     ),
     programmedCondition(view, around, outcome),
     ...(outcome.condition === undefined ? [] : [outcome.condition]),
+    ...envoyConditions(around.state),
   ];
   const listeners = reportListeners(view.listeners, view.generation, around);
   const status = {

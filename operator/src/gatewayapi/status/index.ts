@@ -1,3 +1,4 @@
+export { type BehindReason, envoyFaultsIn, type StuckReason } from "./envoy-faults.ts";
 export { withInvalidObjects } from "./invalid-objects.ts";
 export { createStatuses, statusKey } from "./statuses.ts";
 export { allowedAnywhere, notAllowedWords } from "./http-filter.ts";

@@ -1,7 +1,9 @@
+import { gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { observedAt, problemsIn } from "../conditions.ts";
 import type { XMeshView } from "../mesh/index.ts";
 import type { DesiredStatus } from "../views.ts";
+import { envoyConditions } from "./envoy-faults.ts";
 import { meshFeatures } from "./supported-features.ts";
 import type { Inputs } from "../inputs.ts";
 import { onNodes } from "../envoys.ts";
@@ -11,7 +13,8 @@ export const createXMeshStatuses = (graph: Graph, inputs: Inputs, views: Table<X
     from: views,
     compute: (view, key): DesiredStatus => {
       const generation = inputs.store.objects.XMesh.get(key)?.metadata.generation ?? 0;
-      const conditions = onNodes([view.accepted], inputs);
+      const faults = envoyConditions(inputs.proxyStates.get(gatewayOf(nodesConfiguration)));
+      const conditions = [...onNodes([view.accepted], inputs), ...(view.accepted.status === "True" ? faults : [])];
       const status = {
         conditions: observedAt(generation, conditions),
         supportedFeatures: meshFeatures.map((name) => ({ name })),

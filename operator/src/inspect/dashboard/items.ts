@@ -124,6 +124,8 @@ export type EnvoyItem = {
   /** The replica of the operator that the Envoy is connected to. */
   readonly replica: string;
   readonly state: "current" | "behind" | "rejected" | "disconnected";
+  /** Since when the Envoy is behind, and why. Set while the condition `EnvoysBehind` reports the Envoy. */
+  readonly lag?: string;
   readonly rejected: readonly Rejection[];
 };
 

@@ -65,6 +65,14 @@ function once<T>(read: () => Promise<T>): () => Promise<T> {
   return () => (result ??= read());
 }
 
+export async function readServed(reader: Reader, controller: string): Promise<Served> {
+  const all = await reader.list<GatewayClass>(pathOf(kinds.GatewayClass));
+  const classes = all.filter(({ spec }) => spec.controllerName === controller);
+  const names = new Set(classes.map(({ metadata }) => metadata.name));
+  const gateways = names.size === 0 ? [] : await reader.list<Gateway>(pathOf(kinds.Gateway));
+  return { controller, classes, gateways: gateways.filter(({ spec }) => names.has(spec.gatewayClassName)) };
+}
+
 export function clusterFacts(reader: Reader, options: DoctorOptions): ClusterFacts {
   const installation = once(async () => {
     const deployment = await reader.get<Deployment>(pathOf(kinds.Deployment, options.namespace, "gatewright"));
@@ -76,11 +84,7 @@ export function clusterFacts(reader: Reader, options: DoctorOptions): ClusterFac
     const installed = await installation();
     if (installed === undefined) return undefined;
     const [controller = options.controllerName] = installed.flag("--controller-name");
-    const all = await reader.list<GatewayClass>(pathOf(kinds.GatewayClass));
-    const classes = all.filter(({ spec }) => spec.controllerName === controller);
-    const names = new Set(classes.map(({ metadata }) => metadata.name));
-    const gateways = names.size === 0 ? [] : await reader.list<Gateway>(pathOf(kinds.Gateway));
-    return { controller, classes, gateways: gateways.filter(({ spec }) => names.has(spec.gatewayClassName)) };
+    return readServed(reader, controller);
   });
   const crds = once(async () => {
     const accept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";

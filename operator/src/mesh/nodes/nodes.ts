@@ -3,7 +3,7 @@ import type { AdsServer } from "../../serve/ads/index.ts";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import { createListWatch, type ListWatch, type Namespaces } from "../../cluster/kubernetes/index.ts";
 import { systemClock } from "../../core/lib/index.ts";
-import { meshPodSelector } from "../../cluster/discovery/index.ts";
+import { meshPodOf, meshPodSelector } from "../../cluster/discovery/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { addingPods } from "../../xds/index.ts";
@@ -31,6 +31,8 @@ export type Nodes = {
   readonly observe: (changes: readonly Change[]) => void;
   /** Resolves when the pods are listed, if they are needed. */
   readonly synced: () => Promise<void>;
+  /** The Envoys whose pods are not being deleted. Each has the name of its node. */
+  readonly envoys: () => readonly { readonly nodeId: string; readonly isReady: boolean }[];
   readonly close: () => void;
 };
 
@@ -52,6 +54,7 @@ export function createNodes(options: NodesOptions): Nodes | undefined {
   return {
     observe: secret.observe,
     synced: () => pods.synced().then(count.synced),
+    envoys: count.envoys,
     close: () => {
       clearInterval(timer);
       secret.close();
@@ -90,6 +93,11 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
   });
   return {
     synced: () => listed.promise,
+    envoys: () =>
+      [...pods.values()]
+        .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+        .map(meshPodOf)
+        .flatMap(({ node, role, isReady }) => (role === "test" ? [] : [{ nodeId: node, isReady }])),
     close: () => {
       stopAsking();
       watch.close();
@@ -101,7 +109,7 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
  * Watches pods, and gives each node's Envoy the addresses of the pods on that node. Only consumer routes need them, so
  * the watch runs only while such routes are allowed.
  */
-function watchPods({ api, namespaces, logger, reconciler, ads }: NodesOptions): Omit<Nodes, "observe"> {
+function watchPods({ api, namespaces, logger, reconciler, ads }: NodesOptions): Pick<Nodes, "synced" | "close"> {
   const onEvents = createPodAddresses((node, pods) =>
     ads.adapt(node, "pods", pods === undefined ? [] : [addingPods(pods)]),
   );

@@ -9,7 +9,7 @@ import { type RunningEnvoy, runEnvoy } from "../../../../test/support/running-en
 import { silentLogger } from "../../core/lib/index.ts";
 import type { ResourceChange, Answer } from "./resource.ts";
 import { resourceTypes } from "./resource-types.ts";
-import { type AdsServer, createAdsServer } from "./server.ts";
+import { type AdsServer, type Attendance, createAdsServer } from "./server.ts";
 import {
   bootstrap,
   edsCluster,
@@ -31,7 +31,7 @@ describe("a real Envoy", function () {
   this.timeout(60_000);
   let folder: string;
   let socketPath: string;
-  let server: AdsServer;
+  let server: AdsServer & Attendance;
   let envoy: RunningEnvoy | undefined;
   let one: EchoBackend;
   let two: EchoBackend;
@@ -63,7 +63,7 @@ describe("a real Envoy", function () {
   });
 
   async function startServer(): Promise<void> {
-    server = createAdsServer({ logger: silentLogger, graceMs: 100 });
+    server = createAdsServer({ logger: silentLogger, graceMs: 100, refusesOldEnvoys: true });
     answers = [];
     server.onVerdict((answer) => answers.push(answer));
     await server.listen(`unix:${socketPath}`);
@@ -108,6 +108,7 @@ describe("a real Envoy", function () {
       server.publish(proxy, inline());
       await startEnvoy(protocol);
       await servedBy("one");
+      await until(() => server.attendees().some(({ isSynced, waitingMs }) => isSynced && waitingMs === 0));
       const backends = { one, two };
       await underLoad(async () => {
         for (let round = 0; round < 20; round++) {

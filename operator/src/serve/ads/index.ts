@@ -1,3 +1,4 @@
+export type { Attendee } from "./attendance.ts";
 export { fieldsAt, textAt } from "./encoded-fields.ts";
 export {
   type Call,
@@ -24,6 +25,7 @@ export {
   type AdsClient,
   type AdsServer,
   type AdsServerOptions,
+  type Attendance,
   type Authorization,
   type AuthorizeRequest,
   type ConnectionEvent,

@@ -10,14 +10,20 @@ import { appending, systemClock } from "../../core/lib/index.ts";
 import type { SecretsClient } from "./own-secrets.ts";
 import type { Answer } from "./resource.ts";
 import { traits } from "./resource-types.ts";
-import { type AdsServer, type AdsServerOptions, createAdsServer, type ConnectionEvent } from "./server.ts";
+import {
+  type AdsServer,
+  type AdsServerOptions,
+  type Attendance,
+  createAdsServer,
+  type ConnectionEvent,
+} from "./server.ts";
 import { makeResource } from "./testing/content.ts";
 import { FakeEnvoy } from "./testing/fake-envoy.ts";
 import { createManualClock } from "./testing/manual-clock.ts";
 import { createRecorder } from "../../core/lib/testing/index.ts";
 import { drop, set, versionOf } from "./testing/scripted.ts";
 import { until } from "./testing/until.ts";
-import { connectEnvoy, decodeResponse, encodeRequest, Wire } from "./testing/wire.ts";
+import { connectEnvoy, decodeResponse, encodeRequest, type Node, Wire } from "./testing/wire.ts";
 
 const node = { id: "envoy-1", cluster: "team-a/gw" };
 
@@ -56,7 +62,7 @@ async function openRelay(port: number) {
 describe("the ADS server", () => {
   let folder: string;
   let address: string;
-  let server: AdsServer;
+  let server: AdsServer & Attendance;
   let answers: Answer[];
   let connections: ConnectionEvent[];
   const clock = createManualClock();
@@ -72,7 +78,7 @@ describe("the ADS server", () => {
     await server.listen(address);
   }
 
-  function connect(envoy: FakeEnvoy, from = node): Wire {
+  function connect(envoy: FakeEnvoy, from: Node = node): Wire {
     const wire = connectEnvoy(address, envoy, from);
     wires.push(wire);
     return wire;
@@ -514,6 +520,56 @@ describe("the ADS server", () => {
     open(() => replies++).call.write(request);
     await until(() => replies === 1);
     assert.equal(server.counters.types.listener.removals, 100_000);
+  });
+
+  it("says for how long a client has left a response unanswered, and whether it has had all resources", async () => {
+    const time = { nowMs: 0 };
+    await start({ clock: { ...clock, now: () => time.nowMs } });
+    server.publish(node.cluster, world);
+    connect(new FakeEnvoy("delta"));
+    await until(() => server.clients()[0]?.isCurrent === true);
+    open().call.write(encodeRequest(clusterRequest, { ...node, id: "mute" }));
+    await until(() => server.counters.types.cluster.responses === 2);
+    time.nowMs = 12_000;
+    assert.deepEqual(server.attendees(), [
+      { proxy: node.cluster, nodeId: node.id, waitingMs: 0, isSynced: true },
+      { proxy: node.cluster, nodeId: "mute", waitingMs: 12_000, isSynced: false },
+    ]);
+  });
+
+  it("notices an unanswered ping before it closes the connection", async () => {
+    await start({ keepaliveMs: 1_500 });
+    server.publish(node.cluster, world);
+    const relay = await openRelay(await server.listen("127.0.0.1:0"));
+    try {
+      wires.push(connectEnvoy(relay.address, new FakeEnvoy("delta"), node));
+      await until(() => server.clients()[0]?.isCurrent === true);
+      relay.pause();
+      await until(() => (server.attendees()[0]?.waitingMs ?? 0) > 0);
+      await until(() => server.attendees().length === 0);
+    } finally {
+      relay.close();
+    }
+  });
+
+  it("sends nothing to an Envoy that is too old, tells it why, and lists it while it keeps trying", async () => {
+    await start({ refusesOldEnvoys: true });
+    server.publish(node.cluster, world);
+    const of = (majorNumber: number, minorNumber: number) => ({
+      ...node,
+      version: { majorNumber, minorNumber, patch: 3 },
+    });
+    const { details } = await connect(new FakeEnvoy("delta"), of(1, 39)).ended;
+    assert.equal(details, "this Envoy has version 1.39.3, but Gatewright needs Envoy 1.40 or newer");
+    assert.equal(server.counters.types.cluster.responses, 0);
+    assert.partialDeepStrictEqual(server.attendees(), [{ proxy: node.cluster, nodeId: node.id, tooOld: "1.39.3" }]);
+    clock.advance(15_000);
+    assert.deepEqual(server.attendees(), []);
+    for (const supported of [of(1, 40), of(1, 100), of(2, 0)]) {
+      const envoy = new FakeEnvoy("delta");
+      connect(envoy, supported);
+      await until(() => complete(envoy));
+    }
   });
 
   it("logs what it does not send, and why", async () => {

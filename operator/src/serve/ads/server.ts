@@ -7,8 +7,10 @@ import {
   systemClock,
   rejectionMessage,
   type TableSubscriptions,
+  tooOldWords,
 } from "../../core/lib/index.ts";
 import { Adaptations, adapted, forProxy } from "./adaptations.ts";
+import { type Attendee, OldEnvoys, tooOldVersionOf } from "./attendance.ts";
 import { type Admission, type Connection, createConnection } from "./connection.ts";
 import { type AdsCounters, createCounters } from "./counters.ts";
 import {
@@ -52,6 +54,8 @@ export type AdsServerOptions = {
   readonly logger: Logger;
   /** Decides which proxy's configuration a client gets. Default: that of its `node.cluster`. */
   readonly authorize?: (request: AuthorizeRequest) => Authorization;
+  /** Whether an Envoy that is older than Gatewright supports gets nothing. Default: false. */
+  readonly refusesOldEnvoys?: boolean;
   /** The adaptations for all clients with this `node.cluster`. They come after those of `adapt`. Default: none. */
   readonly adaptationsOf?: (nodeCluster: string) => readonly Adaptation[];
   /** The collections that preferred listeners refer to. Default: none, and clients get no preferred listeners. */
@@ -71,7 +75,7 @@ export type AdsServerOptions = {
   readonly stepTimeoutMs?: number;
   /** How long a cluster is kept after the last route to it is removed. Default: 5,000. */
   readonly graceMs?: number;
-  /** How often an idle connection is probed, and how long the answer may take. Default: 30,000. */
+  /** How long the answer to a ping may take before the connection is closed. Default: 30,000. */
   readonly keepaliveMs?: number;
   readonly limits?: Partial<AdsLimits>;
 };
@@ -154,6 +158,8 @@ export type AdsServer = {
   };
 };
 
+export type Attendance = { readonly attendees: () => readonly Attendee[] };
+
 /**
  * The largest request that we accept. Envoy lists everything that it has when it reconnects: 640 kB for 10,000
  * clusters. gRPC's usual limit is 4 MiB.
@@ -161,7 +167,7 @@ export type AdsServer = {
 const maxReceiveBytes = 64 * 1024 * 1024;
 
 /** Serves resources to Envoy over ADS, in the delta and the state-of-the-world protocol. */
-export function createAdsServer(options: AdsServerOptions): AdsServer {
+export function createAdsServer(options: AdsServerOptions): AdsServer & Attendance {
   const { logger, clock = systemClock, stepTimeoutMs = 10_000 } = options;
   const authorize = options.authorize ?? (({ nodeCluster }): Authorization => ({ kind: "proxy", key: nodeCluster }));
   const proxies = new Map<string, Proxy>();
@@ -170,6 +176,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
   /** By node ID, the streams with the keys of their proxies. */
   const streamsOfNodes = new Map<string, Map<Stream, string>>();
   const identities = new WeakMap<Stream, Pick<AdsClient, "nodeId" | "address">>();
+  const calls = new WeakMap<Stream, Call>();
+  const oldEnvoys = new OldEnvoys(clock);
   const authorized = new WeakMap<Stream, AuthorizeRequest>();
   const counters = createCounters();
   const answerListeners = new Set<(answer: Answer) => void>();
@@ -322,6 +330,14 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
         return authorization;
       }
       const from = { ...claimed, id: authorization.node ?? claimed.id };
+      const tooOld = options.refusesOldEnvoys ? tooOldVersionOf(from) : undefined;
+      if (tooOld !== undefined) {
+        const message = `this Envoy ${tooOldWords(tooOld)}`;
+        counters.streams.refused++;
+        if (oldEnvoys.add(authorization.key, from.id, tooOld))
+          logger.warn({ proxy: authorization.key, node: from.id, reason: message }, "rejected an xDS client");
+        return { kind: "refused", message };
+      }
       node = from;
       proxy = proxyOf(authorization.key);
       const own = logger.child({ proxy: proxy.key, node: from.id });
@@ -331,6 +347,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       streamsOfNodes.set(from.id, (streamsOfNodes.get(from.id) ?? new Map<Stream, string>()).set(stream, proxy.key));
       identities.set(stream, { nodeId: from.id, address: peer.address });
       authorized.set(stream, request);
+      calls.set(stream, call);
       counters.streams.open++;
       counters.streams.total++;
       own.info({ protocol, peer: peer.address }, "Envoy connected");
@@ -446,6 +463,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     close: async (graceMs) => {
       for (const connection of connections.values()) connection.end(status.unavailable, "the server is shutting down");
       await server.close(graceMs);
+      oldEnvoys.close();
     },
     counters,
     clients: () =>
@@ -456,6 +474,15 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
           return identity ? [{ ...identity, proxy: proxy.key, isCurrent: stream.isCurrent, rejected }] : [];
         });
       }),
+    attendees: () => [
+      ...[...streamsOfNodes].flatMap(([nodeId, streams]) =>
+        [...streams].map(([stream, proxy]) => {
+          const waitingMs = Math.max(stream.waitingMs, calls.get(stream)?.silentMs?.() ?? 0);
+          return { proxy, nodeId, waitingMs, isSynced: stream.isSynced() };
+        }),
+      ),
+      ...oldEnvoys.attendees(),
+    ],
     held: () => ({ proxies: proxies.size, streams: connections.size, slow: outflow.slow }),
   };
 }

@@ -74,6 +74,10 @@ export class Stream {
   readonly #policy: Policy | undefined;
   readonly #preferred: PreferredListeners | undefined;
   readonly #collections: CollectionSession | undefined;
+  /** When the last response of each type was sent. */
+  readonly #sentAtMs = new Map<ResourceType, number>();
+  /** Whether the client has got the whole configuration once, which takes the first rollout. */
+  readonly isSynced: () => boolean;
   #started = false;
   #closed = false;
 
@@ -99,6 +103,7 @@ export class Stream {
     );
     const hosts = new HostDiscovery(snapshot, view, sessions.route, sessions.virtualHost);
     this.#parts = { snapshot, view, sessions, hosts, warming, rollouts };
+    this.isSynced = rollouts.barrier();
     const resend = () => {
       this.#resendPreferred();
       this.run();
@@ -343,6 +348,16 @@ export class Stream {
     );
   }
 
+  /** The age of the oldest response that the client has not answered; 0 if there is none. */
+  get waitingMs(): number {
+    const awaited = resourceTypes.filter((type) => this.#parts.sessions[type].awaited !== undefined);
+    return Math.max(0, ...awaited.map((type) => this.#now() - (this.#sentAtMs.get(type) ?? 0)));
+  }
+
+  #now(): number {
+    return this.#options.clock.now?.() ?? 0;
+  }
+
   /**
    * Returns a function that tells whether the client has answered the responses for everything that is published now.
    * Later changes of routes do not delay it.
@@ -445,7 +460,9 @@ export class Stream {
     for (const type of resourceTypes) {
       if (!rollouts.maySend(type)) continue;
       const sent = sessions[type].send((content) => this.#options.deliver(this.#preferred?.apply(content) ?? content));
-      if (sent !== undefined && type === "cluster") warming.sent(sent);
+      if (sent === undefined) continue;
+      this.#sentAtMs.set(type, this.#now());
+      if (type === "cluster") warming.sent(sent);
     }
   }
 

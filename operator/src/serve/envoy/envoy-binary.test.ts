@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { probeVersion, resolveEnvoy, type ResolveEnvoyOptions } from "./envoy-binary.ts";
+import { probeVersion, resolveEnvoy, type ResolveEnvoyOptions, resolveSupportedEnvoy } from "./envoy-binary.ts";
 import { envoyVersion, envoyWheels } from "./envoy-pin.ts";
 
 describe("resolveEnvoy()", () => {
@@ -66,6 +66,16 @@ describe("resolveEnvoy()", () => {
     });
     const fromEnv = await resolveEnvoy({ env: { GATEWRIGHT_ENVOY: other } });
     assert(fromEnv.kind === "found" && fromEnv.path === other && fromEnv.origin === "environment");
+  });
+
+  it("refuses to serve with an Envoy that is too old, but not with that of an earlier release or a newer one", async () => {
+    const resolve = async (version: string) =>
+      resolveSupportedEnvoy({ path: await fakeEnvoy(join(base, version), version) });
+    assert.deepEqual(await resolve("1.39.3"), {
+      kind: "unavailable",
+      message: `The Envoy named by --envoy has version 1.39.3, but Gatewright needs Envoy 1.40 or newer. Without --envoy, Gatewright uses Envoy ${envoyVersion}.`,
+    });
+    for (const version of ["1.40.0", "1.41.0-dev"]) assert.equal((await resolve(version)).kind, "found");
   });
 
   it("accepts another version from the user, with a warning", async () => {

@@ -1,7 +1,7 @@
 import { execFile, type ExecFileException } from "node:child_process";
 import { delimiter, join, resolve } from "node:path";
 import { existsSync } from "node:fs";
-import { userCacheFolder } from "../../core/lib/index.ts";
+import { isEnvoyTooOld, tooOldWords, userCacheFolder } from "../../core/lib/index.ts";
 import { envoyVersion } from "./envoy-pin.ts";
 import { fetchEnvoy } from "./envoy-fetch.ts";
 
@@ -61,6 +61,15 @@ export async function resolveEnvoy(options: ResolveEnvoyOptions = {}): Promise<E
   });
   if (fetched.kind === "unavailable") return { kind: "unavailable", message: `${fetched.message}${skipped}` };
   return { kind: "found", path: fetched.path, version: envoyVersion, origin: "cache" };
+}
+
+/** Like `resolveEnvoy`, but refuses an Envoy that is too old, which would ignore parts of our configuration. */
+export async function resolveSupportedEnvoy(options: ResolveEnvoyOptions = {}): Promise<EnvoyResolution> {
+  const envoy = await resolveEnvoy(options);
+  if (envoy.kind === "unavailable" || !isEnvoyTooOld(envoy.version)) return envoy;
+  const name = envoy.origin === "option" ? "--envoy" : "GATEWRIGHT_ENVOY";
+  const advice = `Without ${name}, Gatewright uses Envoy ${envoyVersion}.`;
+  return { kind: "unavailable", message: `The Envoy named by ${name} ${tooOldWords(envoy.version)}. ${advice}` };
 }
 
 async function chosen(path: string, origin: "option" | "environment", name: string): Promise<EnvoyResolution> {

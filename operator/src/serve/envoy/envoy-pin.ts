@@ -1,6 +1,7 @@
 // The Envoy version that Gatewright is tested with, as Python wheels. A wheel with another hash is rejected.
+import { testedEnvoy } from "../../core/lib/index.ts";
 
-export const envoyVersion = "1.40.2";
+export const envoyVersion = testedEnvoy;
 
 export type EnvoyWheel = {
   readonly platform: string;

@@ -7,6 +7,7 @@ export {
 } from "./status/status-writer.ts";
 export { type ClassFinalizers, createClassFinalizers } from "./apply/class-finalizers.ts";
 export { createApplyQueue } from "./apply/queue.ts";
+export type { ObservedEnvoys, Obstacle } from "./observed/obstacles.ts";
 export { outcomeOf } from "./status/outcome.ts";
 export {
   type Applier,

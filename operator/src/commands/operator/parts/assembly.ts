@@ -1,6 +1,7 @@
 import type { DashboardServer } from "../../../inspect/dashboard/kubernetes/index.ts";
 import type { Admission } from "../admission.ts";
 import type { EndpointEvents } from "../endpoint-events.ts";
+import type { EnvoyHealth } from "../envoy-health/envoy-health.ts";
 import type { Classes } from "./classes.ts";
 import type { Input } from "./input.ts";
 import type { Keepers } from "./keepers.ts";
@@ -19,5 +20,6 @@ export type Assembly = Replica &
   Input & {
     readonly dashboard: DashboardServer | undefined;
     readonly admission: Admission;
+    readonly health: EnvoyHealth;
     readonly endpointEvents: EndpointEvents;
   };

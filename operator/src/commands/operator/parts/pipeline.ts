@@ -5,9 +5,11 @@ import {
   createNodeAuthorizer,
   type NodeAuthorizer,
 } from "../../../mesh/node-identity/kubernetes/index.ts";
+import type { Nodes } from "../../../mesh/nodes/index.ts";
 import { createProviderStore, type ProviderStore } from "../../../providers/index.ts";
 import {
   type AdsServer,
+  type Attendance,
   createAdsServer,
   createLogService,
   keyMethods,
@@ -33,7 +35,7 @@ export type Pipeline = {
   readonly clusterDomain: string | undefined;
   readonly nodeAuthorizer: NodeAuthorizer;
   readonly meshKeys: IssuedKeys;
-  readonly ads: AdsServer;
+  readonly ads: AdsServer & Attendance;
   readonly logs: LogService;
   readonly reconciler: Reconciler;
 };
@@ -44,6 +46,8 @@ export type Later = {
   readonly isLeader: () => boolean;
   readonly runtimeOf: RuntimeOf;
   readonly tryModule: TryModule;
+  readonly isViewCurrent: () => boolean;
+  readonly meshEnvoys: Nodes["envoys"];
 };
 
 export async function createPipeline(
@@ -77,6 +81,7 @@ export async function createPipeline(
   const ads = createAdsServer({
     logger,
     authorize: nodeAuthorizer.authorize,
+    refusesOldEnvoys: true,
     openSecrets: meshKeys.open,
     collections: scopeCollections,
     adaptationsOf: adaptationsForRelease,

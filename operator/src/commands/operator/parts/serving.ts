@@ -42,6 +42,7 @@ export function startServing(
     // Envoys are served first, and statuses are computed afterwards. Join the election only then, because a leader must
     // not write before it knows them.
     await reconciler.started();
+    parts.health.start();
     options.onStarted?.();
     if (!signal.aborted) election.start();
   }

@@ -15,6 +15,7 @@ export async function shutDown(parts: Assembly): Promise<void> {
   records.close();
   parts.savedSettings.close();
   endpointEvents.close();
+  parts.health.close();
   nodes?.close();
   availability.close();
   source.close();

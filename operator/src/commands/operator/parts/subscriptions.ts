@@ -44,7 +44,8 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
 
   discovery.onChange(availability.update);
   defineMetrics(metrics, { version: options.version, reconciler, source, ads, election, statuses, events, applier });
-  for (const definition of [...modules.metrics, ...providers.metrics]) metrics.define(definition);
+  for (const definition of [...modules.metrics, ...providers.metrics, ...parts.health.metrics])
+    metrics.define(definition);
   modules.onReports(refusals.update);
   modules.onReports(records.update);
   modules.onReports(() => proxies.update(runtimes.takeReleased()));

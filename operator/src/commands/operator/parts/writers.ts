@@ -11,6 +11,7 @@ import {
 } from "../../../cluster/writer/kubernetes/index.ts";
 import { systemClock } from "../../../core/lib/index.ts";
 import { instanceOf } from "../election.ts";
+import type { EnvoyHealth } from "../envoy-health/envoy-health.ts";
 import type { OperatorOptions } from "../options.ts";
 import { crashesIn } from "../proxy-crashes.ts";
 import { createReporter } from "../reporter.ts";
@@ -25,7 +26,12 @@ export type Writers = {
   readonly finalizers: ClassFinalizers;
 };
 
-export function createWriters(options: OperatorOptions, replica: Replica, { runtimeOf }: Later): Writers {
+export function createWriters(
+  options: OperatorOptions,
+  replica: Replica,
+  health: EnvoyHealth,
+  { runtimeOf }: Later,
+): Writers {
   const { api, namespace, discovery, reconciler, modules, pods, namespaces, others } = replica;
   const { isLeader } = replica.election;
   const { logger, controllerName } = options;
@@ -46,7 +52,8 @@ export function createWriters(options: OperatorOptions, replica: Replica, { runt
     isOurs: (gateway) =>
       reconciler.statuses.get(`Gateway ${gateway}`) !== undefined || reconciler.unclaimed.get(gateway) !== undefined,
     onPlacement: reconciler.place,
-    onState: reconciler.report,
+    onState: health.setState,
+    onEnvoys: health.setEnvoys,
     onPods: (events) => {
       pods.observe(events);
       for (const crash of crashesIn(events, () => reconciler.ir.proxies.keys(), runtimeOf))

@@ -7,6 +7,7 @@ import { isReplica } from "../../../cluster/identity/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import { createDashboard } from "../dashboard.ts";
 import { checkedListener, HttpError, maxHeaderSize, sendJson } from "../http.ts";
+import type { ModelOptions } from "../model/model.ts";
 import { createReporting, type ReportOptions } from "../model/report.ts";
 import { type AuthorityOptions, publishAuthority } from "./authority.ts";
 import { serverNameOf } from "./contract.ts";
@@ -17,6 +18,7 @@ import { createAuthenticator } from "./reviews.ts";
 
 export type DashboardServerOptions = AuthorityOptions &
   ReplicaOptions &
+  Pick<ModelOptions, "behind"> &
   Omit<ReportOptions, "scrape"> & {
     readonly reconciler: Reconciler;
     readonly version: string;

@@ -9,8 +9,15 @@ import { nameOf, parseName } from "./names.ts";
 import type { Report } from "./report.ts";
 import { addTraffic } from "./traffic.ts";
 
-/** The Envoys of all replicas, and an entry for each Gateway that has none. */
-export function* envoyItems(reconciler: Reconciler, reports: readonly Report[]): Generator<EnvoyItem> {
+/** An Envoy that lacks the current configuration. `lag` says since when, and why. */
+export type EnvoyLag = { readonly proxy: string; readonly nodeId: string; readonly lag: string };
+
+/** The Envoys of all replicas, those that are behind, and an entry for each Gateway that has none. */
+export function* envoyItems(
+  reconciler: Reconciler,
+  reports: readonly Report[],
+  behind: readonly EnvoyLag[],
+): Generator<EnvoyItem> {
   const { quarantined, ir } = reconciler;
   const leftOut = [...quarantined.keys()].map((suspect) => {
     const { kind, key, proxy } = parseQuarantineKey(suspect);
@@ -21,6 +28,7 @@ export function* envoyItems(reconciler: Reconciler, reports: readonly Report[]):
     };
   });
   const unattended = new Set(ir.proxies.keys());
+  const unlisted = new Map(behind.map((each) => [`${each.proxy} ${each.nodeId}`, each]));
   for (const { replica, clients } of reports)
     for (const { proxy, nodeId, isCurrent, rejected: resources } of clients) {
       unattended.delete(proxy);
@@ -33,9 +41,17 @@ export function* envoyItems(reconciler: Reconciler, reports: readonly Report[]):
           message,
         })),
       ];
-      const state = rejected.length > 0 ? "rejected" : isCurrent ? "current" : "behind";
-      yield { type: "envoy", id: `${proxy} ${nodeId}`, object, name: nodeId, replica, state, rejected };
+      const id = `${proxy} ${nodeId}`;
+      const lag = unlisted.get(id)?.lag;
+      unlisted.delete(id);
+      const state = rejected.length > 0 ? "rejected" : isCurrent && lag === undefined ? "current" : "behind";
+      yield { type: "envoy", id, object, name: nodeId, replica, state, rejected, ...(lag !== undefined && { lag }) };
     }
+  for (const [id, { proxy, nodeId: name, lag }] of unlisted) {
+    unattended.delete(proxy);
+    const object = parseConfigurationKey(proxy);
+    yield { type: "envoy", id, object, name, replica: "", state: "disconnected", rejected: [], lag };
+  }
   for (const id of unattended)
     yield {
       type: "envoy",

@@ -4,7 +4,7 @@ import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import type { EnvoyItem, Item } from "../items.ts";
 import { certificateItems } from "./certificates.ts";
 import type { FailingClusters } from "./connections.ts";
-import { envoyItems, trafficItems } from "./envoys.ts";
+import { envoyItems, type EnvoyLag, trafficItems } from "./envoys.ts";
 import { gatewayItems } from "./gateways.ts";
 import { trackProblems } from "./problems.ts";
 import type { Report } from "./report.ts";
@@ -16,6 +16,8 @@ export type ModelOptions = {
   readonly controllerName: string;
   /** The reports of all replicas; undefined for one that does not answer. */
   readonly reports: () => Promise<readonly (Report | undefined)[]>;
+  /** The Envoys that statuses report as behind. Default: none. */
+  readonly behind?: () => readonly EnvoyLag[];
   /** How often to ask for the replicas' reports while a page is open. */
   readonly reportIntervalMs: number;
   readonly files?: ServedFiles;
@@ -65,7 +67,7 @@ export function createModel(options: ModelOptions): Model {
     const answers = await options.reports();
     const reports = answers.filter((report) => report !== undefined);
     const items = await reconciler.read(() => [
-      ...envoyItems(reconciler, reports),
+      ...envoyItems(reconciler, reports, options.behind?.() ?? []),
       ...trafficItems(reconciler, reports),
       ...reports.flatMap(({ replica, requests: logged = [] }) =>
         logged.map((request) => ({ ...request, id: `${replica} ${request.id}` })),

@@ -18,18 +18,22 @@ const gatewayOf = (name: string, conditions: readonly object[], ofListener: read
 });
 
 /** What the checks of classes and Gateways say in a cluster with an operator. */
-async function diagnose(lists: Readonly<Record<string, readonly object[]>>): Promise<readonly string[]> {
+async function diagnose(
+  lists: Readonly<Record<string, readonly object[]>>,
+  { checks = ["gateway-classes", "gateways", "route-tables"], isInstalled = true } = {},
+): Promise<readonly string[]> {
   const api: ApiServer = {
     ...createFakeApiServer(),
     request: async ({ path }) => {
-      if (path.endsWith("/deployments/gatewright")) return { status: 200, body: { spec: { template: {} } } };
+      if (isInstalled && path.endsWith("/deployments/gatewright"))
+        return { status: 200, body: { spec: { template: {} } } };
       const items = lists[path.split("/").at(-1) ?? ""];
       return { status: items === undefined ? 404 : 200, body: { items } };
     },
   };
   const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName, nowMs: 0 };
   return (await examine(api, options)).results
-    .filter(({ check }) => ["gateway-classes", "gateways", "route-tables"].includes(check))
+    .filter(({ check }) => checks.includes(check))
     .map(({ verdict, message }) => `${verdict} ${message}`);
 }
 
@@ -45,6 +49,30 @@ describe("the doctor's checks of classes and Gateways", () => {
       "error GatewayClass ours is not accepted: MeshConfig system/mesh does not exist",
       "error GatewayClass new waits for its controller",
     ]);
+  });
+
+  it("name Envoys that are behind or do not start, although their Gateway is programmed", async () => {
+    const faults = [condition("EnvoysBehind", "True", "Envoy shop/a"), condition("RolloutStuck", "True", "pod b")];
+    const lists = { gatewayclasses: [classOf("ours", [accepted])], gateways: [gatewayOf("web", faults)] };
+    assert.deepEqual(await diagnose(lists, { checks: ["envoys"] }), [
+      "error Gateway shop/web has Envoys that miss changes: Envoy shop/a",
+      "error new Envoys of Gateway shop/web do not start: pod b",
+    ]);
+  });
+
+  it("fail for Gateways without an operator, unless one runs in another namespace", async () => {
+    const gatewayclasses = [classOf("ours", [accepted])];
+    const gateways = [gatewayOf("web", [accepted])];
+    const leaseOf = (renewedMs: number) => ({
+      metadata: { namespace: "other" },
+      spec: { holderIdentity: "a", renewTime: new Date(renewedMs).toISOString() },
+    });
+    const says = async (lists: Parameters<typeof diagnose>[0]) =>
+      (await diagnose(lists, { checks: ["operator"], isInstalled: false })).join();
+    assert.match(await says({ gatewayclasses }), /^ok Gatewright is not installed/);
+    for (const leases of [[], [leaseOf(-60_000)]])
+      assert.match(await says({ gatewayclasses, gateways, leases }), /^error .* no operator serves the 1 Gateway of/);
+    assert.match(await says({ gatewayclasses, gateways, leases: [leaseOf(-2_000)] }), /^warning .* but runs in other$/);
   });
 
   it("suggest split route tables for many hostnames, but not for many routes of one, or if the Gateway has the setting", async () => {

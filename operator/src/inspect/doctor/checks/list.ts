@@ -1,5 +1,6 @@
 import type { Check } from "../cluster-facts.ts";
 import { checkCrdOwners } from "./crd-owners.ts";
+import { checkEnvoys } from "./envoys.ts";
 import { checkGatewayAddresses } from "./gateway-addresses.ts";
 import { checkGatewayApi } from "./gateway-api.ts";
 import { checkGatewayClasses } from "./gateway-classes.ts";
@@ -32,6 +33,7 @@ export const checks: Readonly<Record<string, Check>> = {
   "gateway-classes": checkGatewayClasses,
   "gateway-addresses": checkGatewayAddresses,
   gateways: checkGateways,
+  envoys: checkEnvoys,
   "route-tables": checkRouteTables,
   notes: checkNotes,
   logins: checkLogins,

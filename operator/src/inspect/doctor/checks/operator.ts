@@ -1,10 +1,14 @@
-import type { Check } from "../cluster-facts.ts";
-import { error, ok, warning } from "../result.ts";
+import { kinds } from "@gatewright/crd-types";
+import type { Lease } from "@gatewright/crd-types/coordination/v1";
+import { controllerAnnotation, counted } from "../../../core/lib/index.ts";
+import { type Check, type ClusterFacts, readServed } from "../cluster-facts.ts";
+import { pathOf } from "../reader.ts";
+import { error, ok, type Result, warning } from "../result.ts";
 
-export const checkOperator: Check = async ({ installation, namespace }) => {
+export const checkOperator: Check = async (cluster) => {
+  const { installation, namespace } = cluster;
   const { deployment } = (await installation()) ?? {};
-  if (deployment === undefined)
-    return [ok(`Gatewright is not installed in namespace ${namespace}; --namespace names another`)];
+  if (deployment === undefined) return [await withoutOperator(cluster)];
   const { readyReplicas: ready = 0, conditions = [] } = deployment.status ?? {};
   const wanted = deployment.spec?.replicas ?? 1;
   const count = `${ready} of ${wanted} replicas are ready`;
@@ -17,3 +21,27 @@ export const checkOperator: Check = async ({ installation, namespace }) => {
       : `kubectl -n ${namespace} describe pods`;
   return [(ready === 0 ? error : warning)(rejection === undefined ? count : `${count}: ${rejection}`, advice)];
 };
+
+/** An operator renews its Lease every few seconds. The rest of this time allows for clocks that differ. */
+const leaseAgeMs = 60_000;
+
+/** A missing operator is normal before the installation, but not while Gateways depend on it. */
+async function withoutOperator({ reader, namespace, controllerName, nowMs }: ClusterFacts): Promise<Result> {
+  const absent = `Gatewright is not installed in namespace ${namespace}`;
+  const { gateways } = await readServed(reader, controllerName);
+  if (gateways.length === 0) return ok(`${absent}; --namespace names another`);
+  const query = { labelSelector: "app.kubernetes.io/managed-by=gatewright" };
+  const leader = (await reader.list<Lease>(pathOf(kinds.Lease), { query })).find(
+    ({ metadata, spec }) =>
+      (metadata.annotations?.[controllerAnnotation] ?? controllerName) === controllerName &&
+      (spec?.holderIdentity ?? "") !== "" &&
+      nowMs - Date.parse(spec?.renewTime ?? "") < leaseAgeMs,
+  )?.metadata.namespace;
+  if (leader === namespace) return ok(`an operator runs for namespace ${namespace} without the Deployment gatewright`);
+  if (leader !== undefined)
+    return warning(`${absent}, but runs in ${leader}`, `check it with: gatewright doctor --namespace ${leader}`);
+  return error(
+    `${absent}, and no operator serves the ${counted(gateways.length, "Gateway")} of ${controllerName}: Envoys get no changes, new Envoys cannot start, and statuses are outdated`,
+    "install Gatewright, or delete these Gateways",
+  );
+}

@@ -1,6 +1,7 @@
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import { type PeerCertificate, TLSSocket } from "node:tls";
 import { Deframer } from "./framing.ts";
+import { silenceOf } from "./keepalive.ts";
 import { encodeDetails, type Status, status } from "./status.ts";
 
 /** The other end of a connection. */
@@ -25,6 +26,8 @@ export type Call = {
   readonly end: (code: Status, details: string, options?: { readonly closesConnection: boolean }) => void;
   /** Closes the connection without waiting for a client that does not read. */
   readonly cut: () => void;
+  /** How long the client has left a ping unanswered; 0 if it has not. */
+  readonly silentMs?: () => number;
 };
 
 export type CallHandlers = {
@@ -123,6 +126,7 @@ export function createCall(
       over("disconnected");
       stream.session?.destroy();
     },
+    silentMs: () => silenceOf(stream.session),
   };
   stream.on("wantTrailers", () => {
     const { code, details } = ending ?? { code: status.ok, details: "" };

@@ -8,6 +8,7 @@ import {
 import { createServer as createSocketServer, type Server as SocketServer } from "node:net";
 import { type Call, type CallHandlers, createCall, refuseCall } from "./call.ts";
 import type { TlsCredentials } from "./credentials.ts";
+import { keepAlive } from "./keepalive.ts";
 import { Pacer } from "./pacer.ts";
 import { type FindFile, sendFile } from "./send-file.ts";
 import { status } from "./status.ts";
@@ -18,7 +19,7 @@ export type GrpcServerOptions = {
   /** Finds the file for an HTTP request, or returns undefined. By default no files are served. */
   readonly findFile?: FindFile;
   readonly maxReceiveBytes: number;
-  /** How often an idle connection is probed, and how long the answer may take before the connection is closed. */
+  /** How long the answer to a ping may take before the connection is closed. */
   readonly keepaliveMs: number;
 };
 
@@ -65,7 +66,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   function serveOn(server: Http2Server | Http2SecureServer): void {
     server.on("session", (session) => {
       sessions.add(session);
-      const stopProbing = probe(session, keepaliveMs);
+      const stopProbing = keepAlive(session, keepaliveMs);
       session.on("error", () => undefined);
       session.on("close", () => {
         stopProbing();
@@ -129,24 +130,4 @@ function listen(server: SocketServer, address: string): Promise<number> {
       resolve(typeof bound === "object" && bound !== null ? bound.port : 0);
     });
   });
-}
-
-/** Pings the client and destroys the connection if no answer comes in time. Returns a function that stops it. */
-function probe(session: ServerHttp2Session, everyMs: number): () => void {
-  let deadline: NodeJS.Timeout | undefined;
-  const timer = setInterval(() => {
-    if (deadline !== undefined || session.destroyed || session.closed) return;
-    deadline = setTimeout(() => session.destroy(), everyMs);
-    deadline.unref();
-    session.ping((error) => {
-      if (error !== null) return;
-      clearTimeout(deadline);
-      deadline = undefined;
-    });
-  }, everyMs);
-  timer.unref();
-  return () => {
-    clearInterval(timer);
-    clearTimeout(deadline);
-  };
 }

@@ -13,7 +13,11 @@ import { methodPaths } from "../service.ts";
 import type { Protocol } from "../stream.ts";
 import type { FakeEnvoy, WireResponse } from "./fake-envoy.ts";
 
-export type Node = { readonly id: string; readonly cluster: string };
+export type Node = {
+  readonly id: string;
+  readonly cluster: string;
+  readonly version?: { readonly majorNumber: number; readonly minorNumber: number; readonly patch: number };
+};
 
 const asIs = (bytes: Buffer): Buffer => bytes;
 
@@ -56,8 +60,11 @@ export function connectEnvoy(address: string, envoy: FakeEnvoy, node: Node): Wir
 }
 
 export function encodeRequest(request: DeltaRequest | SotwRequest, node: Node | undefined): Buffer {
+  const agent = node?.version && {
+    userAgentVersionType: { case: "userAgentBuildVersion", value: { version: node.version } } as const,
+  };
   const common = {
-    ...(node === undefined ? {} : { node: { id: node.id, cluster: node.cluster } }),
+    ...(node === undefined ? {} : { node: { id: node.id, cluster: node.cluster, ...agent } }),
     typeUrl: request.typeUrl,
     responseNonce: request.nonce,
     ...(request.error === undefined ? {} : { errorDetail: { code: 13, message: request.error } }),

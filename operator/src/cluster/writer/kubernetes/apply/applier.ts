@@ -41,6 +41,7 @@ import { ownerState } from "./owner.ts";
 import { createApplyQueue } from "./queue.ts";
 import { addressed, done, failed, type ApplyResult } from "./result.ts";
 import { createNodeAddresses } from "../observed/node-addresses.ts";
+import type { ObservedEnvoys } from "../observed/obstacles.ts";
 import { publicUdpOf } from "../observed/public-udp.ts";
 import { placementOf } from "../observed/proxy-placement.ts";
 import { proxyStateOf } from "../observed/proxy-state.ts";
@@ -68,6 +69,8 @@ export type ApplierOptions = {
   readonly onPlacement: (gateway: string, placement: Placement | undefined) => void;
   /** Called when the state of a proxy has changed. */
   readonly onState: (gateway: string, state: ProxyState | undefined) => void;
+  /** Called after `onState` whenever the pods of a proxy may have changed. */
+  readonly onEnvoys?: (gateway: string, envoys: ObservedEnvoys) => void;
   /** Gets the watch events of the pods that have our `managed-by` label. */
   readonly onPods?: ListWatchOptions["onEvents"];
   readonly clock?: Clock;
@@ -163,22 +166,35 @@ export function createApplier(options: ApplierOptions): Applier {
   let isComplete = false;
 
   const observed = createObserved(controllerName, (gateway) => {
-    queue.wake(gateway);
+    wake(gateway);
     tell(gateway);
   });
   const queue = createApplyQueue({
     clock,
     maxInFlight: options.maxInFlight ?? 8,
     mayRun: () => isSynced && isLeader(),
+    exists,
     work: bringAbout,
     onError: (gateway, error) => logger.error({ gateway, err: error }, "failed to apply the objects of a Gateway"),
   });
+
+  function exists(gateway: string): boolean {
+    return wants.has(gateway) || observed.ownedBy(gateway).length > 0;
+  }
+
+  /** Has the leader look at a Gateway's objects, and forgets a Gateway of which nothing is left. */
+  function wake(gateway: string): void {
+    queue.wake(gateway);
+    if (exists(gateway)) return;
+    for (const [ref, of] of sent) if (of.gateway === gateway) sent.delete(ref);
+    for (const [ref, of] of hindered) if (of === gateway) hindered.delete(ref);
+  }
 
   // State of proxies.
 
   function tell(gateway: string): void {
     if (!wants.has(gateway)) return;
-    const { services, workloads, troubles, readyPods, mountPaths } = observed.partsOf(gateway);
+    const { services, workloads, troubles, readyPods, envoys, mountPaths } = observed.partsOf(gateway);
     const before = told.get(gateway);
     const unusableAddresses = refused.get(gateway);
     const hasHostPorts = workloads.some((each) => each.hasHostPorts);
@@ -194,6 +210,7 @@ export function createApplier(options: ApplierOptions): Applier {
     told.set(gateway, { placement, state });
     if (before === undefined || !samePlacement(before.placement, placement)) options.onPlacement(gateway, placement);
     if (before === undefined || !deepEqual(before.state, state)) options.onState(gateway, state);
+    options.onEnvoys?.(gateway, envoys);
   }
 
   function noteProblem(gateway: string, problem: string | undefined): void {
@@ -485,7 +502,7 @@ export function createApplier(options: ApplierOptions): Applier {
         wants.set(gateway, wanted);
         if (isSynced) tell(gateway);
       }
-      queue.wake(gateway);
+      wake(gateway);
     },
     compareAll: () => {
       isComplete = true;

@@ -38,6 +38,7 @@ export function createClassFinalizers(options: ClassFinalizersOptions): ClassFin
     clock,
     maxInFlight: 1,
     mayRun: () => isComplete && isLeader(),
+    exists: (name) => classes.has(name),
     work: bringAbout,
     onError: (gatewayClass, error) =>
       logger.error({ gatewayClass, err: error }, "failed to write the finalizer; this is a bug"),

@@ -5,6 +5,8 @@ export type ApplyQueueOptions = {
   readonly maxInFlight: number;
   /** Checked before any work starts. */
   readonly mayRun: () => boolean;
+  /** Whether anything is left of a key's object. While no work may run, other keys are dropped. Default: true. */
+  readonly exists?: (key: string) => boolean;
   /** Processes a key. Returns after how many milliseconds to call it again; undefined if only when woken. */
   readonly work: (key: string) => Promise<number | undefined>;
   readonly onError: (key: string, error: unknown) => void;
@@ -27,7 +29,8 @@ export type ApplyQueue = {
 const retry = { firstMs: 500, maxMs: 30_000 };
 const help = { firstMs: 5_000, maxMs: 300_000 };
 
-export function createApplyQueue({ clock, maxInFlight, mayRun, work, onError }: ApplyQueueOptions): ApplyQueue {
+export function createApplyQueue(options: ApplyQueueOptions): ApplyQueue {
+  const { clock, maxInFlight, mayRun, exists = () => true, work, onError } = options;
   const due = new Set<string>();
   const running = new Map<string, Promise<void>>();
   const timers = new Map<string, () => void>();
@@ -36,7 +39,9 @@ export function createApplyQueue({ clock, maxInFlight, mayRun, work, onError }: 
   let idle: (() => void)[] = [];
 
   function wake(key: string): void {
-    due.add(key);
+    // A replica that does not lead would otherwise keep the key of every object that was ever deleted.
+    if (mayRun() || exists(key)) due.add(key);
+    else for (const keys of [due, failures]) keys.delete(key);
     pump();
   }
 

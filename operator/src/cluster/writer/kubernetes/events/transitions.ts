@@ -30,8 +30,16 @@ const waitingReasons: ReadonlySet<string> = new Set([
 const actions: ReadonlyMap<string, string> = new Map([
   ["Accepted", "Accept"],
   ["AddressesAssigned", "AssignAddresses"],
+  ["EnvoysBehind", "Program"],
   ["Programmed", "Program"],
   ["ResolvedRefs", "ResolveReferences"],
+  ["RolloutStuck", "Deploy"],
+]);
+
+/** The reasons of the events for the end of a fault, where the fault's own reason would mislead. */
+const ends: ReadonlyMap<string, string> = new Map([
+  ["EnvoysBehind", "EnvoysCurrent"],
+  ["RolloutStuck", "RolloutResumed"],
 ]);
 
 /**
@@ -60,7 +68,9 @@ export function happeningsIn(
     // A condition that reports a fault is removed when the fault ends. That counts as a recovery only if the listener
     // or parent that had the condition is still in the status.
     const isThere = are.some(({ place }) => deepEqual(place, then.place));
-    return faultConditions.has(then.condition.type) && isThere ? [recovery(then, then.condition.reason)] : [];
+    return faultConditions.has(then.condition.type) && isThere
+      ? [recovery(then, ends.get(then.condition.type) ?? then.condition.reason)]
+      : [];
   });
   const told = [...were, ...are.filter(({ condition }) => isFault(condition))];
   const warnings = problems.filter(

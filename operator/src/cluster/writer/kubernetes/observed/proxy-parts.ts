@@ -11,6 +11,13 @@ import {
   type OwnObject,
   refOf,
 } from "../apply/object.ts";
+import {
+  type EnvoyPodState,
+  envoyPodStateOf,
+  type ObservedEnvoys,
+  obstaclesOfDaemonSet,
+  obstaclesOfDeployment,
+} from "./obstacles.ts";
 import { podFailure } from "./proxy-state.ts";
 import { hostPortsOf, isWorkloadKind, ofDaemonSet, ofDeployment, type Workload } from "./workload.ts";
 
@@ -41,6 +48,7 @@ export type ProxyParts = {
   /** Problems of pods. */
   readonly troubles: readonly string[];
   readonly readyPods: readonly ReadyPod[];
+  readonly envoys: ObservedEnvoys;
   /**
    * The paths at which every Envoy has a volume, sorted. Envoys that start or drain count too, since they get the same
    * configuration.
@@ -53,6 +61,7 @@ export type ReadyPod = { readonly node: string; readonly hostPorts: readonly num
 type PodFacts = {
   readonly trouble: string | undefined;
   readonly ready: ReadyPod | undefined;
+  readonly envoy: EnvoyPodState | undefined;
   readonly mountPaths: readonly string[] | undefined;
 };
 
@@ -106,7 +115,12 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
     const group = groupOf(object);
     if (next !== undefined && group !== undefined && isWorkloadKind(ref.slice(0, ref.indexOf(" "))))
       gatewayOfGroup.set(group, next);
+    dropIfUnused(groupOf(before));
     for (const gateway of new Set([previous, next])) if (gateway !== undefined) onChange(gateway);
+  }
+
+  function dropIfUnused(group = ""): void {
+    if (!owned.has(gatewayOfGroup.get(group) ?? "")) gatewayOfGroup.delete(group);
   }
 
   function putPod(key: string, pod: Pod | undefined): void {
@@ -122,6 +136,7 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
     const facts = {
       trouble: podFailure(pod),
       ready: isReady(pod) ? readyPodOf(pod) : undefined,
+      envoy: envoyPodStateOf(key, pod),
       mountPaths: mountPathsOf(pod),
     };
     const isNews = !deepEqual(members.get(key), facts);
@@ -154,6 +169,10 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
       ...(isSecret(secret) && { secret }),
       troubles: members.flatMap(({ trouble }) => trouble ?? []),
       readyPods: members.flatMap(({ ready }) => ready ?? []),
+      envoys: {
+        pods: members.flatMap(({ envoy }) => envoy ?? []),
+        obstacles: [...deployments.flatMap(obstaclesOfDeployment), ...daemonSets.flatMap(obstaclesOfDaemonSet)],
+      },
       mountPaths: commonMountPaths(members),
     };
   }

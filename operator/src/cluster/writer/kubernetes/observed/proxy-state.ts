@@ -1,5 +1,6 @@
 import type { ContainerStatus, Pod } from "@gatewright/crd-types/core/v1";
 import type { ProxyState } from "../../../../gatewayapi/index.ts";
+import { usualWaits } from "./obstacles.ts";
 import type { Workload } from "./workload.ts";
 
 const maxLength = 400;
@@ -36,9 +37,6 @@ export function podFailure({ metadata, status }: Pod): string | undefined {
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   return containers.map(containerFailure).find((trouble) => trouble !== undefined);
 }
-
-/** Every container has one of these reasons before it starts. */
-const usualWaits: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
 
 function containerFailure({ state, lastState }: ContainerStatus): string | undefined {
   const { waiting } = state ?? {};

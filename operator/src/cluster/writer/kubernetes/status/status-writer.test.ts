@@ -291,6 +291,15 @@ describe("createStatusWriter()", () => {
       assert.deepEqual(world.takeRequests(), ["PATCH r7"]);
     });
 
+    it("keeps nothing of deleted objects while it does not lead", async () => {
+      // With no request allowed, the queue shows all that a new leader wants to compare.
+      begin({ leads: false, maxInFlight: 0 });
+      for (const name of routes(5).slice(1)) world.api.delete(world.path("HTTPRoute", `a/${name}`));
+      await world.time.settle();
+      world.lead(true);
+      assert.equal(world.writer.stats().queued, 1);
+    });
+
     it("leaves some objects to another operator until that one is gone", async () => {
       let isFirst = false;
       begin({ isReporter: (_, key) => isFirst || key === "a/r1" });

@@ -160,11 +160,17 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     for (const keys of [changed, edited])
       for (const key of keys) {
         const desired = statuses.get(key);
-        if (desired === undefined) left.add(key);
+        if (desired === undefined) noteLeft(key);
         else if (desired.kind === "Gateway" || desired.kind === "ListenerSet") formers.set(key, desired);
         if (isLeader()) queue.add(key, keys === edited);
       }
     pump();
+  }
+
+  /** A deleted object has no status to withdraw. Forget it now, since a replica that does not lead compares nothing. */
+  function noteLeft(key: string): void {
+    if (objectOf(key) !== undefined || busy.has(key)) left.add(key);
+    else forget(key);
   }
 
   function compareAll(): void {
@@ -177,7 +183,10 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     for (const key of keys) departed.set(key, objectOf(key));
     const cancel = clock.after(lingerMs, () => {
       departures.delete(cancel);
-      for (const key of keys) departed.delete(key);
+      for (const key of keys) {
+        departed.delete(key);
+        if (objectOf(key) === undefined) forget(key);
+      }
     });
     departures.add(cancel);
   }

@@ -1,0 +1,110 @@
+import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
+import type { ContainerStatus, Pod } from "@gatewright/crd-types/core/v1";
+import type { StuckReason } from "../../../../gatewayapi/index.ts";
+
+/** Something that keeps an Envoy from serving. The message stays the same while Kubernetes tries again and again. */
+export type Obstacle = {
+  readonly reason: StuckReason;
+  readonly message: string;
+  /** Since when it exists, as Kubernetes has recorded it. Undefined if Kubernetes records no time. */
+  readonly since: string | undefined;
+  /** How long it can last in a rollout that succeeds. */
+  readonly usualMs: number;
+};
+
+/** The pod of an Envoy that is neither being deleted nor has ended. */
+export type EnvoyPodState = {
+  /** `namespace/name`, which is also the Envoy's node ID. */
+  readonly key: string;
+  /** Undefined if the pod is ready. */
+  readonly obstacle: Obstacle | undefined;
+};
+
+export type ObservedEnvoys = {
+  readonly pods: readonly EnvoyPodState[];
+  /** What keeps the Deployment or DaemonSet from creating pods. */
+  readonly obstacles: readonly Obstacle[];
+};
+
+/** Covers one failed pull or one restart, which the kubelet repeats after ten seconds. */
+const retryMs = 20_000;
+/** Covers a new node, the pull of the image, and Envoy's start with a large configuration. */
+const startMs = 180_000;
+
+export function envoyPodStateOf(key: string, pod: Pod): EnvoyPodState | undefined {
+  const { metadata, status } = pod;
+  if (metadata.deletionTimestamp !== undefined || status?.phase === "Failed" || status?.phase === "Succeeded")
+    return undefined;
+  const ready = status?.conditions?.find(({ type }) => type === "Ready");
+  if (ready?.status === "True") return { key, obstacle: undefined };
+  const { reason, message, usualMs = retryMs } = causeIn(pod);
+  const since = ready?.lastTransitionTime ?? metadata.creationTimestamp;
+  return { key, obstacle: { reason, message: `pod ${metadata.name} ${message}`, since, usualMs } };
+}
+
+type Cause = Pick<Obstacle, "reason" | "message"> & { readonly usualMs?: number };
+
+function causeIn({ spec, status }: Pod): Cause {
+  const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
+  if (scheduled?.status === "False") {
+    // A pod that needs ports of a node waits while the pod that it replaces drains.
+    const hasHostPorts = spec?.containers.some(({ ports = [] }) =>
+      ports.some(({ hostPort }) => hostPort !== undefined),
+    );
+    const drainMs = hasHostPorts ? (spec?.terminationGracePeriodSeconds ?? 0) * 1000 : 0;
+    const message = `cannot be scheduled: ${scheduled.message ?? scheduled.reason}`;
+    return { reason: "Unschedulable", message, usualMs: retryMs + drainMs };
+  }
+  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const failure = containers.map(causeInContainer).find((cause) => cause !== undefined);
+  const message =
+    status?.phase === "Running"
+      ? "runs, but is not ready; its Envoy may be unable to reach the operator"
+      : "does not start; its events may say why";
+  return failure ?? { reason: "NotReady", message, usualMs: startMs };
+}
+
+const pullFailures: ReadonlySet<string> = new Set([
+  "ErrImagePull",
+  "ImagePullBackOff",
+  "ErrImageNeverPull",
+  "InvalidImageName",
+  "ImageInspectError",
+  "RegistryUnavailable",
+  "SignatureValidationFailed",
+]);
+
+/** Every container has one of these reasons before it starts. */
+export const usualWaits: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
+
+function causeInContainer({ name, image, ready, state, lastState }: ContainerStatus): Cause | undefined {
+  const { reason: waitsFor, message: words } = state?.waiting ?? {};
+  // The kubelet's own words are left out, because they alternate between the error and "Back-off".
+  if (pullFailures.has(waitsFor ?? "")) return { reason: "ImagePullFailed", message: `cannot pull the image ${image}` };
+  const ended = state?.terminated ?? lastState?.terminated;
+  if (!ready && ended !== undefined) {
+    const how = `exit code ${ended.exitCode}${ended.reason === undefined ? "" : ` (${ended.reason})`}`;
+    return { reason: "ContainerFailed", message: `does not stay up: its container ${name} has ended with ${how}` };
+  }
+  if (waitsFor === undefined || usualWaits.has(waitsFor)) return undefined;
+  return { reason: "ContainerFailed", message: `cannot start its container ${name}: ${words ?? waitsFor}` };
+}
+
+/** Why a Deployment cannot create pods, such as a quota or a policy. */
+export const obstaclesOfDeployment = ({ status }: Deployment): readonly Obstacle[] =>
+  (status?.conditions ?? [])
+    .filter(({ type, status: isSo }) => type === "ReplicaFailure" && isSo === "True")
+    .map(({ message, lastTransitionTime: since }) => ({
+      reason: "PodsRefused",
+      message: `the Deployment cannot create a pod: ${message}`,
+      since,
+      usualMs: retryMs,
+    }));
+
+/** A DaemonSet has no condition for pods that the API server rejects, so we can only see that they are missing. */
+export function obstaclesOfDaemonSet({ metadata, spec, status }: DaemonSet): readonly Obstacle[] {
+  if (status === undefined || status.currentNumberScheduled >= status.desiredNumberScheduled) return [];
+  const message = `the DaemonSet ${metadata.name} cannot create a pod for each node; its events say why`;
+  const drainMs = (spec?.template.spec?.terminationGracePeriodSeconds ?? 0) * 1000;
+  return [{ reason: "PodsRefused", message, since: undefined, usualMs: retryMs + drainMs }];
+}

@@ -1,0 +1,135 @@
+import type { ObservedEnvoys } from "../../../cluster/writer/kubernetes/index.ts";
+import { nodesConfiguration } from "../../../core/ir/index.ts";
+import { deepEqual, more } from "../../../core/lib/index.ts";
+import type { MetricDefinition } from "../../../core/telemetry/index.ts";
+import type { EnvoyFault, EnvoyFaults, ProxyState } from "../../../gatewayapi/index.ts";
+import {
+  createRollCall,
+  type ExpectedEnvoy,
+  type LaggingEnvoy,
+  type RollCall,
+  type RollCallOptions,
+} from "./roll-call.ts";
+import { createRolloutWatch } from "./stuck-rollouts.ts";
+
+export type EnvoyHealthOptions = Omit<RollCallOptions, "envoys" | "onRound"> & {
+  /** The Envoys of the mesh, each with the name of its node. */
+  readonly nodes: () => readonly Omit<ExpectedEnvoy, "proxy">[];
+  /** Gets the state of a configuration's Envoys with their faults, whenever either changes. */
+  readonly report: (proxy: string, state: ProxyState | undefined) => void;
+  /** The faults that the stored status of a configuration's owner has. */
+  readonly storedFaults: (proxy: string) => EnvoyFaults;
+};
+
+/** Adds to the state of each configuration's Envoys which of them are behind, and why new ones do not start. */
+export type EnvoyHealth = Pick<RollCall, "start" | "behind" | "close"> & {
+  /** Sets whether a configuration's Envoys serve. Undefined removes the configuration. */
+  readonly setState: (proxy: string, state: ProxyState | undefined) => void;
+  /** Sets the pods of a configuration that has a state. */
+  readonly setEnvoys: (proxy: string, envoys: ObservedEnvoys) => void;
+  readonly metrics: readonly MetricDefinition[];
+};
+
+type Entry = {
+  state: ProxyState;
+  envoys: ObservedEnvoys;
+  told?: ProxyState;
+  readonly watchRollout: ReturnType<typeof createRolloutWatch>;
+};
+
+/** How many Envoys a status names. */
+const maxNamed = 5;
+
+export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
+  const { report, storedFaults, now } = options;
+  const entries = new Map<string, Entry>();
+  let rounds = 0;
+  const rollCall = createRollCall({
+    ...options,
+    *envoys() {
+      for (const [proxy, { envoys }] of entries)
+        for (const { key, obstacle } of envoys.pods) yield { proxy, nodeId: key, isReady: obstacle === undefined };
+      for (const node of options.nodes()) yield { ...node, proxy: nodesConfiguration };
+    },
+    onRound: () => {
+      rounds++;
+      for (const [proxy, entry] of entries) tell(proxy, entry);
+    },
+  });
+
+  /** What this replica cannot know yet stays as it is stored, so that a restart neither ends a fault nor starts one. */
+  function faultsOf(proxy: string, { envoys, watchRollout }: Entry): EnvoyFaults {
+    const obstacles = [...envoys.obstacles, ...envoys.pods.flatMap(({ obstacle }) => obstacle ?? [])];
+    const rollout = watchRollout(obstacles, now().getTime());
+    const behind = rollCall.isUndecided(proxy) ? storedFaults(proxy).behind : faultOf(rollCall.behind().get(proxy));
+    // The pods may not have been listed before the second round.
+    const isKnown = rollout.kind === "well" && rounds > 1;
+    const stuck = rollout.kind === "stuck" ? rollout.fault : isKnown ? undefined : storedFaults(proxy).stuck;
+    return { ...(behind && { behind }), ...(stuck && { stuck }) };
+  }
+
+  function tell(proxy: string, entry: Entry): void {
+    const state = { ...entry.state, ...faultsOf(proxy, entry) };
+    if (!deepEqual(entry.told, state)) report(proxy, (entry.told = state));
+  }
+
+  return {
+    start: rollCall.start,
+    behind: rollCall.behind,
+    close: rollCall.close,
+    setState: (proxy, state) => {
+      if (state === undefined) {
+        entries.delete(proxy);
+        return report(proxy, undefined);
+      }
+      const entry = entries.get(proxy) ?? {
+        state,
+        envoys: { pods: [], obstacles: [] },
+        watchRollout: createRolloutWatch(),
+      };
+      entries.set(proxy, Object.assign(entry, { state }));
+      tell(proxy, entry);
+    },
+    setEnvoys: (proxy, envoys) => {
+      const entry = entries.get(proxy);
+      if (entry !== undefined) entry.envoys = envoys;
+    },
+    metrics: [
+      {
+        name: "gatewright_envoy_behind_seconds",
+        help: "For how long an Envoy has lacked the current configuration, with the reason.",
+        kind: "gauge",
+        labels: ["gateway", "envoy", "reason"],
+        read: () =>
+          [...rollCall.behind()].flatMap(([gateway, envoys]) =>
+            envoys.map(({ nodeId: envoy, reason, since }) => ({
+              labels: { gateway, envoy, reason },
+              value: Math.round((now().getTime() - since.getTime()) / 1000),
+            })),
+          ),
+      },
+      {
+        name: "gatewright_rollout_stuck",
+        help: "A Gateway whose new Envoys do not start, with the reason.",
+        kind: "gauge",
+        labels: ["gateway", "reason"],
+        read: () =>
+          [...entries].flatMap(([gateway, { told }]) =>
+            told?.stuck === undefined ? [] : [{ labels: { gateway, reason: told.stuck.reason }, value: 1 }],
+          ),
+      },
+    ],
+  };
+}
+
+function faultOf(envoys: readonly LaggingEnvoy[] = []): EnvoyFault | undefined {
+  const [first] = envoys;
+  if (first === undefined) return undefined;
+  const named = envoys.slice(0, maxNamed).map((each) => `Envoy ${each.nodeId} ${describeLag(each)}`);
+  const rest = envoys.length > maxNamed ? [`and ${more(envoys.length - maxNamed, "Envoy")}`] : [];
+  return { reason: first.reason, message: [...named, ...rest].join("; ") };
+}
+
+/** The words that follow the name of an Envoy that is behind. */
+export const describeLag = ({ since, detail }: LaggingEnvoy): string =>
+  `has been behind since ${since.toISOString().replace(/\.\d+/, "")}, because it ${detail}`;

@@ -1,0 +1,76 @@
+import { hash } from "node:crypto";
+import { fieldOf, fieldsOf, listOf, parseJson } from "../../../core/lib/index.ts";
+import type { Attendee } from "../../../serve/ads/index.ts";
+
+/** What a replica tells the others about its Envoys. Each Envoy appears by its `envoyId`. */
+export type Report = {
+  /** Differs in each report, so that the others can tell a replica that has fallen silent. */
+  readonly beat: string;
+  /** Whether the replica's view of the API server is out of date. */
+  readonly isStale: boolean;
+  /** The Envoys that have answered what the replica has sent. */
+  readonly current: ReadonlySet<string>;
+  /** The Envoys that have not, each with the seconds for which the replica has waited. */
+  readonly waiting: ReadonlyMap<string, number>;
+  /** The Envoys that the replica refuses, each with its version. */
+  readonly tooOld: ReadonlyMap<string, string>;
+  /** The Envoys of any replica that this one takes to be behind, each with the time since then in Unix seconds. */
+  readonly behind: ReadonlyMap<string, number>;
+  /** Like `behind`, for Envoys that are not reported yet. So replicas agree on the time before a status names it. */
+  readonly suspected: ReadonlyMap<string, number>;
+};
+
+/** An Envoy that answers within this time is current, however many changes follow each other. */
+const patienceMs = 10_000;
+/** Keeps a report on 10,000 Envoys within the 256 KiB that the annotations of an object can have. */
+const maxBehind = 500;
+
+/**
+ * A short name for an Envoy. It includes the configuration, which the Envoy's certificate proves, so that no Envoy can
+ * answer for one of another Gateway.
+ */
+export const envoyId = ({ proxy, nodeId }: Pick<Attendee, "proxy" | "nodeId">): string =>
+  hash("sha256", `${proxy} ${nodeId}`, "base64url").slice(0, 12);
+
+export function sortAttendees(attendees: readonly Attendee[]): Pick<Report, "current" | "waiting" | "tooOld"> {
+  const sorted = { current: new Set<string>(), waiting: new Map<string, number>(), tooOld: new Map<string, string>() };
+  for (const attendee of attendees) {
+    const { tooOld, isSynced, waitingMs } = attendee;
+    if (tooOld !== undefined) sorted.tooOld.set(envoyId(attendee), tooOld);
+    else if (isSynced && waitingMs < patienceMs) sorted.current.add(envoyId(attendee));
+    else sorted.waiting.set(envoyId(attendee), Math.round(waitingMs / 1000));
+  }
+  return sorted;
+}
+
+export const formatReport = ({ beat, isStale, current, waiting, tooOld, behind, suspected }: Report): string =>
+  JSON.stringify({
+    beat,
+    isStale,
+    current: [...current],
+    waiting: Object.fromEntries(waiting),
+    tooOld: Object.fromEntries(tooOld),
+    behind: Object.fromEntries(behind.entries().take(maxBehind)),
+    suspected: Object.fromEntries(suspected.entries().take(maxBehind)),
+  });
+
+/** Returns undefined for a text that is no report. It leaves out entries that it does not understand. */
+export function parseReport(text: string): Report | undefined {
+  const value = parseJson(text);
+  const beat = fieldOf(value, "beat");
+  if (typeof beat !== "string") return undefined;
+  const entries = <T>(field: string, isValid: (each: unknown) => each is T) =>
+    new Map(Object.entries(fieldsOf(fieldOf(value, field))).filter((entry): entry is [string, T] => isValid(entry[1])));
+  return {
+    beat,
+    isStale: fieldOf(value, "isStale") === true,
+    current: new Set(listOf(fieldOf(value, "current")).filter((id) => typeof id === "string")),
+    waiting: entries("waiting", isSeconds),
+    tooOld: entries("tooOld", isVersion),
+    behind: entries("behind", isSeconds),
+    suspected: entries("suspected", isSeconds),
+  };
+}
+
+const isSeconds = (value: unknown): value is number => typeof value === "number" && value >= 0 && value < 2 ** 33;
+const isVersion = (value: unknown): value is string => typeof value === "string" && /^[\d.]{1,32}$/.test(value);

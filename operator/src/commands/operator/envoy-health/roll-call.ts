@@ -1,0 +1,212 @@
+import type { ExchangeReports } from "../../../cluster/lease/index.ts";
+import { type Clock, compareText, type Logger, messageOf, tooOldWords } from "../../../core/lib/index.ts";
+import type { BehindReason } from "../../../gatewayapi/index.ts";
+import type { Attendee } from "../../../serve/ads/index.ts";
+import { envoyId, formatReport, parseReport, type Report, sortAttendees } from "./report.ts";
+
+/** An Envoy that should be connected: one in a pod that is not being deleted. */
+export type ExpectedEnvoy = { readonly proxy: string; readonly nodeId: string; readonly isReady: boolean };
+
+export type RollCallOptions = {
+  /** The name of this replica. */
+  readonly replica: string;
+  /** Rejects while the API server is out of reach. */
+  readonly exchange: ExchangeReports;
+  /** The Envoys of this replica. */
+  readonly attendees: () => readonly Attendee[];
+  /** Whether this replica's view of the API server is current. */
+  readonly isViewCurrent: () => boolean;
+  readonly envoys: () => Iterable<ExpectedEnvoy>;
+  /** The replicas that serve Envoys. Those of an earlier release write no report. */
+  readonly replicas?: () => Iterable<string>;
+  /** Called after each round, also after one that has failed. */
+  readonly onRound: () => void;
+  readonly clock: Clock;
+  /** The wall clock. It is informational; no decision depends on it. */
+  readonly now: () => Date;
+  readonly logger: Logger;
+};
+
+type Cause = {
+  readonly reason: BehindReason;
+  /** Words that follow the Envoy's name. */
+  readonly detail: string;
+};
+
+export type LaggingEnvoy = Cause & { readonly nodeId: string; readonly since: Date };
+
+/**
+ * Finds the Envoys that lack the current configuration. Replicas tell each other which Envoys they serve, and each one
+ * compares that with the pods. So a new leader already knows what the last one knew.
+ */
+export type RollCall = {
+  readonly start: () => void;
+  /** The Envoys that are behind, by configuration and sorted by name. */
+  readonly behind: () => ReadonlyMap<string, readonly LaggingEnvoy[]>;
+  /** Whether this replica has started too recently to know which of a configuration's Envoys are behind. */
+  readonly isUndecided: (proxy: string) => boolean;
+  readonly close: () => void;
+};
+
+/**
+ * The time between rounds. All waiting is counted in rounds that have reached the API server, so an outage of that
+ * server, during which no replica can report, blames no Envoy.
+ */
+const roundMs = 5_000;
+/** An Envoy is reported once it has been behind in more rounds than this. Moving to another replica takes three. */
+const graceRounds = 4;
+/** A replica whose report is unchanged for this many rounds has ended, or cannot reach the API server. */
+const silentRounds = 3;
+
+type Heard = {
+  readonly report: Report;
+  /** For how many rounds the report has been the same. */
+  readonly age: number;
+  /** Whether we have seen the report change. Until then, it may be that of a replica that fell silent long ago. */
+  readonly isConfirmed: boolean;
+};
+
+type Finding = Cause & { readonly forSeconds: number };
+
+type Suspect = ExpectedEnvoy & {
+  readonly cause: Cause;
+  /** The cause in the last round. It replaces `cause` if it is found again, so that a status does not alternate. */
+  readonly latest: Cause;
+  readonly sinceSeconds: number;
+  readonly rounds: number;
+};
+
+const isLive = ({ age, isConfirmed }: Heard): boolean => isConfirmed && age < silentRounds;
+const isReported = ({ rounds }: Suspect): boolean => rounds > graceRounds;
+
+export function createRollCall(options: RollCallOptions): RollCall {
+  const { replica, clock, now, logger } = options;
+  let heard: ReadonlyMap<string, Heard> = new Map();
+  let suspects: ReadonlyMap<string, Suspect> = new Map();
+  let behind: ReadonlyMap<string, readonly LaggingEnvoy[]> = new Map();
+  let doubtful: ReadonlySet<string> = new Set();
+  let attempts = 0;
+  let rounds = 0;
+  let isFailing = false;
+  let isClosed = false;
+  let cancel: (() => void) | undefined;
+
+  const timesOf = (isWanted: (suspect: Suspect) => boolean) =>
+    new Map([...suspects].flatMap(([id, each]) => (isWanted(each) ? [[id, each.sinceSeconds] as const] : [])));
+
+  const ownReport = (): Report => ({
+    beat: `${now().toISOString()} ${attempts++}`,
+    isStale: !options.isViewCurrent(),
+    ...sortAttendees(options.attendees()),
+    behind: timesOf(isReported),
+    suspected: timesOf((each) => !isReported(each)),
+  });
+
+  async function round(): Promise<void> {
+    const own = ownReport();
+    const texts = await options.exchange(formatReport(own)).catch((error: unknown) => {
+      if (!isFailing && !isClosed)
+        logger.warn({ failure: messageOf(error) }, "cannot compare Envoys with other replicas; retrying");
+      return undefined;
+    });
+    if (isClosed) return;
+    cancel = clock.after(roundMs, start);
+    isFailing = texts === undefined;
+    if (texts !== undefined) {
+      hear(own, texts);
+      judge();
+    }
+    options.onRound();
+  }
+
+  function start(): void {
+    if (!isClosed) round().catch((error: unknown) => logger.error({ err: error }, "a bug: comparing Envoys failed"));
+  }
+
+  function hear(own: Report, texts: ReadonlyMap<string, string>): void {
+    const next = new Map<string, Heard>();
+    for (const [name, text] of [...texts].toSorted(([left], [right]) => compareText(left, right))) {
+      const [report, before] = [name === replica ? undefined : parseReport(text), heard.get(name)];
+      if (report === undefined) continue;
+      if (before?.report.beat === report.beat) next.set(name, { ...before, age: before.age + 1 });
+      else next.set(name, { report, age: 0, isConfirmed: before !== undefined || rounds > 0 });
+    }
+    heard = next.set(replica, { report: own, age: 0, isConfirmed: true });
+  }
+
+  function judge(): void {
+    rounds++;
+    const nowSeconds = Math.floor(now().getTime() / 1000);
+    const knowsAll = [...(options.replicas?.() ?? [])].every((name) => heard.has(name));
+    const live = [...heard.values()].filter(isLive);
+    const next = new Map<string, Suspect>();
+    for (const envoy of options.envoys()) {
+      const id = envoyId(envoy);
+      const found = findingOn(id, heard);
+      // An Envoy that is too old never becomes ready. Other Envoys get no requests until they are.
+      if (found === undefined || (!envoy.isReady && found.reason !== "EnvoyTooOld")) continue;
+      const before = suspects.get(id);
+      if (found.reason === "Disconnected" && !knowsAll && before?.cause.reason !== "Disconnected") continue;
+      // Taking over the verdicts of other replicas keeps a status the same when the leader changes.
+      const isShared = live.some(({ report }) => report.behind.has(id));
+      const times = live.flatMap(({ report }) => report.behind.get(id) ?? report.suspected.get(id) ?? []);
+      next.set(id, {
+        ...envoy,
+        cause: before === undefined || before.latest.detail === found.detail ? found : before.cause,
+        latest: found,
+        sinceSeconds: Math.min(before?.sinceSeconds ?? nowSeconds - found.forSeconds, ...times),
+        rounds: Math.max(before?.rounds ?? 0, isShared ? graceRounds : 0) + 1,
+      });
+    }
+    suspects = next;
+    const all = [...next.values()].toSorted((left, right) => compareText(left.nodeId, right.nodeId));
+    const byProxy = Map.groupBy(all.filter(isReported), ({ proxy }) => proxy);
+    behind = new Map(byProxy.entries().map(([proxy, ofProxy]) => [proxy, ofProxy.map(laggingEnvoyOf)]));
+    doubtful = new Set(rounds > 2 * graceRounds ? [] : all.flatMap((each) => (isReported(each) ? [] : each.proxy)));
+  }
+
+  return {
+    start,
+    behind: () => behind,
+    // In the first rounds, an Envoy that is too old may not have tried to connect yet.
+    isUndecided: (proxy) => rounds < silentRounds || doubtful.has(proxy),
+    close: () => {
+      isClosed = true;
+      cancel?.();
+    },
+  };
+}
+
+const laggingEnvoyOf = ({ nodeId, cause: { reason, detail }, sinceSeconds }: Suspect): LaggingEnvoy => ({
+  nodeId,
+  reason,
+  detail,
+  since: new Date(sinceSeconds * 1000),
+});
+
+/** Why an Envoy lacks the current configuration; undefined if it has it. While it moves, two replicas may list it. */
+function findingOn(id: string, heard: ReadonlyMap<string, Heard>): Finding | undefined {
+  let isCurrent = false;
+  let ofLive: Finding | undefined;
+  let ofSilent: Finding | undefined;
+  for (const [name, each] of heard) {
+    const { isStale, current, waiting, tooOld } = each.report;
+    const [version, forSeconds = 0] = [tooOld.get(id), waiting.get(id)];
+    if (version === undefined && !current.has(id) && !waiting.has(id)) continue;
+    const stale = (why: string) =>
+      ({ reason: "ReplicaStale", detail: `was last served by the replica ${name}, which ${why}` }) as const;
+    if (!isLive(each))
+      ofSilent = { ...stale("has stopped reporting to the API server"), forSeconds: (each.age * roundMs) / 1000 };
+    else if (version !== undefined) return { reason: "EnvoyTooOld", detail: tooOldWords(version), forSeconds };
+    else if (isStale) ofLive = { ...stale("has an outdated view of the API server"), forSeconds };
+    else if (current.has(id)) isCurrent = true;
+    else ofLive = { reason: "NotAcknowledged", detail: "does not acknowledge what the operator sends", forSeconds };
+  }
+  return isCurrent ? undefined : (ofLive ?? ofSilent ?? disconnected);
+}
+
+const disconnected: Finding = {
+  reason: "Disconnected",
+  detail: "is connected to no replica of the operator",
+  forSeconds: 0,
+};

@@ -1,0 +1,40 @@
+import { kinds } from "@gatewright/crd-types";
+import type { XMesh } from "@gatewright/crd-types/gateway-x/v1alpha1";
+import { oldestEnvoy } from "../../../core/lib/index.ts";
+import { type BehindReason, type EnvoyFaults, envoyFaultsIn } from "../../../gatewayapi/index.ts";
+import type { Check } from "../cluster-facts.ts";
+import { pathOf } from "../reader.ts";
+import { error, orOk, type Result } from "../result.ts";
+
+/** Repeats what the statuses of Gateways and of the XMesh say about Envoys that are behind or do not start. */
+export const checkEnvoys: Check = async ({ served, installedMesh, reader }) => {
+  const { gateways = [], controller } = (await served()) ?? {};
+  const mesh = await installedMesh();
+  const meshes = mesh === undefined ? [] : await reader.list<XMesh>(pathOf(kinds.XMesh));
+  const problems = [
+    ...gateways.flatMap(({ metadata: { namespace = "", name }, status }) =>
+      problemsOf(`Gateway ${namespace}/${name}`, namespace, envoyFaultsIn(status?.conditions)),
+    ),
+    ...meshes
+      .filter(({ spec }) => spec.controllerName === controller)
+      .flatMap(({ status }) => problemsOf("the mesh", mesh?.namespace ?? "", envoyFaultsIn(status?.conditions))),
+  ];
+  return gateways.length === 0
+    ? problems
+    : orOk(problems, "no status reports an Envoy that is behind or does not start");
+};
+
+const remedies: Readonly<Record<string, string>> = {
+  Disconnected: "see whether a NetworkPolicy or a firewall keeps the pod from the operator's Service",
+  NotAcknowledged: "read the Envoy's log, and see whether it has enough CPU and can reach the operator",
+  ReplicaStale: "read that replica's log, and see whether it can reach the API server",
+  EnvoyTooOld: `remove proxy.image or meshEnvoyImage, or set it to an image of Envoy ${oldestEnvoy} or newer`,
+} satisfies Record<BehindReason, string>;
+
+function problemsOf(owner: string, namespace: string, { behind, stuck }: EnvoyFaults): readonly Result[] {
+  const describe = `kubectl -n ${namespace} describe pods`;
+  return [
+    behind && error(`${owner} has Envoys that miss changes: ${behind.message}`, remedies[behind.reason] ?? describe),
+    stuck && error(`new Envoys of ${owner} do not start: ${stuck.message}`, describe),
+  ].filter((result) => result !== undefined);
+}
