@@ -1,5 +1,15 @@
 // When a route table is removed or renamed, open connections keep their filter chain, and still use the table's old
-// name. This file builds what they get under that name: docs/adr/0003-route-table-names-carry-discovery.md
+// name. This file builds what they get under that name.
+//
+// A removed table stays current for as long as an Envoy subscribes to it. With its last content, open connections would
+// miss every guard that is added later. A replica that starts after the removal knows only the table's name, which
+// lacks the hostname, so it answers 421.
+//
+// A table also gets a new name when it switches between RDS and VHDS. If an update only added `vhds`, Envoy would empty
+// the table until the hosts arrive. For a new name, it keeps the old listener until it has them. That drains
+// connections, and meanwhile each edit is sent twice and both tables count their rate limits. So
+// `virtualHostDiscovery.threshold` is unset by default, and all tables use VHDS, with which an edit sends one host and
+// not the whole table. Only delta xDS has VHDS.
 import { misdirected, type Placement } from "../../gatewayapi/index.ts";
 import {
   capturedRouteTable,
