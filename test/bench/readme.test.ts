@@ -11,11 +11,11 @@ describe("the figures of the README", () => {
   });
 
   it("are corrected where they differ", async () => {
-    const wrong = page.replace(/(is served in\s+)[\d.]+ m?s/, "$10.001 s");
+    const wrong = page.replace(/(is served \| )[\d.]+ m?s/, "$10.001 s");
     assert.notEqual(wrong, page);
     assert.equal(await withFigures(wrong), page);
   });
 
   it("cannot leave the check by a new wording", () =>
-    assert.rejects(withFigures(page.replace("is served in", "is ready in")), /lacks "a new route is served in/));
+    assert.rejects(withFigures(page.replace("it is served", "it is ready")), /lacks "time until it is served/));
 });

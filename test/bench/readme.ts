@@ -1,4 +1,5 @@
-// The sentences of the README that state a measured figure. The figures come from the results in docs/performance.
+// The rows and sentences of the README that state a measured figure. The figures come from the results in
+// docs/performance.
 import { readFile, writeFile } from "node:fs/promises";
 import { createFigureSource } from "./cluster/report-figures.ts";
 import { mebibytes, ms } from "./cluster/report-rows.ts";
@@ -31,41 +32,37 @@ async function claims(): Promise<readonly (readonly [text: string, ...figures: s
   const largeChange = await mediansIn("results.json", 100_000);
   const traffic = await mediansIn("traffic-results.json", 10_000);
   const scale = await mediansIn("scale-results.json", 100_000);
-  const both = (workload: string, figure: string, format: (value: number) => string) =>
-    (["ours", peer] as const).map((side) => format(change(workload, figure, side)));
-  const lessAtPeer = (workload: string) => {
-    const percent = Math.round(100 * (1 - traffic(workload, "cpuRatio", peer) / traffic(workload, "cpuRatio")));
-    return `${Math.abs(percent)} % ${percent < 0 ? "more" : "less"}`;
+  /** A row of the table. Less is better, and the peer's wins are bold. */
+  const row = (label: string, of: (side: SideName) => number, format: (value: number) => string) => {
+    const [ours, theirs] = [format(of("ours")), format(of(peer))];
+    return [`${label} | {} | {} |`, ours, of(peer) < of("ours") && ours !== theirs ? `**${theirs}**` : theirs] as const;
   };
+  const ratio = (value: number) => value.toFixed(2);
   return [
-    ["a new one takes {} of CPU instead of {},", ...both("W2 new route", "sideCpuMs", ms)],
-    ["the control plane needs {} instead of {}", ...both("W12", "sidePeakMiB", mebibytes)],
-    ["a new route is served in {}", ms(change("W2 new route", "p50Ms"))],
-    ["or in {} with [split", ms(change("W2 new route", "p50Ms", "ours-split"))],
-    ["its HTTP/1.1 requests take {} CPU", lessAtPeer("http1")],
-    ["external processor they take {}, and with a login {},", lessAtPeer("externalProcessor"), lessAtPeer("oidc")],
-    ["it starts in {} instead of {}", ...both("W10", "coldStartMs", ms).toReversed()],
-    ["One operator needs {} for 10,000 routes,", mebibytes(change("W12", "sidePeakMiB"))],
-    ["and {} for [100,000]", mebibytes(scale("start", "sideMiB"))],
+    row("time until it is served", (side) => change("W2 new route", "p50Ms", side), ms),
+    row("CPU of the control plane", (side) => change("W2 new route", "sideCpuMs", side), ms),
+    row("memory of the control plane", (side) => change("W12", "sidePeakMiB", side), mebibytes),
+    row("10,000 routes: start", (side) => change("W10", "coldStartMs", side), ms),
+    row("relative to a bare Envoy", (side) => traffic("http1", "cpuRatio", side), ratio),
+    row("with an external processor", (side) => traffic("externalProcessor", "cpuRatio", side), ratio),
+    row("verifies the ID token by default", (side) => traffic("oidc", "cpuRatio", side), ratio),
     [
-      "a changed route: with 100,000, {}, or {} with split route tables",
+      "with 100,000, it takes {}, or {} with",
       ...(["null", "ours-split"] as const).map((side) => ms(largeChange("W2 changed route", "p50Ms", side))),
     ],
+    ["The operator then needs {}", mebibytes(scale("start", "sideMiB"))],
   ];
 }
 
-const figurePattern = String.raw`([\d.]+ (?:ms|s|MiB|% less|% more))`;
+const figurePattern = String.raw`\**[\d.]+(?: (?:ms|s|MiB))?\**`;
 
-/** The README with the figures of the results. Fails if it lacks one of the sentences. */
+/** The README with the figures of the results. Fails if it lacks one of the rows or sentences. */
 export async function withFigures(page: string): Promise<string> {
   return (await claims()).reduce((filled, [text, ...figures]) => {
-    const parts = text.split("{}").map((part) => part.replaceAll(/[.[\]]/g, "\\$&").replaceAll(" ", "\\s+"));
-    const pattern = new RegExp(parts.join(figurePattern));
+    const parts = text.split("{}");
+    const pattern = new RegExp(parts.map((part) => part.replaceAll("|", "\\|")).join(figurePattern));
     if (!pattern.test(filled)) throw new Error(`README.md lacks "${text}"; see test/bench/readme.ts`);
-    const left = [...figures];
-    return filled.replace(pattern, (found) =>
-      found.replaceAll(new RegExp(figurePattern, "g"), () => left.shift() ?? ""),
-    );
+    return filled.replace(pattern, parts.map((part, index) => part + (figures[index] ?? "")).join(""));
   }, page);
 }
 
