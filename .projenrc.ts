@@ -405,6 +405,7 @@ new JsonFile(project, "package.json", {
       bench: "npm run --silent generate && node --conditions=source test/bench/main.ts",
       "docs:api": `npm run --silent generate && ${typedocCommand}`,
       "docs:site": "npm ci --prefix site --ignore-scripts && npm run --prefix site build",
+      "envoy:update": "node packaging/src/update-envoy.ts",
       build: "node packaging/src/main.ts build",
       pack: "node packaging/src/main.ts tarballs",
       ...Object.fromEntries(

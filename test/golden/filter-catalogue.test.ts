@@ -36,7 +36,7 @@ const unavailable = [...Map.groupBy(unavailableFilters, ([, reason]) => reason)]
 
 const index = `# Catalogue of filters
 
-Every HTTP filter of Envoy ${envoyVersion}, and whether an [HTTPFilter](../httpfilter.md) can use it. Each page has an example that the tests run on Envoy.
+Every HTTP filter of Envoy ${envoyVersion.replace(/\.\d+$/, "")}, and whether an [HTTPFilter](../httpfilter.md) can use it. Each page has an example that the tests run on Envoy.
 
 | filter | what it does | allowed by default |
 |---|---|---|

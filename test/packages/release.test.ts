@@ -1,7 +1,7 @@
 // The steps of the release workflow, against registries on loopback. A small image and small packages stand in for the real ones,
 // unless GATEWRIGHT_RELEASE=whole.
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
@@ -19,6 +19,8 @@ import { type NpmRegistry, pathWithReleaseTools, releaseTools, startNpmRegistry 
 
 const root = path.resolve(import.meta.dirname, "../..");
 const workflowFile = path.join(root, ".github/workflows/release.yaml");
+const workflowFiles = globSync(path.join(root, ".github/workflows/*.yaml"));
+const workflowTexts = workflowFiles.map((name) => readFileSync(name, "utf8")).join("\n");
 const manifest = await readManifest();
 const { version } = manifest;
 
@@ -92,17 +94,17 @@ describe("a release", function () {
   });
 
   it("has a workflow that actionlint accepts, whose scripts exist, and which publishes after the gate and the trial", async () => {
-    await run("actionlint", workflowFile);
+    await run("actionlint", ...workflowFiles);
     const text = readFileSync(workflowFile, "utf8");
     const { scripts } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
-    for (const [, name = ""] of text.matchAll(/npm run (\S+)/g)) assert.ok(name in scripts, name);
+    for (const [, name = ""] of workflowTexts.matchAll(/npm run (\S+)/g)) assert.ok(name in scripts, name);
     const workflow = parse(text);
     assert.deepEqual(workflow.jobs.publish.needs, ["gate", "try"]);
     assert.equal(workflow.env.TOOLS, releaseTools.join(" "));
   });
 
   it("names each action by its commit, since whoever moves a tag could publish", () => {
-    const actions = [...readFileSync(workflowFile, "utf8").matchAll(/uses: (.*)/g)];
+    const actions = [...workflowTexts.matchAll(/uses: (?!\.\/)(.*)/g)];
     assert.ok(actions.length > 0);
     for (const [, action = ""] of actions) assert.match(action, /^\S+@[0-9a-f]{40} # v\d+\.\d+\.\d+$/);
   });
