@@ -11,6 +11,7 @@
 // A trusted proxy's own header, such as `CF-Connecting-IP`, is copied into `X-Forwarded-For`, so that filters, logs and
 // backends agree. Envoy's extension for such headers reads neither lists nor ports, and leaves a client's own
 // `X-Forwarded-For` for the backend to believe.
+// Backends thus do not see the proxies that a request has passed before the trusted one.
 import type { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { ActionSchema, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
