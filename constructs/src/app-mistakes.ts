@@ -2,9 +2,13 @@
 import { findKind } from "@gatewright/crd-types";
 import type { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
-import { hasGeneratedName, resolutionOf, settingsKey } from "./kubernetes-object.ts";
+import { entriesIn } from "./json.ts";
+import { hasGeneratedName, resolutionOf } from "./kubernetes-object.ts";
+import { namespaceHint } from "./missing-namespaces.ts";
 import { apiObjectOf } from "./origins.ts";
 import type { Problem } from "./resolve.ts";
+import { type CheckSettings, type Cluster, settingsKey, withIgnoredSettings } from "./settings.ts";
+import { slipsIn } from "./slips.ts";
 import { unquotedNumberMessage, unquotedNumbersIn } from "./unquoted-numbers.ts";
 import { unusedGrant } from "./unused-grants.ts";
 
@@ -18,18 +22,18 @@ const warning = (construct: IConstruct, field: string, rule: string, message: st
   message,
 });
 
-export const mistakesOf = (
-  root: IConstruct,
-  objects: readonly ApiObject[],
-  rootNamespace: string,
-): readonly ConstructProblem[] => [
+export const mistakesOf = ({ root, objects, settings }: Cluster): readonly ConstructProblem[] => [
   ...misplacedSettings(root),
   ...unservedRedirects(objects),
   ...objects.flatMap((object) => [
     ...movingLogin(object),
-    ...unusedMeshConfig(object, objects, rootNamespace),
+    ...unusedMeshConfig(object, objects, settings.rootNamespace ?? "gatewright-system"),
+    ...unusedClass(object, objects),
     ...uncoveredHostnames(object),
-    ...unusedGrant(object).map((problem) => ({ ...problem, construct: object })),
+    ...[...unusedGrant(object), ...slipsIn(object), ...targetsElsewhere(object, settings)].map((problem) => ({
+      ...problem,
+      construct: object,
+    })),
   ]),
 ];
 
@@ -37,7 +41,8 @@ export const mistakesOf = (
 export function undefinedEntries(construct: ApiObject, manifest: unknown): readonly ConstructProblem[] {
   if (findKind(construct.apiVersion, construct.kind) === undefined) return [];
   const message = "it is undefined; give a value, or leave the entry out of the list";
-  return holesIn(manifest, "").map((field) => ({ construct, severity: "error", field, rule: "schema", message }));
+  const holes = entriesIn(manifest).filter(({ key, value }) => key === "" && value === undefined);
+  return holes.map(({ field }) => ({ construct, severity: "error", field, rule: "schema", message }));
 }
 
 const fieldAt = (path: readonly (string | number)[]): string =>
@@ -46,27 +51,30 @@ const fieldAt = (path: readonly (string | number)[]): string =>
 export const unquotedNumbers = (construct: ApiObject, manifest: unknown): readonly ConstructProblem[] =>
   unquotedNumbersIn(manifest).map((path) => warning(construct, fieldAt(path), "yaml", unquotedNumberMessage));
 
-function holesIn(value: unknown, field: string): readonly string[] {
-  if (typeof value !== "object" || value === null) return [];
-  if (!Array.isArray(value))
-    return Object.entries(value).flatMap(([name, inner]) => holesIn(inner, field === "" ? name : `${field}.${name}`));
-  return [...value].flatMap((item, index) =>
-    item === undefined ? `${field}[${index}]` : holesIn(item, `${field}[${index}]`),
-  );
+function misplacedSettings(root: IConstruct): readonly ConstructProblem[] {
+  const message = `the context ${settingsKey} has no effect here; set it on the app, before you add charts, or on a scope that names its cluster`;
+  return withIgnoredSettings(root).map((scope) => warning(scope, "", "no-effect", message));
 }
 
-/** Settings on a chart would be ignored, because all charts are checked together. */
-const misplacedSettings = (root: IConstruct): readonly ConstructProblem[] =>
-  root.node.children
-    .filter(({ node }) => node.tryGetContext(settingsKey) !== root.node.tryGetContext(settingsKey))
-    .map((chart) =>
-      warning(
-        chart,
-        "",
-        "no-effect",
-        `the context ${settingsKey} has no effect here; set it on the app, before you add charts`,
-      ),
-    );
+/** Finds the references that cannot leave their namespace, in an object whose chart has none. */
+function targetsElsewhere(object: ApiObject, { defaultNamespace }: CheckSettings): readonly Problem[] {
+  return resolutionOf(object).uses.flatMap(({ field, kind, name, namespace, origin }): readonly Problem[] => {
+    const needed = origin?.namespace ?? defaultNamespace;
+    if (namespace !== undefined || needed === defaultNamespace || field.startsWith("spec.proxy.")) return [];
+    const message = `${kind} ${name} is in namespace ${needed}, and can only be named from there`;
+    return defaultNamespace === undefined
+      ? [{ severity: "warning", field, rule: "no-namespace", message: `${message} (${namespaceHint})` }]
+      : [{ severity: "error", field, rule: "no-namespace", message }];
+  });
+}
+
+/** A Gateway outside of the app hardly names a class by a generated name. */
+function unusedClass(own: ApiObject, objects: readonly ApiObject[]): readonly ConstructProblem[] {
+  if (own.kind !== "GatewayClass" || !hasGeneratedName(own)) return [];
+  if (objects.some((each) => each.kind === "Gateway" && each.toJson().spec?.gatewayClassName === own.name)) return [];
+  const message = `no Gateway of the app has this class, whose name ${own.name} is generated; pass it to a Gateway as className, or set metadata.name`;
+  return [warning(own, "", "no-effect", message)];
+}
 
 type Redirecting = {
   readonly filters?: readonly { readonly requestRedirect?: { readonly scheme?: string; readonly hostname?: string } }[];
@@ -80,10 +88,11 @@ function unservedRedirects(objects: readonly ApiObject[]): readonly ConstructPro
     .some(
       ({ allowedListeners, listeners }) => allowedListeners || [listeners].flat().some((listener) => listener?.tls),
     );
+  const isOwnGateway = (parent?: ApiObject) => parent?.kind === "Gateway" && objects.includes(parent);
   return (mayServeTls ? [] : objects).flatMap((route) => {
     if (route.kind !== "HTTPRoute") return [];
     const parents = resolutionOf(route).uses.filter(({ field }) => field.startsWith("spec.parentRefs"));
-    if (parents.length === 0 || parents.some(({ origin }) => origin?.object?.kind !== "Gateway")) return [];
+    if (parents.length === 0 || parents.some(({ origin }) => !isOwnGateway(origin?.object))) return [];
     const rules: readonly (Redirecting | undefined)[] = [route.toJson().spec.rules].flat();
     const index = rules.findIndex((rule) =>
       [rule?.filters]
@@ -135,8 +144,8 @@ function uncoveredHostnames(owner: ApiObject): readonly ConstructProblem[] {
     const names: readonly (string | undefined)[] = uses
       .filter((use) => use.field.startsWith(field))
       .flatMap(({ origin }) => (origin?.isProduct ? apiObjectOf(origin.source)?.toJson().spec?.dnsNames : undefined));
-    const isFine = names.some((name) => name === undefined || covers(name, hostname));
-    if (hostname.startsWith("*") || names.length === 0 || isFine) return [];
+    const isFine = names.some((name) => name === undefined || name.includes("${") || covers(name, hostname));
+    if (/^\*|\$\{/.test(hostname) || names.length === 0 || isFine) return [];
     return [
       warning(
         owner,

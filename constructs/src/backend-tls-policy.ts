@@ -2,7 +2,7 @@ import type { BackendTLSPolicySpec } from "@gatewright/crd-types/gateway/v1";
 import type { Construct } from "constructs";
 import * as api from "./generated/backend-tls-policy.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
-import { requireList } from "./options.ts";
+import { listOf } from "./options.ts";
 import { withKind } from "./origins.ts";
 import { type LocalReference, localReference, requireKind, type Targets } from "./references.ts";
 import type { NamedObject } from "./shapes.ts";
@@ -49,12 +49,12 @@ export class BackendTlsPolicy extends api.BackendTlsPolicy {
     const object = objectOf<inputs.BackendTLSPolicySpec, BackendTlsPolicyOptions>(
       props,
       ({ targets, hostname, trust, subjectAltNames }) => ({
-        targetRefs: [...requireList("targets", targets)],
+        targetRefs: listOf("targets", targets),
         validation: {
           hostname,
           ...(trust === undefined
             ? { wellKnownCACertificates: "System" }
-            : { caCertificateRefs: [...requireList("trust", trust)] }),
+            : { caCertificateRefs: listOf("trust", trust) }),
           ...(subjectAltNames !== undefined && { subjectAltNames }),
         },
       }),

@@ -1,6 +1,6 @@
 import type { HTTPRequestRedirectFilter } from "@gatewright/crd-types/gateway/v1";
 import * as inputs from "./generated/inputs/gateway/v1.ts";
-import { knownOptions } from "./options.ts";
+import { knownOptions, whenKnown } from "./options.ts";
 import { isNamedObject, originOf, originOfReference, withOrigin } from "./origins.ts";
 import { type LocalReference, localReference } from "./references.ts";
 import { toPlain } from "./resolve.ts";
@@ -28,6 +28,20 @@ function changes(owner: string, options: HeaderChanges) {
 const headers = (values: Readonly<Record<string, string>>) =>
   Object.entries(values).map(([name, value]) => ({ name, value }));
 
+type Redirect = Omit<HTTPRequestRedirectFilter, "path"> & {
+  readonly path?: NonNullable<HTTPRequestRedirectFilter["path"]> | string;
+};
+
+const redirectOf = (redirect: Redirect): HTTPRequestRedirectFilter =>
+  whenKnown(redirect, ({ path, ...others }) => ({
+    ...others,
+    ...(path !== undefined && {
+      path: whenKnown(path, (given) =>
+        typeof given === "string" ? ({ type: "ReplaceFullPath", replaceFullPath: given } as const) : given,
+      ),
+    }),
+  }));
+
 /** Filters of a rule. A GrpcRoute supports header modifiers, mirrors and extensions. */
 export const Filter = {
   requestHeaders: (options: HeaderChanges) =>
@@ -36,8 +50,8 @@ export const Filter = {
   responseHeaders: (options: HeaderChanges) =>
     ({ type: "ResponseHeaderModifier", responseHeaderModifier: changes("Filter.responseHeaders", options) }) as const,
 
-  /** Answers with a redirect; a rule with it has no backends. */
-  redirect: (requestRedirect: HTTPRequestRedirectFilter) => ({ type: "RequestRedirect", requestRedirect }) as const,
+  /** Answers with a redirect; a rule with it has no backends. A `path` that is a string replaces the whole path. */
+  redirect: (redirect: Redirect) => ({ type: "RequestRedirect", requestRedirect: redirectOf(redirect) }) as const,
 
   /** Replaces the matched path prefix. */
   rewritePrefix: (replacePrefixMatch: string) =>

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
-import { ApiObject, Chart, Duration, Testing } from "cdk8s";
+import { ApiObject, Chart, Duration, JsonPatch, Testing } from "cdk8s";
 import * as kplus from "cdk8s-plus-28";
 import { Findings } from "./assertions.ts";
 import * as gw from "./index.ts";
@@ -77,6 +77,8 @@ const silent: Readonly<Record<string, (shop: Shop) => unknown>> = {
     const { rules } = route({ backends: [cart], timeouts }).toJson().spec;
     assert.deepEqual(rules[0].timeouts, { request: "3s300ms", backendRequest: "2s10ms" });
   },
+  "a backend without a weight beside one that is switched off": ({ route, cart }) =>
+    route({ backends: [cart, gw.Backend.fromServiceName("old", { port: 80, weight: 0 })] }),
   "a grant that a route uses": ({ app, shop, route }) => {
     const pay = new kplus.Service(new Chart(app, "bank", { namespace: "bank" }), "pay", { ports: [{ port: 80 }] });
     gw.grant({ from: shop, to: pay });
@@ -158,6 +160,29 @@ const warned: Readonly<Record<string, readonly [(shop: Shop) => unknown, rule: s
     ({ route, cart }) => route({ matches: [gw.Match.exact("/users/:id")], backends: [cart] }),
     "literal-path",
     /:id is no pattern here.*the regular expression \/users\/\[\^\/\]\+ /,
+  ],
+  "a backend without a weight beside one with a weight": [
+    ({ route, cart }) => route({ backends: [cart, gw.Backend.fromServiceName("canary", { port: 80, weight: 10 })] }),
+    "missing-weight",
+    /its weight is 1, and gets 9.1% of the requests/,
+  ],
+  "an expression with the slashes of a RegExp": [
+    ({ route, cart }) => route({ matches: [gw.Match.regex(String(/^\/users\/\d+$/))], backends: [cart] }),
+    "literal-path",
+    /slashes of a JavaScript RegExp/,
+  ],
+  "a class with a generated name that no Gateway has": [
+    ({ shop }) => new gw.GatewayClass(shop, "class"),
+    "no-effect",
+    /no Gateway of the app has this class/,
+  ],
+  "a Service that a patch renames": [
+    ({ route, cart }) => {
+      route({ backends: [cart] });
+      ApiObject.of(cart).addJsonPatch(JsonPatch.replace("/metadata/name", "basket"));
+    },
+    "not-among-files",
+    /a patch renames or moves shop\/cart/,
   ],
   "a route without rules": [({ route }) => route(), "no-backend", /the route has no rule with a backend.* 500/],
   "a gRPC route without rules": [
@@ -278,10 +303,19 @@ describe("the findings of an app", () => {
     assert.deepEqual([printed, Findings.of(app)], [[], []]);
   });
 
-  it("are errors for objects outside of a complete app, which cannot be acknowledged", () => {
+  it("are errors for objects outside of a complete app", () => {
     const { app, route, cart } = createShop({ isComplete: true });
-    gw.acknowledge(route({ backends: [cart] }), "not-among-files");
-    assert.throws(() => app.synthYaml(), /Gateway edge\/shared does not exist$/);
+    route({ backends: [cart] });
+    assert.throws(() => app.synthYaml(), /Gateway edge\/shared does not exist \[not-among-files\]$/);
+  });
+
+  it("lose an error that is acknowledged on one construct, and keep it for the others", () => {
+    const { app, shop, route, cart } = createShop();
+    const rules = [{ backends: [{ name: cart, port: 81 }] }];
+    gw.acknowledge(route(...rules), "BackendNotFound");
+    app.synthYaml();
+    new gw.HttpRoute(shop, "other", { parents: [gw.Gateway.fromName("web")], rules });
+    assert.throws(() => app.synthYaml(), /errors:\n {2}\[shop\/other\] .* has no port 81 \[BackendNotFound\]$/);
   });
 });
 

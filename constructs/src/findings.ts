@@ -1,88 +1,132 @@
 // What is wrong with an app: by the checks of `gatewright check`, and by those that only constructs allow.
-import { type CheckOptions, checkObjects, type Finding as ObjectFinding } from "@gatewright/check";
-import { ApiObject } from "cdk8s";
+import type { Finding } from "@gatewright/check";
+import type { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
 import { type ConstructProblem, mistakesOf, undefinedEntries, unquotedNumbers } from "./app-mistakes.ts";
-import { resolutionOf, settingsKey } from "./kubernetes-object.ts";
-import { existingOf, hintForMissing } from "./missing-objects.ts";
-import { knownOptions } from "./options.ts";
-import type { Manifest } from "./origins.ts";
+import { type Examination, examine } from "./examine.ts";
+import { resolutionOf } from "./kubernetes-object.ts";
+import { hintForMissing, useAt } from "./missing-objects.ts";
+import { mistakesOfOutput } from "./output-files.ts";
+import { render } from "./rendered.ts";
 import type { Problem } from "./resolve.ts";
-import { bypassedGuards } from "./shared-hosts.ts";
-
-/** The value of the context key `gatewright.dev/check`, which describes the app's cluster. */
-export type CheckSettings = Omit<CheckOptions, "existing"> & {
-  /** If true, warnings fail the synthesis too, unless they are acknowledged. */
-  readonly strict?: boolean;
-};
+import { type Cluster, clusterNameOf } from "./settings.ts";
 
 const acknowledged = new WeakMap<IConstruct, Set<string>>();
 
 /**
- * Says that the warnings of these rules are expected, for a construct and everything in it. Each warning ends with its
- * rule, such as `[no-effect]`.
+ * Says that the errors and warnings of these rules are expected, for a construct and everything in it. Each ends with
+ * its rule, such as `[no-effect]`.
  */
 export function acknowledge(construct: IConstruct, ...rules: readonly [string, ...string[]]): void {
   acknowledged.set(construct, new Set([...(acknowledged.get(construct) ?? []), ...rules]));
 }
 
-export const isAcknowledged = ({ construct, severity, rule }: ConstructProblem): boolean =>
-  severity === "warning" && construct.node.scopes.some((scope) => acknowledged.get(scope)?.has(rule));
+const isOpen = ({ construct, rule }: Pick<ConstructProblem, "construct" | "rule">): boolean =>
+  !construct.node.scopes.some((scope) => acknowledged.get(scope)?.has(rule));
 
-/** The app's settings for the checks, or `false` if it has switched them off. */
-export function settingsOf(root: IConstruct): CheckSettings | false {
-  const settings: CheckSettings | false = root.node.tryGetContext(settingsKey) ?? {};
-  const known = ["strict", "isComplete", "channel", "gatewayClass", "controllerName", "rootNamespace"] as const;
-  return settings === false ? false : knownOptions(settingsKey, settings, known);
-}
-
-export const objectsIn = (root: IConstruct): readonly ApiObject[] =>
-  root.node.findAll().filter((construct) => ApiObject.isApiObject(construct));
-
-/** The app as `@gatewright/check` takes it. The name of each object is the path of its construct. */
-export function renderApp(root: IConstruct, settings: CheckSettings) {
-  const objects = objectsIn(root);
-  const rendered = objects.map((each): { name: string; object: Manifest } => ({
-    name: each.node.path,
-    object: each.toJson(),
-  }));
-  const manifests = rendered.map(({ object }) => object);
-  const options: CheckOptions = { ...settings, existing: existingOf(objects, manifests, settings.isComplete === true) };
-  return { objects, rendered, options };
-}
-
-/** All problems of the app that are not acknowledged. It calls `render` only if the app can be rendered. */
-export function problemsOfApp(
-  root: IConstruct,
-  settings: CheckSettings,
-  render = () => renderApp(root, settings),
-): readonly ConstructProblem[] {
-  const ofReferences = objectsIn(root).flatMap((construct) =>
+/** The problems of one cluster that are not acknowledged. There is no examination if its objects cannot be read. */
+export function problemsIn(cluster: Cluster): {
+  readonly problems: readonly ConstructProblem[];
+  readonly examination?: Examination;
+} {
+  const { objects } = cluster;
+  const ofReferences = objects.flatMap((construct) =>
     resolutionOf(construct).problems.map((problem) => ({ ...problem, construct })),
   );
   // An object with a wrong reference cannot be written, and without it the checks would mislead.
   const errors = ofReferences.filter(({ severity }) => severity === "error");
-  if (errors.length > 0) return errors;
-  const { objects, rendered, options } = render();
-  const holes = objects.flatMap((object, index) => undefinedEntries(object, rendered[index]?.object));
-  if (holes.length > 0) return holes;
+  if (errors.length > 0) return { problems: errors };
+  const own = objects.map(render);
+  const holes = objects.flatMap((object, index) => undefinedEntries(object, own[index]?.object)).filter(isOpen);
+  if (holes.length > 0) return { problems: holes };
+  const examination = examine(cluster, own);
   const byPath = new Map(objects.map((object) => [object.node.path, object]));
-  const ofObject = (finding: ObjectFinding): ConstructProblem => {
-    const { severity, name, field, rule, message } = finding;
-    const object = byPath.get(name);
-    const hint = rule === "not-among-files" && object ? hintForMissing(object, field, objects, settings) : finding.hint;
-    return { construct: object ?? root, severity, field, rule, message: hint ? `${message} (${hint})` : message };
-  };
-  const findings = checkObjects(rendered, options);
-  const isValid = findings.every(({ severity }) => severity !== "error");
-  return [
+  const problems = [
     ...ofReferences,
-    ...mistakesOf(root, objects, settings.rootNamespace ?? "gatewright-system"),
-    ...objects.flatMap((object, index) => unquotedNumbers(object, rendered[index]?.object)),
-    ...[...findings, ...(isValid ? bypassedGuards(rendered, options) : [])].map(ofObject),
-  ].filter((problem) => !isAcknowledged(problem));
+    ...mistakesOf(cluster),
+    ...objects.flatMap((object, index) => unquotedNumbers(object, own[index]?.object)),
+    ...examination.findings().flatMap((finding) => problemOf(finding, byPath.get(finding.name), examination)),
+  ];
+  return { problems: problems.filter(isOpen), examination };
 }
 
-/** A problem in one line, without its construct. A warning ends with the rule by which it can be acknowledged. */
-export const describeProblem = ({ severity, field, message, rule }: Problem): string =>
-  `${field === "" ? "" : `${field}: `}${message}${severity === "warning" ? ` [${rule}]` : ""}`;
+function problemOf(
+  finding: Finding,
+  object: ApiObject | undefined,
+  examination: Examination,
+): readonly ConstructProblem[] {
+  const { cluster } = examination;
+  const { severity, name, field, rule } = finding;
+  const hint = hintFor(finding, object, cluster);
+  // The list of the filters that are allowed by default is long, and says nothing about a class that is not known.
+  const text = inAppTerms(severity === "warning" ? finding.message.replace(/; allowed are .*/, "") : finding.message);
+  const message = hint ? `${text} (${hint})` : text;
+  if (object === undefined) {
+    const effect = `the app affects another app's object (${name}): ${field === "" ? "" : `${field}: `}${message}`;
+    return [{ construct: cluster.root, severity: "warning", field: "", rule, message: effect }];
+  }
+  if (rule === "RefNotPermitted" && isGrantedElsewhere(object, field, examination)) return [];
+  return [{ construct: object, severity, field, rule, message }];
+}
+
+function hintFor({ severity, rule, field, hint }: Finding, object: ApiObject | undefined, cluster: Cluster) {
+  if (rule === "not-among-files" && object) return hintForMissing(object, field, cluster);
+  if (rule === "duplicate-object")
+    return 'if the two go to different clusters, name the cluster of each chart with setCluster(chart, "NAME"), or with the context gatewright.dev/cluster';
+  if (rule === "NotAllowed" && severity === "warning" && hint?.includes("MeshConfig"))
+    return "the MeshConfig of the GatewayClass may allow it; add both to the app, or to the setting `surroundings`";
+  return hint && inAppTerms(hint);
+}
+
+/** `gatewright check` speaks of files and flags. */
+const inAppTerms = (text: string): string =>
+  text
+    .replace(/^(duplicate of the object in .*):1$/, "$1")
+    .replaceAll("the files", "the app and its surroundings")
+    .replaceAll("--complete", "the setting `isComplete`");
+
+/** Whoever owns an object also owns its grants. So if even the surroundings lack the object, they may lack its grant. */
+function isGrantedElsewhere(object: ApiObject, field: string, { cluster, outside }: Examination): boolean {
+  const use = useAt(object, field);
+  if (use?.origin === undefined || cluster.settings.isComplete === true) return false;
+  const isOwnNamespace = cluster.objects.some(({ metadata }) => metadata.namespace === use.namespace);
+  return !isOwnNamespace && outside().includes(`${use.kind} ${use.namespace}/${use.name}`);
+}
+
+export type Report = {
+  /** `isStrict` says that the problem fails the synthesis even if it is a warning. */
+  readonly problems: readonly (ConstructProblem & { readonly isStrict: boolean })[];
+  readonly notes: readonly string[];
+};
+
+/** Checks each of these clusters of an app. What several clusters have in common is reported once. */
+export function reportOn(clusters: readonly Cluster[]): Report {
+  const results = clusters.map((cluster) => ({ cluster, ...problemsIn(cluster) }));
+  const found = results.flatMap(({ cluster, problems }) => problems.map((problem) => ({ cluster, problem })));
+  const alike = Map.groupBy(found, ({ problem }) => `${problem.construct.node.path} ${describeProblem(problem)}`);
+  const problems = [...alike.values()].flatMap((group) => {
+    const problem = (group.find((each) => each.problem.severity === "error") ?? group[0])?.problem;
+    if (problem === undefined) return [];
+    const isStrict = group.some(({ cluster }) => cluster.settings.strict === true);
+    const names = new Set(group.map(({ cluster }) => cluster.name));
+    if (clusterNameOf(problem.construct) !== undefined || names.size === clusters.length)
+      return { ...problem, isStrict };
+    // An object that all clusters get need not be used in each.
+    if (problem.rule === "no-effect" && /refers to it|has this class/.test(problem.message)) return [];
+    return { ...problem, isStrict, message: `in the cluster ${[...names].join(", ")}: ${problem.message}` };
+  });
+  const [first] = clusters;
+  const isStrict = clusters.some(({ settings }) => settings.strict === true);
+  const canBeWritten = first !== undefined && results.every(({ examination }) => examination !== undefined);
+  const ofOutput = (canBeWritten ? mistakesOfOutput(first.root) : []).filter(isOpen);
+  const notes = results.flatMap(({ cluster: { name, objects }, examination }) =>
+    (examination?.notes() ?? [])
+      .filter(({ rule }) => objects.some((construct) => isOpen({ construct, rule })))
+      .map(({ rule, message }) => `${name === undefined ? "" : `in the cluster ${name}, `}${message} [${rule}]`),
+  );
+  return { problems: [...problems, ...ofOutput.map((problem) => ({ ...problem, isStrict }))], notes };
+}
+
+/** A problem in one line, without its construct. It ends with the rule by which it can be acknowledged, if there is one. */
+export const describeProblem = ({ field, message, rule }: Problem): string =>
+  `${field === "" ? "" : `${field}: `}${message}${rule === "construct" ? "" : ` [${rule}]`}`;

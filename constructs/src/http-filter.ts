@@ -1,16 +1,17 @@
-import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
+import type { HTTPRouteMatch, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { Construct } from "constructs";
 import { type FilterForm, placementFields } from "./generated/filter-forms.ts";
 import * as api from "./generated/http-filter.ts";
 import type * as inputs from "./generated/inputs/config/v1.ts";
-import { requireList } from "./options.ts";
+import { listOf } from "./options.ts";
 import { isNamedObject, originOfReference, withOrigin } from "./origins.ts";
 import type { Target } from "./references.ts";
 import type { NamedObject } from "./shapes.ts";
 import { type CommonOptions, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
-type Placement = Exclude<(typeof placementFields)[number], "targetRefs">;
+type Placement = Exclude<(typeof placementFields)[number], "targetRefs" | "except">;
+type Exception = NonNullable<inputs.HTTPFilterSpec["except"]>[number];
 type TargetRef = NonNullable<inputs.HTTPFilterSpec["targetRefs"]>[number];
 type OfTargetKind = Pick<Extract<TargetRef, NamedObject>, "kindOfTarget">;
 type FilterTarget = Target<TargetRef | (ParentReference & OfTargetKind)>;
@@ -24,6 +25,11 @@ export type HttpFilterOptions = CommonOptions &
      * @default - only the rules and listeners that have it among their `filters`
      */
     readonly targets?: readonly FilterTarget[];
+    /**
+     * The requests that skip the filter. An entry can also be a `Match` of a path and a method.
+     * @default - none
+     */
+    readonly except?: readonly (Exception | (HTTPRouteMatch & Omit<Exception, "path">))[];
   };
 
 const known = ["filter", "targets", ...placementFields.filter((field) => field !== "targetRefs")] as const;
@@ -32,11 +38,15 @@ const known = ["filter", "targets", ...placementFields.filter((field) => field !
 export class HttpFilter extends api.HttpFilter {
   constructor(scope: Construct, id: string, props: HttpFilterOptions | api.HttpFilterInput) {
     requireKnown<HttpFilterOptions>(pathOf(scope, id), props, known);
-    const object = objectOf<inputs.HTTPFilterSpec, HttpFilterOptions>(props, ({ filter, targets, ...placement }) => ({
-      ...filter,
-      ...placement,
-      ...(targets !== undefined && { targetRefs: requireList("targets", targets).map(targetOf) }),
-    }));
+    const object = objectOf<inputs.HTTPFilterSpec, HttpFilterOptions>(
+      props,
+      ({ filter, targets, except, ...placement }) => ({
+        ...filter,
+        ...placement,
+        ...(except !== undefined && { except: listOf("except", except, exceptionOf) }),
+        ...(targets !== undefined && { targetRefs: listOf("targets", targets, targetOf) }),
+      }),
+    );
     super(scope, id, object);
     validateAtSynth(this);
   }
@@ -56,6 +66,17 @@ export class HttpFilter extends api.HttpFilter {
     if (oidc === undefined) throw new TypeError(`${this.node.path}: only a filter with oidc has the paths of a login`);
     return oidc;
   }
+}
+
+/** Keeps the fields that are undefined, so that the checks find them. */
+function exceptionOf(entry: HTTPRouteMatch & Omit<Exception, "path">): Exception {
+  if (typeof entry !== "object") return entry;
+  const { method, headers, queryParams, ...exception } = entry;
+  if ((headers ?? queryParams) !== undefined)
+    throw new TypeError("except: an exception cannot match headers or the query, since any client can send those");
+  if (method !== undefined && entry.methods !== undefined) throw new TypeError("except: set either method or methods");
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the schema rejects a path without a value.
+  return { ...exception, ...("method" in entry && { methods: entry.methods ?? (method && [method]) }) } as Exception;
 }
 
 /** A reference that is no construct is read as in the `parents` of a route: by default it names a Gateway. */

@@ -1,9 +1,9 @@
 import type { Construct } from "constructs";
 import * as api from "./generated/http-route.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
-import { requireList } from "./options.ts";
+import { listOf } from "./options.ts";
 import { placeOf } from "./references.ts";
-import { attachmentOf, attachmentOptions, type RouteOptions, type RuleOptions, ruleOf } from "./route.ts";
+import { attachmentOf, attachmentOptions, type RouteOptions, type RuleOptions, ruleOf, rulesOf } from "./route.ts";
 import { append, type Mutable, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
@@ -27,11 +27,12 @@ export class HttpRoute extends api.HttpRoute {
     requireKnown<HttpRouteOptions>(pathOf(scope, id), props, [...attachmentOptions, "hostnames", "rules"]);
     const object = objectOf<inputs.HTTPRouteSpec, HttpRouteOptions>(props, ({ hostnames, ...options }) => ({
       ...attachmentOf(placeOf(scope, props.metadata), options),
-      ...(hostnames !== undefined && { hostnames: [...requireList("hostnames", hostnames)] }),
+      ...(hostnames !== undefined && { hostnames: listOf("hostnames", hostnames) }),
     }));
     super(scope, id, object);
     this.#spec = object.spec;
-    if ("rules" in props) for (const rule of props.rules ?? []) this.addRule(rule);
+    const rules = "rules" in props ? rulesOf(this.metadata.namespace, props.rules) : undefined;
+    if (rules !== undefined) this.#spec.rules = rules;
     validateAtSynth(this);
   }
 

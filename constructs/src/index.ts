@@ -11,7 +11,7 @@ export { duration } from "./duration.ts";
 export { EnvoyFilter } from "./envoy-filter.ts";
 export { FilterConfig } from "./filter-config.ts";
 export { Filter, type HeaderChanges } from "./filter.ts";
-export { acknowledge, type CheckSettings } from "./findings.ts";
+export { acknowledge } from "./findings.ts";
 export { Gateway, type GatewayOptions } from "./gateway.ts";
 export { GatewayClass, type GatewayClassOptions } from "./gateway-class.ts";
 export { GrpcRoute, type GrpcRouteOptions, type GrpcRule } from "./grpc-route.ts";
@@ -27,6 +27,7 @@ export { grant, ReferenceGrant, type ReferenceGrantOptions } from "./reference-g
 export type { LocalReference } from "./references.ts";
 export type { Parent, RouteOptions, RuleOptions } from "./route.ts";
 export { ServicePolicy, type ServicePolicyOptions } from "./service-policy.ts";
+export { type CheckSettings, setCluster } from "./settings.ts";
 export type { NamedObject } from "./shapes.ts";
 export type { CommonOptions } from "./spec.ts";
 export { TcpRoute, type TcpRouteOptions } from "./tcp-route.ts";

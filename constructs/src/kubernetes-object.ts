@@ -1,9 +1,11 @@
 import { findKind, groupOf } from "@gatewright/crd-types";
 import { ApiObject, type ApiObjectMetadata, JsonPatch, Lazy } from "cdk8s";
 import { Construct } from "constructs";
+import { writeBeforeTargets } from "./guard-order.ts";
 import { knownOptions } from "./options.ts";
 import { dropOwnPorts } from "./own-ports.ts";
 import { type Resolution, resolve } from "./resolve.ts";
+import { settingsKey } from "./settings.ts";
 import type { Referable, Struct } from "./shapes.ts";
 
 /** The fields that an author sets: all but those that the construct or the cluster fills in. */
@@ -12,9 +14,6 @@ export type ObjectProps<Manifest> = Omit<Manifest, "apiVersion" | "kind" | "meta
 };
 
 type Identity<Kind extends string = string> = { readonly apiVersion: string; readonly kind: Kind };
-
-/** The context key with which an app describes its cluster. The value `false` disables the checks. */
-export const settingsKey = "gatewright.dev/check";
 
 const resolvers = new WeakMap<object, () => Resolution>();
 const unnamed = new WeakSet<object>();
@@ -26,9 +25,9 @@ export function watchObjects(watcher: (object: ApiObject) => void): void {
   onCreate = watcher;
 }
 
-/** The references that an object has now, and their problems. */
-export const resolutionOf = (object: object): Omit<Resolution, "value"> =>
-  resolvers.get(object)?.() ?? { problems: [], uses: [] };
+/** The spec that an object has now, with its references and their problems. */
+export const resolutionOf = (object: object): Resolution =>
+  resolvers.get(object)?.() ?? { value: undefined, problems: [], uses: [] };
 
 /** Whether the object's name comes from its place in the tree of constructs. */
 export const hasGeneratedName = (object: object): boolean => unnamed.has(object);
@@ -86,6 +85,9 @@ export abstract class KubernetesObject<
     if (resolveSpec !== undefined) {
       resolvers.set(this, resolveSpec);
       this.node.addValidation({ validate: () => errorsOf(this) });
+      // cdk8s has no other hook between the app's last change and the sorting of its objects.
+      if (kind === "HTTPFilter" || kind === "TrafficExtension")
+        this.node.addValidation({ validate: () => (writeBeforeTargets(this, resolveSpec()), []) });
     }
     // cdk8s applies a chart's namespace to all its objects, so it must be removed from cluster-scoped ones.
     const isMisplaced = this.chart.namespace !== undefined && props.metadata?.namespace === undefined;

@@ -2,7 +2,7 @@ import type { TLSParameters } from "@gatewright/crd-types/config/v1";
 import type { Listener as ApiListener, SecretObjectReference } from "@gatewright/crd-types/gateway/v1";
 import { Chart } from "cdk8s";
 import * as inputs from "./generated/inputs/gateway/v1.ts";
-import { knownOptions, requireList } from "./options.ts";
+import { knownOptions, listOf, requireList, whenKnown } from "./options.ts";
 import { withKind } from "./origins.ts";
 import { requireKind, seenFrom } from "./references.ts";
 import { toPlain } from "./resolve.ts";
@@ -23,10 +23,10 @@ export type ListenerOptions = {
    */
   readonly allowedRoutes?: NonNullable<ApiListener["allowedRoutes"]>;
   /**
-   * The charts or Namespaces whose routes may attach. It is a short form of `allowedRoutes.namespaces`, so it admits no
+   * The charts, Namespaces or names of namespaces whose routes may attach. It is a short form of `allowedRoutes.namespaces`, so it admits no
    * other namespace, not even the Gateway's.
    */
-  readonly admit?: readonly (Chart | Referable<"Namespace">)[];
+  readonly admit?: readonly (Chart | Referable<"Namespace"> | string)[];
 };
 
 type HttpOptions = ListenerOptions & {
@@ -85,11 +85,15 @@ type Ended = {
 const endsTls = (certificates: Ended["certificates"], options: ListenerTlsOptions | undefined) => ({
   tls: {
     ...(options && { options: optionsOf(options) }),
-    certificateRefs: [...requireList("certificates", certificates)],
+    certificateRefs: listOf("certificates", certificates),
   },
 });
 
 function namespaceOf(caller: string, admitted: NonNullable<ListenerOptions["admit"]>[number]): string {
+  if (typeof admitted === "string") {
+    if (/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$|[$#]\{/.test(admitted)) return admitted;
+    throw new TypeError(`${caller}: admit: "${admitted}" is no name of a namespace`);
+  }
   if (!Chart.isChart(admitted)) return requireKind(`${caller}: admit`, admitted, ["Namespace"]).name;
   if (admitted.namespace !== undefined) return admitted.namespace;
   throw new TypeError(`${caller}: admit: the chart ${admitted.node.path} has no namespace; give it one`);
@@ -99,8 +103,10 @@ function namespaceOf(caller: string, admitted: NonNullable<ListenerOptions["admi
 function admitting(caller: string, { admit = [], allowedRoutes }: ListenerOptions) {
   if (allowedRoutes?.namespaces !== undefined)
     throw new TypeError(`${caller}: set either admit or allowedRoutes.namespaces`);
-  const values = [...new Set(requireList("admit", admit).map((each) => namespaceOf(caller, each)))];
-  if (values.length === 0) throw new TypeError(`${caller}: admit needs at least one chart`);
+  const values = whenKnown(admit, (all) => {
+    if (requireList("admit", all).length === 0) throw new TypeError(`${caller}: admit needs at least one chart`);
+    return [...new Set(listOf("admit", all, (each) => namespaceOf(caller, each)))];
+  });
   const selector = { matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "In", values }] } as const;
   return { ...allowedRoutes, namespaces: { from: "Selector", selector } } as const;
 }
@@ -110,7 +116,9 @@ function create(caller: string, options: Omit<ListenerInput, "filters"> & HttpOp
   return toPlain<ListenerInput, Listener>(caller, inputs.Listener, {
     ...listener,
     ...(admit !== undefined && { allowedRoutes: admitting(caller, options) }),
-    ...(filters !== undefined && { filters: Symbol.iterator in filters ? { requests: filters } : filters }),
+    ...(filters !== undefined && {
+      filters: whenKnown(filters, (given) => (Symbol.iterator in given ? { requests: given } : given)),
+    }),
   });
 }
 
@@ -145,14 +153,17 @@ export const Listener = {
 
 /** Builds the listeners of a Gateway or ListenerSet in `namespace`. */
 export function listenersOf(namespace: string | undefined, listeners: Readonly<Record<string, ListenerInput>>) {
-  if (Array.isArray(listeners))
-    throw new TypeError("the option listeners needs their names, as in { http: Listener.http() }");
-  return Object.entries(listeners).map(([name, listener]) => listenerOf(namespace, name, listener));
+  return whenKnown(listeners, (named) => {
+    if (Array.isArray(named))
+      throw new TypeError("the option listeners needs their names, as in { http: Listener.http() }");
+    return Object.entries(named).map(([name, each]) => whenKnown(each, (known) => listenerOf(namespace, name, known)));
+  });
 }
 
 /** Builds a listener of a Gateway or ListenerSet in `namespace`. */
 export function listenerOf(namespace: string | undefined, name: string, listener: ListenerInput): inputs.Listener {
-  const certificateRefs = listener.tls?.certificateRefs?.map((reference) => seenFrom(namespace, reference));
+  const stated = listener.tls?.certificateRefs;
+  const certificateRefs = stated && listOf("certificates", stated, (reference) => seenFrom(namespace, reference));
   return {
     name,
     ...listener,

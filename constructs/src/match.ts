@@ -25,7 +25,8 @@ function match(options: MatchOptions, path?: NonNullable<HTTPRouteMatch["path"]>
     ...(path !== undefined && { path }),
     ...(headers !== undefined && { headers: named(headers) }),
     ...(queryParams !== undefined && { queryParams: named(queryParams) }),
-    ...(method !== undefined && { method }),
+    // An undefined method stays, because it is a mistake if the match becomes an exception of a filter.
+    ...("method" in options && Object.fromEntries([["method", method]])),
   };
 }
 

@@ -1,25 +1,25 @@
 // Tells the references to objects outside of the app that are meant so from those that are mistakes.
-import type { CheckOptions } from "@gatewright/check";
+import type { ObjectId } from "@gatewright/check";
 import type { ApiObject } from "cdk8s";
 import { resolutionOf } from "./kubernetes-object.ts";
 import { type Manifest, ownerOf, productOf } from "./origins.ts";
 import type { Use } from "./resolve.ts";
+import { type Cluster, clusterNameOf } from "./settings.ts";
 
 /**
  * The objects that the cluster will have although the app does not define them: those that controllers create for the
- * app's objects and, unless the app is complete, those that its author has declared by `fromName` and the like.
+ * app's objects and, unless the app is complete, those that its author has declared by `fromName` and the like,
+ * or by a construct of another app.
  */
-export function existingOf(
-  objects: readonly ApiObject[],
-  manifests: readonly Manifest[],
-  isComplete: boolean,
-): NonNullable<CheckOptions["existing"]> {
+export function existingOf({ root, objects, settings }: Cluster, manifests: readonly Manifest[]): readonly ObjectId[] {
+  const { isComplete = false, defaultNamespace = "default" } = settings;
   const products = manifests.flatMap((manifest) => productOf(manifest) ?? []);
+  const isMeant = (use: Use) => use.origin?.object !== undefined || likelyMeant(use, objects) === undefined;
   const declared = objects
     .flatMap((object) => resolutionOf(object).uses)
-    .filter(({ origin }) => origin !== undefined && origin.object === undefined)
-    .filter((use) => (isComplete ? isProduct(use) : isProduct(use) || likelyMeant(use, objects) === undefined));
-  return [...products, ...declared].map(({ kind, name, namespace = "default" }) => ({ kind, namespace, name }));
+    .filter(({ origin }) => origin !== undefined && origin.object?.node.root !== root)
+    .filter((use) => isProduct(use) || (!isComplete && isMeant(use)));
+  return [...products, ...declared].map(({ kind, name, namespace = defaultNamespace }) => ({ kind, namespace, name }));
 }
 
 const isProduct = ({ origin }: Use): boolean => origin?.isProduct === true;
@@ -43,21 +43,30 @@ function isSlip(one: string, other: string): boolean {
   return /[a-z]/.test(first) && [second + rest, second + first + rest].includes(short.slice(at));
 }
 
+/** The reference of the object that this field belongs to. */
+export const useAt = (object: ApiObject, field: string): Use | undefined =>
+  resolutionOf(object).uses.findLast((each) => `${field}.`.startsWith(`${each.field}.`));
+
 /** What to do about a reference, in this field of the object, to an object that the app does not define. */
 export function hintForMissing(
   object: ApiObject,
   field: string,
-  objects: readonly ApiObject[],
-  { isComplete = false }: CheckOptions,
+  { root, objects, settings: { isComplete = false } }: Cluster,
 ): string | undefined {
-  const use = resolutionOf(object).uses.findLast((each) => `${field}.`.startsWith(`${each.field}.`));
+  const use = useAt(object, field);
   if (use === undefined) return undefined;
   const meant = use.origin?.object ?? likelyMeant(use, objects);
   if (meant !== undefined) {
-    const { name, metadata } = meant;
+    const { path } = ownerOf(meant).node;
+    if (meant.node.root !== root) return `${path} is in another app; add that app to the setting \`surroundings\``;
+    if (!objects.includes(meant)) return `${path} goes only to the cluster ${clusterNameOf(meant)}`;
+    const { metadata }: Manifest = meant.toJson();
+    const { name } = metadata;
+    if (name !== meant.name || metadata.namespace !== meant.metadata.namespace)
+      return `a patch renames or moves ${path}, and references do not follow patches; set its metadata instead`;
     const place =
       metadata.namespace === undefined ? "whose chart has no namespace" : `in namespace ${metadata.namespace}`;
-    const what = `${ownerOf(meant).node.path} is the ${use.kind} ${name}, ${place}`;
+    const what = `${path} is the ${use.kind} ${name}, ${place}`;
     return use.origin?.object === undefined ? `${what}; if you mean it, pass the construct` : what;
   }
   const construct = use.kind.replace(/^[A-Z]{3,}(?=[A-Z][a-z])/, (run) => run.charAt(0) + run.slice(1).toLowerCase());

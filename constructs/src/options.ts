@@ -1,5 +1,6 @@
 // Rejects unknown options. In JavaScript no compiler notices a misspelt one, and a route could then lack its hosts or
 // its guard.
+import { Lazy } from "cdk8s";
 
 const namesIn = (options: object): readonly string[] =>
   Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]));
@@ -33,4 +34,34 @@ export function requireList<Item>(option: string, list: readonly Item[]): readon
   const gap = list.findIndex((item) => item === undefined || item === null);
   if (gap !== -1) throw new TypeError(`${option}[${gap}] is ${list[gap]}`);
   return list;
+}
+
+/** Whether cdk8s asks for the value only at synthesis: it is a `Lazy`, or a token with a method `resolve`. */
+export const isLate = (value: unknown): value is Lazy | { readonly resolve: () => unknown } =>
+  value instanceof Lazy ||
+  (typeof value === "object" && value !== null && "resolve" in value && typeof value.resolve === "function");
+
+/** What a late value is now. Other values are returned as they are. */
+export const produced = (value: unknown): unknown =>
+  isLate(value) ? produced(value instanceof Lazy ? value.produce() : value.resolve()) : value;
+
+/** Applies `convert` to a value: at once, or at synthesis if the value is late. */
+export function whenKnown<Given, Result>(value: Given, convert: (value: Given) => Result): Result {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a late value stands for a value of its own type.
+  return isLate(value) ? Lazy.any({ produce: () => convert(produced(value) as Given) }) : convert(value);
+}
+
+/** A copy of the list that an option has. The list and its items may be late. */
+export function listOf<Item>(option: string, list: readonly Item[]): readonly Item[];
+export function listOf<Item, Result>(
+  option: string,
+  list: readonly Item[],
+  convert: (item: Item) => Result,
+): readonly Result[];
+export function listOf(
+  option: string,
+  list: readonly unknown[],
+  convert = (item: unknown) => item,
+): readonly unknown[] {
+  return whenKnown(list, (items) => requireList(option, items).map((item) => whenKnown(item, convert)));
 }

@@ -38,12 +38,16 @@ export function ownerOf(object: ApiObject): Construct & NamedObject {
   return isNamedObject(scope) && scope.node.defaultChild === object && !ApiObject.isApiObject(scope) ? scope : object;
 }
 
-/** The fields of other projects' objects that `productOf` reads. */
+/** An object, with the fields of other projects' objects that `productOf` reads. */
 export type Manifest = {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly namespace?: string };
-  readonly spec?: { readonly secretName?: string; readonly target?: { readonly name?: string } };
+  readonly spec?: {
+    readonly secretName?: string;
+    readonly target?: { readonly name?: string };
+    readonly [field: string]: unknown;
+  };
 };
 
 /** Kinds whose controllers create an object that references can name, with the kind of that object. */
@@ -91,6 +95,10 @@ function namespaceOf(object: NamedObject & Subject): string | undefined {
       );
   return object.metadata === undefined ? object.toSubjectConfiguration?.().namespace : object.metadata.namespace;
 }
+
+/** Whether a kind is neither of Kubernetes, nor one that we know. */
+export const isOfOtherProject = (group: string, kind: string): boolean =>
+  group.includes(".") && !/(\.k8s\.io|aether\.io)$/.test(group) && findKindInGroup(group, kind) === undefined;
 
 /** Says why the object is not of one of these kinds, or returns undefined if it is. */
 export function wrongKind({ group, kind, name, object }: Origin, kinds: readonly string[]): string | undefined {

@@ -3,7 +3,7 @@ import { Construct } from "constructs";
 import * as api from "./generated/reference-grant.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
 import { resolutionOf } from "./kubernetes-object.ts";
-import { knownOptions, requireList } from "./options.ts";
+import { knownOptions, listOf } from "./options.ts";
 import { apiObjectOf, type Origin } from "./origins.ts";
 import { backendKinds, requireKind } from "./references.ts";
 import type { NamedObject } from "./shapes.ts";
@@ -23,8 +23,8 @@ export class ReferenceGrant extends api.ReferenceGrant {
   constructor(scope: Construct, id: string, props: ReferenceGrantOptions | api.ReferenceGrantInput) {
     requireKnown<ReferenceGrantOptions>(pathOf(scope, id), props, ["from", "to"]);
     const object = objectOf<inputs.ReferenceGrantSpec, ReferenceGrantOptions>(props, ({ from, to }) => ({
-      from: [...requireList("from", from)],
-      to: [...requireList("to", to)],
+      from: listOf("from", from),
+      to: listOf("to", to),
     }));
     super(scope, id, object);
     validateAtSynth(this);

@@ -1,14 +1,22 @@
 // Turns an input into the values of the API: constructs into references, Durations and Sizes into text or numbers. The
 // generated shapes say where those can be. A value without any is returned as it is, not copied.
-import { Duration, Lazy, Size } from "cdk8s";
+import { Duration, Size } from "cdk8s";
 import { Construct } from "constructs";
 import { duration } from "./duration.ts";
-import { isNamedObject, type Origin, originOf, originOfReference, withOrigin, wrongKind } from "./origins.ts";
-import { firstPortOf, portProblem } from "./ports.ts";
+import { type Fields, isFields } from "./json.ts";
+import { isLate, produced } from "./options.ts";
+import {
+  isNamedObject,
+  isOfOtherProject,
+  type Origin,
+  originOf,
+  originOfReference,
+  withOrigin,
+  wrongKind,
+} from "./origins.ts";
+import { firstPortOf, portProblem, portsOf } from "./ports.ts";
 import { portlessKinds } from "./references.ts";
 import type { NamedObject, ReferenceShape, Shape, Struct } from "./shapes.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 export type Problem = {
   readonly severity: "error" | "warning";
@@ -56,14 +64,12 @@ export function toPlain<Input, Plain>(caller: string, shape: Struct<Input, Plain
   return value as Plain;
 }
 
-const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null;
-
 function fail({ problems }: Context, field: string, message: string): void {
   problems.push({ severity: "error", field, rule: "construct", message });
 }
 
 function resolveValue(shape: Shape, value: unknown, field: string, context: Context): unknown {
-  if (value instanceof Lazy) return context.owner ? resolveValue(shape, value.produce(), field, context) : value;
+  if (isLate(value)) return context.owner ? resolveValue(shape, produced(value), field, context) : value;
   if (Array.isArray(value)) {
     const items = value.map((item, index) => resolveValue(shape, item, `${field}[${index}]`, context));
     return items.every((item, index) => item === value[index]) ? value : items;
@@ -111,7 +117,10 @@ function resolveStruct(shape: Struct<unknown, unknown>, value: Fields, field: st
   if (!isNamedObject(value))
     return resolveFields((name) => (Object.hasOwn(fields, name) ? fields[name] : undefined), value, field, context);
   if (members.length === 0) return value;
-  const member = members.find(({ kinds }) => kinds.includes(value.kind));
+  const isOfOther = isOfOtherProject(value.apiGroup, value.kind);
+  const member = members.find(
+    ({ type, kinds }) => kinds.includes(value.kind) || (isOfOther && type === "ExtensionRef"),
+  );
   if (member !== undefined) return resolveStruct(shape, { type: member.type, [member.field]: value }, field, context);
   const kinds = members.flatMap((each) => each.kinds);
   fail(context, field, wrongKind(originOf(value), kinds) ?? "");
@@ -135,7 +144,13 @@ function resolveReference(shape: ReferenceShape, value: Fields, field: string, c
   else if (isNamedObject(name)) reference = referenceTo(shape, name, others, field, context);
   const origin = originOfReference(reference);
   const isRelative = relative.has(reference);
-  const isFree = context.owner?.takesAnyKind === true && shape.has.includes("kind");
+  // Another controller may serve the object, and know the kinds of its own project. The checks find out which does.
+  const mayBeForOther =
+    origin !== undefined &&
+    !shape.kinds?.includes(origin.kind) &&
+    isOfOtherProject(origin.group, origin.kind) &&
+    /^spec\.(rules|infrastructure|parametersRef)/.test(field);
+  const isFree = (context.owner?.takesAnyKind === true || mayBeForOther) && shape.has.includes("kind");
   const wrong = origin && shape.kinds && !isFree ? wrongKind(origin, shape.kinds) : undefined;
   if (wrong !== undefined) {
     fail(context, field, wrong);
@@ -175,6 +190,7 @@ function identityOf({ has, needs, defaultKind }: ReferenceShape, origin: Origin)
 
 function portOf({ port: form, needs }: ReferenceShape, origin: Origin): Fields {
   if (form === undefined || portlessKinds.includes(origin.kind)) return {};
+  if (isOfOtherProject(origin.group, origin.kind) && portsOf(origin).length === 0) return {};
   // An XBackend has one port. The Gateway API forbids references to repeat it, and some of our kinds demand that.
   if (origin.kind === "XBackend" && !needs.includes("port")) return {};
   const port = firstPortOf(origin);
@@ -190,7 +206,8 @@ function placeReference(shape: ReferenceShape, given: Fields, field: string, con
   if (origin !== undefined && !shape.has.includes("namespace")) {
     reference = { ...identityOf(shape, origin), ...local };
     // The Envoys of a MeshConfig run in the namespaces of their Gateways, and find their Secrets and volumes there.
-    if ((origin.namespace ?? here) !== here && !field.startsWith("spec.proxy."))
+    // If the owner has no namespace, only the checks know to which one it is applied.
+    if (here !== undefined && (origin.namespace ?? here) !== here && !field.startsWith("spec.proxy."))
       fail(
         context,
         field,

@@ -1,7 +1,8 @@
 // Shared code of the route constructs.
 import type { CommonRouteSpec, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { ServiceLike } from "./backend.ts";
-import { rejectField, requireList } from "./options.ts";
+import { isLate, listOf, rejectField } from "./options.ts";
+import { isNamedObject } from "./origins.ts";
 import { seenFrom } from "./references.ts";
 import type { NamedObject, Reference } from "./shapes.ts";
 import type { CommonOptions } from "./spec.ts";
@@ -32,29 +33,60 @@ export type RuleOptions<Rule extends { readonly backendRefs?: readonly object[] 
 export type Backends<Rule extends { readonly backendRefs?: readonly object[] }> = readonly (
   | ServiceLike
   | NonNullable<Rule["backendRefs"]>[number]
+  | WithService<NonNullable<Rule["backendRefs"]>[number]>
 )[];
+
+/** `{ service, weight }` is the same as `{ name: service, weight }`. */
+type WithService<Backend> = Backend extends { readonly name: string; readonly weight?: number }
+  ? "weight" extends keyof Backend
+    ? Omit<Backend, "name" | "group" | "kind" | "namespace"> & { readonly service: ServiceLike }
+    : never
+  : never;
 
 /** The options that `attachmentOf` reads. */
 export const attachmentOptions = ["parents", "useDefaultGateways"] as const;
 
 /** Builds the fields that attach a route in `namespace`. */
 export const attachmentOf = (namespace: string | undefined, { parents, useDefaultGateways }: RouteOptions) => ({
-  parentRefs: referencesFrom(namespace, "parents", parents),
+  parentRefs: listOf("parents", parents, (parent) => seenFrom(namespace, parent)),
   ...(useDefaultGateways !== undefined && { useDefaultGateways }),
 });
+
+type Given<Backend, Rule> = Rule & { readonly backends?: readonly Backend[] };
 
 /** Builds a rule of a route in `namespace`. */
 export const ruleOf = <Backend extends object, Rule>(
   namespace: string | undefined,
-  { backends, ...rule }: Rule & { readonly backends?: readonly Backend[] },
+  { backends, ...rule }: Given<Backend, Rule>,
 ) => {
   if (backends !== undefined) rejectField("a rule", rule, "backendRefs", "backends");
-  return { ...rule, ...(backends !== undefined && { backendRefs: referencesFrom(namespace, "backends", backends) }) };
+  return { ...rule, ...(backends !== undefined && { backendRefs: backendsOf(namespace, backends) }) };
 };
 
-/** The references of the list `option`, as an object in `namespace` has them. */
-export const referencesFrom = <Item extends object>(
+/** Builds the option `rules`. An empty list gives none, so that the API's default applies. */
+export const rulesOf = <Backend extends object, Rule>(
   namespace: string | undefined,
-  option: string,
-  references: readonly Item[],
-): readonly Item[] => requireList(option, references).map((reference) => seenFrom(namespace, reference));
+  rules: readonly Given<Backend, Rule>[] = [],
+) =>
+  isLate(rules) || rules.length !== 0
+    ? listOf("rules", rules, (rule) => ruleOf<Backend, Rule>(namespace, rule))
+    : undefined;
+
+/** Builds the option `backends` of a route in `namespace`. */
+export const backendsOf = <Backend extends object>(
+  namespace: string | undefined,
+  backends: readonly Backend[],
+): readonly ByName<Backend>[] => listOf("backends", backends, (backend) => seenFrom(namespace, withName(backend)));
+
+type ByName<Backend> = Exclude<Backend, { readonly service: unknown }>;
+
+function withName<Backend extends object>(backend: Backend): ByName<Backend> {
+  let reference: object = backend;
+  if (typeof backend === "object" && "service" in backend && !isNamedObject(backend)) {
+    rejectField("a backend", backend, "name", "either name or service");
+    const { service, ...others } = backend;
+    reference = { name: service, ...others };
+  }
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- every reference takes a construct as its name.
+  return reference as ByName<Backend>;
+}

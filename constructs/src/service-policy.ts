@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import * as api from "./generated/service-policy.ts";
 import type * as inputs from "./generated/inputs/config/v1.ts";
-import { rejectField, requireList } from "./options.ts";
+import { rejectField, listOf } from "./options.ts";
 import type { Targets } from "./references.ts";
 import { type CommonOptions, objectOf, pathOf } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
@@ -14,7 +14,7 @@ export type ServicePolicyOptions = CommonOptions &
 
 function specOf(options: ServicePolicyOptions): inputs.ServicePolicySpec {
   const { metadata: _, targets, ...settings } = options;
-  return { targetRefs: [...requireList("targets", targets)], ...settings };
+  return { targetRefs: listOf("targets", targets), ...settings };
 }
 
 /** Load balancing, health checks, outlier detection, circuit breakers, load shedding, failover and mTLS of Services. */

@@ -1,34 +1,24 @@
 // Finds the rules that take requests away from the guard of another namespace's rule.
 import { type CheckOptions, type Exposure, exposeObjects, type Finding } from "@gatewright/check";
-import type { Manifest } from "./origins.ts";
-
-type Targets = readonly { readonly kind?: string }[];
-type Spec = {
-  readonly hostnames?: readonly string[];
-  readonly rules?: unknown;
-  readonly targetRefs?: Targets;
-  readonly targetSelectors?: Targets;
-};
-type Rendered = {
-  readonly name: string;
-  readonly object: Omit<Manifest, "spec"> & { readonly spec?: Manifest["spec"] & Spec };
-};
-
-const namespaceOf = ({ object }: Rendered): string => object.metadata.namespace ?? "default";
+import { listAt, textAt } from "./json.ts";
+import { namespaceOf, type Rendered } from "./rendered.ts";
 
 const isRoute = ({ object }: Rendered): boolean => object.kind === "HTTPRoute" || object.kind === "GRPCRoute";
 
 /** Whether the object may give a rule a guard that the other rules of its listener lack. */
 function mayGuardRule(each: Rendered): boolean {
-  const { kind, spec } = each.object;
-  if (isRoute(each)) return /"type":"(ExtensionRef|ExternalAuth)"/.test(JSON.stringify(spec?.rules ?? []));
+  const { kind } = each.object;
+  if (isRoute(each))
+    return /"type":"(ExtensionRef|ExternalAuth)"/.test(JSON.stringify(listAt(each.object, "spec.rules")));
   if (kind !== "HTTPFilter" && kind !== "TrafficExtension") return false;
-  return [...(spec?.targetRefs ?? []), ...(spec?.targetSelectors ?? [])].some((target) => target.kind !== "Gateway");
+  return ["spec.targetRefs", "spec.targetSelectors"]
+    .flatMap((field) => listAt(each.object, field))
+    .some((target) => textAt(target, "kind") !== "Gateway");
 }
 
 /** A route without hostnames has those of its listeners, which may be any. */
 function mayShareHost(one: Rendered, other: Rendered): boolean {
-  const [own = [], others = []] = [one.object.spec?.hostnames, other.object.spec?.hostnames];
+  const [own, others] = [listAt(one.object, "spec.hostnames"), listAt(other.object, "spec.hostnames")];
   return own.length === 0 || others.length === 0 || own.some((host) => others.includes(host));
 }
 

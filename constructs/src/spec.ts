@@ -1,7 +1,7 @@
 // A construct accepts its own options or the fields of the Kubernetes object. Either way, its spec can be extended until synthesis.
 import type { ApiObjectMetadata } from "cdk8s";
 import type { Construct } from "constructs";
-import { knownOptions } from "./options.ts";
+import { knownOptions, whenKnown } from "./options.ts";
 
 /** Options that all constructs accept. */
 export type CommonOptions = {
@@ -52,7 +52,5 @@ export type Mutable<Spec> = { -readonly [Field in keyof Spec]: Spec[Field] };
 
 /** Appends to a copy, because the list may belong to the caller. */
 export function append<Item>(list: readonly Item[] | undefined, item: Item): readonly Item[] {
-  if (list !== undefined && !Array.isArray(list))
-    throw new TypeError("nothing can be added to a list that is made lazily");
-  return [...(list ?? []), item];
+  return whenKnown(list, (items) => [...(items ?? []), item]);
 }

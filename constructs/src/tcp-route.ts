@@ -2,7 +2,7 @@ import type { Construct } from "constructs";
 import * as api from "./generated/tcp-route.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
 import { placeOf } from "./references.ts";
-import { attachmentOf, attachmentOptions, type Backends, referencesFrom, type RouteOptions } from "./route.ts";
+import { attachmentOf, attachmentOptions, type Backends, backendsOf, type RouteOptions } from "./route.ts";
 import { objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
@@ -18,7 +18,7 @@ export class TcpRoute extends api.TcpRoute {
     const namespace = placeOf(scope, props.metadata);
     const object = objectOf<inputs.TCPRouteSpec, TcpRouteOptions>(props, ({ backends, ...options }) => ({
       ...attachmentOf(namespace, options),
-      rules: [{ backendRefs: referencesFrom(namespace, "backends", backends) }],
+      rules: [{ backendRefs: backendsOf(namespace, backends) }],
     }));
     super(scope, id, object);
     validateAtSynth(this);

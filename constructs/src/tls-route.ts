@@ -1,8 +1,9 @@
 import type { Construct } from "constructs";
 import * as api from "./generated/tls-route.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
+import { listOf } from "./options.ts";
 import { placeOf } from "./references.ts";
-import { attachmentOf, attachmentOptions, type Backends, referencesFrom, type RouteOptions } from "./route.ts";
+import { attachmentOf, attachmentOptions, type Backends, backendsOf, type RouteOptions } from "./route.ts";
 import { objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
@@ -20,8 +21,8 @@ export class TlsRoute extends api.TlsRoute {
     const namespace = placeOf(scope, props.metadata);
     const object = objectOf<inputs.TLSRouteSpec, TlsRouteOptions>(props, ({ hostnames, backends, ...options }) => ({
       ...attachmentOf(namespace, options),
-      hostnames: [...hostnames],
-      rules: [{ backendRefs: referencesFrom(namespace, "backends", backends) }],
+      hostnames: listOf("hostnames", hostnames),
+      rules: [{ backendRefs: backendsOf(namespace, backends) }],
     }));
     super(scope, id, object);
     validateAtSynth(this);

@@ -12,7 +12,7 @@ describe("TrafficExtension", () => {
     const gateway = gatewayIn(chart);
     new gw.TrafficExtension(chart, "script", { targets: [gateway], phase: "AUTHZ", lua });
     const targetRefs = [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: gateway.name }];
-    assert.deepEqual(Testing.synth(chart).at(-1).spec, { targetRefs, phase: "AUTHZ", lua });
+    assert.deepEqual(Testing.synth(chart)[0].spec, { targetRefs, phase: "AUTHZ", lua });
   });
 
   it("rejects a target in another namespace at synth", () => {

@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import * as api from "./generated/traffic-extension.ts";
 import type * as inputs from "./generated/inputs/extensions/v1alpha1.ts";
-import { rejectField, requireList } from "./options.ts";
+import { rejectField, listOf } from "./options.ts";
 import type { Targets } from "./references.ts";
 import { type CommonOptions, objectOf, pathOf } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
@@ -29,7 +29,7 @@ export class TrafficExtension extends api.TrafficExtension {
     if ("targets" in props) rejectField(pathOf(scope, id), props, "targetRefs", "targets");
     const object = objectOf<inputs.TrafficExtensionSpec, TrafficExtensionOptions>(props, ({ targets, ...spec }) => ({
       ...spec,
-      ...(targets !== undefined && { targetRefs: [...requireList("targets", targets)] }),
+      ...(targets !== undefined && { targetRefs: listOf("targets", targets) }),
     }));
     super(scope, id, object);
     validateAtSynth(this);

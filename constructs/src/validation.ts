@@ -1,8 +1,9 @@
 // Validates an app's objects at synthesis, as a cluster, Gatewright and Envoy would.
 import { App } from "cdk8s";
 import type { Construct, IConstruct } from "constructs";
-import { describeProblem, isAcknowledged, problemsOfApp, settingsOf } from "./findings.ts";
+import { describeProblem, reportOn } from "./findings.ts";
 import { watchObjects } from "./kubernetes-object.ts";
+import { clustersOf } from "./settings.ts";
 
 const apps = new WeakSet<IConstruct>();
 /** The apps that have a high-level construct. Errors fail only their synthesis. */
@@ -18,7 +19,7 @@ watchObjects((object) => {
 });
 
 /**
- * Makes the construct's app check its objects at synthesis. All objects of an app are checked together, and once,
+ * Makes the construct's app check its objects at synthesis. All objects of a cluster are checked together, and once,
  * however many constructs and charts it has.
  */
 export function validateAtSynth(construct: Construct): void {
@@ -65,27 +66,28 @@ function tryCheckAll(root: IConstruct, warned: Set<string>): void {
   try {
     checkAll(root, warned);
   } catch (error) {
-    warnOnce(`the app was not checked: ${error instanceof Error ? error.message : String(error)}`, warned);
+    printOnce(`warning: the app was not checked: ${error instanceof Error ? error.message : String(error)}`, warned);
   }
 }
 
-function warnOnce(text: string, warned: Set<string>): void {
-  if (!warned.has(text)) process.stderr.write(`warning: ${text}\n`);
+function printOnce(text: string, warned: Set<string>): void {
+  if (!warned.has(text)) process.stderr.write(`${text}\n`);
   warned.add(text);
 }
 
 function checkAll(root: IConstruct, warned: Set<string>): void {
-  const settings = settingsOf(root);
-  if (settings === false) return;
+  const clusters = clustersOf(root).filter(({ isChecked }) => isChecked);
   for (const construct of root.node.findAll()) problems.get(construct)?.splice(0);
+  if (clusters.length === 0) return;
+  const report = reportOn(clusters);
   // The validation of each object reports what is wrong with its references.
-  for (const found of problemsOfApp(root, settings).filter(({ rule }) => rule !== "construct")) {
-    const problem = enforced.has(root) ? found : { ...found, severity: "warning" as const };
-    if (isAcknowledged(problem)) continue;
+  for (const problem of report.problems.filter(({ rule }) => rule !== "construct")) {
     const text = describeProblem(problem);
-    if (problem.severity === "error" || settings.strict === true) problemsOf(problem.construct).push(text);
-    else warnOnce(`[${problem.construct.node.path}] ${text}`, warned);
+    if ((problem.severity === "error" && enforced.has(root)) || problem.isStrict)
+      problemsOf(problem.construct).push(text);
+    else printOnce(`warning: [${problem.construct.node.path}] ${text}`, warned);
   }
+  for (const note of report.notes) printOnce(`note: ${note}`, warned);
 }
 
 /** The list of errors that the construct's validation will return. The caller adds to it. */

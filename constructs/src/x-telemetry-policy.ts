@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import * as api from "./generated/x-telemetry-policy.ts";
 import type * as inputs from "./generated/inputs/gateway-x/v1alpha1.ts";
-import { requireList } from "./options.ts";
+import { listOf } from "./options.ts";
 import type { Targets } from "./references.ts";
 import { type CommonOptions, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
@@ -13,7 +13,7 @@ export type XTelemetryPolicyOptions = CommonOptions &
   };
 
 const specOf = ({ targets, ...settings }: XTelemetryPolicyOptions): inputs.TelemetryPolicySpec => ({
-  targetRefs: [...requireList("targets", targets)],
+  targetRefs: listOf("targets", targets),
   ...settings,
 });
 

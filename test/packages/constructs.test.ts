@@ -108,6 +108,7 @@ const uses: Readonly<Record<string, Use>> = {
     return gw.grant({ from: route({ backends: [other] }), to: other });
   },
   acknowledge: ({ route }) => gw.acknowledge(route({}), "no-backend"),
+  setCluster: ({ chart, route, service }) => [gw.setCluster(chart, "staging"), route({ backends: [service] })],
   duration: ({ route, service }) =>
     route({ backends: [service], timeouts: { request: gw.duration(Duration.seconds(90)) } }),
 

@@ -338,6 +338,32 @@ describe("packages that are installed from tarballs", function () {
     assert.match(readFileSync(path.join(project, "dist/shop.k8s.yaml"), "utf8"), /^kind: HTTPRoute$/m);
   });
 
+  it("run the programs of docs/guides/typescript-teams.md", async () => {
+    const own = mkdtempSync(path.join(project, "teams-"));
+    const names = (await blocksIn("docs/guides/typescript-teams.md")).map(({ marks, text }) => {
+      const name = marks.find((mark) => mark.startsWith("save="))?.slice("save=".length) ?? "";
+      writeFileSync(path.join(own, name), text);
+      return name;
+    });
+    writeFileSync(path.join(own, "all.ts"), names.map((name) => `import "./${path.parse(name).name}";`).join("\n"));
+    run(path.join(project, "node_modules/.bin/ts-node"), ["all.ts"], own);
+    assert.deepEqual(readdirSync(path.join(own, "dist")), ["late", "migration", "platform", "shop", "stages"]);
+  });
+
+  it("load the checks only for an app that has them on", () => {
+    const script = `
+      const { App, Chart } = require("cdk8s");
+      const gw = require("@gatewright/constructs");
+      for (const settings of [false, {}]) {
+        const app = new App();
+        app.node.setContext("gatewright.dev/check", settings);
+        new gw.Gateway(new Chart(app, "edge"), "web", { listeners: { http: gw.Listener.http() } });
+        app.synthYaml();
+        console.log(Object.keys(require.cache).some((file) => file.endsWith("check/dist/engine.js")));
+      }`;
+    assert.equal(run(process.execPath, ["--eval", script]), "false\ntrue\n");
+  });
+
   it("run the example of a shop", () => {
     copyFileSync(path.join(root, "constructs/examples/shop.ts"), path.join(project, "shop.ts"));
     tool("ts-node", "shop.ts");

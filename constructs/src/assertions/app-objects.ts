@@ -3,6 +3,7 @@ import type { ObjectId } from "@gatewright/check";
 import { kinds } from "@gatewright/crd-types";
 import type { ApiObject } from "cdk8s";
 import { originOf, ownerOf } from "../origins.ts";
+import type { Rendered } from "../rendered.ts";
 import type { NamedObject } from "../shapes.ts";
 
 export type AppObjects = {
@@ -10,11 +11,19 @@ export type AppObjects = {
   readonly find: (id: ObjectId) => NamedObject;
 };
 
-export function indexObjects(all: readonly ApiObject[]): AppObjects {
+export function indexObjects(all: readonly ApiObject[], rendered: readonly Rendered[]): AppObjects {
   const keyOf = (kind: string, namespace: string | undefined, name: string) =>
     `${kind} ${namespace ?? "default"}/${name}`;
+  // The checks may know an object by another name or namespace than its construct has, such as a placeholder's value.
+  const checked = new Map(rendered.map(({ name, object }) => [name, object.metadata]));
   const known = new Map<string, NamedObject>(
-    all.map((object) => [keyOf(object.kind, object.metadata.namespace, object.name), ownerOf(object)]),
+    all.map((object) => {
+      const { namespace, name } = checked.get(object.node.path) ?? {
+        namespace: object.metadata.namespace,
+        name: object.name,
+      };
+      return [keyOf(object.kind, namespace, name), ownerOf(object)];
+    }),
   );
   const groupOf = (kind: string) => Object.values(kinds).find((each) => each.kind === kind)?.group ?? "";
   return {
@@ -32,12 +41,13 @@ export function isSame(expected: NamedObject, actual: NamedObject | undefined): 
   return one.kind === other.kind && one.name === other.name && namespaces[0] === namespaces[1];
 }
 
-/** Throws if the object is a construct of another app, and this app has its own of that name. */
+/** Throws if the object is a construct of another app or cluster, and this one has its own of that name. */
 export function rejectNamesake(expected: NamedObject, { find }: AppObjects): void {
   const { kind, name, namespace = "default", object } = originOf(expected);
   const own = object && originOf(find({ kind, name, namespace })).object;
-  if (own && own.node.root !== object?.node.root)
-    throw new TypeError(`expect: ${describeObject(expected)} is a construct of another app than that of Routing.of`);
+  if (!own || own === object) return;
+  const place = own.node.root === object?.node.root ? "cluster" : "app";
+  throw new TypeError(`expect: ${describeObject(expected)} is a construct of another ${place} than that of Routing.of`);
 }
 
 /** Names an object in messages: by its construct's path, or else by its kind and name. */

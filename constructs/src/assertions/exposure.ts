@@ -5,10 +5,11 @@ import { renderValidApp } from "./valid-app.ts";
 
 /** Every host, path and port that an app serves, with its backends and guards, as `gatewright exposure` lists them. */
 export class Exposure {
-  /** The exposure of the whole app that `scope` is in, as the app is now. Throws if the app has errors. */
+  /** The exposure of the whole cluster that `scope` goes to, as the app is now. Throws if the app has errors there. */
   static of(scope: IConstruct): Exposure {
-    const { rendered, options } = renderValidApp("Exposure.of", scope);
-    return new Exposure((allowed) => exposeObjects(rendered, { ...options, ...(allowed && { allowed }) }));
+    const { rendered, options, assumptions } = renderValidApp("Exposure.of", scope);
+    const ask: Exposure["ask"] = (allowed) => exposeObjects(rendered, { ...options, ...(allowed && { allowed }) });
+    return new Exposure(ask, assumptions());
   }
 
   /** One line for each class of requests, with its `url`, `rule`, `backends` and `guards`. */
@@ -19,15 +20,18 @@ export class Exposure {
   readonly sharedHosts: Answer["sharedHosts"];
   /** The table, as `gatewright exposure` prints it. */
   readonly text: string;
+  /** What is taken for granted, because the app and its surroundings do not say it. */
+  readonly assumptions: readonly string[];
 
   private readonly ask: (allowed?: readonly Allowed[]) => Answer;
 
-  private constructor(ask: Exposure["ask"]) {
+  private constructor(ask: Exposure["ask"], assumptions: readonly string[] = []) {
     const { lines, partlyGuarded, sharedHosts, text } = ask();
     this.lines = lines;
     this.partlyGuarded = partlyGuarded;
     this.sharedHosts = sharedHosts;
     this.text = text;
+    this.assumptions = assumptions;
     this.ask = ask;
   }
 

@@ -1,7 +1,8 @@
 import { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
-import { problemsOfApp, settingsOf } from "../findings.ts";
+import { reportOn } from "../findings.ts";
 import { ownerOf } from "../origins.ts";
+import { clustersOf } from "../settings.ts";
 
 /** An error or a warning of synthesis. */
 export type Finding = {
@@ -23,12 +24,11 @@ export const Findings = {
    * acknowledged. The whole app is checked, even if it has switched the checks off.
    */
   of: (scope: IConstruct): readonly Finding[] => {
-    const { root } = scope.node;
-    return problemsOfApp(root, settingsOf(root) || {})
-      .filter(({ construct }) => construct.node.scopes.includes(scope))
-      .map(({ construct: object, ...problem }) => {
+    return reportOn(clustersOf(scope.node.root))
+      .problems.filter(({ construct }) => construct.node.scopes.includes(scope))
+      .map(({ construct: object, severity, field, rule, message }) => {
         const construct = ApiObject.isApiObject(object) ? ownerOf(object) : object;
-        const finding = { ...problem, path: construct.node.path, construct };
+        const finding = { severity, field, rule, message, path: construct.node.path, construct };
         return Object.defineProperty(finding, "construct", { enumerable: false });
       });
   },

@@ -1,5 +1,7 @@
 import { type Change, type ChangeKind, type Diff, diffObjects } from "@gatewright/check";
 import type { IConstruct } from "constructs";
+import { examine } from "../examine.ts";
+import { manifestsIn } from "../surroundings.ts";
 import { renderValidApp } from "./valid-app.ts";
 
 const knownKinds: readonly ChangeKind[] = [
@@ -21,14 +23,17 @@ const isManifests = (version: IConstruct | readonly object[]): version is readon
 /** The requests that two versions of an app handle differently, as `gatewright diff` reports them. */
 export class RoutingDiff {
   /**
-   * Compares two apps. `before` can also be manifests, such as `Yaml.load` returns for the app's last output. Throws if
-   * an app has errors.
+   * Compares two apps, or two clusters of one app by a construct of each. `before` can also be manifests, such as
+   * `Yaml.load` returns for the last output, which get the surroundings and values of `after`. Throws if an app has errors.
    */
   static between(before: IConstruct | readonly object[], after: IConstruct): RoutingDiff {
+    const { rendered, options, cluster } = renderValidApp("RoutingDiff.between", after);
     const earlier = isManifests(before)
-      ? before.map((object, index) => ({ name: `before[${index}]`, object }))
+      ? examine(
+          cluster,
+          manifestsIn(before).map((object, index) => ({ name: `before[${index}]`, object })),
+        ).rendered
       : renderValidApp("RoutingDiff.between", before).rendered;
-    const { rendered, options } = renderValidApp("RoutingDiff.between", after);
     return new RoutingDiff(diffObjects(earlier, rendered, options));
   }
 

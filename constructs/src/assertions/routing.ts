@@ -1,8 +1,11 @@
 import { type Configuration, type Request, translateObjects } from "@gatewright/check";
 import type { IConstruct } from "constructs";
-import { renderApp } from "../findings.ts";
+import type { Examination } from "../examine.ts";
 import { knownOptions } from "../options.ts";
+import type { Origin } from "../origins.ts";
 import { requireKind } from "../references.ts";
+import { type Rendered, render } from "../rendered.ts";
+import { objectsIn } from "../settings.ts";
 import type { Referable } from "../shapes.ts";
 import { type AppObjects, indexObjects } from "./app-objects.ts";
 import { RoutedRequest } from "./routed-request.ts";
@@ -22,23 +25,37 @@ export type RequestOptions = Omit<Request, "url" | "gateway"> & {
  */
 export class Routing {
   /**
-   * The routing of the whole app that `scope` is in, as the app is now. Throws if the app has errors that would fail its
-   * synthesis.
+   * The routing of the whole cluster that `scope` goes to, as the app is now. Throws if the app has errors there that
+   * would fail its synthesis.
    */
   static of(scope: IConstruct): Routing {
-    const { objects, rendered, options } = renderValidApp("Routing.of", scope);
-    const hasChanged = () => JSON.stringify(renderApp(scope.node.root, {}).rendered) !== JSON.stringify(rendered);
-    return new Routing(translateObjects(rendered, options), indexObjects(objects), hasChanged);
+    const examination = renderValidApp("Routing.of", scope);
+    const { cluster, rendered, options } = examination;
+    const snapshot = () => JSON.stringify(objectsIn(scope.node.root).map(render));
+    const first = snapshot();
+    const objects = indexObjects(cluster.objects, rendered);
+    return new Routing(translateObjects(rendered, options), objects, () => snapshot() !== first, examination);
   }
+
+  /** What is taken for granted, because the app and its surroundings do not say it. */
+  readonly assumptions: readonly string[];
 
   private readonly configuration: Configuration;
   private readonly objects: AppObjects;
   private readonly hasChanged: () => boolean;
+  private readonly examination: Examination | undefined;
 
-  private constructor(configuration: Configuration, objects: AppObjects, hasChanged: () => boolean) {
+  private constructor(
+    configuration: Configuration,
+    objects: AppObjects,
+    hasChanged: () => boolean,
+    examination?: Examination,
+  ) {
+    this.assumptions = examination?.assumptions() ?? [];
     this.configuration = configuration;
     this.objects = objects;
     this.hasChanged = hasChanged;
+    this.examination = examination;
   }
 
   /**
@@ -51,11 +68,21 @@ export class Routing {
     const chosen = gateway && requireKind("Routing.request: gateway", gateway, ["Gateway"]);
     const outcome = this.configuration.request({
       ...request,
-      ...(chosen && { gateway: `${chosen.namespace ?? "default"}/${chosen.name}` }),
+      ...(chosen && { gateway: keyOf(chosen, this.examination?.rendered) }),
       url,
     });
     const title = [request.grpc ?? request.method ?? (/^http/i.test(url) ? "GET" : []), url].flat().join(" ");
     if (!outcome.isKnown) throw new Error(`${title}\n${outcome.text}`);
-    return new RoutedRequest(title, outcome, this.objects, this.hasChanged);
+    const doubts = (outcome.status ?? 0) >= 500 ? (this.examination?.doubtsAbout(outcome.route) ?? []) : [];
+    const alternatives = [...outcome.alternatives, ...doubts];
+    const text = [outcome.text.trimEnd(), ...doubts.map((doubt) => `Or else: ${doubt}`), ""].join("\n");
+    return new RoutedRequest(title, { ...outcome, alternatives, text }, this.objects, this.hasChanged);
   }
+}
+
+/** The `namespace/name` by which the checks know an object. */
+function keyOf(origin: Origin, rendered: readonly Rendered[] = []): string {
+  const own = rendered.find((each) => each.name === origin.object?.node.path);
+  const { namespace = "default", name } = own?.object.metadata ?? origin;
+  return `${namespace}/${name}`;
 }

@@ -5,6 +5,9 @@ import path from "node:path";
 import { mock } from "node:test";
 import type { App } from "cdk8s";
 
+/** The order may differ: releases up to 0.4.0 wrote a guard after its targets. */
+const objectsIn = (yaml: string) => yaml.split(/^---\n/m).toSorted();
+
 describe("today's constructs", () => {
   // The apps refer to objects that they do not define.
   beforeEach(() => void mock.method(process.stderr, "write", () => true));
@@ -16,7 +19,7 @@ describe("today's constructs", () => {
     it(`synthesize the objects of ${release}`, async () => {
       const file = path.join(import.meta.dirname, "apps", release);
       const { app }: { app: App } = await import(`${file}.ts`);
-      assert.equal(app.synthYaml(), readFileSync(`${file}.yaml`, "utf8"));
+      assert.deepEqual(objectsIn(app.synthYaml()), objectsIn(readFileSync(`${file}.yaml`, "utf8")));
     });
   }
 });

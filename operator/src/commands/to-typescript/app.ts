@@ -1,4 +1,5 @@
 // Writes the app: a chart for each namespace, and each object after those that it refers to.
+import { Findings } from "@gatewright/constructs/assertions";
 import { productOf } from "@gatewright/constructs/internal";
 import { findKindInGroup, groupOf } from "@gatewright/crd-types";
 import { App, Chart } from "cdk8s";
@@ -18,9 +19,7 @@ export type WrittenApp<S> = {
 };
 
 /** A statement `const NAME = CODE;`. It has no variable if nothing uses the name. */
-type Statement = { readonly name?: string; readonly code: Code };
-
-const checks = "gatewright.dev/check";
+type Statement = { readonly name?: string; readonly code: Code; readonly comment?: string };
 
 /** A longer chain of references is cut, so that the stack is bounded. The reference at the cut stays text. */
 const maxDepth = 16;
@@ -30,7 +29,6 @@ export function writeApp<S extends Source>(
   { hasErrors }: { readonly hasErrors: boolean },
 ): WrittenApp<S> {
   const root = new App();
-  root.node.setContext(checks, false);
   const app = new Variable("app", root);
   const names = createNames();
   const statements: Statement[] = [];
@@ -86,7 +84,25 @@ export function writeApp<S extends Source>(
 
   const rank = (source: S) => ["Namespace", "CustomResourceDefinition"].indexOf(identityOf(source).kind);
   for (const source of sources.toSorted((left, right) => rank(right) - rank(left))) write(source, 0);
-  return { text: printApp(statements, hasErrors), failed };
+  const variables = [...targets.values()].flatMap((target) => target?.variable ?? []);
+  const acknowledgements = hasErrors && failed.length === 0 ? acknowledgementsIn(root, variables) : [];
+  return { text: printApp([...statements, ...acknowledgements]), failed };
+}
+
+/** Lets an app with errors synthesize. The checks stay on for all other objects and rules. */
+function acknowledgementsIn(root: App, variables: readonly Variable[]): readonly Statement[] {
+  const errors = Findings.of(root).filter(({ severity }) => severity === "error");
+  const byConstruct = Map.groupBy(errors, ({ construct }): unknown => construct);
+  const comment = "The manifests had errors, which would stop the synthesis. Mend each, and remove its line.";
+  return variables
+    .filter(({ value }) => byConstruct.has(value))
+    .map((variable, index) => {
+      const rules = new Set(byConstruct.get(variable.value)?.map(({ rule }) => rule));
+      return {
+        code: new Call("gw.acknowledge", [variable, ...rules], () => undefined),
+        ...(index === 0 && { comment }),
+      };
+    });
 }
 
 function identityOf({ manifest: { whole } }: Source): Wanted & { readonly group: string } {
@@ -115,11 +131,12 @@ function isInGroup(found: string, { group, kind }: Wanted): boolean {
   return stated === undefined || stated === found;
 }
 
-function printApp(statements: readonly Statement[], hasErrors: boolean): string {
+function printApp(statements: readonly Statement[]): string {
   const used = new Set(statements.flatMap(({ code }) => [...namesIn(code)]));
-  const body = statements.map(({ name, code }) => {
+  const body = statements.map(({ name, code, comment }) => {
     const head = name !== undefined && used.has(name) ? `const ${name} = ` : "";
-    return `${name === undefined ? "" : "\n"}${head}${print(code, head.length)};`;
+    const above = comment === undefined ? "" : `\n// ${comment}\n`;
+    return `${above}${name === undefined ? "" : "\n"}${head}${print(code, head.length)};`;
   });
   const ofCdk8s = ["ApiObject", "App", "Chart", "JsonPatch"].filter((name) => name === "App" || used.has(name));
   return [
@@ -127,12 +144,6 @@ function printApp(statements: readonly Statement[], hasErrors: boolean): string 
     `import { ${ofCdk8s.join(", ")} } from "cdk8s";`,
     "",
     "export const app = new App();",
-    ...(hasErrors
-      ? [
-          "// The manifests had errors, which would stop the synthesis. Remove the next line to have the app checked.",
-          `app.node.setContext("${checks}", false);`,
-        ]
-      : []),
     ...body,
     "",
     "app.synth();",

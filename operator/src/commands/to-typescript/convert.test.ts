@@ -16,15 +16,18 @@ function converted(...files: readonly (string | object)[]) {
   return { text, findings, notes };
 }
 
-/** Runs an app, which has no types to strip, and returns its objects. */
-async function objectsOf(text: string | undefined): Promise<unknown[]> {
+/** Runs an app, which has no types to strip. */
+async function appOf(text: string | undefined): Promise<App> {
   assert.ok(text !== undefined);
   const code = text
     .replaceAll(/(?<=^import .* from ")[^"]+/gm, (name) => import.meta.resolve(name))
     .replace(/app\.synth\(\);\n$/, "");
   const { app: root }: { app: App } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
-  return root.charts.flatMap((chart) => chart.apiObjects.map((object) => object.toJson()));
+  return root;
 }
+
+const objectsOf = async (text: string | undefined): Promise<unknown[]> =>
+  (await appOf(text)).charts.flatMap((chart) => chart.apiObjects.map((object) => object.toJson()));
 
 /** Converts YAML, and asserts that the app has the same objects. Returns the app in one line. */
 async function app(yaml: string): Promise<string> {
@@ -187,17 +190,48 @@ describe("convert()", () => {
     assert.match(notes.join(), /what the cluster sets/);
   });
 
-  it("keeps an object with a mistake, says where the mistake is, and switches the checks off", async () => {
+  it("keeps an object with a mistake, says where the mistake is, and acknowledges only that", async () => {
     const yaml =
       "apiVersion: v1\nkind: Service\nmetadata: {name: a}\nspec:\n  ports: [{port: 80}]\n  selecter: {a: b}\n";
-    assertHas(await app(yaml), "new ApiObject(", 'app.node.setContext("gatewright.dev/check", false)');
+    assertHas(await app(yaml), "new ApiObject(", 'gw.acknowledge(aService, "unknown-field");');
     const { findings, notes } = converted(yaml);
     assert.match(
       findings.join("\n"),
       /^0\.yaml:6 error spec\.selecter: .*\n0\.yaml:6 warning spec\.selecter: .*plain ApiObject$/,
     );
-    assert.match(notes.join(), /switches off the checks/);
-    assert.doesNotMatch(await app(gateway), /gatewright\.dev\/check/);
+    assert.match(notes.join(), /acknowledges them/);
+    assert.doesNotMatch(await app(gateway), /acknowledge/);
+  });
+
+  it("writes an app that synthesizes despite the errors of its input, and still finds new ones", async () => {
+    const route = ofGatewayApi(
+      "HTTPRoute",
+      "site",
+      "{parentRefs: [{name: web}], rules: [{backendRefs: [{name: a, port: 81}]}]}",
+    );
+    const { text = "" } = converted(gateway + service("a") + service("a") + route);
+    assert.equal(text.match(/gw\.acknowledge/g)?.length, 2);
+    assert.equal((await appOf(text)).synthYaml().match(/^kind: Service$/gm)?.length, 2);
+    const edited = await appOf(text.replace('name: "site"', 'name: "Site"'));
+    assert.throws(() => edited.synthYaml(), /metadata\.name: Invalid value: "Site"/);
+  });
+
+  it("has no name that says its kind twice, or that is a keyword", async () => {
+    const text = await app(
+      ofGatewayApi("GatewayClass", "class", "{controllerName: a.io/b}").replace(", namespace: shop", "") +
+        ofGatewayApi(
+          "Gateway",
+          "gateway",
+          "{gatewayClassName: class, listeners: [{name: a, port: 80, protocol: HTTP}]}",
+        ) +
+        service("service-a") +
+        ofGatewayApi(
+          "HTTPRoute",
+          "r",
+          "{parentRefs: [{name: gateway}], rules: [{backendRefs: [{name: service-a, port: 80}]}]}",
+        ),
+    );
+    assertHas(text, "const myClass =", "const gateway =", "const serviceA =");
   });
 
   it("keeps duplicates, and links to the one in the same file", () => {

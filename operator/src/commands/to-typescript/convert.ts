@@ -125,7 +125,7 @@ export function convert(inputs: readonly Input[], nowMs: number): Conversion {
       Object.keys({ ...fieldsOf(value["data"]), ...fieldsOf(value["stringData"]) }).length > 0,
   );
   const notes = [
-    ...(errors.length > 0 ? ["the manifests have errors, so the app switches off the checks at synthesis"] : []),
+    ...(errors.length > 0 ? ["the manifests have errors, so the app acknowledges them, to let it synthesize"] : []),
     ...(sources.some(({ manifest }) => manifest.wasStored)
       ? ["the app leaves out what the cluster sets, such as status and uid"]
       : []),

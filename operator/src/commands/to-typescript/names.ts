@@ -29,7 +29,9 @@ export function createNames(): Names {
     variable: (name, kind, place = "") =>
       take(
         "",
-        [name, `${place} ${name}`].map((text) => identifier(withKind(text, kind))),
+        [name, `-${name}-`.includes(`-${place}-`) ? name : `${place} ${name}`].map((text) =>
+          identifier(withKind(text, kind)),
+        ),
         "",
       ),
     id: (scope, name, kind = "") =>
@@ -48,17 +50,24 @@ const shortKinds: ReadonlyMap<string, string> = new Map([
   ["TrafficExtension", "Extension"],
 ]);
 
-/** The words of the name and of the kind. The name `web-gateway` does not get `gateway` twice. */
+/** The words of the name and of the kind. A name that has its kind, such as `gateway` or `route-a`, does not get it twice. */
 function withKind(name: string, kind: string): readonly string[] {
   const [own, ofKind] = [wordsOf(name), wordsOf(shortKinds.get(kind) ?? kind)];
-  return own.length > 1 && own.join("").endsWith(ofKind.join("")) ? own : [...own, ...ofKind];
+  const hasKind =
+    own.join("").endsWith(ofKind.join("")) ||
+    `-${own.join("-")}-`.replaceAll(/\d+-/g, "-").includes(`-${ofKind.join("-")}-`);
+  return own.length > 0 && hasKind ? own : [...own, ...ofKind];
 }
 
-/** The result begins with a small letter and has a capital one, so it is no keyword and none of the app's imports. */
+/** The single words that are known to be no keyword, and none of the app's own names. */
+const freeWords = /(gateway|route|service|secret|filter|extension|deployment|namespace|chart|certificate|policy|role)$/;
+
+/** The result begins with a small letter. It has a capital one too, unless it is a free word. */
 function identifier(words: readonly string[]): string {
   const [first = "", ...others] = words;
   const text = first + others.map(capitalized).join("");
-  return /^[a-z].*[A-Z]/.test(text) ? text : `myObject${capitalized(text)}`;
+  if (!/^[a-z]/.test(text)) return `myObject${capitalized(text)}`;
+  return /[A-Z\d]/.test(text) || freeWords.test(text) ? text : `my${capitalized(text)}`;
 }
 
 const capitalized = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);

@@ -1,0 +1,186 @@
+// Puts together all that one cluster of an app will have, and checks it.
+import type { Finding, ObjectId } from "@gatewright/check";
+import { resolutionOf } from "./kubernetes-object.ts";
+import { withSamples, withValues } from "./late-values.ts";
+import { withoutNamespaceErrors } from "./missing-namespaces.ts";
+import { existingOf } from "./missing-objects.ts";
+import { createServers, standInsForOthers } from "./other-controllers.ts";
+import { productOf } from "./origins.ts";
+import { contentOf, idOf, inNamespace, type Input, type Rendered, render } from "./rendered.ts";
+import type { Cluster } from "./settings.ts";
+import { bypassedGuards } from "./shared-hosts.ts";
+import { readSurroundings } from "./surroundings.ts";
+
+/** Something that the checks could not do. It fails no synthesis, and `rule` lets an app acknowledge it. */
+export type Note = { readonly rule: string; readonly message: string };
+
+export type Examination = Input & {
+  readonly cluster: Cluster;
+  /** The findings about the app's objects, and those that they cause in the surroundings. */
+  readonly findings: () => readonly Finding[];
+  /** The objects that the app has declared, and that even its surroundings lack, such as `Gateway edge/web`. */
+  readonly outside: () => readonly string[];
+  readonly notes: () => readonly Note[];
+  /** All that the assertions take for granted. */
+  readonly assumptions: () => readonly string[];
+  /** Why Envoy may serve this route after all, although it answers with an error here. */
+  readonly doubtsAbout: (route: ObjectId | undefined) => readonly string[];
+};
+
+function once<Value>(compute: () => Value): () => Value {
+  let known: { readonly value: Value } | undefined;
+  return () => (known ??= { value: compute() }).value;
+}
+
+const isError = ({ severity }: Finding): boolean => severity === "error";
+
+/** `own` can replace the cluster's objects, as by those of an earlier version. */
+export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.objects.map(render)): Examination {
+  const { settings } = cluster;
+  const {
+    strict: _,
+    surroundings,
+    values,
+    defaultNamespace,
+    otherClasses: _c,
+    otherGateways: _g,
+    ...stated
+  } = settings;
+  const around = [...readSurroundings(cluster), ...standInsForOthers(settings)];
+  const ownNames = new Set(own.map(({ name }) => name));
+
+  function assemble(objects: readonly Rendered[], namespace = defaultNamespace) {
+    const all = [...objects.map((each) => inNamespace(each, namespace)), ...around];
+    const manifests = all.map(({ object }) => object);
+    const placed = { ...cluster, settings: { ...settings, ...(namespace && { defaultNamespace: namespace }) } };
+    const existing = existingOf(placed, manifests);
+    const { rendered, options } = withValues({ rendered: all, options: { ...stated, existing } }, values);
+    // The surroundings may have an earlier version of the app's own objects.
+    const first = new Map(rendered.toReversed().map((each) => [idOf(each), each]));
+    const distinct = rendered.filter((each) => ownNames.has(each.name) || first.get(idOf(each)) === each);
+    return withSamples({ rendered: distinct, options });
+  }
+
+  const sampled = assemble(own);
+  const { rendered, options } = sampled;
+  const servers = createServers(rendered, settings);
+  const checked = once(sampled.findings);
+  const isOwn = ({ name }: { readonly name: string }) => ownNames.has(name);
+  /** What is wrong with the surroundings even without the app. */
+  const ofSurroundings = once(() =>
+    checked().every(isOwn) ? new Set<string>() : new Set(assemble([]).findings().map(contentOf)),
+  );
+
+  const findings = once(() => {
+    const caused = checked()
+      .filter((finding) => finding.name !== "" && (isOwn(finding) || !ofSurroundings().has(contentOf(finding))))
+      .flatMap(servers.judge);
+    const places = { own, all: rendered, rootNamespace: settings.rootNamespace ?? "gatewright-system" };
+    const judged =
+      defaultNamespace === undefined
+        ? withoutNamespaceErrors(caused, places, (namespace) => assemble(own, namespace).findings())
+        : caused;
+    const isServed = rendered.some((each) => /^Gateway$|Route$/.test(each.object.kind) && !servers.isOfOther(each));
+    const canFollow = isServed && !checked().some((finding) => isError(finding) && isOwn(finding));
+    return [
+      ...judged,
+      ...(canFollow ? bypassedGuards(rendered, options) : []).filter(
+        (each) => isOwn(each) || surroundings !== undefined,
+      ),
+    ];
+  });
+
+  const outside = once(() => {
+    const present = new Set(rendered.map(idOf));
+    const used = new Set(
+      cluster.objects
+        .flatMap((object) => resolutionOf(object).uses)
+        .filter(({ origin }) => !origin?.isProduct)
+        .map(({ kind }) => kind),
+    );
+    const made = new Set(
+      rendered.flatMap(({ object }) => productOf(object) ?? []).map(({ kind, name }) => `${kind} ${name}`),
+    );
+    const ids = (options.existing ?? [])
+      .filter(({ kind, name }) => used.has(kind) && !made.has(`${kind} ${name}`) && !present.has(`${kind} ${name}`))
+      .map(({ kind, namespace, name }) =>
+        /^(GatewayClass|ClusterTrustBundle|Namespace)$/.test(kind) ? `${kind} ${name}` : `${kind} ${namespace}/${name}`,
+      );
+    return [...new Set(ids)].filter((id) => !present.has(id) && !sampled.late.includes(`the data of ${id}`));
+  });
+
+  const listed = (rule: string, items: readonly string[], text: (list: string) => string): readonly Note[] =>
+    items.length === 0 ? [] : [{ rule, message: text([...new Set(items)].join(", ")) }];
+  const namesOf = (some: readonly { readonly name: string }[]) => some.map(({ name }) => name);
+  const invalid = () =>
+    checked().filter(
+      (each) => isError(each) && /^(schema|cel|metadata|unknown-field|unserved-version)$/.test(each.rule),
+    );
+
+  const unchecked = (): readonly Note[] => [
+    ...listed(
+      "late-value",
+      sampled.late,
+      (list) => `what depends on these late values is not checked: ${list}; the setting \`values\` can give them`,
+    ),
+    ...listed(
+      "other-controller",
+      namesOf(
+        rendered.filter((each) => isOwn(each) && /^Gateway$|Route$/.test(each.object.kind) && servers.isOfOther(each)),
+      ),
+      (list) => `another controller serves these, so they are checked only against their schemas: ${list}`,
+    ),
+    ...listed(
+      "surroundings",
+      namesOf(invalid().filter((each) => !isOwn(each) && each.name !== "")),
+      (list) => `these have invalid objects, which are left out: ${list}`,
+    ),
+  ];
+  const assumed = () =>
+    listed(
+      "surroundings",
+      outside(),
+      (list) => `these are neither in the app nor in its surroundings, and are assumed to exist and be valid: ${list}`,
+    );
+  const hasClass = rendered.some((each) => each.object.kind === "GatewayClass" && !servers.isOfOther(each));
+
+  return {
+    cluster,
+    rendered,
+    options,
+    findings,
+    outside,
+    // An app without surroundings has declared each of these objects, and needs no reminder.
+    notes: () => [...unchecked(), ...(surroundings === undefined ? [] : assumed())],
+    assumptions: () => [
+      ...[...unchecked(), ...assumed()].map(({ message }) => message),
+      ...(outside().some((id) => id.startsWith("Gateway "))
+        ? [
+            "a Gateway outside of the app serves HTTP on port 80 and HTTPS on port 443, admits every route, and has no guards",
+          ]
+        : []),
+      ...(hasClass
+        ? []
+        : [
+            "the GatewayClass is neither in the app nor in its surroundings, and is assumed to have the default settings",
+          ]),
+      ...listed("", namesOf(invalid().filter(isOwn)), (list) => `these are invalid, and are left out: ${list}`).map(
+        ({ message }) => message,
+      ),
+    ],
+    doubtsAbout: (route) => {
+      const id = route && `${route.kind} ${route.namespace}/${route.name}`;
+      const routes = new Map(
+        rendered.filter(({ object }) => object.kind.endsWith("Route")).map((each) => [each.name, idOf(each)]),
+      );
+      // Such an error is a warning only if the settings of the class are not known.
+      const refused = checked().filter(
+        (each) => !isError(each) && each.rule === "NotAllowed" && (routes.get(each.name) ?? id) === id,
+      );
+      return [...new Set(namesOf(refused))].map(
+        (name) =>
+          `the request passes if the settings of the GatewayClass allow what ${name} uses; add the class and its MeshConfig to the setting \`surroundings\``,
+      );
+    },
+  };
+}

@@ -1,0 +1,51 @@
+// kubectl applies a file from top to bottom, and a filter's target is open until the filter exists. So the filter comes first.
+import { ApiObject } from "cdk8s";
+import type { IConstruct } from "constructs";
+import { listAt, textAt, valueAt } from "./json.ts";
+import type { Resolution } from "./resolve.ts";
+import { objectsIn } from "./settings.ts";
+
+/** The typed forms that refuse no request. They keep their place. */
+const harmless = [
+  "backendCredential",
+  "cache",
+  "compression",
+  "errorPages",
+  "headerToMetadata",
+  "idleTimeout",
+  "moduleOverride",
+  "pathRewrite",
+];
+
+export const mayGuard = (spec: unknown): boolean => harmless.every((form) => valueAt(spec, form) === undefined);
+
+/**
+ * Makes the objects in the filter's chart depend on it, if they would let requests pass that it must guard. Other charts
+ * are left alone: a dependency between charts renames all files of the app.
+ */
+export function writeBeforeTargets(filter: ApiObject, { value: spec, uses }: Resolution): void {
+  const targets = uses.filter(({ field }) => field.startsWith("spec.targetRefs"));
+  const selected = listAt(spec, "targetSelectors").map((selector) => textAt(selector, "kind"));
+  // A TrafficExtension without targets applies to all Gateways of its namespace.
+  if (filter.kind === "TrafficExtension" && targets.length === 0) selected.push("Gateway");
+  if (targets.length + selected.length === 0 || !mayGuard(spec)) return;
+  // A Gateway or a Service may exist already, so the routes that lead through it wait too.
+  const guardsAnyRoute = [...selected, ...targets.map(({ kind }) => kind)].some((kind) => !kind?.endsWith("Route"));
+  const isGuarded = ({ kind, name }: ApiObject) =>
+    selected.includes(kind) ||
+    targets.some((target) => target.kind === kind && target.name === name) ||
+    (guardsAnyRoute && (kind === "HTTPRoute" || kind === "GRPCRoute"));
+  const earlier = predecessorsOf(filter);
+  for (const object of objectsIn(filter.chart))
+    if (object.chart === filter.chart && isGuarded(object) && !earlier.has(object)) object.addDependency(filter);
+}
+
+/** The objects that the app wants before this one. A dependency of theirs on it would close a cycle. */
+function predecessorsOf(object: ApiObject): ReadonlySet<IConstruct> {
+  const found = new Set<IConstruct>([object]);
+  for (const { node } of found)
+    for (const dependency of node.scopes.flatMap((scope) => scope.node.dependencies))
+      for (const each of dependency.node.findAll())
+        if (ApiObject.isApiObject(each) && each.chart === object.chart) found.add(each);
+  return found;
+}

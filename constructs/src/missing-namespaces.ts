@@ -1,0 +1,52 @@
+// A chart without a namespace gets one only when it is applied. The checks take it to be in `default`, which may be wrong.
+import type { Finding } from "@gatewright/check";
+import { entriesIn } from "./json.ts";
+import { lacksNamespace, placeOf, type Rendered } from "./rendered.ts";
+
+export const namespaceHint =
+  "this depends on the namespace of a chart that has none; give it one, or name it in the setting `defaultNamespace`";
+
+/** Each namespace costs a run of the checks. */
+const maxTried = 8;
+
+/**
+ * Turns each error into a warning that would be gone if the app's objects without a namespace went to one that the
+ * objects mention. `checkIn` checks them there.
+ */
+export function withoutNamespaceErrors(
+  findings: readonly Finding[],
+  {
+    own,
+    all,
+    rootNamespace,
+  }: { readonly own: readonly Rendered[]; readonly all: readonly Rendered[]; readonly rootNamespace: string },
+  checkIn: (namespace: string) => readonly Finding[],
+): readonly Finding[] {
+  // The reasons of conditions are in CamelCase. The other rules judge an object by itself.
+  const firm = new Set(
+    findings.filter(({ severity, rule }) => severity === "error" && /^[A-Z]/.test(rule)).map(placeOf),
+  );
+  if (firm.size === 0 || !own.some(lacksNamespace)) return findings;
+  const mentioned = [...own, ...all].flatMap(({ object }) =>
+    entriesIn(object).flatMap(({ field, value }) =>
+      typeof value === "string" &&
+      /(\.namespace|amespaces\[\d+\]|metadata\.name|\.namespaces\.selector\..*)$/.test(field) &&
+      field !== "metadata.name" &&
+      !/\.(key|operator)$/.test(field)
+        ? [value]
+        : [],
+    ),
+  );
+  const soft = new Set<string>();
+  for (const namespace of [...new Set([rootNamespace, ...mentioned])].slice(0, maxTried)) {
+    if (soft.size === firm.size) break;
+    const errors = checkIn(namespace).filter(({ severity }) => severity === "error");
+    // An object that is no longer valid hides its other errors.
+    if (errors.some(({ rule, field }) => rule === "metadata" && field === "metadata.namespace")) continue;
+    const left = new Set(errors.map(placeOf));
+    for (const place of firm) if (!left.has(place)) soft.add(place);
+  }
+  return findings.map((each) =>
+    each.severity === "error" && soft.has(placeOf(each)) ? { ...each, severity: "warning", hint: namespaceHint } : each,
+  );
+}
