@@ -260,7 +260,7 @@ const endpointsSource = (
   port: ServicePort | undefined,
   protocol: PortSource["protocol"],
 ): EndpointsSource => ({
-  ...portSource(port, protocol),
+  ...portSource(port, protocol, spec?.ports),
   preferredFamily: spec?.ipFamilies?.length === 2 ? asFamily(spec.ipFamilies[0]) : undefined,
 });
 

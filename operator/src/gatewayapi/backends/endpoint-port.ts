@@ -1,34 +1,86 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import type { EndpointPort, EndpointSlice } from "@gatewright/crd-types/discovery/v1";
 
-/** How a Service's port is found in EndpointSlices. */
-export type PortSource = {
+type Target = {
   /** The name of the Service's port, which slices also use for theirs. Empty for a port without a name. */
   readonly portName: string;
-  readonly protocol: "TCP" | "UDP";
   /** Set if the Service's `targetPort` is a number. */
   readonly targetPort: number | undefined;
+  /** Set if the Service's `targetPort` is a name. */
+  readonly targetName?: string;
 };
 
-export function portSource(port: ServicePort | undefined, protocol: PortSource["protocol"]): PortSource {
-  const target = port?.targetPort ?? port?.port;
-  return { portName: port?.name ?? "", protocol, targetPort: typeof target === "number" ? target : undefined };
+/** How a Service's port is found in EndpointSlices. */
+export type PortSource = Target & {
+  readonly protocol: "TCP" | "UDP";
+  /** The Service's other ports of this protocol. Never empty. */
+  readonly otherPorts?: readonly Target[];
+};
+
+function targetOf(port: ServicePort | undefined): Target {
+  const [portName, target] = [port?.name ?? "", port?.targetPort ?? port?.port];
+  return typeof target === "string"
+    ? { portName, targetPort: undefined, targetName: target }
+    : { portName, targetPort: target };
+}
+
+/** `all` are the ports of the Service. */
+export function portSource(
+  port: ServicePort | undefined,
+  protocol: PortSource["protocol"],
+  all: readonly ServicePort[] = [],
+): PortSource {
+  const otherPorts = all.filter((each) => each !== port && (each.protocol ?? "TCP") === protocol).map(targetOf);
+  return { ...targetOf(port), protocol, ...(otherPorts.length > 0 && { otherPorts }) };
 }
 
 /**
- * Finds the port of a slice by the name of the Service's port. A handwritten slice often has no port names; then the
- * port with the number `targetPort` is used.
+ * Finds the port of a slice for a Service's port. Usually both have the same name. They do not in a handwritten slice
+ * without names, nor between the renaming of a port and the update of its slices.
  */
-export function findPort(
-  ports: readonly EndpointPort[],
-  { portName, targetPort, protocol: wanted }: PortSource,
-): number | undefined {
-  const usable = ports.filter(({ protocol = "TCP", port = 0 }) => protocol === wanted && port >= 1 && port <= 65_535);
+export function findPort(ports: readonly EndpointPort[], source: PortSource): number | undefined {
+  const { portName, targetPort, otherPorts = [] } = source;
+  const usable = ports.filter(
+    ({ protocol = "TCP", port = 0 }) => protocol === source.protocol && port >= 1 && port <= 65_535,
+  );
   const named = usable.find(({ name }) => (name ?? "") === portName);
-  const numbered = usable.find(({ name, port }) => (name ?? "") === "" && port === targetPort);
-  return (named ?? numbered)?.port;
+  if (named !== undefined && (targetPort === undefined || named.port === targetPort)) return named.port;
+  // A port that the slice lists correctly for another port of the Service is not ours: it may have other guards.
+  const free = usable.filter((each) => !otherPorts.some((other) => isFor(each, other)));
+  if (targetPort === undefined) return renamedAmong(free, usable, source)?.port;
+  const numbered = free.find(({ port }) => port === targetPort);
+  // If our name stands beside the number of another port, it was that port's name until now.
+  const hasMoved = otherPorts.some((other) => other.targetPort === named?.port);
+  return (named === undefined || hasMoved ? (numbered ?? named) : named)?.port;
 }
 
-/** Whether the slice has an entry for the Service's port. */
-export const hasPortOf = ({ ports = [] }: EndpointSlice, port: ServicePort): boolean =>
-  findPort(ports, portSource(port, port.protocol === "UDP" ? "UDP" : "TCP")) !== undefined;
+const isFor = ({ name, port }: EndpointPort, { portName, targetPort = port }: Target): boolean =>
+  (name ?? "") === portName && port === targetPort;
+
+/** A slice does not say which named `targetPort` a port stands for. So this finds only a port that no other can claim. */
+function renamedAmong(
+  free: readonly EndpointPort[],
+  all: readonly EndpointPort[],
+  { targetName, otherPorts = [] }: PortSource,
+): EndpointPort | undefined {
+  if (targetName === undefined) return undefined;
+  const left = free.filter(
+    ({ name, port }) =>
+      !otherPorts.some(
+        (other) =>
+          other.portName === (name ?? "") ||
+          other.targetPort === port ||
+          (other.targetName !== targetName && other.targetName === (name ?? "")),
+      ),
+  );
+  const hasRival = otherPorts.some(
+    (other) =>
+      other.targetName !== undefined && !all.some(({ name }) => [other.portName, other.targetName].includes(name ?? "")),
+  );
+  // Many Services name a port after its `targetPort`.
+  return left.find(({ name }) => name === targetName) ?? (left.length === 1 && !hasRival ? left[0] : undefined);
+}
+
+/** Whether the slice has an entry for the Service's port. `all` are the ports of the Service. */
+export const hasPortOf = ({ ports = [] }: EndpointSlice, port: ServicePort, all?: readonly ServicePort[]): boolean =>
+  findPort(ports, portSource(port, port.protocol === "UDP" ? "UDP" : "TCP", all)) !== undefined;

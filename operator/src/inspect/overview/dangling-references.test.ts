@@ -176,7 +176,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
         gateway(),
         route(used),
         service("app", "ports: [{name: http, port: 80}, {name: unused, port: 81}]"),
-        slice("kubernetes.io/service-name: app").replace("{port: 80}", "{name: web, port: 80}"),
+        slice("kubernetes.io/service-name: app").replace("{port: 80}", "{name: web, port: 8080}"),
       ],
       [
         "a.yaml:16 EndpointSlice demo/app-1 ports: it has no TCP port named http, as port 80 of Service demo/app is: requests to that are answered 503",
@@ -188,7 +188,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
         gateway(),
         route(used),
         service("app", "ports: [{port: 80}]"),
-        slice("kubernetes.io/service-name: app").replace("{port: 80}", "{name: http, port: 80}"),
+        slice("kubernetes.io/service-name: app").replace("{port: 80}", "{name: http, port: 8080}"),
       ],
       [
         "a.yaml:16 EndpointSlice demo/app-1 ports: it has no TCP port without a name, as port 80 of Service demo/app is: requests to that are answered 503",

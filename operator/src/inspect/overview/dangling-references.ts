@@ -220,7 +220,7 @@ export function createDanglingReferences(
     const own = [...(slices.get(key) ?? [])].flatMap((slice) => objects.EndpointSlice.get(slice) ?? []);
     return (service.spec?.ports ?? [])
       .filter(({ port }) => isUsed(`${key} ${port}`))
-      .filter((port) => !own.some((slice) => hasPortOf(slice, port)))
+      .filter((port) => !own.some((slice) => hasPortOf(slice, port, service.spec?.ports)))
       .map(({ name = "", port, protocol = "TCP" }) => ({
         field: "ports",
         message: `it has no ${protocol} port ${name === "" ? "without a name" : `named ${name}`}, as port ${port} of ${describeBackend(key)} is: requests to that are answered 503`,
