@@ -197,4 +197,38 @@ spec:
     await admits(client.newer);
     await refuses(client.older);
   });
+
+  it("a renewed CA serves backends and clients, whichever of its copies comes first", async () => {
+    const copy = (fromMs: number, toMs: number) => {
+      const [notBefore, notAfter] = [new Date(Date.now() + fromMs), new Date(Date.now() + toMs)];
+      return makeCertificate({ dnsNames: ["newer"], authority: true, keys: newer.keys, notBefore, notAfter });
+    };
+    const [expired, early] = [copy(-2e8, -1e8), copy(1e8, 2e8)];
+    for (const copies of [
+      [expired, newer, early],
+      [early, expired, newer],
+    ]) {
+      for (const name of ["backends", "clients"]) await gateway.write(`${name}.yaml`, configMap(name, expired));
+      await statusOf("app", 503);
+      await refuses(client.newer);
+      await gateway.statusWhen("BackendTLSPolicy", "team-a", "app", ({ status }) =>
+        (status.ancestors ?? []).some(({ conditions }) => hasCondition(conditions, "ResolvedRefs", "False")),
+      );
+      for (const name of ["backends", "clients"]) await gateway.write(`${name}.yaml`, configMap(name, ...copies));
+      await statusOf("app", 200);
+      await admits(client.newer);
+    }
+  });
+
+  it("no request fails while a Service's port has another name than its slice", async () => {
+    const load = startLoad({ port: http, host: "app.test" }, "/");
+    const variants = [`name: web, targetPort: ${app.port}`, `targetPort: ${app.port}`, "name: web, targetPort: secure"];
+    for (const [index, port] of variants.entries()) {
+      const host = `renamed-${index}`;
+      const renamed = secureService("app", app.port).replace("{name: tls, port: 443}", `{${port}, port: 443}`);
+      await gateway.write("app.yaml", renamed.replace("[app.test]", `[app.test, ${host}.test]`));
+      await statusOf(host, 200);
+    }
+    assert.deepEqual([...(await load.stop()).keys()], ["200"]);
+  });
 });

@@ -66,11 +66,6 @@ const badSecrets: readonly { readonly name: string; readonly pair: Pair; readonl
     says: /curve secp256k1/,
   },
   {
-    name: "a chain in the wrong order",
-    pair: { ...issued, certificate: authority.certificate + issued.certificate },
-    says: /matches certificate 2 of tls\.crt, which must be the first/,
-  },
-  {
     name: "a key that asks for a password",
     pair: { ...sound, privateKey: encrypted(sound) },
     says: /tls\.key is encrypted/,
@@ -150,10 +145,17 @@ ${[`  - {name: web, port: ${port}, protocol: HTTP}`, https("ok", httpsPort, "ok.
   });
 
   describe("certificates", () => {
+    const caseSays = (words: RegExp) => statusOf((file) => words.test(JSON.stringify(listenerOf(file, "case"))));
+    async function deleteSecret(): Promise<void> {
+      await gateway.write("case.yaml", secret("unused", sound));
+      await caseSays(/does not exist/);
+    }
+
     for (const { name, pair, says } of badSecrets)
-      it(`costs its listener and heals: ${name}`, async () => {
-        await gateway.write("case.yaml", secret("case", pair));
+      it(`costs a new listener, and heals: ${name}`, async () => {
         await write(https("case", httpsPort, "case.example.com"));
+        await deleteSecret();
+        await gateway.write("case.yaml", secret("case", pair));
         const file = await statusOf((one) => says.test(JSON.stringify(listenerOf(one, "case"))));
         const { conditions } = listenerOf(file, "case") ?? assert.fail();
         assert.ok(hasCondition(conditions, "ResolvedRefs", "False", "InvalidCertificateRef"));
@@ -165,6 +167,31 @@ ${[`  - {name: web, port: ${port}, protocol: HTTP}`, https("ok", httpsPort, "ok.
         await serves("case.example.com", sound.certificate);
         await isProgrammed("case");
       });
+
+    it("keeps the last usable one while the Secret is unusable, and until it is deleted", async () => {
+      await gateway.write("case.yaml", secret("case", sound));
+      await write(https("case", httpsPort, "case.example.com"));
+      await serves("case.example.com", sound.certificate);
+      for (const { pair, says } of badSecrets.slice(0, 3)) {
+        await gateway.write("case.yaml", secret("case", pair));
+        const { conditions } = listenerOf(await caseSays(says), "case") ?? assert.fail();
+        assert.match(JSON.stringify(conditions), /its last usable certificate stays in effect/);
+        assert.ok(hasCondition(conditions, "ResolvedRefs", "False", "InvalidCertificateRef"));
+        assert.ok(hasCondition(conditions, "Programmed", "True"));
+        await goodTakesAnEdit();
+        const target = { port: httpsPort, host: "case.example.com", tls: { ca: sound.certificate } };
+        assert.equal((await send(target, "/")).status, 200);
+      }
+      await deleteSecret();
+      await handshakeFails(sound.certificate);
+    });
+
+    it("serves a chain whose leaf is last", async () => {
+      const chain = { ...issued, certificate: authority.certificate + issued.certificate };
+      await gateway.write("case.yaml", secret("case", chain));
+      await write(https("case", httpsPort, "case.example.com"));
+      await serves("case.example.com", authority.certificate);
+    });
 
     it("serves one that has expired, and warns", async () => {
       const expired = makeCertificate({

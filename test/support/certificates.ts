@@ -20,6 +20,8 @@ export type CertificateOptions = {
   readonly extensions?: readonly Buffer[];
   /** P-256 unless given. */
   readonly key?: KeyKind;
+  /** The keys of an earlier certificate, which this one renews. */
+  readonly keys?: Certificate["keys"];
   /** Now minus one day unless given. */
   readonly notBefore?: Date;
   /** Now plus one year unless given. */
@@ -40,7 +42,7 @@ export type Certificate = {
 const dayMs = 86_400_000;
 
 export function makeCertificate(options: CertificateOptions): Certificate {
-  const keys = generateKeys(options.key ?? { kind: "ec", curve: "P-256" });
+  const keys = options.keys ?? generateKeys(options.key ?? { kind: "ec", curve: "P-256" });
   const commonName = options.dnsNames[0];
   const issuer = options.issuer ?? { commonName, keys };
   const algorithm = signatureAlgorithm(issuer.keys.privateKey);

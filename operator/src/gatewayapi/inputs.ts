@@ -11,6 +11,7 @@ import {
   parseConfigurationKey,
   type ProviderState,
   type ProxyDeployment,
+  type TlsCertificate,
   type TrafficExtension,
 } from "../core/ir/index.ts";
 import type { Sensitive, Table } from "../core/lib/index.ts";
@@ -100,6 +101,19 @@ export type InEffect = {
   readonly clients: Table<ClientSettings, GatewayKey>;
   /** The extensions that each listener ran after the last round, by the listener's key. */
   readonly extensions?: Table<readonly TrafficExtension[]>;
+  /** The last usable certificate of each Secret that is in use, by Secret key. */
+  readonly certificates?: Table<UsableCertificate>;
+};
+
+export type UsableCertificate = {
+  readonly kind: "usable";
+  readonly certificate: TlsCertificate;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  /** The `uid` of the Secret. */
+  readonly uid?: string;
+  /** Why the Secret's present content is unusable. `certificate` is then the last one that was usable. */
+  readonly fault?: string;
 };
 
 /** Why the objects of a kind are not known. */

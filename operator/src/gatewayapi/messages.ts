@@ -29,3 +29,6 @@ export const formatKind = ({ group, kind }: { readonly group: string; readonly k
  * phrase such as `XMesh main`.
  */
 export const describeClass = (name: string): string => (name.includes(" ") ? name : `GatewayClass ${name}`);
+
+/** A time in the form of Kubernetes. */
+export const formatTime = (ms: number): string => new Date(ms).toISOString().replace(".000Z", "Z");

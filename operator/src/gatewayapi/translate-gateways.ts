@@ -112,6 +112,7 @@ export function createGatewaySide(
     readonly enrolments: Enrolments;
     readonly xmeshes: Table<XMeshView>;
     readonly rateLimitService: RateLimitService;
+    readonly authorityDates: Authorities["dates"];
   } {
   // Classes first: they say which Gateways are ours, and nothing is computed for others.
   const { rootNamespace } = inputs.settings;
@@ -231,6 +232,7 @@ export function createGatewaySide(
     ...createListenerHosts(graph, listenerGroups, served),
     overlapsOf: createOverlaps(listenerGroups, served),
     ...certificates,
+    authorityDates: authorities.dates,
     deadlines: allDeadlines(graph, [certificates.deadlines, authorities.deadlines ?? []].flat()),
     clientCertificates,
     clientSettings,

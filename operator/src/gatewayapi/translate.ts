@@ -7,6 +7,7 @@ import { createWantedDatabases } from "./databases.ts";
 import type { ExtensionPlans, Extensions } from "./extensions/index.ts";
 import { type ClassFilters, createWantedProviders } from "./filters/index.ts";
 import {
+  type CertificateView,
   createBackendSecretUses,
   createClusterUses,
   createHttp3,
@@ -26,6 +27,7 @@ import { withRouteAttributes } from "./observability/index.ts";
 import { createStatuses } from "./status/index.ts";
 import { createGatewaySide } from "./translate-gateways.ts";
 import { createRouteSide } from "./translate-routes.ts";
+import type { Authorities } from "./trust/index.ts";
 import type {
   AttachmentView,
   ClassView,
@@ -84,6 +86,10 @@ export type Translation = {
   readonly meshNodes: Table<MeshNode>;
   /** Keyed by name; only ours. */
   readonly xmeshes: Table<XMeshView>;
+  /** The TLS Secrets in use, by key. This and the next are optional for programs that build a `Translation`. */
+  readonly certificates?: Table<CertificateView>;
+  /** The CA certificates of each object in use, by a key such as `ConfigMap infra/ca`. */
+  readonly authorityDates?: Authorities["dates"];
   /** The times at which statuses change without an edit, in milliseconds. */
   readonly deadlines: Table<number>;
 };
@@ -208,6 +214,8 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     enrolments,
     meshNodes: createMeshNodes(graph, inputs, enrolments, routes.enrolledPods),
     xmeshes,
+    certificates: side.certificates,
+    authorityDates: side.authorityDates,
     deadlines: side.deadlines,
   };
 }

@@ -42,4 +42,22 @@ describe("objectMetrics()", () => {
       assert.deepEqual(samples(), [`team-a/tls ${seconds}`]);
     }
   });
+
+  it("tells when the last certificate of each CA expires", () => {
+    const world = createWorld(createTranslation);
+    const copies = [2_500_000_000, 2_400_000_000].map(
+      (seconds) => makeCertificate({ dnsNames: ["root"], notAfter: new Date(seconds * 1000) }).certificate,
+    );
+    const metadata = { name: "ca", namespace: "team-a" };
+    const caCertificateRefs = [{ group: "", kind: "ConfigMap", name: "ca" }];
+    const spec = { targetRefs: [], validation: { hostname: "app", caCertificateRefs } };
+    world.apply([
+      { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "ca.crt": copies.join("") } },
+      { apiVersion: "gateway.networking.k8s.io/v1", kind: "BackendTLSPolicy", metadata, spec },
+    ]);
+    assert.deepEqual(
+      objectMetrics({ ...world, translation: world }).flatMap(({ read }) => read()),
+      [{ labels: { object: "ConfigMap team-a/ca", subject: "CN=root" }, value: 2_500_000_000 }],
+    );
+  });
 });

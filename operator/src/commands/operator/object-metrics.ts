@@ -4,13 +4,14 @@ import { fieldOf } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
-type Tables = Pick<Reconciler, "statuses" | "ir">;
+type Tables = Pick<Reconciler, "statuses" | "ir"> & { readonly translation?: Reconciler["translation"] };
 
 /** Metrics that name the objects which need attention. */
 export const objectMetrics = (tables: Tables): readonly MetricDefinition[] => [
   notServed(tables),
   staleKeys(tables),
   certificateExpiry(tables),
+  authorityExpiry(tables.translation?.authorityDates),
 ];
 
 const notServed = ({ statuses }: Tables): MetricDefinition => ({
@@ -78,3 +79,17 @@ function certificateExpiry({ ir: { secrets } }: Tables): MetricDefinition {
       }),
   };
 }
+
+const authorityExpiry = (authorityDates: Reconciler["translation"]["authorityDates"]): MetricDefinition => ({
+  name: "gatewright_ca_expiry_timestamp_seconds",
+  help: "When a CA expires by which Envoys verify backends or clients. Of the certificates with one subject, the last counts.",
+  kind: "gauge",
+  labels: ["object", "subject"],
+  read: () =>
+    [...(authorityDates?.keys() ?? [])].flatMap((object) =>
+      [...Map.groupBy(authorityDates?.get(object) ?? [], ({ title }) => title)].map(([subject, copies]) => ({
+        labels: { object, subject },
+        value: Math.max(...copies.map(({ notAfterMs }) => notAfterMs)) / 1000,
+      })),
+    ),
+});

@@ -28,7 +28,9 @@ const cases: Readonly<Record<string, Case>> = {
 describe("findPort() while a slice lags behind its Service", () => {
   for (const [title, [service, slice, found]] of Object.entries(cases))
     it(`handles ${title}`, () => {
-      const ports = Object.entries(service).map(([name, targetPort], port): ServicePort => ({ name, port, targetPort }));
+      const ports = Object.entries(service).map(
+        ([name, targetPort], port): ServicePort => ({ name, port, targetPort }),
+      );
       const listed = Object.entries(slice).map(([name, port]) => ({ name, port }));
       assert.deepEqual(
         ports.map((port) => findPort(listed, portSource(port, "TCP", ports))),

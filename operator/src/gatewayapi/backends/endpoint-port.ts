@@ -75,7 +75,8 @@ function renamedAmong(
   );
   const hasRival = otherPorts.some(
     (other) =>
-      other.targetName !== undefined && !all.some(({ name }) => [other.portName, other.targetName].includes(name ?? "")),
+      other.targetName !== undefined &&
+      !all.some(({ name }) => [other.portName, other.targetName].includes(name ?? "")),
   );
   // Many Services name a port after its `targetPort`.
   return left.find(({ name }) => name === targetName) ?? (left.length === 1 && !hasRival ? left[0] : undefined);

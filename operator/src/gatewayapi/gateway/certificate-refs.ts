@@ -54,6 +54,8 @@ export function resolveCertificates(
     else if (view.kind === "unusable") invalid(`Secret ${key}: ${view.message}`, "invalid");
     else {
       names.add(view.certificate.name);
+      if (view.fault !== undefined)
+        invalid(`Secret ${key}: ${view.fault}; its last usable certificate stays in effect`, "invalid");
       const age = ages.get(key);
       if (age !== undefined) warnings.push({ reason: "certificate", field, message: `Secret ${key}: ${age}` });
     }

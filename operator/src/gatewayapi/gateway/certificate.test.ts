@@ -124,11 +124,18 @@ ${explicitCurveKey}
     ],
     "an encrypted key": [secret(good.certificate, encrypted.toString()), /is encrypted/],
     "the key of another": [secret(good.certificate, other.privateKey), /does not match/],
-    "a chain in the wrong order": [
-      secret(other.certificate + good.certificate, good.privateKey),
-      /matches certificate 2 .* must be the first/,
-    ],
   };
+  it("puts a chain in order, from the leaf to the root, with strangers last", () => {
+    const root = makeCertificate({ dnsNames: ["root"], authority: true });
+    const middle = makeCertificate({ dnsNames: ["middle"], authority: true, issuer: root });
+    const leaf = makeCertificate({ dnsNames: ["leaf"], issuer: middle });
+    const [a = "", b = "", c = "", d = ""] = [leaf, middle, root, other].map(({ certificate }) => certificate);
+    for (const written of [a + b + c + d, d + c + b + a, a + c + d + b, b + d + a + c]) {
+      const view = parseTlsSecret(secret(written, leaf.privateKey));
+      assert.equal(view.kind === "usable" && view.certificate.certificateChain, a + b + c + d);
+    }
+  });
+
   for (const [title, [from, message]] of Object.entries(refused))
     it(`refuses ${title}`, () => {
       const view = parseTlsSecret(from);

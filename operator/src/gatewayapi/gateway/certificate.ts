@@ -1,19 +1,16 @@
 import { createPrivateKey, type KeyObject, type X509Certificate } from "node:crypto";
 import type { Secret } from "@gatewright/crd-types/core/v1";
-import { ed25519Mark, type TlsCertificate } from "../../core/ir/index.ts";
+import { ed25519Mark } from "../../core/ir/index.ts";
 import { parsePem, Sensitive } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
+import type { UsableCertificate } from "../inputs.ts";
 import { describeMissingPem, readCertificates, strictPem } from "../trust/index.ts";
+import { orderChain } from "./chain-order.ts";
 
 /** A Secret, read as a server certificate. */
 export type CertificateView =
-  | {
-      readonly kind: "usable";
-      readonly certificate: TlsCertificate;
-      readonly notBeforeMs: number;
-      readonly notAfterMs: number;
-    }
+  | UsableCertificate
   /** The message never quotes the Secret. */
   | { readonly kind: "unusable"; readonly message: string };
 
@@ -32,18 +29,21 @@ export function parseTlsSecret(secret: Secret): CertificateView {
   if (chain.kind === "unusable") return chain;
   const key = readKey(entryText(secret, keyField));
   if (key.kind === "unusable") return key;
-  const [leaf] = chain.certificates;
-  const problem = weaknessOf(leaf) ?? misfit(chain.certificates, key.key);
-  if (problem !== undefined) return unusable(problem);
+  const leaf = chain.certificates.find((certificate) => attempt(() => certificate.checkPrivateKey(key.key)) === true);
+  const weakness = weaknessOf(leaf ?? chain.certificates[0]);
+  if (weakness !== undefined || leaf === undefined)
+    return unusable(weakness ?? `${keyField} does not match the certificate`);
+  const { uid } = secret.metadata;
   return {
     kind: "usable",
     certificate: {
       name: keyOf(secret) + (key.key.asymmetricKeyType === "ed25519" ? ed25519Mark : ""),
-      certificateChain: chain.certificates.map((certificate) => certificate.toString()).join(""),
+      certificateChain: orderChain(leaf, chain.certificates).join(""),
       privateKey: new Sensitive(key.key.export({ type: "pkcs8", format: "pem" }).toString()),
     },
     notBeforeMs: leaf.validFromDate.getTime(),
     notAfterMs: leaf.validToDate.getTime(),
+    ...(uid !== undefined && { uid }),
   };
 }
 
@@ -102,14 +102,6 @@ function weaknessOf(leaf: X509Certificate): string | undefined {
     default:
       return `the certificate has a key of type ${key?.asymmetricKeyType ?? "unknown"}; only RSA, ECDSA and Ed25519 are supported`;
   }
-}
-
-function misfit(certificates: readonly X509Certificate[], key: KeyObject): string | undefined {
-  const fitting = certificates.findIndex((certificate) => attempt(() => certificate.checkPrivateKey(key)) === true);
-  if (fitting === 0) return undefined;
-  return fitting === -1
-    ? `${keyField} does not match the certificate`
-    : `${keyField} matches certificate ${fitting + 1} of ${certificateField}, which must be the first`;
 }
 
 // The DER encoding of the object identifier id-ecPublicKey. In a key, the curve follows it, either as an object

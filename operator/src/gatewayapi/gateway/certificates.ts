@@ -2,6 +2,7 @@ import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { indexTlsRefs } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
+import { formatTime } from "../messages.ts";
 import type { Admission } from "./admissions.ts";
 import { type CertificateView, parseTlsSecret } from "./certificate.ts";
 import { secretsOf } from "./secret-refs.ts";
@@ -17,7 +18,7 @@ export type CertificateTables = {
 
 export function createCertificates(
   graph: Graph,
-  { store, clock }: Inputs,
+  { store, clock, inEffect }: Inputs,
   gateways: Table<Gateway>,
   admissions: Table<Admission>,
 ): Required<CertificateTables> {
@@ -48,7 +49,12 @@ export function createCertificates(
     keysOf: [named, namedBySets, ...namedByBackends],
     compute: (key) => {
       const secret = Secret.get(key);
-      return secret && parseTlsSecret(secret);
+      const view = secret && parseTlsSecret(secret);
+      if (view?.kind !== "unusable") return view;
+      // A Secret that is written in two steps, or wrongly, must not take its hosts down. One that was created again
+      // gets nothing from its predecessor, since deleting a Secret is how its owner ends the use of a key.
+      const last = inEffect?.certificates?.get(key);
+      return last !== undefined && last.uid === secret?.metadata.uid ? { ...last, fault: view.message } : view;
     },
   });
   const ages = graph.map("certificateAges", {
@@ -74,5 +80,3 @@ function ageOf({ notBeforeMs, notAfterMs }: Dates, nowMs: number): string | unde
   if (nowMs > notAfterMs) return `the certificate expired at ${formatTime(notAfterMs)}`;
   return nowMs < notBeforeMs ? `the certificate is not valid before ${formatTime(notBeforeMs)}` : undefined;
 }
-
-const formatTime = (ms: number): string => new Date(ms).toISOString().replace(".000Z", "Z");

@@ -14,7 +14,7 @@ import type { CertificateTables } from "./certificates.ts";
 export type ClientCertificate = {
   /** The certificate's name in the IR's `secrets` table. Undefined: the Gateway presents none. */
   readonly name?: string;
-  /** Why the reference is not resolved. Backends that require a certificate will reject the Gateway. */
+  /** Why the reference is not resolved. Without a `name`, backends that require a certificate reject the Gateway. */
   readonly problem?: Problem;
 };
 
@@ -27,27 +27,32 @@ export function resolveClientCertificate(
   if (ref === undefined) return {};
   const owner = { kind: "Gateway", namespace: metadata.namespace ?? "" } as const;
   const found = clientCertificateOf(owner, ref, grants, tables);
-  return typeof found === "string" ? { name: found } : { problem: found };
+  if (typeof found === "string") return { name: found };
+  const { kept, ...problem } = found;
+  return { ...(kept !== undefined && { name: kept }), problem };
 }
 
 const fields = { Gateway: "spec.tls.backend.clientCertificateRef", XBackend: "spec.tls.clientCertificateRef" } as const;
 
-/** The name of the certificate, or why the reference is not resolved. */
+/**
+ * The name of the certificate, or why the reference is not resolved. `kept` is the name of the Secret's last usable
+ * certificate, if that stays in effect.
+ */
 export function clientCertificateOf(
   owner: { readonly kind: keyof typeof fields; readonly namespace: string },
   ref: SecretObjectReference,
   grants: Grants,
   tables: CertificateTables,
-): string | Problem {
+): string | (Problem & { readonly kept?: string }) {
   const {
-    names: [name = ""],
+    names: [name],
     problem,
   } = resolveCertificates(owner, [ref], grants, tables);
-  if (problem === undefined) return name;
+  if (problem === undefined) return name ?? "";
   const reason =
     problem.reason === ListenerReasonRefNotPermitted
       ? GatewayReasonRefNotPermitted
       : GatewayReasonInvalidClientCertificateRef;
   const { subject, message } = problem;
-  return { reason, field: fields[owner.kind], ...(subject && { subject }), message };
+  return { reason, field: fields[owner.kind], ...(subject && { subject }), message, ...(name && { kept: name }) };
 }

@@ -32,3 +32,4 @@ export { createAttachedFilters } from "./attached-filters.ts";
 export { isServing } from "./listener-view.ts";
 export { clientCertificateOf } from "./client-certificate.ts";
 export { indexDefaultGateways } from "./default-gateways.ts";
+export type { CertificateView } from "./certificate.ts";

@@ -234,7 +234,7 @@ describe("createAuthorities()", () => {
     const before = graph.computations();
     putBundle(trustBundle("shared", second.certificate));
     graph.settle();
-    assert.equal(graph.computations() - before, 51);
+    assert.equal(graph.computations() - before, 55);
   });
 
   it("warns that revocation lists do not apply to backends", () => {
@@ -257,7 +257,7 @@ describe("createAuthorities()", () => {
       return graph.computations() - before;
     };
     assert.equal(costOf(configMap("shared", { "ca.crt": `${one.certificate}\n`, more: "" })), 1);
-    assert.equal(costOf(configMap("shared", { "ca.crt": two.certificate })), 51);
+    assert.equal(costOf(configMap("shared", { "ca.crt": two.certificate })), 55);
     assert.equal(answers.get("q7")?.bundle, two.certificate);
   });
 });

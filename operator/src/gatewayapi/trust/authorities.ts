@@ -10,6 +10,7 @@ import { readRevocationLists, type RevocationList } from "./revocation-lists.ts"
 import { pointsOf } from "./revocation-scope.ts";
 import { ageOfLists, deadlinesOfLists, type NamedAuthority, type Revocation, revocationOf } from "./revocation.ts";
 import { type Source, sourceKey, sources } from "./sources.ts";
+import { type DatedAuthority, datesOf, describeAges, inUse, isValid, phaseOf, turnsOf } from "./validity.ts";
 
 /** A reference to CA certificates, from a policy or a Gateway. */
 export type AuthorityRef = {
@@ -59,13 +60,15 @@ export type Authorities = {
     permits?: (ref: AuthorityRef) => boolean,
     peers?: "clients",
   ) => Trust;
-  /** When the warning about an object's revocation lists next changes, in milliseconds. By `authorityKey`. */
+  /** When the phase of one of an object's CAs or revocation lists next changes, in milliseconds. By `authorityKey`. */
   readonly deadlines?: Table<number>;
+  /** The validity periods of each object's CAs, by `authorityKey`. */
+  readonly dates?: Table<readonly DatedAuthority[]>;
 };
 
 type Usable = {
   readonly kind: "usable";
-  readonly certificates: readonly string[];
+  readonly certificates: readonly (DatedAuthority & { readonly pem: string })[];
   readonly names: readonly NamedAuthority[];
   /** The object's revocation lists, or why they cannot be used. */
   readonly lists: readonly RevocationList[] | string;
@@ -108,19 +111,27 @@ export function createAuthorities(
       return reading && viewOf(reading, source?.readLists?.(...of), source?.findStrayLists?.(...of));
     },
   });
-  const withLists = graph.index("authoritiesWithLists", views, (view, key) => (listsOf(view).length > 0 ? [key] : []));
-  const byTime = <T>(name: string, compute: (lists: readonly RevocationList[], nowMs: number) => T | undefined) =>
-    graph.join<T>(name, {
-      keysOf: [withLists],
-      compute: (key) => {
+  const dates = graph.map("authorityDates", {
+    from: views,
+    compute: (view) => (view.kind === "usable" ? view.certificates : undefined),
+    equal: Object.is,
+  });
+  // Only these tables read the time, so that its passing recomputes a referrer only if a result changes.
+  const byTime = <T>(name: string, compute: (view: Usable, nowMs: number) => T | undefined) =>
+    graph.map(name, {
+      from: views,
+      compute: (view) => {
         const nowMs = clock?.get("now");
-        return nowMs === undefined ? undefined : compute(listsOf(views.get(key)), nowMs);
+        return nowMs === undefined || view.kind !== "usable" ? undefined : compute(view, nowMs);
       },
-      equal: Object.is,
     });
-  const ages = byTime("revocationListAges", ageOfLists);
-  const deadlines = byTime("revocationListDeadlines", (lists, nowMs) =>
-    deadlinesOfLists(lists).reduce((next, ms) => (ms > nowMs ? Math.min(next, ms) : next), Infinity),
+  const phases = byTime("authorityPhases", (view, nowMs) => view.certificates.map((each) => phaseOf(each, nowMs)));
+  const ages = byTime("revocationListAges", (view, nowMs) => ageOfLists(listsOf(view), nowMs));
+  const deadlines = byTime("authorityDeadlines", (view, nowMs) =>
+    [...view.certificates.flatMap(turnsOf), ...deadlinesOfLists(listsOf(view))].reduce(
+      (next, ms) => (ms > nowMs ? Math.min(next, ms) : next),
+      Infinity,
+    ),
   );
 
   function follow(
@@ -181,13 +192,37 @@ export function createAuthorities(
     }
   }
 
+  /** The CAs of usable references that Envoy gets now. If none of them is valid, that is a problem and no mere warning. */
+  function currentOf(refs: readonly AuthorityRef[]) {
+    const objects = refs.map((ref) => {
+      const key = authorityKey(ref);
+      const now = phases.get(key);
+      const own = dates.get(key)?.map((each, index) => ({ ...each, phase: now?.[index] ?? "valid" }));
+      return { field: ref.field, key, own: own ?? [] };
+    });
+    const all = objects.flatMap(({ own }) => own);
+    const describe = describeAges(all);
+    const told = objects.flatMap(({ field, key, own }) => {
+      const words = describe(own);
+      return words === "" ? [] : [{ field, message: `${key}: ${words}` }];
+    });
+    const hasValid = all.some(isValid);
+    return {
+      certificates: inUse(all),
+      problems: hasValid ? [] : told.map((each): AuthorityProblem => ({ kind: "invalid", ...each })),
+      warnings: hasValid ? told.map((each): Problem => ({ reason: "certificate", ...each })) : [],
+    };
+  }
+
   return {
     deadlines,
+    dates,
     resolve: (refs, permits = () => true, peers) => {
       const isOfClients = peers === "clients";
       const problems: AuthorityProblem[] = [];
       const warnings: Problem[] = [];
       const usable: Usable[] = [];
+      const read: AuthorityRef[] = [];
       for (const ref of refs) {
         const found = follow(ref, permits, isOfClients);
         if (found.kind !== "usable") {
@@ -195,6 +230,7 @@ export function createAuthorities(
           continue;
         }
         usable.push(found);
+        read.push(ref);
         const key = authorityKey(ref);
         for (const warning of [
           found.warning,
@@ -204,7 +240,10 @@ export function createAuthorities(
             warnings.push({ reason: "certificate", field: ref.field, message: `${key}: ${warning}` });
       }
       const lists = isOfClients ? usable.flatMap(listsOf) : [];
-      const blocks = [...usable.flatMap(({ certificates }) => certificates), ...lists.map(({ pem }) => pem)];
+      const current = currentOf(read);
+      problems.push(...current.problems);
+      warnings.push(...current.warnings);
+      const blocks = [...current.certificates, ...lists].map(({ pem }) => pem);
       const bundle = [...new Set(blocks)].join("");
       if (lists.length === 0) return { bundle, problems, warnings };
       const { scope, warnings: gaps } = revocationOf(
@@ -236,7 +275,7 @@ function viewOf(reading: CertificatesReading, lists: string | undefined, stray: 
   ];
   return {
     kind: "usable",
-    certificates: certificates.map(String),
+    certificates: certificates.map((each) => ({ ...datesOf(each), pem: String(each) })),
     names: certificates.map((each) => ({
       ...namesOf(each),
       title: (each.subject ?? "").replaceAll("\n", ", "),

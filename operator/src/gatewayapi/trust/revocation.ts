@@ -1,7 +1,7 @@
 // Decides how the revocation lists that are stored with the CAs for clients apply, and warns of gaps in them:
 // docs/adr/0091-revocation-lists-lie-beside-their-ca.md
 import type { ClientValidation } from "../../core/ir/index.ts";
-import { listed } from "../messages.ts";
+import { formatTime, listed } from "../messages.ts";
 import { listsField, type RevocationList } from "./revocation-lists.ts";
 
 export type NamedAuthority = {
@@ -104,5 +104,3 @@ function ageOf(list: RevocationList, nowMs: number): string | undefined {
   if (nowMs >= nextUpdateMs) return `expired at ${formatTime(nextUpdateMs)}, so ${rejected}`;
   return nowMs >= warningTimeOf(list) ? `expires at ${formatTime(nextUpdateMs)}, and then ${rejected}` : undefined;
 }
-
-const formatTime = (ms: number): string => new Date(ms).toISOString().replace(".000Z", "Z");

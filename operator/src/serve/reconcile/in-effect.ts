@@ -5,7 +5,7 @@ import { deepEqual, type Graph } from "../../core/lib/index.ts";
 /** An object whose `parametersRef` names the settings of Gateways or of the mesh. */
 export type SettingsOwner = { readonly kind: "GatewayClass" | "XMesh"; readonly name: string };
 
-/** Remembers the last valid parameters of GatewayClasses and Gateways, and the extensions of listeners. */
+/** Remembers the last valid parameters of GatewayClasses and Gateways, the extensions of listeners, and certificates. */
 export type InEffectMemory = InEffect & {
   /** Sets the last valid parameters of a class or an XMesh, from before the start. */
   readonly recall: (owner: SettingsOwner, config: MeshConfig) => void;
@@ -13,7 +13,9 @@ export type InEffectMemory = InEffect & {
    * Returns a function that records the valid parameters; call it after each update of the graph. The graph need not
    * settle again after it.
    */
-  readonly follow: (translation: Pick<Translation, "classes" | "xmeshes" | "gateways" | "ir">) => () => void;
+  readonly follow: (
+    translation: Pick<Translation, "classes" | "xmeshes" | "gateways" | "certificates" | "ir">,
+  ) => () => void;
 };
 
 export function createInEffect(graph: Graph): InEffectMemory {
@@ -24,7 +26,9 @@ export function createInEffect(graph: Graph): InEffectMemory {
   const clients = graph.source<Of<"clients">>("client settings in effect", deepEqual);
   const extensions = graph.source<Of<"extensions">>("extensions in effect", deepEqual);
   const gatewayClasses = graph.source<Of<"gatewayClasses">>("classes of Gateways in effect", deepEqual);
+  const certificates = graph.source<Of<"certificates">>("certificates in effect");
   return {
+    certificates,
     gatewayClasses,
     extensions,
     classes,
@@ -42,7 +46,13 @@ export function createInEffect(graph: Graph): InEffectMemory {
         gateways: translation.gateways.watch(),
         proxies: translation.ir.proxies.watch(),
         listeners: translation.ir.listeners.watch(),
+        certificates: translation.certificates?.watch(),
       };
+      function noteCertificate(key: string): void {
+        const view = translation.certificates?.get(key);
+        if (view?.kind !== "usable") certificates.set(key, undefined);
+        else if (view.fault === undefined) certificates.set(key, view);
+      }
       return () => {
         for (const name of changed.classes.take()) {
           const view = translation.classes.get(name);
@@ -56,6 +66,7 @@ export function createInEffect(graph: Graph): InEffectMemory {
             clients.set(key, undefined);
             gatewayClasses.set(key, undefined);
           }
+        for (const key of changed.certificates?.take() ?? []) noteCertificate(key);
         for (const key of changed.listeners.take()) {
           const listener = translation.ir.listeners.get(key);
           extensions.set(key, listener && (listener.extensions ?? []));

@@ -97,12 +97,14 @@ function translateTls(
   if (mode === "None") return { resolvedRefs: resolvedRefs(trust), problem: undefined };
   const { tls, problem } = translateValidation(validation ?? { hostname: "" }, trust, validationField);
   const certificate = clientCertificateRef && certificateOf(backend.metadata.namespace ?? "", clientCertificateRef);
-  if (typeof certificate === "object")
+  const [name, unresolved] = typeof certificate === "object" ? [certificate.kept, certificate] : [certificate];
+  const condition = resolvedRefs(trust, unresolved && [unresolved]);
+  if (unresolved !== undefined && name === undefined)
     // `parts` is empty so that the problem is listed only once, by ResolvedRefs.
-    return { resolvedRefs: resolvedRefs(trust, [certificate]), problem: problem ?? { ...certificate, parts: [] } };
+    return { resolvedRefs: condition, problem: problem ?? { ...unresolved, parts: [] } };
   return {
-    resolvedRefs: resolvedRefs(trust),
-    ...(tls && { tls: { ...tls, ...(certificate !== undefined && { clientCertificate: certificate }) } }),
+    resolvedRefs: condition,
+    ...(tls && { tls: { ...tls, ...(name !== undefined && { clientCertificate: name }) } }),
     problem,
   };
 }

@@ -1,0 +1,83 @@
+// The validity periods of CA certificates: docs/reference/tls.md#cas-that-expire
+import { hash, type X509Certificate } from "node:crypto";
+import { formatTime, listed } from "../messages.ts";
+
+/** A CA certificate with its validity period. */
+export type DatedAuthority = {
+  /** The subject, for people. */
+  readonly title: string;
+  /** Equal for the copies of a CA, which have the same subject and key. */
+  readonly identity: string;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+};
+
+/** The phases in the life of a certificate, in their order. */
+const phases = ["early", "valid", "expiring", "ending", "expired"] as const;
+
+export type Phase = (typeof phases)[number];
+
+export type PhasedAuthority = DatedAuthority & { readonly phase: Phase };
+
+/** From this long before its end, statuses warn of a CA. */
+const warningMs = 14 * 86_400_000;
+/** From this long before its end, a renewed copy replaces a CA, so that Envoys have the change in time. */
+const handoverMs = 3_600_000;
+
+export function datesOf(certificate: X509Certificate): DatedAuthority {
+  const title = (certificate.subject ?? "").replaceAll("\n", ", ");
+  return {
+    title,
+    identity: `${title} ${keyIdOf(certificate)}`,
+    notBeforeMs: certificate.validFromDate.getTime(),
+    notAfterMs: certificate.validToDate.getTime(),
+  };
+}
+
+function keyIdOf(certificate: X509Certificate): string {
+  try {
+    return hash("sha256", certificate.publicKey.export({ type: "spki", format: "der" }));
+  } catch {
+    // OpenSSL does not know the key's algorithm.
+    return certificate.fingerprint256;
+  }
+}
+
+/** The times at which the phases after the first begin. */
+export const turnsOf = ({ notBeforeMs, notAfterMs }: DatedAuthority): readonly number[] =>
+  [notBeforeMs, notAfterMs - warningMs, notAfterMs - handoverMs, notAfterMs].map((ms) => Math.max(ms, notBeforeMs));
+
+export const phaseOf = (authority: DatedAuthority, nowMs: number): Phase =>
+  phases[turnsOf(authority).filter((ms) => ms <= nowMs).length] ?? "expired";
+
+export const isValid = ({ phase }: PhasedAuthority): boolean => phase !== "early" && phase !== "expired";
+
+/** Says of a CA whether `all` has a valid certificate with the same value of `field` that lasts longer. */
+function isOutlastedAmong(all: readonly PhasedAuthority[], field: "title" | "identity") {
+  const ends = new Map<string, number>();
+  for (const each of all.filter(isValid)) ends.set(each[field], Math.max(ends.get(each[field]) ?? 0, each.notAfterMs));
+  return (authority: DatedAuthority): boolean => (ends.get(authority[field]) ?? 0) > authority.notAfterMs;
+}
+
+/**
+ * The CAs that Envoy gets. Its TLS library takes the first trusted certificate with the issuer's name, and tries no other if
+ * that one is not valid now. So such certificates are left out, unless none would be left: Envoy needs at least one.
+ */
+export function inUse<T extends PhasedAuthority>(all: readonly T[]): readonly T[] {
+  const isRenewed = isOutlastedAmong(all, "identity");
+  const valid = all.filter((each) => isValid(each) && !(each.phase === "ending" && isRenewed(each)));
+  return valid.length > 0 ? valid : all;
+}
+
+/** Returns a function that describes which of some CAs need attention. A CA that `all` has renewed in time does not. */
+export function describeAges(all: readonly PhasedAuthority[]): (some: readonly PhasedAuthority[]) => string {
+  const isRenewed = isOutlastedAmong(all, "title");
+  const hasValid = all.some(isValid);
+  function describe(authority: PhasedAuthority): readonly string[] {
+    const { title, phase, notBeforeMs, notAfterMs } = authority;
+    if (phase === "expired") return [`the CA ${title} expired at ${formatTime(notAfterMs)}`];
+    if (phase === "early") return hasValid ? [] : [`the CA ${title} is not valid before ${formatTime(notBeforeMs)}`];
+    return phase === "valid" || isRenewed(authority) ? [] : [`the CA ${title} expires at ${formatTime(notAfterMs)}`];
+  }
+  return (some) => listed(some.flatMap(describe), "; ");
+}
