@@ -1,4 +1,8 @@
+export * from "./access/condition.ts";
+export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, preflight } from "./access/matchers.ts";
+export type { Circumstances } from "./access/rbac.ts";
 export { buildTokenCheck } from "./backend-credential/index.ts";
+export * from "./effects.ts";
 export { maxPageBytes } from "./error-pages/index.ts";
 export { gateOf } from "./exception-gate/index.ts";
 export { anyMarkKey, extensionMark, markKeyOf } from "./extension-mark/index.ts";

@@ -7,7 +7,7 @@ import {
   RBAC_Action,
 } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { matchesHeader } from "../../core/replay/index.ts";
-import { claimsNamespace } from "../../filters/index.ts";
+import { claimsNamespace } from "../kit/index.ts";
 import { all, always, any, type Condition, never, not, test } from "./condition.ts";
 import { conditionOfHeader, conditionOfString, pathPrefix } from "./matchers.ts";
 
@@ -22,8 +22,17 @@ type Term = Permission["rule"] | Principal["identifier"];
  */
 export type Client = "everyone" | "stranger" | "clever stranger" | "someone" | "sender";
 
-/** The requests with which this client passes. If the rules have values from a Secret, the result has none of them. */
-export function passing({ action, policies }: RBAC, client: Client, isSecret: boolean): Condition {
+/** What a verdict on a filter depends on, besides its configuration. */
+export type Circumstances = {
+  /** Whether the filter has values from a Secret, which no condition may show. */
+  readonly isSecret: boolean;
+  /** Whether the Gateway believes any client that states another address for itself. */
+  readonly trustsEveryone: boolean;
+};
+
+/** The requests with which this client passes. */
+export function passing({ action, policies }: RBAC, client: Client, circumstances: Circumstances): Condition {
+  const { isSecret } = circumstances;
   /** `helps` is the value of the term that lets the request pass. */
   function evaluate(term: Term, helps: boolean): Condition {
     const parts = partsOf(term);
@@ -38,7 +47,7 @@ export function passing({ action, policies }: RBAC, client: Client, isSecret: bo
     if (!isSecret && term.case === "header" && term.value.name === ":method") return conditionOfHeader(term.value);
     const sent = client === "sender" && !isSecret ? conditionOfSender(term) : undefined;
     if (sent !== undefined) return sent;
-    return assume(term, client, helps, isSecret) ? always : never;
+    return assume(term, client, helps, circumstances) ? always : never;
   }
   if (action === RBAC_Action.LOG) return always;
   const allows = action === RBAC_Action.ALLOW;
@@ -66,9 +75,10 @@ function asSegments([exact, below, ...others]: readonly Condition[]): Condition 
     : undefined;
 }
 
-function assume(term: Term, client: Client, helps: boolean, isSecret: boolean): boolean {
+function assume(term: Term, client: Client, helps: boolean, { isSecret, trustsEveryone }: Circumstances): boolean {
   if (client === "everyone") return !helps;
   if (client === "someone" || client === "sender") return helps;
+  if (client === "clever stranger" && trustsEveryone && readsStatedAddress(term)) return helps;
   const range = rangeIn(term);
   if (range !== undefined) return isWide(range) ? helps : false;
   if (isCredential(term, isSecret)) return false;
@@ -76,6 +86,10 @@ function assume(term: Term, client: Client, helps: boolean, isSecret: boolean): 
   const isHeader = term.case === "header" && !/^(:|host$|x-forwarded-)/i.test(term.value.name);
   return (isHeader ? matchesHeader(term.value, []) : undefined) ?? !helps;
 }
+
+/** Whether the term is about the address that a trusted proxy states, or about its country or network. */
+const readsStatedAddress = (term: Term): boolean =>
+  term.case === "remoteIp" || (term.case === "header" && term.value.name.startsWith("x-gatewright-"));
 
 const rangeIn = (term: Term): string | undefined =>
   term.case === "remoteIp" || term.case === "directRemoteIp" || term.case === "sourceIp"

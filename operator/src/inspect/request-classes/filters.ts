@@ -1,51 +1,17 @@
 // What each filter means for the requests that reach it.
-import { type DescMessage, fromBinary, type MessageShape } from "@bufbuild/protobuf";
-import type { RBAC } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
-import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
-import {
-  type JwtAuthentication,
-  JwtAuthenticationSchema,
-  type JwtRequirement,
-} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
-import {
-  RBACPerRouteSchema,
-  RBACSchema,
-} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { CannotSay } from "../../core/replay/index.ts";
-import {
-  buildFilter,
-  isEnvoyFilter,
-  isOf,
-  respond,
-  restrictsAccess,
-  shortNameOf,
-  traitsOf,
-  vouchesForHeaders,
-} from "../../filters/index.ts";
+import { type Case, type Effects, effectsOf, only, shortNameOf } from "../../filters/index.ts";
 import { refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
 import { backendOf } from "./backends.ts";
-import { all, always, type Condition, type Described, never, not, operandsOf } from "./condition.ts";
+import { always, never } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
 import { exceptionsOf } from "./exceptions.ts";
 import { fingerprint } from "./fingerprint.ts";
-import { conditionOfMatch, preflight } from "./matchers.ts";
-import { type Client, decidesByAddress, passing } from "./rbac.ts";
 
-/**
- * - `guards`: a stranger does not get through.
- * - `restricts`: it refuses some requests, but a stranger gets through, as with a rate limit or a deny list.
- * - `unknown`: it may be either, as a script may.
- * - `changes`: it is no guard.
- * - `skipped`: it lets the request pass, whoever sends it.
- * - `refuses`: it answers the request with an error, whoever sends it.
- */
-export type Effect = "guards" | "restricts" | "unknown" | "changes" | "skipped" | "refuses";
+export { type Effect, only } from "../../filters/index.ts";
 
-export type Case = Described & { readonly effect: Effect };
-
-export type Filter = {
+export type Filter = Effects & {
   /** In the form `HTTPFilter demo/login (oidc)`. */
   readonly name: string;
   readonly type: string;
@@ -53,22 +19,16 @@ export type Filter = {
   /** Equal for filters that do the same, whatever their names and exceptions are. */
   readonly id: string;
   readonly isGuard: boolean;
-  /** The first case that holds for a request applies. The last one always holds. */
-  readonly cases: readonly Case[];
-  /** The status of the effect `refuses`. */
-  readonly status?: number;
-  /** For a policy: the requests that it admits. Unless that is exact, it may refuse some of them too. */
-  readonly admits?: { readonly when: Condition; readonly isExact: boolean };
 };
 
-export const only = (effect: Effect): readonly Case[] => [{ when: always, shown: always, effect }];
-
 const described = new WeakMap<Configuration, WeakMap<RequestFilter, Filter>>();
+const describedForTrusting: typeof described = new WeakMap();
 
-export function describeFilter(configuration: Configuration, filter: RequestFilter): Filter {
-  const known = described.get(configuration) ?? new WeakMap<RequestFilter, Filter>();
-  const result = known.get(filter) ?? describe(configuration, filter);
-  described.set(configuration, known.set(filter, result));
+export function describeFilter(configuration: Configuration, filter: RequestFilter, trustsEveryone = false): Filter {
+  const cache = trustsEveryone ? describedForTrusting : described;
+  const known = cache.get(configuration) ?? new WeakMap<RequestFilter, Filter>();
+  const result = known.get(filter) ?? describe(configuration, filter, trustsEveryone);
+  cache.set(configuration, known.set(filter, result));
   return result;
 }
 
@@ -77,7 +37,7 @@ const beside = Object.fromEntries(
   "origin counter isOfService isTargeting hasSecrets servers config except".split(" ").map((name) => [name, undefined]),
 );
 
-function describe(configuration: Configuration, filter: RequestFilter): Filter {
+function describe(configuration: Configuration, filter: RequestFilter, trustsEveryone: boolean): Filter {
   const { origin, servers, config } = filter;
   const ref = origin && refOf(origin);
   if (ref !== undefined && configuration.isAssumed?.(ref)) {
@@ -86,7 +46,7 @@ function describe(configuration: Configuration, filter: RequestFilter): Filter {
   }
   const type = shortNameOf(filter.filter);
   const isSecret = configuration.store.objects.HTTPFilter.get(ref?.key ?? "")?.spec.valuesFrom !== undefined;
-  const own = effectsOf(filter, isSecret);
+  const own = effectsOf(filter, { isSecret, trustsEveryone });
   const calls = servers?.map(({ cluster, authority }) => [backendOf(configuration, cluster)?.id, authority]);
   return {
     name: ref ? `${ref.kind} ${ref.key} (${type})` : type,
@@ -101,80 +61,3 @@ function describe(configuration: Configuration, filter: RequestFilter): Filter {
 
 const reachable = (cases: readonly Case[]): readonly Case[] =>
   cases.slice(0, cases.findIndex(({ when }) => when === always) + 1).filter(({ when }) => when !== never);
-
-/** The configuration that Envoy gets for this filter, if it has this type. */
-function builtOf<Desc extends DescMessage>(filter: RequestFilter, schema: Desc): MessageShape<Desc> | undefined {
-  const found = buildFilter(filter).filters.find(({ typedConfig }) => typedConfig?.typeUrl?.endsWith(schema.typeName));
-  return found && fromBinary(schema, found.typedConfig?.value ?? new Uint8Array());
-}
-
-type Effects = Pick<Filter, "cases" | "status" | "admits">;
-
-/** The logins that have no setting by which a request without credentials passes. */
-const strictLogins = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth", "oidc"]);
-
-function effectsOf(filter: RequestFilter, isSecret: boolean): Effects {
-  const traits = traitsOf(filter);
-  const type = shortNameOf(filter.filter);
-  if (isOf(respond, filter)) return { cases: only("refuses"), status: filter.config.status };
-  if (strictLogins.has(type)) return { cases: only("guards") };
-  try {
-    if (type === "rbac") return effectsOfRbac(filter, isSecret);
-    if (type === "jwt") return { cases: casesOfJwt(builtOf(filter, JwtAuthenticationSchema), isSecret) };
-  } catch (error) {
-    if (!(error instanceof CannotSay)) throw error;
-    return { cases: only("unknown") };
-  }
-  const asked = type === "ext_authz" ? builtOf(filter, ExtAuthzSchema) : undefined;
-  if (asked && !(asked.failureModeAllow || asked.shadowMode || asked.filterEnabled || asked.filterEnabledMetadata))
-    return { cases: only("guards") };
-  if (traits.authenticates ?? traits.runsCode ?? (traits.isGuard && traits.changesAnyHeader))
-    return { cases: only("unknown") };
-  return { cases: only(restrictsAccess(traits) && !vouchesForHeaders(traits) ? "restricts" : "changes") };
-}
-
-function effectsOfRbac(filter: RequestFilter, isSecret: boolean): Effects {
-  const { rules, matcher } = builtOf(filter, RBACSchema) ?? {};
-  const written = isEnvoyFilter(filter) ? fromBinary(RBACPerRouteSchema, filter.config.value).rbac?.rules : undefined;
-  if (matcher !== undefined) return { cases: only("unknown") };
-  if (rules === undefined || written === undefined) return { cases: only("skipped") };
-  const casesOf = (client: Client, effect: Effect): readonly Case[] => {
-    const conditionIn = (form: RBAC) => {
-      const passes = passing(form, client, isSecret);
-      return effect === "refuses" ? not(passes) : passes;
-    };
-    const [when, shown] = [conditionIn(rules), conditionIn(written)];
-    // Each alternative is a case of its own, so that it can be shown with its own path.
-    const alternatives = operandsOf("any", shown);
-    const parts = alternatives.length > 1 ? alternatives : [];
-    return [...parts.map((part) => ({ when: all([when, part]), shown: part, effect })), { when, shown, effect }];
-  };
-  const cases = [
-    ...casesOf("someone", "refuses"),
-    ...casesOf("everyone", "skipped"),
-    ...casesOf("stranger", "restricts"),
-    ...casesOf("clever stranger", "unknown"),
-    ...only("guards"),
-  ];
-  const admits = { when: passing(rules, "sender", isSecret), isExact: !isSecret && decidesByAddress(rules) };
-  return { cases, status: 403, admits };
-}
-
-function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): readonly Case[] {
-  if (config === undefined || config.filterStateRules !== undefined) return only("unknown");
-  const ofRules = config.rules.map(({ match, requirementType: type }): Case => {
-    const when = match ? conditionOfMatch(match) : never;
-    if (isSecret && (when.kind !== "test" || when.value !== "/")) throw new CannotSay("rules with secret values");
-    const requirement = type.case === "requirementName" ? config.requirementMap[type.value] : type.value;
-    return { when, shown: when, effect: needsToken(requirement) ? "guards" : "restricts" };
-  });
-  const exempt = config.bypassCorsPreflight ? preflight : never;
-  return [{ when: exempt, shown: exempt, effect: "skipped" }, ...ofRules, ...only("skipped")];
-}
-
-function needsToken(requirement: JwtRequirement | undefined): boolean {
-  const type = requirement?.requiresType;
-  if (type?.case === "requiresAll") return type.value.requirements.some(needsToken);
-  if (type?.case === "requiresAny") return type.value.requirements.every(needsToken);
-  return type?.case === "providerName" || type?.case === "providerAndAudiences";
-}

@@ -13,7 +13,7 @@ import {
   wayOf,
 } from "../../core/ir/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { gateName, hasSettings } from "../../filters/index.ts";
+import { effectOfClientValidation, gateName, hasSettings, trustsEveryone } from "../../filters/index.ts";
 import { listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { connectionWinner, labelOf, problemsOfRule, refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
@@ -68,7 +68,7 @@ export function filtersOfChain({ configuration, listener, chain }: Entrance): re
 function clientCertificates(chain: FilterChain | undefined): readonly Filter[] {
   const clients = chain?.tls?.clients;
   if (clients === undefined) return [];
-  const [name, cases] = ["client certificate", only(clients.accept === "valid" ? "guards" : "restricts")];
+  const [name, cases] = ["client certificate", only(effectOfClientValidation(clients))];
   return [{ name, type: name, ref: undefined, id: fingerprint(clients), isGuard: true, cases }];
 }
 
@@ -87,8 +87,13 @@ function program({ store }: Configuration, { origin, stage, network }: TrafficEx
   };
 }
 
-const describeAll = ({ configuration }: Entrance, filters: readonly RequestFilter[] = []): readonly Filter[] =>
-  filters.filter(({ filter }) => filter !== gateName).map((filter) => describeFilter(configuration, filter));
+const describeAll = (
+  { configuration, listener }: Entrance,
+  filters: readonly RequestFilter[] = [],
+): readonly Filter[] =>
+  filters
+    .filter(({ filter }) => filter !== gateName)
+    .map((filter) => describeFilter(configuration, filter, trustsEveryone(listener?.clients)));
 
 const answer = (status: number, text = String(status), id = String(status)) => ({ status, end: setting(text, id) });
 

@@ -1,0 +1,1 @@
+export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, preflight } from "../../filters/index.ts";
