@@ -22,7 +22,7 @@ export type CertificateOptions = {
   readonly key?: KeyKind;
   /** The keys of an earlier certificate, which this one renews. */
   readonly keys?: Certificate["keys"];
-  /** Now minus one day unless given. */
+  /** Now minus one day unless given. For a CA it is 1970, so that it is also valid in tests with a fixed time. */
   readonly notBefore?: Date;
   /** Now plus one year unless given. */
   readonly notAfter?: Date;
@@ -52,7 +52,7 @@ export function makeCertificate(options: CertificateOptions): Certificate {
     algorithm,
     distinguishedName(issuer.commonName),
     sequence(
-      time(options.notBefore ?? new Date(Date.now() - dayMs)),
+      time(options.notBefore ?? new Date(options.authority ? 0 : Date.now() - dayMs)),
       time(options.notAfter ?? new Date(Date.now() + 365 * dayMs)),
     ),
     distinguishedName(commonName),

@@ -279,7 +279,7 @@ spec:
     });
 
     it("warns of a private key among them", () => {
-      const { certificate, privateKey } = makeCertificate({ dnsNames: ["ca"] });
+      const { certificate, privateKey } = makeCertificate({ dnsNames: ["ca"], authority: true });
       const data = JSON.stringify({ "ca.crt": privateKey + certificate });
       const map = `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: app-ca, namespace: team-a}\ndata: ${data}\n`;
       assert.deepEqual(rulesOf(policy('{group: "", kind: ConfigMap, name: app-ca}') + map), [

@@ -85,7 +85,10 @@ export type KindContext = Pick<BackendSources, "policyFor" | "settingsFor" | "cl
   readonly store: Store;
   readonly authorities: Pick<Authorities, "resolve">;
   /** The name of a client certificate in the IR's `secrets` table, or why there is none. */
-  readonly certificateOf: (namespace: string, ref: SecretObjectReference) => string | (Problem & { readonly kept?: string });
+  readonly certificateOf: (
+    namespace: string,
+    ref: SecretObjectReference,
+  ) => string | (Problem & { readonly kept?: string });
   readonly bypasses: Bypasses;
   /** Whether the objects come from files, whose backends may be on loopback. */
   readonly isFromFiles: boolean;
