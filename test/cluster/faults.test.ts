@@ -180,7 +180,7 @@ function describeFaults(): void {
         assert.equal(await faults.metric("gatewright_leader_elections_total"), elections);
       }));
 
-    it("watches that break in the middle of an event resume without a relist", () =>
+    it("watches that break in the middle of an event are followed by a new list", () =>
       faults.steadily(async () => {
         const before = await lists("HTTPRoute");
         const { cuts } = await faults.command({ cutWatches: true });
@@ -190,7 +190,7 @@ function describeFaults(): void {
         );
         for (const i of [0, 1, 2]) await faults.answers(`cut-${i}.example`, "200");
         await faults.takesChanges("after-cut");
-        assert.equal(await lists("HTTPRoute"), before);
+        assert.ok((await lists("HTTPRoute")) >= before + 2);
         await faults.remove("httproute", "cut-0", "cut-1", "cut-2");
       }));
 
@@ -200,9 +200,11 @@ function describeFaults(): void {
         await faults.allAnswer("leaves.example", "200");
         const before = await lists("HTTPRoute");
         const { expired } = await faults.command({ holdWatches: true });
+        await until("the lists after the cut", async () =>
+          (await lists("HTTPRoute")) >= before + 2 ? true : undefined,
+        );
         await faults.remove("httproute", "leaves");
         await makeRoutes(1, () => "comes");
-        assert.equal(await faults.ask("leaves.example"), "200", "nobody can know yet");
         await faults.command({ holdWatches: false, expireWatches: true });
         await until("all have heard of it", async () =>
           (await faults.command()).expired > expired ? true : undefined,
@@ -210,7 +212,9 @@ function describeFaults(): void {
         await faults.answers("leaves.example", "404");
         await faults.answers("comes.example", "200");
         // The held events may have arrived before the watch got its 410, so the relist can come a moment later.
-        await until("HTTPRoutes are read anew", async () => ((await lists("HTTPRoute")) > before ? true : undefined));
+        await until("HTTPRoutes are read anew", async () =>
+          (await lists("HTTPRoute")) > before + 2 ? true : undefined,
+        );
         await faults.command({ expireWatches: false });
         await faults.takesChanges("after-410");
         await faults.remove("httproute", "comes");

@@ -181,7 +181,7 @@ function describeReading(): void {
     // The restarted API server lacks the missed events, so the source must have listed again.
     process.kill(node, "SIGUSR2");
     const { lists } = await until("lists", () => Promise.resolve(last(observer, "lists")));
-    assert.equal(lists["HTTPRoute"], 2);
+    assert.ok((lists["HTTPRoute"] ?? 0) >= 2);
   });
 
   it("recovers from an outage of the API server, and logs it once", async () => {

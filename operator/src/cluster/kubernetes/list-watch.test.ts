@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import type { Clock } from "../../core/lib/index.ts";
 import { createListWatch, type ListWatch, type ListWatchOptions, type ObjectEvent } from "./list-watch.ts";
 import { connectPlainly, createRecorder, type HttpServer, startHttpServer, statusOf, until } from "./testing/index.ts";
 
@@ -12,6 +13,9 @@ const thing = (name: string, n = 0) => ({
   metadata: { name, namespace: "a" },
   spec: { n },
 });
+
+/** Pauses are as short as possible; other tests count requests to check that there are pauses. */
+const hasty: Clock = { after: (ms, action) => cancelling(setTimeout(action, Math.min(ms, 10))) };
 
 describe("createListWatch()", () => {
   let server: HttpServer;
@@ -37,8 +41,7 @@ describe("createListWatch()", () => {
       path,
       name: "Thing",
       logger: recorder.logger,
-      // Pauses are as short as possible; other tests count requests to check that there are pauses.
-      clock: { after: (ms, action) => cancelling(setTimeout(action, Math.min(ms, 10))) },
+      clock: hasty,
       onEvents: (batch) => {
         for (const event of batch) {
           events.push(event);
@@ -79,7 +82,7 @@ describe("createListWatch()", () => {
     const [request] = watches();
     assert.equal(request?.query.get("allowWatchBookmarks"), "true");
     const seconds = Number(request?.query.get("timeoutSeconds"));
-    assert.ok(seconds >= 300 && seconds <= 600, String(seconds));
+    assert.ok(seconds >= 40 && seconds <= 50, String(seconds));
     server.put(plural, thing("t1", 7));
     server.remove(plural, "a/t2");
     await until(() => same(objects));
@@ -98,7 +101,7 @@ describe("createListWatch()", () => {
   });
 
   for (const how of ["end", "reset", "half-line"] as const)
-    it(`continues from its position after a watch is cut (${how})`, async () => {
+    it(`lists again after a watch is cut, and reports only the differences (${how})`, async () => {
       server.put(plural, thing("one"));
       const { objects, events } = follow();
       await until(() => server.watches() === 1);
@@ -108,22 +111,53 @@ describe("createListWatch()", () => {
       server.put(plural, thing("three"));
       server.remove(plural, "a/one");
       await until(() => same(objects));
-      assert.equal(lists().length, 1);
+      assert.equal(lists().length, 2);
       assert.equal(events.length, 4);
     });
 
-  it("continues from the last bookmark", async () => {
-    const { watch, objects } = follow();
+  it("continues from the last bookmark after a watch has ended on time", async () => {
+    const time = { nowMs: 0 };
+    const { watch, objects } = follow({ clock: { ...hasty, now: () => time.nowMs }, random: () => 0 });
     await until(() => server.watches() === 1);
     server.compact();
     server.bookmark();
     await until(() => watch.state().lastSign !== undefined);
-    server.cut("reset");
+    time.nowMs = 40_000;
+    server.cut("end");
     await until(() => server.watches() === 1);
     server.put(plural, thing("one"));
     await until(() => same(objects));
     assert.equal(lists().length, 1);
   });
+
+  it("lists again if a watch still sends long after its time", async () => {
+    const time = { nowMs: 0 };
+    follow({ clock: { ...hasty, now: () => time.nowMs } });
+    await until(() => server.watches() === 1);
+    time.nowMs = 56_000;
+    server.bookmark();
+    await until(() => lists().length === 2);
+  });
+
+  for (const [title, writes] of [
+    ["is still behind ours", 0],
+    ["has overtaken ours", 20],
+  ] as const)
+    it(`follows a restore of etcd whose revision ${title}`, async () => {
+      server.put(plural, thing("restored"));
+      const restore = server.backUp();
+      server.put(plural, thing("edited", 1));
+      for (let n = 0; n < 5; n++) server.put(plural, thing("lost", n));
+      server.remove(plural, "a/restored");
+      const { objects } = follow();
+      await until(() => server.watches() === 1);
+      server.cut("end");
+      restore();
+      // Without further writes, this version has the number that one with other content had before.
+      if (writes === 0) server.put(plural, thing("edited", 2));
+      for (let n = 0; n < writes; n++) server.put(plural, thing("busy", n));
+      await until(() => same(objects));
+    });
 
   for (const expiry of ["status", "event"] as const)
     it(`finds missed changes after its version has expired (410 as ${expiry})`, async () => {
@@ -288,21 +322,15 @@ describe("createListWatch()", () => {
     await until(() => objects.size === 0);
   });
 
-  it("restarts a watch that is silent for too long", async () => {
+  it("lists again if a watch is silent for too long", async () => {
     follow({ silenceMs: 50 });
-    await until(() => watches().length >= 3);
-    assert.equal(lists().length, 1);
+    await until(() => lists().length >= 3);
   });
 
   it("reads everything again after unreadable lines", async () => {
-    const { watch, objects, recorder } = follow();
+    const { objects, recorder } = follow();
     await until(() => server.watches() === 1);
-    for (let round = 0; round < 3; round++) {
-      await until(() => server.watches() === 1);
-      const before = watch.state().watches;
-      server.send(plural, '{"type":"WHATEVER"}\n');
-      await until(() => watch.state().watches > before);
-    }
+    server.send(plural, '{"type":"WHATEVER"}\n');
     await until(() => lists().length === 2);
     server.put(plural, thing("one"));
     await until(() => same(objects));

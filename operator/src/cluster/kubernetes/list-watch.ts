@@ -4,87 +4,21 @@
 // pagination, since not every server has them. Each watch has its own HTTP/1.1 connection: on a shared HTTP/2
 // connection, one lost packet would delay all watches, and one break would end them all.
 import { setImmediate } from "node:timers/promises";
-import { createBackoff, type Clock, type Logger, silentLogger, systemClock } from "../../core/lib/index.ts";
+import { createBackoff, systemClock } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
-import { type ApiRequest, type ApiResponse, type ApiServer, ApiUnreachableError } from "./api-server.ts";
+import type { ApiRequest, ApiResponse } from "./api-server.ts";
+import { createCatchUp, type Scope } from "./catch-up.ts";
+import type { ListWatch, ListWatchOptions, ObjectEvent } from "./list-watch-types.ts";
 import { createListing, createPageSize, type Listing } from "./listing.ts";
+import { answered, Interruption, type Outcome, outcomeOf } from "./outcome.ts";
 import { keyOfRaw, type RawObject } from "./raw-object.ts";
+import { createReadFailures, failureKindOf, quiet } from "./read-failure.ts";
+import { pathIn } from "./resource-path.ts";
 import { stayAlive } from "./stay.ts";
-import { createReadFailures, type ReadFailure } from "./read-failure.ts";
+import { isOlder } from "./versions.ts";
 import { parseWatchEvent, type WatchEvent } from "./watch-event.ts";
 
-/** An object exists in this form, or was deleted. */
-export type ObjectEvent =
-  | { readonly kind: "present"; readonly key: string; readonly object: RawObject }
-  | { readonly kind: "gone"; readonly key: string };
-
-export type ListWatchOptions = {
-  readonly api: ApiServer;
-  /** The path of the list, for example `/apis/apps/v1/deployments`. */
-  readonly path: string;
-  /** The kind, for logs: `HTTPRoute`. */
-  readonly name: string;
-  /** `labelSelector`, `fieldSelector`. */
-  readonly selectors?: Readonly<Record<string, string>>;
-  /** Request only apiVersion, kind and metadata of each object. */
-  readonly metadataOnly?: boolean;
-  /** Reads pages and events. Default: `JSON.parse`. */
-  readonly parse?: (text: string) => unknown;
-  readonly logger: Logger;
-  /** Do not warn if the kind cannot be read, because nothing depends on it. */
-  readonly isOptional?: boolean;
-  /** Gets the changes in order, and owns the objects. Not called after `close`. */
-  readonly onEvents: (events: readonly ObjectEvent[]) => void;
-  /** Called when `isListed` or `trouble` of the state has changed. */
-  readonly onState?: () => void;
-  readonly clock?: Clock;
-  /** A source of random numbers in [0, 1). */
-  readonly random?: () => number;
-  /** A watch that receives nothing for this time is restarted. Bookmarks arrive every minute. Default: 150,000. */
-  readonly silenceMs?: number;
-};
-
-export type ListWatchState = {
-  /** Whether a complete list was read. */
-  readonly isListed: boolean;
-  readonly objects: number;
-  /** How many lists were started. More than one means that a watch could not continue. */
-  readonly lists: number;
-  /** Watches started. */
-  readonly watches: number;
-  /** When the last object or bookmark arrived, in milliseconds since 1970. */
-  readonly lastSign?: number;
-  readonly trouble?: ReadFailure;
-};
-
-export type ListWatch = {
-  readonly state: () => ListWatchState;
-  /** Keys of all known objects. */
-  readonly keys: () => Iterable<string>;
-  /** Continues with another path for the same objects: another version of the API. */
-  readonly moveTo: (path: string) => void;
-  /** Ends a pause between two attempts. */
-  readonly retry: () => void;
-  readonly close: () => void;
-};
-
-type Outcome =
-  | { readonly kind: "listed" }
-  | { readonly kind: "ended" }
-  /** The server no longer has the requested resourceVersion or page. */
-  | { readonly kind: "expired" }
-  | { readonly kind: "answer"; readonly response: ApiResponse }
-  | { readonly kind: "unreadable" | "unreachable"; readonly message: string }
-  | { readonly kind: "failed"; readonly error: unknown };
-
-/** Thrown from within to end a watch. */
-class Interruption extends Error {
-  readonly outcome: Outcome;
-  constructor(outcome: Outcome) {
-    super(outcome.kind);
-    this.outcome = outcome;
-  }
-}
+export type { ListWatch, ListWatchOptions, ListWatchState, ObjectEvent } from "./list-watch-types.ts";
 
 /** Objects are handed over in batches of this size; after `sliceMs` the event loop runs other work. */
 const batchSize = 50;
@@ -92,8 +26,11 @@ const sliceMs = 4;
 const listTimeoutMs = 60_000;
 /** A watch that ends within this time without any event counts as a failure. */
 const shortMs = 5_000;
-/** After this many failures to continue a watch, the list is read again. */
-const maxWatchFailures = 3;
+const catchUpTimeoutMs = 10_000;
+/** A watch lasts up to 10 s longer, at random. Its end is its only sign of life, so we notice a silent one within a minute. */
+const watchSeconds = 40;
+/** How long after its time a watch may still send or end. */
+const overtimeMs = 5_000;
 /**
  * After this many failures to get a page, the list starts again: a server may reject the continue token of another
  * server forever.
@@ -110,10 +47,14 @@ const maxRetryAfterMs = 60_000;
 /**
  * Reports all objects of a kind and their changes until it is closed: reads the list, then watches. If a watch cannot
  * continue, it compares a new list with the last known state and reports only the differences, deletions included.
+ *
+ * Only a watch that has ended on time is continued. After any other end, etcd may have been restored from a backup, and
+ * the API server would accept our resourceVersion although it now stands for another history.
  */
 export function createListWatch(options: ListWatchOptions): ListWatch {
-  const { api, name, selectors, logger, clock = systemClock, random = Math.random, silenceMs = 150_000 } = options;
+  const { api, name, selectors, logger, clock = systemClock, random = Math.random } = options;
   const { parse = JSON.parse } = options;
+  const now = clock.now ?? (() => performance.now());
   /** The last reported resourceVersion of each object. */
   const known = new Map<string, string>();
   const pageSize = createPageSize();
@@ -126,31 +67,50 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   let listing: Listing | undefined;
   /** The resourceVersion from which to watch; undefined: read the list first. */
   let position: string | undefined;
+  /** The position before the list that is being read. */
+  let former: string | undefined;
+  /** The position that a second watch has reached, whose events the first one must not repeat. */
+  let ahead: string | undefined;
+  let listedVersion: string | undefined;
+  let lastPageMs = Number.NEGATIVE_INFINITY;
   /** Consecutive lists that could not be completed. */
   let brokenLists = 0;
-  let watchFailures = 0;
   let pageFailures = 0;
   let deferrals = 0;
   /** Whether this attempt received anything. */
   let sawSign = false;
-  let isListed = false;
   let lists = 0;
   let watches = 0;
   let lastSign: number | undefined;
   let attempt = new AbortController();
   let wake: (() => void) | undefined;
   const closing = new AbortController();
+  const catchUp = createCatchUp({
+    known,
+    clock,
+    closed: closing.signal,
+    position: () => position,
+    listMetadata,
+    watchBeside,
+    listAgain: () => (position === undefined ? wake?.() : startOver()),
+    onRewind: () => {
+      forget();
+      startOver();
+      options.onRewind?.();
+    },
+  });
 
   async function run(): Promise<void> {
     while (!closing.signal.aborted) {
       attempt = new AbortController();
       sawSign = false;
       const { signal } = attempt;
-      const started = performance.now();
+      const started = now();
       const outcome = await (position === undefined ? list(signal) : watch(position, signal)).catch(outcomeOf);
-      // `moveTo` or `close` ended the attempt.
+      // `startOver` or `close` ended the attempt.
       if (signal.aborted) continue;
-      const delayMs = conclude(outcome, performance.now() - started);
+      const delayMs = conclude(outcome, now() - started);
+      catchUp.notify(outcome.kind === "listed" ? undefined : failures.current());
       if (delayMs > 0) await sleep(delayMs);
     }
   }
@@ -170,6 +130,9 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       if (page === undefined) return { kind: "unreadable", message: "the response is not a list" };
       failures.settled();
       pageFailures = 0;
+      lastPageMs = now();
+      if (isOlder(resourceVersion(), former)) forget();
+      former = undefined;
       // Request the next page now, so that the server prepares it while we process this one. A failure of that request
       // is thrown only after this page is finished.
       const next = page.isLast ? undefined : nextPage();
@@ -177,48 +140,88 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       await tellPage(page.objects, signal);
       response = await next;
     }
+    signal.throwIfAborted();
     tell([...known.keys()].filter((key) => !seen.has(key)).map((key) => ({ kind: "gone", key })));
+    signal.throwIfAborted();
     position = resourceVersion();
     return { kind: "listed" };
   }
 
   async function tellPage(objects: readonly RawObject[], signal: AbortSignal): Promise<void> {
-    let since = performance.now();
+    let since = now();
     for (let at = 0; at < objects.length; at += batchSize) {
       tell(objects.slice(at, at + batchSize).flatMap(presence));
-      if (performance.now() - since < sliceMs) continue;
+      if (now() - since < sliceMs) continue;
       await setImmediate();
       signal.throwIfAborted();
-      since = performance.now();
+      since = now();
     }
   }
 
-  async function watch(resourceVersion: string, signal: AbortSignal): Promise<Outcome> {
+  async function watch(from: string, signal: AbortSignal): Promise<Outcome> {
     watches++;
     // Random, so that not all watches end at once.
-    const timeoutSeconds = Math.round(300 * (1 + random()));
-    const query = { watch: true, allowWatchBookmarks: true, resourceVersion, timeoutSeconds };
+    const seconds = watchSeconds + Math.round(10 * random());
+    const endMs = now() + seconds * 1_000;
     const onLine = (line: string) => {
-      if (!signal.aborted) take(parseWatchEvent(line, parse));
+      if (signal.aborted) return;
+      if (now() > endMs + overtimeMs) throw new Interruption({ kind: "untimely" });
+      take(parseWatchEvent(line, parse), ahead);
     };
-    const request = { ...requestOf(query, signal, ""), timeoutMs: silenceMs };
-    const response = await api.stream(request, onLine, failures.settled);
-    return isSuccess(response) ? { kind: "ended" } : answered(response);
+    const response = await api.stream(watchRequest(from, seconds, signal), onLine, failures.settled);
+    if (!isSuccess(response)) return answered(response);
+    return { kind: now() < endMs - 1_000 || now() > endMs + overtimeMs ? "untimely" : "ended" };
   }
 
-  function take(event: WatchEvent): void {
+  /** The first watch goes on meanwhile, because only its end tells whether the server's history is still the same. */
+  async function watchBeside(seconds: number, signal: AbortSignal): Promise<void> {
+    const list = lists;
+    const onLine = (line: string) => {
+      if (signal.aborted || position === undefined || list !== lists) throw new Interruption({ kind: "ended" });
+      take(parseWatchEvent(line, parse), position);
+      ahead = position;
+    };
+    if (position === undefined) return;
+    const outcome = await api.stream(watchRequest(position, seconds, signal), onLine).then(answered, outcomeOf);
+    if (outcome.kind === "failed" && !signal.aborted) startOver();
+  }
+
+  function watchRequest(resourceVersion: string, timeoutSeconds: number, signal: AbortSignal): ApiRequest {
+    const query = { watch: true, allowWatchBookmarks: true, resourceVersion, timeoutSeconds };
+    return { ...requestOf(query, signal, ""), timeoutMs: options.silenceMs ?? timeoutSeconds * 1_000 + overtimeMs };
+  }
+
+  function listMetadata(scope: Scope | undefined, limit: number): Promise<ApiResponse> {
+    const query = { limit, ...(scope?.name !== undefined && { fieldSelector: `metadata.name=${scope.name}` }) };
+    return api.request({
+      ...requestOf(query, closing.signal, "List", true),
+      ...(scope !== undefined && { path: pathIn(scope.namespace, path) }),
+      parse,
+      timeoutMs: catchUpTimeoutMs,
+    });
+  }
+
+  /** Takes an event of a watch, unless the other watch has brought it already, which has `reached` that version. */
+  function take(event: WatchEvent, reached: string | undefined): void {
     if (event.kind === "unreadable") throw new Interruption(event);
     if (event.kind === "error") throw new Interruption(answered(event.response));
     lastSign = Date.now();
     sawSign = true;
-    watchFailures = 0;
-    if (event.kind === "bookmark") {
-      position = event.resourceVersion;
-      return;
-    }
-    const { object } = event;
-    tell(event.kind === "present" ? presence(object) : absence(keyOfRaw(object)));
-    position = object.metadata.resourceVersion;
+    const version = event.kind === "bookmark" ? event.resourceVersion : event.object.metadata.resourceVersion;
+    if (isOlder(reached, version) === false) return;
+    if (event.kind !== "bookmark")
+      tell(event.kind === "present" ? presence(event.object) : absence(keyOfRaw(event.object)), "watch");
+    // The consumer may have asked for a new list.
+    if (position !== undefined) position = version;
+    catchUp.notify();
+  }
+
+  /** After a restore of etcd, a resourceVersion may stand for other content, so the next list reports every object. */
+  function forget(): void {
+    if (position !== undefined || former !== undefined)
+      logger.info({}, `${name}: the API server has gone back to an earlier state, listing again`);
+    for (const key of known.keys()) known.set(key, "");
+    [position, former] = [undefined, undefined];
   }
 
   function presence(object: RawObject): readonly ObjectEvent[] {
@@ -228,7 +231,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
 
   const absence = (key: string): readonly ObjectEvent[] => (known.has(key) ? [{ kind: "gone", key }] : []);
 
-  function tell(events: readonly ObjectEvent[]): void {
+  function tell(events: readonly ObjectEvent[], origin?: "watch"): void {
     if (events.length === 0) return;
     lastSign = Date.now();
     // Record the versions first, because `onEvents` may change the objects.
@@ -237,7 +240,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       else known.set(event.key, event.object.metadata.resourceVersion);
     }
     try {
-      options.onEvents(events);
+      options.onEvents(events, origin);
     } catch (error) {
       // The callback may have processed part of the events, so everything is reported again, deletions included.
       for (const { key } of events) known.set(key, "");
@@ -260,21 +263,18 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
         return concludeList();
       case "ended":
         return pauseAfter(tookMs);
+      case "untimely":
       case "expired":
-        logger.debug({}, `${name}: the watch has expired, listing again`);
+        logger.debug({}, `${name}: the watch cannot continue, listing again`);
         if (position === undefined) brokenLists++;
         restart();
         return pauseAfter(tookMs);
       case "answer":
         return concludeAnswer(outcome.response);
       case "unreadable":
-        countWatchFailure();
-        countPageFailure();
-        failures.note("refused", outcome.message);
-        return backoff.next();
       case "unreachable":
-        countPageFailure();
-        failures.note("unreachable", outcome.message);
+        countFailure();
+        failures.note(outcome.kind === "unreadable" ? "refused" : "unreachable", outcome.message);
         return backoff.next();
       case "failed":
         restart();
@@ -296,33 +296,27 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   function concludeList(): number {
     listing = undefined;
     brokenLists = 0;
-    if (!isListed) {
-      isListed = true;
-      options.onState?.();
-    }
+    const isFirst = listedVersion === undefined;
+    listedVersion = position;
+    if (isFirst) options.onState?.();
     return 0;
   }
 
   function concludeAnswer(response: ApiResponse): number {
     const { status, retryAfterMs = 0 } = response;
-    if (status === 429 && ++deferrals <= maxQuietDeferrals) logger.debug({}, `${name}: ${apiFailure(response)}`);
-    else failures.note(status === 403 ? "forbidden" : status === 404 ? "missing" : "refused", apiFailure(response));
+    const isDeferred = status === 429 && ++deferrals <= maxQuietDeferrals;
+    if (isDeferred) logger.debug({}, `${name}: ${apiFailure(response)}`);
+    else failures.note(failureKindOf(response), apiFailure(response));
     // A missing kind is listed anew, because it may return with other objects, and a watch would miss the deletions.
     if (status === 404) restart();
-    else {
-      countPageFailure();
-      if (status !== 401 && status !== 403 && status !== 429) countWatchFailure();
-    }
+    else if (!isDeferred || position === undefined) countFailure();
     const delayMs = status >= 401 && status <= 404 ? patience.next() : backoff.next();
     return Math.max(delayMs, Math.min(retryAfterMs, maxRetryAfterMs));
   }
 
-  function countWatchFailure(): void {
-    if (position !== undefined && ++watchFailures >= maxWatchFailures) restart();
-  }
-
-  /** Counts a failure of a page after the first, or of a list without pages. After too many, the list starts again. */
-  function countPageFailure(): void {
+  /** A failed watch needs a new list. So do too many failures of a page after the first, or of a list without pages. */
+  function countFailure(): void {
+    if (position !== undefined) return restart();
     if (listing === undefined || (!listing.isWhole && listing.resourceVersion() === undefined)) return;
     if (++pageFailures < maxPageFailures) return;
     logger.debug({}, `${name}: the list's continue token has expired, listing again`);
@@ -332,16 +326,26 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   }
 
   function restart(): void {
-    listing = undefined;
-    position = undefined;
-    watchFailures = 0;
+    former = position ?? former;
+    [listing, position, ahead] = [undefined, undefined, undefined];
     pageFailures = 0;
   }
 
-  function requestOf(query: ApiRequest["query"], signal: AbortSignal, suffix: "List" | ""): ApiRequest {
+  function startOver(): void {
+    restart();
+    attempt.abort();
+    wake?.();
+  }
+
+  function requestOf(
+    query: ApiRequest["query"],
+    signal: AbortSignal,
+    suffix: "List" | "",
+    isMetadata = options.metadataOnly,
+  ): ApiRequest {
     const accept = `application/json;as=PartialObjectMetadata${suffix};g=meta.k8s.io;v=v1`;
     const request = { method: "GET", path, query: { ...selectors, ...query }, signal } as const;
-    return options.metadataOnly ? { ...request, accept } : request;
+    return isMetadata ? { ...request, accept } : request;
   }
 
   function sleep(ms: number): Promise<void> {
@@ -362,7 +366,8 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     state: () => {
       const trouble = failures.current();
       return {
-        isListed,
+        isListed: listedVersion !== undefined,
+        ...(listedVersion !== undefined && { listedVersion, ...(position === undefined && { isListingAgain: true }) }),
         objects: known.size,
         lists,
         watches,
@@ -374,32 +379,17 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     moveTo: (to) => {
       if (to === path) return;
       path = to;
-      restart();
-      attempt.abort();
-      wake?.();
+      startOver();
     },
+    catchUp: catchUp.run,
+    refresh: (withinMs) => (now() - lastPageMs < withinMs ? wake?.() : startOver()),
     retry: () => wake?.(),
     close: () => {
       release();
       closing.abort();
+      catchUp.notify();
       attempt.abort();
       wake?.();
     },
   };
-}
-
-const quiet = (logger: Logger): Logger => ({
-  ...silentLogger,
-  debug: (fields, message) => logger.debug(fields, message),
-  info: (fields, message) => logger.debug(fields, message),
-  warn: (fields, message) => logger.debug(fields, message),
-});
-
-const answered = (response: ApiResponse): Outcome =>
-  response.status === 410 ? { kind: "expired" } : { kind: "answer", response };
-
-function outcomeOf(error: unknown): Outcome {
-  if (error instanceof Interruption) return error.outcome;
-  if (error instanceof ApiUnreachableError) return { kind: "unreachable", message: error.message };
-  return { kind: "failed", error };
 }

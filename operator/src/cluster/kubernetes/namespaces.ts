@@ -1,7 +1,10 @@
 import { type Clock, fieldOf, type Logger, systemClock } from "../../core/lib/index.ts";
 import type { ApiServer } from "./api-server.ts";
+import type { CatchUpOptions } from "./catch-up.ts";
 import { createListWatch, type ListWatch, type ListWatchOptions, type ListWatchState } from "./list-watch.ts";
 import type { RawObject } from "./raw-object.ts";
+import type { Failure } from "./read-failure.ts";
+import { pathIn } from "./resource-path.ts";
 
 export type NamespacedWatchOptions = ListWatchOptions & {
   /** Set if a namespace counts as watched even if this kind may not be read there. */
@@ -172,11 +175,23 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     const sum = (field: "objects" | "lists" | "watches") => states.reduce((all, state) => all + state[field], 0);
     return {
       isListed: kind.isListed,
+      ...([chosen, ...states].some((state) => state.isListingAgain) && { isListingAgain: true }),
       objects: sum("objects"),
       lists: sum("lists"),
       watches: sum("watches"),
       ...(trouble !== undefined && { trouble }),
     };
+  }
+
+  /** A namespace that has taken our rights away must not hold up the others. We cannot read its routes either. */
+  async function catchUp({ watches }: Kind, { scopes }: CatchUpOptions = {}): Promise<Failure | undefined> {
+    const failures = [...watches].map(async ([namespace, watch]) => {
+      const within = scopes?.filter((scope) => scope.namespace === namespace);
+      if (!has(namespace) || within?.length === 0) return undefined;
+      const failure = await watch.catchUp({ scopes: within });
+      return failure?.kind === "forbidden" && namespace !== own ? undefined : failure;
+    });
+    return (await Promise.all(failures)).find((failure) => failure !== undefined);
   }
 
   function tell(kind: Kind): void {
@@ -222,6 +237,10 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
         retry: () => {
           for (const watch of kind.watches.values()) watch.retry();
         },
+        catchUp: (wanted) => catchUp(kind, wanted),
+        refresh: (withinMs) => {
+          for (const watch of [choice, ...kind.watches.values()]) watch.refresh(withinMs);
+        },
         close: () => {
           kinds.delete(kind);
           for (const watch of kind.watches.values()) watch.close();
@@ -244,5 +263,3 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
  */
 export const isSettled = ({ isListed, trouble }: ListWatchState, isDispensable: boolean): boolean =>
   isListed || trouble?.kind === "missing" || (trouble?.kind === "forbidden" && isDispensable);
-
-const pathIn = (namespace: string, path: string): string => path.replace(/(?=\/[^/]+$)/, `/namespaces/${namespace}`);

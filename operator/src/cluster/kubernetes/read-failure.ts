@@ -1,4 +1,5 @@
-import type { Logger } from "../../core/lib/index.ts";
+import { type Logger, silentLogger } from "../../core/lib/index.ts";
+import type { ApiResponse } from "./api-server.ts";
 
 /** Why a kind cannot be read at the moment. Objects that were read before stay in effect. */
 export type ReadFailure = {
@@ -11,6 +12,19 @@ export type ReadFailure = {
   /** Milliseconds since 1970. */
   readonly since: number;
 };
+
+export type Failure = Pick<ReadFailure, "kind" | "message">;
+
+export const failureKindOf = ({ status }: ApiResponse): Failure["kind"] =>
+  status === 403 ? "forbidden" : status === 404 ? "missing" : "refused";
+
+/** The logger for a kind whose failures do not matter. */
+export const quiet = (logger: Logger): Logger => ({
+  ...silentLogger,
+  debug: (fields, message) => logger.debug(fields, message),
+  info: (fields, message) => logger.debug(fields, message),
+  warn: (fields, message) => logger.debug(fields, message),
+});
 
 export type ReadFailures = {
   readonly current: () => ReadFailure | undefined;

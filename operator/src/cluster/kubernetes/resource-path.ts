@@ -22,3 +22,7 @@ export function resourcePath({ group, version, plural, namespace, name, subresou
   ];
   return `/${parts.map(encodeURIComponent).join("/")}`;
 }
+
+/** The path of a list in one namespace. A path that names a namespace already stays as it is. */
+export const pathIn = (namespace: string, path: string): string =>
+  path.includes("/namespaces/") ? path : path.replace(/(?=\/[^/]+$)/, `/namespaces/${namespace}`);

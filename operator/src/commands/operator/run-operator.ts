@@ -67,5 +67,5 @@ function unreadKinds(operator: Operator | undefined): string | undefined {
   const waiting = [...operator.source.state()].flatMap(([kind, { isListed, trouble }]) =>
     isListed ? [] : [trouble?.kind === "forbidden" ? `${kind} (${trouble.message})` : kind],
   );
-  return `not read yet: ${waiting.join(", ")}`;
+  return `not read yet: ${waiting.join(", ") || "the latest changes of guards and routes"}`;
 }

@@ -45,6 +45,10 @@ export type HttpServer = {
   readonly compact: () => void;
   /** Ends all watches: `end` normally, `reset` by breaking the connection, `half-line` in the middle of an event. */
   readonly cut: (how: "end" | "reset" | "half-line") => void;
+  /** The watches of a kind that are open now get nothing more, as if their connections were dead. */
+  readonly silence: (plural: string) => void;
+  /** Returns a function that puts the objects and the revision back, as a restore of etcd does. */
+  readonly backUp: () => () => void;
   /** Writes text to all watches of a kind. */
   readonly send: (plural: string, text: string) => void;
   readonly watches: (plural?: string) => number;
@@ -120,6 +124,9 @@ export async function startHttpServer(): Promise<HttpServer> {
   function answer(request: SeenRequest, response: ServerResponse): void {
     const [part = "", namespace] = /\/namespaces\/([^/]+)(?=\/)/.exec(request.path) ?? [];
     const found = find(request.path.replace(part, ""));
+    const [, group = "", name = ""] = /^(.*)\/([^/]+)$/.exec(request.path) ?? [];
+    const single = collections.get(find(group)?.resource.plural ?? "")?.get(name);
+    if (single !== undefined) return give(response, { status: 200, body: single });
     if (found === undefined)
       return give(response, discover(request) ?? { status: 404, body: statusOf(404, "NotFound", "not found") });
     const { resource, version: apiVersion } = found;
@@ -142,10 +149,11 @@ export async function startHttpServer(): Promise<HttpServer> {
     namespace?: string,
   ): Reply {
     const token = query.get("continue");
+    const name = /^metadata\.name=(.*)/.exec(query.get("fieldSelector") ?? "")?.[1];
+    const isChosen = (each: StoredObject) =>
+      isIn(namespace, each) && (name ?? each.metadata.name) === each.metadata.name;
     const page =
-      token === null
-        ? { version, items: [...collection(plural).values()].filter((each) => isIn(namespace, each)) }
-        : pages.get(token);
+      token === null ? { version, items: [...collection(plural).values()].filter(isChosen) } : pages.get(token);
     if (page === undefined || page.version < forgotten) return { status: 410, body: expired };
     const limit = Number(query.get("limit") ?? Number.POSITIVE_INFINITY);
     const rest = page.items.slice(limit);
@@ -168,6 +176,9 @@ export async function startHttpServer(): Promise<HttpServer> {
     for (const event of past)
       if (event.version > from && event.plural === plural && isIn(namespace, event.object))
         response.write(lineOf(event.type, event.object));
+    // A real server sends a bookmark shortly before the end of a watch.
+    if (Number(query.get("timeoutSeconds")) < 10)
+      return void response.end(lineOf("BOOKMARK", { metadata: { resourceVersion: String(version) } }));
     watches.add(entry);
     response.on("close", () => watches.delete(entry));
   }
@@ -254,6 +265,17 @@ export async function startHttpServer(): Promise<HttpServer> {
         else if (how === "reset") response.destroy();
         else response.write('{"type":"MODIFIED","object":{"metadata":{"na', () => response.destroy());
       }
+    },
+    silence: (plural) => {
+      for (const watching of watches) if (watching.plural === plural) watches.delete(watching);
+    },
+    backUp: () => {
+      const saved = structuredClone({ collections, past, version });
+      return () => {
+        collections.clear();
+        for (const [plural, objects] of saved.collections) collections.set(plural, objects);
+        ({ past, version } = saved);
+      };
     },
     send: (plural, text) => {
       for (const { plural: watched, response } of watches) if (watched === plural) response.write(text);

@@ -1,3 +1,4 @@
+export type { Freshness, View } from "./freshness.ts";
 export {
   createKubernetesSource,
   type KindState,

@@ -214,7 +214,7 @@ describe("createKubernetesSource()", () => {
       await until(() => synced() === 1 && server.watches("httproutes") === 2);
       assert.deepEqual([[...store.keys()], namespaces.list()], [[], ["own"]]);
       allow();
-      await until(() => store.size > 0);
+      await until(() => store.size > 1);
       assert.deepEqual([...store.keys()].toSorted(), ["HTTPRoute a/one", "Secret a/s"]);
       server.put("namespaces", { metadata: { name: "a" } });
       await until(() => store.size === 0 && server.watches("httproutes") === 1);
@@ -263,6 +263,7 @@ describe("createKubernetesSource()", () => {
     await until(() => recorder.lines("warn").length === 3);
     assert.equal(source.state().get("HTTPRoute")?.skipped, 2);
     assert.match(recorder.lines("warn")[2] ?? "", /^HTTPRoute a\/one has fields that Gatewright cannot read/);
+    await until(() => JSON.stringify(store.get("HTTPRoute a/one")).includes("neither!"));
     assert.partialDeepStrictEqual(store.get("HTTPRoute a/one"), { unread: [{ field: "spec.hostnames[0]" }] });
     server.put("httproutes", route("two"));
     server.remove("httproutes", "a/one");
@@ -305,9 +306,9 @@ describe("createKubernetesSource()", () => {
     assert.equal(store.size, 0);
   });
 
-  it("is synced at once if no known kind is served", () => {
+  it("is synced if no known kind is served", async () => {
     const { served } = start();
     for (const { kind } of resources) served.set(kind as KindName, undefined);
-    assert.equal(source.isSynced(), true);
+    await until(() => source.isSynced());
   });
 });

@@ -12,7 +12,7 @@ import {
   type ServedKind,
   type ServedKinds,
 } from "../../kubernetes/index.ts";
-import { type Clock, createSharing, type Logger } from "../../../core/lib/index.ts";
+import { type Clock, createBackoff, createSharing, type Logger, pause, systemClock } from "../../../core/lib/index.ts";
 import {
   backendKinds,
   type Change,
@@ -23,7 +23,11 @@ import {
   storedKinds,
   unreadFieldsOf,
 } from "../../../core/store/index.ts";
+import { createChangeOrder } from "./change-order.ts";
+import { createConfirmation } from "./confirmation.ts";
+import { createFreshness, type Freshness } from "./freshness.ts";
 import { createNamespaceGate } from "./namespace-gate.ts";
+import { routeKinds } from "./protection.ts";
 import { readClusterObject } from "./read-object.ts";
 import { createReferencedData, type DataRef } from "./referenced-data.ts";
 import { selectorsOf } from "./selectors.ts";
@@ -38,6 +42,7 @@ export type KubernetesSourceOptions = {
   /** The namespaces to watch. By default, all are watched. */
   readonly namespaces?: Namespaces;
   readonly logger: Logger;
+  /** Gets the changes in an order in which no route is without a guard that the cluster has for it. */
   readonly onChanges: (changes: readonly Change[]) => void;
   /** The Secrets and ConfigMaps that an object refers to, whose data must therefore be kept whole. Default: none. */
   readonly dataRefsOf?: (change: Change) => readonly DataRef[];
@@ -50,7 +55,7 @@ export type KubernetesSourceOptions = {
   readonly onSynced: () => void;
   /** Called when the result of `state` has changed. */
   readonly onState?: () => void;
-  /** Called when a kind has disappeared, which discovery may not have noticed yet. */
+  /** Called when a kind has come or gone, which discovery may not have noticed yet. */
   readonly onMissing?: () => void;
   readonly clock?: Clock;
   /** A source of random numbers in [0, 1). */
@@ -70,6 +75,8 @@ export type KubernetesSource = {
   readonly isSynced: () => boolean;
   /** The state of each served kind. */
   readonly state: () => ReadonlyMap<StoredKind, KindState>;
+  /** Whether the view is current. It is judged from the moment that the source is synced. */
+  readonly freshness: Freshness;
   readonly close: () => void;
 };
 
@@ -77,7 +84,7 @@ type Reading = { readonly watch: ListWatch; readonly skipped: Set<string>; versi
 
 /** Lists and watches all kinds of the store that the API server serves. */
 export function createKubernetesSource(options: KubernetesSourceOptions): KubernetesSource {
-  const { served, logger, onChanges, namespaces = allNamespaces } = options;
+  const { served, logger, namespaces = allNamespaces, clock = systemClock, random = Math.random } = options;
   const gate = namespaces.list() === undefined ? undefined : createNamespaceGate();
   /**
    * Namespaces that have been listed, but are held back while some object waits for a Secret or ConfigMap to be reread.
@@ -87,7 +94,28 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const referenced = createReferencedData({ refsOf: options.dataRefsOf ?? (() => []), reread });
   /** The objects that need pods. While there is no such object, pods are not watched. */
   const selecting = new Set<string>();
+  /** The confirmations that wait for the data of Secrets and ConfigMaps, with the kinds that they confirm. */
+  const dataWaiters = new Map<() => void, readonly StoredKind[]>();
+  const closing = new AbortController();
+  const { confirm, confirmStart } = createConfirmation({
+    api: options.api,
+    watchOf: (kind) => readings.get(kind)?.watch,
+    dataRead: (kinds) =>
+      new Promise((resolve) => (referenced.holds(kinds) ? void dataWaiters.set(resolve, kinds) : resolve())),
+    onDoubt: () => options.onMissing?.(),
+  });
+  const onError = (error: unknown) => logger.error({ err: error }, "failed to apply changes; this is a bug");
+  const order = createChangeOrder({ confirm, onChanges: apply, onError, clock, random });
+  const freshness = createFreshness({
+    watches: () => new Map([...readings].map(([kind, { watch }]) => [kind, watch])),
+    // One namespace that takes our rights away must not make the view of all others stale.
+    isDispensable: (kind) => dispensable.has(kind) || (gate !== undefined && storedKinds[kind].namespaced),
+    rounds: order.rounds,
+    logger,
+    clock,
+  });
   let isNearlySynced = false;
+  let isListed = false;
   let isSynced = false;
   let stopListening: (() => void) | undefined;
 
@@ -113,14 +141,18 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     const skipped = new Set<string>();
     // `share` keeps the last object in memory, which must not be a Secret.
     const share = kind === "Secret" ? (change: Change) => change : createSharing();
-    const watch = (storedKinds[kind].namespaced ? namespaces.watch : createListWatch)({
+    const watch: ListWatch = (storedKinds[kind].namespaced ? namespaces.watch : createListWatch)({
       ...options,
       isDispensable: dispensable.has(kind),
       path: resourcePath(at),
       name: kind,
       selectors: selectorsOf(kind),
       parse: parseSkippingManagedFields,
-      onEvents: (events) => deliver(events.flatMap((event) => take(kind, event, skipped) ?? []).map(share)),
+      onEvents: (events, origin) =>
+        deliver(events.flatMap((event) => take(kind, event, skipped) ?? []).map(share), origin),
+      onRewind: () => {
+        for (const reading of readings.values()) if (reading.watch !== watch) reading.watch.refresh(0);
+      },
       onState: () => {
         if (readings.get(kind)?.watch.state().trouble?.kind === "missing") options.onMissing?.();
         tellState();
@@ -145,25 +177,27 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     }).close;
   }
 
-  function deliver(read: readonly Change[]): void {
+  function deliver(read: readonly Change[], origin?: "watch"): void {
+    const isSingle = origin === "watch" && !referenced.isWaiting() && listed.size === 0;
     let changes = read.flatMap(referenced.pass);
     if (gate !== undefined) changes = changes.flatMap(gate.pass);
     if (gate !== undefined && !referenced.isWaiting()) {
       changes = changes.concat([...listed].flatMap(gate.open));
       listed.clear();
     }
-    if (changes.length > 0) onChanges(changes);
-    followPods(changes);
+    order.take(changes, isSingle);
+    for (const [resolve, kinds] of dataWaiters) if (!referenced.holds(kinds) && dataWaiters.delete(resolve)) resolve();
     checkSynced();
+  }
+
+  function apply(changes: readonly Change[]): void {
+    options.onChanges(changes);
+    followPods(changes);
   }
 
   namespaces.onChange((namespace) => {
     if (namespaces.has(namespace)) listed.add(namespace);
-    else if (!listed.delete(namespace)) {
-      const closed = gate?.close(namespace) ?? [];
-      onChanges(closed);
-      followPods(closed);
-    }
+    else if (!listed.delete(namespace)) order.take(gate?.close(namespace) ?? []);
     deliver([]);
   });
 
@@ -209,13 +243,26 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
 
   function checkSynced(): void {
     // Not before `start` has opened all watches.
-    if (isSynced || stopListening === undefined) return;
+    if (isListed || stopListening === undefined) return;
     const unread = [...readings].filter(([kind, { watch }]) => !isSettled(watch.state(), dispensable.has(kind)));
     if (referenced.isWaiting() || unread.some(([kind]) => !numerous.has(kind))) return;
     if (!isNearlySynced) options.onNearlySynced?.();
     isNearlySynced = true;
     if (unread.length > 0) return;
+    isListed = true;
+    order.begin();
+    finishSync().catch(onError);
+  }
+
+  /** The kinds were listed at different times, so a route may be listed and its guard not. */
+  async function finishSync(): Promise<void> {
+    const backoff = createBackoff({ firstMs: 100, maxMs: 2_000, random });
+    while (!closing.signal.aborted && (await confirmStart(order.hasServiceSelectors)) !== undefined)
+      await pause(backoff.next(), closing.signal, clock);
+    await order.drained();
+    if (closing.signal.aborted) return;
     isSynced = true;
+    freshness.start();
     options.onSynced();
   }
 
@@ -233,7 +280,11 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
           { ...watch.state(), skipped: skipped.size, version },
         ]),
       ),
+    freshness,
     close: () => {
+      closing.abort();
+      order.close();
+      freshness.close();
       stopListening?.();
       referenced.close();
       for (const { watch } of readings.values()) watch.close();
@@ -247,7 +298,10 @@ const unreadIn = ({ object }: Change): readonly string[] =>
 /** How many invalid objects of a kind are logged as warnings. */
 const maxTold = 20;
 
-const allKinds = Object.keys(storedKinds).filter(isStoredKind);
+/** Routes are listed last, so that their list is rarely older than those of their guards. */
+const allKinds = Object.keys(storedKinds)
+  .filter(isStoredKind)
+  .toSorted((one, other) => Number(routeKinds.includes(one)) - Number(routeKinds.includes(other)));
 
 const numerous: ReadonlySet<StoredKind> = new Set(["HTTPRoute", "GRPCRoute", "EndpointSlice"]);
 

@@ -1,5 +1,5 @@
 // The operator drops most data of Secrets and ConfigMaps when it reads them. Those that an object refers to must be whole.
-import type { Change } from "../../../core/store/index.ts";
+import type { Change, StoredKind } from "../../../core/store/index.ts";
 
 export type DataRef = { readonly kind: "Secret" | "ConfigMap"; readonly key: string };
 
@@ -19,6 +19,8 @@ export type ReferencedData = {
    */
   readonly pass: (change: Change) => readonly Change[];
   readonly isWaiting: () => boolean;
+  /** Whether an object of one of these kinds waits. */
+  readonly holds: (kinds: readonly StoredKind[]) => boolean;
   readonly close: () => void;
 };
 
@@ -75,6 +77,7 @@ export function createReferencedData({ refsOf, reread }: ReferencedDataOptions):
     pass: (change) =>
       change.kind === "Secret" || change.kind === "ConfigMap" ? passData(change) : passReferrer(change),
     isWaiting: () => waiting.size > 0,
+    holds: (kinds) => waiting.values().some(({ kind }) => kinds.includes(kind)),
     close: () => {
       for (const stop of rereads.values()) stop();
     },

@@ -1,4 +1,8 @@
-import { createKubernetesSource, type KubernetesSource } from "../../../cluster/source/kubernetes/index.ts";
+import {
+  createKubernetesSource,
+  type Freshness,
+  type KubernetesSource,
+} from "../../../cluster/source/kubernetes/index.ts";
 import { backendKinds, type Change } from "../../../core/store/index.ts";
 import { authorityDataOf, dataRefsOf, definitionOf } from "../../../gatewayapi/index.ts";
 import { type Availability, createAvailability } from "../availability.ts";
@@ -6,7 +10,11 @@ import type { OperatorOptions } from "../options.ts";
 import type { Replica } from "./replica.ts";
 
 /** The parts that read the cluster: its objects, and which optional kinds it serves. */
-export type Input = { readonly availability: Availability; readonly source: KubernetesSource };
+export type Input = {
+  readonly availability: Availability;
+  readonly source: KubernetesSource;
+  readonly freshness: Freshness;
+};
 
 export function createInput(
   options: OperatorOptions,
@@ -41,5 +49,5 @@ export function createInput(
     onState: availability.update,
     onMissing: () => void discovery.probe(),
   });
-  return { availability, source };
+  return { availability, source, freshness: source.freshness };
 }

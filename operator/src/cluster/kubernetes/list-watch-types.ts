@@ -1,0 +1,72 @@
+import type { Clock, Logger } from "../../core/lib/index.ts";
+import type { ApiServer } from "./api-server.ts";
+import type { CatchUp } from "./catch-up.ts";
+import type { RawObject } from "./raw-object.ts";
+import type { ReadFailure } from "./read-failure.ts";
+
+/** An object exists in this form, or was deleted. */
+export type ObjectEvent =
+  | { readonly kind: "present"; readonly key: string; readonly object: RawObject }
+  | { readonly kind: "gone"; readonly key: string };
+
+export type ListWatchOptions = {
+  readonly api: ApiServer;
+  /** The path of the list, for example `/apis/apps/v1/deployments`. */
+  readonly path: string;
+  /** The kind, for logs: `HTTPRoute`. */
+  readonly name: string;
+  /** `labelSelector`, `fieldSelector`. */
+  readonly selectors?: Readonly<Record<string, string>>;
+  /** Request only apiVersion, kind and metadata of each object. */
+  readonly metadataOnly?: boolean;
+  /** Reads pages and events. Default: `JSON.parse`. */
+  readonly parse?: (text: string) => unknown;
+  readonly logger: Logger;
+  /** Do not warn if the kind cannot be read, because nothing depends on it. */
+  readonly isOptional?: boolean;
+  /**
+   * Gets the changes in order, and owns the objects. Not called after `close`. An event of a list may stand for
+   * several changes, and one of a watch for exactly one.
+   */
+  readonly onEvents: (events: readonly ObjectEvent[], origin?: "watch") => void;
+  /** Called when `isListed` or `trouble` of the state has changed. */
+  readonly onState?: () => void;
+  /** Called when `catchUp` finds that the API server has gone back to an earlier state. */
+  readonly onRewind?: () => void;
+  readonly clock?: Clock;
+  /** A source of random numbers in [0, 1). */
+  readonly random?: () => number;
+  /** A watch that receives nothing for this time is given up. Default: a little more than a watch lasts. */
+  readonly silenceMs?: number;
+};
+
+export type ListWatchState = {
+  /** Whether a complete list was read. */
+  readonly isListed: boolean;
+  /** The resourceVersion of the last complete list. */
+  readonly listedVersion?: string;
+  /** Set while the watch cannot continue, and a new list is not complete yet. */
+  readonly isListingAgain?: true;
+  readonly objects: number;
+  /** How many lists were started. More than one means that a watch could not continue. */
+  readonly lists: number;
+  /** Watches started. */
+  readonly watches: number;
+  /** When the last object or bookmark arrived, in milliseconds since 1970. */
+  readonly lastSign?: number;
+  readonly trouble?: ReadFailure;
+};
+
+export type ListWatch = {
+  readonly state: () => ListWatchState;
+  /** Keys of all known objects. */
+  readonly keys: () => Iterable<string>;
+  /** Continues with another path for the same objects: another version of the API. */
+  readonly moveTo: (path: string) => void;
+  /** Ends a pause between two attempts. */
+  readonly retry: () => void;
+  readonly catchUp: CatchUp["run"];
+  /** Lists again at once, unless a page of a list has arrived within this time. */
+  readonly refresh: (withinMs: number) => void;
+  readonly close: () => void;
+};

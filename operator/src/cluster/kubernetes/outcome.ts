@@ -1,0 +1,32 @@
+import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
+
+/** How an attempt to list or to watch has ended. */
+export type Outcome =
+  | { readonly kind: "listed" }
+  /** The server has ended the watch on time. */
+  | { readonly kind: "ended" }
+  /** The watch has ended early, or has outlasted its time. */
+  | { readonly kind: "untimely" }
+  /** The server no longer has the requested resourceVersion or page. */
+  | { readonly kind: "expired" }
+  | { readonly kind: "answer"; readonly response: ApiResponse }
+  | { readonly kind: "unreadable" | "unreachable"; readonly message: string }
+  | { readonly kind: "failed"; readonly error: unknown };
+
+/** Thrown from within to end a watch. */
+export class Interruption extends Error {
+  readonly outcome: Outcome;
+  constructor(outcome: Outcome) {
+    super(outcome.kind);
+    this.outcome = outcome;
+  }
+}
+
+export const answered = (response: ApiResponse): Outcome =>
+  response.status === 410 ? { kind: "expired" } : { kind: "answer", response };
+
+export function outcomeOf(error: unknown): Outcome {
+  if (error instanceof Interruption) return error.outcome;
+  if (error instanceof ApiUnreachableError) return { kind: "unreachable", message: error.message };
+  return { kind: "failed", error };
+}

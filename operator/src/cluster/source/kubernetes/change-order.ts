@@ -1,0 +1,257 @@
+// Each kind has a watch of its own, so the changes of different kinds arrive in any order, and a watch may be late,
+// silent or broken. A route must still never be served without a guard that was stored before it.
+//
+// To apply all changes in the order of their resourceVersions, we would have to wait for a bookmark of every kind, which
+// takes seconds. So only the changes that can open a route wait, and only for the kinds that matter to them.
+import { isOlder } from "../../kubernetes/index.ts";
+import { type Clock, createBackoff, pause } from "../../../core/lib/index.ts";
+import type { Change, StoredKind } from "../../../core/store/index.ts";
+import {
+  coversServices,
+  isSameInEffect,
+  orderedKinds,
+  policyKinds,
+  type Risk,
+  riskOf,
+  routeKinds,
+  selectsServices,
+  type Stored,
+} from "./protection.ts";
+
+/** A change that waits, and the version that it replaces. */
+export type Held = { readonly change: Change; readonly before: Stored | undefined };
+
+export type ChangeOrderOptions = {
+  /**
+   * Makes sure that all changes on which these depend have been given to `take`. Resolves with the reason if it cannot.
+   * `needsServices` says whether Services are among them; it may change meanwhile.
+   */
+  readonly confirm: (risk: Risk, held: readonly Held[], needsServices: () => boolean) => Promise<string | undefined>;
+  readonly onChanges: (changes: readonly Change[]) => void;
+  /** Gets what `confirm` or `onChanges` has thrown. */
+  readonly onError: (error: unknown) => void;
+  readonly clock: Clock;
+  readonly random: () => number;
+};
+
+export type ChangeOrder = {
+  /** Passes the changes on, at once or when it is safe. `isSingle` says that none stands for several writes. */
+  readonly take: (changes: readonly Change[], isSingle?: boolean) => void;
+  /** Call it when all kinds are listed. Until then nothing is served, so routes need not wait. */
+  readonly begin: () => void;
+  /** Resolves when the routes and guards that wait now have been passed on. */
+  readonly drained: () => Promise<void>;
+  /** The rounds that have not succeeded yet. Each is a new object, with its last failure. */
+  readonly rounds: () => readonly Round[];
+  readonly hasServiceSelectors: () => boolean;
+  readonly close: () => void;
+};
+
+export type Round = { failure?: string };
+
+type Entry = {
+  change: Change;
+  readonly before: Stored | undefined;
+  readonly name: string;
+  readonly serial: number;
+  readonly risk: Risk | undefined;
+  /** The resourceVersion, if it can be compared with those of other kinds: all custom resources share one etcd. */
+  readonly version: string | undefined;
+  /** The version at which the change began. Undefined if it may include earlier writes. */
+  readonly since: string | undefined;
+  /** Set once a risk is confirmed: all changes on which it depends have a serial up to this one. */
+  horizon?: number;
+  /** How many rounds have ended since it was confirmed. */
+  rounds: number;
+  /** Set if a deletion has waited so long that it no longer waits for other objects. */
+  isOverdue?: true;
+};
+
+/**
+ * A deletion that only closes waits behind earlier changes, so that a route which is replaced or moved to another
+ * backend loses no request. But it must take effect even if those are stuck.
+ */
+const deletionWaitMs = 5_000;
+/** An object that is edited faster than we can confirm its versions is passed on after this many rounds. */
+const maxRounds = 5;
+
+const endpointKinds: ReadonlySet<StoredKind> = new Set(["EndpointSlice", "Pod"]);
+
+/**
+ * Holds a change back while it could open a route: a route until its guards are known, and the loss of a guard until the
+ * routes are known. The two wait in rounds of their own, since the second can take longer. All other changes pass.
+ */
+export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
+  const { onChanges, clock, random } = options;
+  /** The newest version of each object of the ordered kinds, whether it waits or not. */
+  const latest = new Map<StoredKind, Map<string, Stored>>([...orderedKinds].map((kind) => [kind, new Map()]));
+  const serviceSelectors = new Set<string>();
+  const rounds = new Map<Risk, Round>();
+  const closing = new AbortController();
+  const drains = new Map<() => void, number>();
+  let queue: Entry[] = [];
+  /** The last entry of each object that has one. */
+  const lastOf = new Map<string, Entry>();
+  let serial = 0;
+  let hasBegun = false;
+  let cancelDeadline: (() => void) | undefined;
+
+  /** Queues a change, unless it can pass at once. */
+  function hold(change: Change, isSingle: boolean): boolean {
+    const { kind, key, object } = change;
+    if (endpointKinds.has(kind)) return false;
+    const name = `${kind} ${key}`;
+    const before = latest.get(kind)?.get(key);
+    if (object === undefined) latest.get(kind)?.delete(key);
+    else latest.get(kind)?.set(key, object);
+    if (selectsServices(object)) serviceSelectors.add(name);
+    const last = lastOf.get(name);
+    if (isSameInEffect(before, object)) {
+      if (last !== undefined) last.change = change;
+      return last !== undefined;
+    }
+    const found = kind === "Service" && serviceSelectors.size === 0 ? undefined : riskOf(kind, before, object);
+    const risk = found === "opens" && !hasBegun ? undefined : found;
+    if (risk === undefined && last === undefined && (object !== undefined || queue.length === 0)) return false;
+    const version = kind === "Service" ? undefined : object?.metadata.resourceVersion;
+    const since = isSingle ? version : undefined;
+    const entry: Entry = { change, before, name, serial: ++serial, risk, version, since, rounds: 0 };
+    queue.push(entry);
+    lastOf.set(name, entry);
+    if (isPlainDeletion(entry)) setDeadline();
+    return true;
+  }
+
+  function setDeadline(): void {
+    cancelDeadline ??= clock.after(deletionWaitMs, () => {
+      cancelDeadline = undefined;
+      const deleted = new Map(queue.filter(isPlainDeletion).map((entry) => [entry.name, entry.serial]));
+      queue = queue.filter((entry) => entry.serial >= (deleted.get(entry.name) ?? 0));
+      for (const entry of queue) entry.isOverdue = true;
+      release();
+    });
+  }
+
+  function clearDeadline(): void {
+    cancelDeadline?.();
+    cancelDeadline = undefined;
+  }
+
+  async function run(risk: Risk): Promise<void> {
+    const backoff = createBackoff({ firstMs: 100, maxMs: 2_000, random });
+    const unconfirmed = () => queue.filter((entry) => entry.risk === risk && entry.horizon === undefined);
+    let round: Round = {};
+    for (let entries = unconfirmed(); entries.length > 0 && !closing.signal.aborted; entries = unconfirmed()) {
+      rounds.set(risk, round);
+      const needsServices = () => serviceSelectors.size > 0 || (risk === "uncovers" && entries.some(isOfServices));
+      const failure = await options.confirm(risk, entries, needsServices).catch((error: unknown) => {
+        options.onError(error);
+        return String(error);
+      });
+      if (failure !== undefined) {
+        round.failure = failure;
+        await pause(backoff.next(), closing.signal, clock);
+        continue;
+      }
+      for (const entry of queue) if (entry.horizon !== undefined) entry.rounds++;
+      for (const entry of entries) entry.horizon = serial;
+      round = {};
+      backoff.reset();
+      release();
+    }
+    rounds.delete(risk);
+  }
+
+  function release(): void {
+    if (closing.signal.aborted) return;
+    const waiting = findWaiting(queue);
+    const ready = queue.filter((entry) => !waiting.has(entry));
+    queue = queue.filter((entry) => waiting.has(entry));
+    if (queue.length === 0) clearDeadline();
+    for (const entry of ready) if (lastOf.get(entry.name) === entry) lastOf.delete(entry.name);
+    try {
+      pass(ready.map(({ change }) => change));
+    } catch (error) {
+      options.onError(error);
+    }
+    for (const [resolve, upTo] of drains)
+      if (!queue.some((entry) => entry.serial <= upTo && !isLostPolicy(entry)) && drains.delete(resolve)) resolve();
+  }
+
+  function pass(changes: readonly Change[]): void {
+    if (serviceSelectors.size > 0)
+      for (const { kind, key } of changes)
+        if (!selectsServices(latest.get(kind)?.get(key))) serviceSelectors.delete(`${kind} ${key}`);
+    if (changes.length > 0) onChanges(changes);
+  }
+
+  return {
+    take: (changes, isSingle = false) => {
+      const first = queue.length;
+      const passing = changes.filter((change) => !hold(change, isSingle));
+      for (const { risk } of queue.slice(first)) if (risk !== undefined && !rounds.has(risk)) void run(risk);
+      pass(passing);
+    },
+    begin: () => void (hasBegun = true),
+    drained: () =>
+      new Promise((resolve) => {
+        drains.set(resolve, serial);
+        release();
+      }),
+    rounds: () => [...rounds.values()],
+    hasServiceSelectors: () => serviceSelectors.size > 0,
+    close: () => {
+      closing.abort();
+      clearDeadline();
+    },
+  };
+}
+
+const isOfServices = ({ before }: Entry): boolean => coversServices(before);
+
+const isPlainDeletion = ({ change, risk }: Entry): boolean => change.object === undefined && risk === undefined;
+
+const isLostPolicy = ({ change }: Entry): boolean => change.object === undefined && policyKinds.includes(change.kind);
+
+/** The entries that are not confirmed, and those that must not overtake them. */
+function findWaiting(queue: readonly Entry[]): ReadonlySet<Entry> {
+  const waiting = new Set(queue.filter(({ risk, horizon }) => risk !== undefined && horizon === undefined));
+  const impatient = new Set(queue.filter(({ rounds }) => rounds >= maxRounds).map(({ name }) => name));
+  for (let size = 0; size < waiting.size; ) {
+    size = waiting.size;
+    const ordered = queue.filter((entry) => waiting.has(entry));
+    const firstOf = new Map(ordered.toReversed().map(({ name, serial }) => [name, serial]));
+    const causes = ordered.filter((entry) => orderedKinds.has(entry.change.kind) && !isLostPolicy(entry));
+    const mayPrecede = {
+      opens: precedenceOf(causes.filter(({ change }) => !routeKinds.includes(change.kind))),
+      uncovers: precedenceOf(causes),
+    };
+    for (const entry of queue) {
+      const { name, serial, risk, horizon = 0, isOverdue } = entry;
+      // A version that was replaced while it waited may have had a guard that came and went unseen.
+      const isReplaced = (firstOf.get(name) ?? Infinity) <= Math.max(serial, impatient.has(name) ? 0 : horizon);
+      const isBehind =
+        risk === undefined
+          ? isPlainDeletion(entry) && !isOverdue && (ordered[0]?.serial ?? Infinity) < serial
+          : mayPrecede[risk](entry);
+      if (isReplaced || isBehind) waiting.add(entry);
+    }
+  }
+  return waiting;
+}
+
+/** Returns a function that tells whether one of the causes may have been stored before a confirmed entry. */
+function precedenceOf(causes: readonly Entry[]): (entry: Entry) => boolean {
+  /** For each horizon, the oldest of the causes that had arrived by then. */
+  const oldest = new Map<number, Entry | undefined>();
+  const older = (one: Entry, other: Entry) =>
+    one.since === undefined || isOlder(one.since, other.since) ? one : other;
+  return ({ horizon = 0, version }) => {
+    if (!oldest.has(horizon)) {
+      const arrived = causes.filter(({ serial }) => serial <= horizon);
+      oldest.set(horizon, arrived.length === 0 ? undefined : arrived.reduce(older));
+    }
+    const cause = oldest.get(horizon);
+    return cause !== undefined && isOlder(version, cause.since) !== true;
+  };
+}

@@ -1,0 +1,111 @@
+import { kinds } from "@gatewright/crd-types";
+import {
+  type ApiServer,
+  ApiUnreachableError,
+  type CatchUpOptions,
+  isOlder,
+  isSuccess,
+  type ListWatch,
+  resourcePath,
+  type Scope,
+} from "../../kubernetes/index.ts";
+import type { StoredKind } from "../../../core/store/index.ts";
+import type { ChangeOrderOptions, Held } from "./change-order.ts";
+import { parentKinds, policyKinds, routeKinds, scopesFor } from "./protection.ts";
+
+export type ConfirmationOptions = {
+  readonly api: ApiServer;
+  /** Undefined if the kind is not served, as far as discovery knows. */
+  readonly watchOf: (kind: StoredKind) => Pick<ListWatch, "catchUp" | "state"> | undefined;
+  /** Resolves when no object of these kinds waits for a Secret or ConfigMap. */
+  readonly dataRead: (kinds: readonly StoredKind[]) => Promise<void>;
+  /** Called when a kind has come or gone, which discovery may not have noticed yet. */
+  readonly onDoubt: () => void;
+};
+
+export type Confirmation = {
+  readonly confirm: ChangeOrderOptions["confirm"];
+  /** Confirms the first lists, which the API server has answered at different times. */
+  readonly confirmStart: (needsServices: () => boolean) => Promise<string | undefined>;
+};
+
+const guardingKinds = [...policyKinds, ...parentKinds];
+
+/** Their CRDs may be installed, and a guard and its route be created, before discovery has noticed. */
+const guardKinds: readonly StoredKind[] = ["HTTPFilter", "TrafficExtension"];
+
+type Wanted = (kind: StoredKind) => CatchUpOptions;
+
+/**
+ * Lets the watches catch up on which held changes depend. The routes come last: if a route still exists after we have
+ * seen no guard for it, then it really had none.
+ */
+export function createConfirmation({ api, watchOf, dataRead, onDoubt }: ConfirmationOptions): Confirmation {
+  async function catchUp(kind: StoredKind, wanted: CatchUpOptions): Promise<string | undefined> {
+    if (wanted.scopes?.length === 0) return undefined;
+    const watch = watchOf(kind);
+    if (watch === undefined) return guardKinds.includes(kind) ? await confirmAbsent(kind) : undefined;
+    const failure = await watch.catchUp(wanted);
+    if (failure?.kind === "missing") onDoubt();
+    return failure && `${kind} cannot be read: ${failure.message}`;
+  }
+
+  async function confirmAbsent(kind: StoredKind): Promise<string | undefined> {
+    try {
+      const response = await api.request({ method: "GET", path: resourcePath(kinds[kind]), query: { limit: 1 } });
+      if (response.status === 404 || response.status === 403) return undefined;
+      if (isSuccess(response)) onDoubt();
+      return `${kind} is not read yet`;
+    } catch (error) {
+      if (error instanceof ApiUnreachableError) return error.message;
+      throw error;
+    }
+  }
+
+  async function step(some: readonly StoredKind[], wanted: Wanted): Promise<string | undefined> {
+    const failures = await Promise.all(some.map((kind) => catchUp(kind, wanted(kind))));
+    await dataRead(some);
+    return failures.find((failure) => failure !== undefined);
+  }
+
+  async function steps(
+    wanted: Wanted,
+    needsServices: () => boolean,
+    last: readonly StoredKind[],
+    wantedLast = wanted,
+  ): Promise<string | undefined> {
+    const failure = (await step(guardingKinds, wanted)) ?? (await step(needsServices() ? ["Service"] : [], wanted));
+    return failure ?? (await step(last, wantedLast));
+  }
+
+  /** The newest resourceVersion at which one of these kinds was listed. Undefined if we do not know it. */
+  function lastListed(some: readonly StoredKind[]): string | undefined {
+    const versions = some.flatMap((kind) => watchOf(kind)?.state() ?? []).map(({ listedVersion }) => listedVersion);
+    return versions.includes(undefined)
+      ? undefined
+      : versions.reduce((newest, each) => (isOlder(each, newest) ? newest : each), undefined);
+  }
+
+  return {
+    confirm: (risk, held, needsServices) => {
+      if (risk === "uncovers") return steps(() => ({}), needsServices, routeKinds);
+      const own = [...new Set(held.map(({ change }) => change.kind))];
+      return steps((kind) => ({ scopes: scopesOfAll(kind, held) }), needsServices, own);
+    },
+    confirmStart: (needsServices) => {
+      const [guards, routes] = [lastListed(guardingKinds), lastListed(routeKinds)];
+      const wanted: Wanted = (kind) => ({ enough: kind === "Service" ? undefined : routes });
+      return steps(wanted, needsServices, routeKinds, () => ({ enough: guards }));
+    },
+  };
+}
+
+function scopesOfAll(kind: StoredKind, held: readonly Held[]): readonly Scope[] | undefined {
+  const scopes = new Map<string, Scope>();
+  for (const { change } of held) {
+    const own = scopesFor(kind, change);
+    if (own === undefined) return undefined;
+    for (const scope of own) scopes.set(`${scope.namespace}/${scope.name}`, scope);
+  }
+  return [...scopes.values()];
+}

@@ -1,0 +1,125 @@
+import { fewObjects, type ListWatch } from "../../kubernetes/index.ts";
+import type { Clock, Logger } from "../../../core/lib/index.ts";
+import type { StoredKind } from "../../../core/store/index.ts";
+import type { Round } from "./change-order.ts";
+import { parentKinds, policyKinds } from "./protection.ts";
+
+/** Whether a replica sees the changes of the cluster. */
+export type View =
+  | { readonly kind: "current" }
+  /** `sinceMs` counts from 1970. `reason` is a clause, such as "HTTPFilter cannot be read: 403 Forbidden". */
+  | { readonly kind: "stale"; readonly sinceMs: number; readonly reason: string };
+
+export type Freshness = {
+  readonly view: () => View;
+  /** Calls the listener when the view has turned stale or current. */
+  readonly onChange: (listener: () => void) => void;
+};
+
+export type FreshnessOptions = {
+  readonly watches: () => ReadonlyMap<StoredKind, Pick<ListWatch, "state" | "catchUp" | "refresh">>;
+  /** Whether the view is complete without this kind, if we may not read it. */
+  readonly isDispensable: (kind: StoredKind) => boolean;
+  readonly rounds: () => readonly Round[];
+  readonly logger: Logger;
+  readonly clock: Clock;
+};
+
+const beatMs = 5_000;
+/** A trouble makes the view stale if it lasts for this many beats. A restart of the API server often takes less. */
+const graceBeats = 2;
+
+const beatingKinds: readonly StoredKind[] = ["GatewayClass", ...policyKinds, ...parentKinds];
+
+/**
+ * Judges the view at each beat. A watch that is cut off looks like one without changes, so each beat also lets one small
+ * kind catch up.
+ */
+export function createFreshness(
+  options: FreshnessOptions,
+): Freshness & { readonly start: () => void; readonly close: () => void } {
+  const { watches, logger, clock } = options;
+  const listeners = new Set<() => void>();
+  /** The beat at which each lasting trouble was first seen. */
+  let firstSeen = new Map<unknown, number>();
+  let view: View = { kind: "current" };
+  let beat = 0;
+  let turn = 0;
+  /** The check that has not succeeded yet. It is repeated with the same kind. */
+  let check: { readonly beat: number; failure?: string; isRunning?: boolean } | undefined;
+  let cancel: (() => void) | undefined;
+  let isClosed = false;
+
+  async function checkOneKind(): Promise<void> {
+    const candidates = beatingKinds.flatMap((kind) => {
+      const watch = watches().get(kind);
+      return watch !== undefined && watch.state().objects <= fewObjects ? [{ kind, watch }] : [];
+    });
+    const chosen = candidates[turn % candidates.length];
+    const own = (check ??= { beat });
+    if (own.isRunning) return;
+    own.isRunning = true;
+    const failure = await chosen?.watch.catchUp();
+    own.isRunning = false;
+    if (isClosed) return;
+    if (failure !== undefined && failure.kind !== "missing") {
+      own.failure =
+        failure.kind === "unreachable" ? failure.message : `${chosen?.kind} cannot be read: ${failure.message}`;
+      return;
+    }
+    check = undefined;
+    turn++;
+    // After an outage, a watch may hang on a dead connection, or pause for long.
+    if (beat - own.beat >= graceBeats) for (const watch of watches().values()) watch.refresh(graceBeats * beatMs);
+  }
+
+  /** What is wrong now, each under a key that stays the same while it lasts. */
+  function troubles(): ReadonlyMap<unknown, string> {
+    const found = new Map<unknown, string>();
+    if (check !== undefined) found.set(check, check.failure ?? "the API server does not answer");
+    for (const [kind, watch] of watches()) {
+      const { trouble, isListingAgain } = watch.state();
+      if (trouble?.kind === "missing" || (trouble?.kind === "forbidden" && options.isDispensable(kind))) continue;
+      if (trouble !== undefined) found.set(kind, `${kind} cannot be read: ${trouble.message}`);
+      else if (isListingAgain) found.set(kind, `${kind} is being listed again`);
+    }
+    for (const round of options.rounds()) found.set(round, round.failure ?? "changes wait for a watch to catch up");
+    return found;
+  }
+
+  function judge(): void {
+    const found = troubles();
+    firstSeen = new Map([...found.keys()].map((key) => [key, firstSeen.get(key) ?? (key === check ? beat - 1 : beat)]));
+    // Once the view is stale, it is current only when all kinds are read again.
+    const isLasting = (key: unknown) =>
+      beat - (firstSeen.get(key) ?? beat) >= graceBeats || (view.kind === "stale" && typeof key === "string");
+    const reason = [...found].find(([key]) => isLasting(key))?.[1];
+    const before = view;
+    const sinceMs = before.kind === "stale" ? before.sinceMs : Date.now() - graceBeats * beatMs;
+    view = reason === undefined ? { kind: "current" } : { kind: "stale", sinceMs, reason };
+    if (view.kind === before.kind) return;
+    if (reason === undefined) logger.info({}, "this replica sees the changes of the cluster again");
+    else logger.warn({ reason }, "this replica may miss changes of the cluster");
+    for (const listener of listeners) listener();
+  }
+
+  function schedule(): void {
+    if (isClosed) return;
+    cancel = clock.after(beatMs, () => {
+      beat++;
+      judge();
+      checkOneKind().catch((error: unknown) => logger.error({ err: error }, "failed to check the view; this is a bug"));
+      schedule();
+    });
+  }
+
+  return {
+    view: () => view,
+    onChange: (listener) => void listeners.add(listener),
+    start: schedule,
+    close: () => {
+      isClosed = true;
+      cancel?.();
+    },
+  };
+}

@@ -1,0 +1,115 @@
+// Says which changes can open a route if they are applied before an earlier change of another kind.
+import type { Scope } from "../../kubernetes/index.ts";
+import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../../core/lib/index.ts";
+import type { Change, StoredKind } from "../../../core/store/index.ts";
+
+export type Stored = NonNullable<Change["object"]>;
+
+/** The kinds that protect routes which do not refer to them. A route that refers to a missing object is closed anyway. */
+export const policyKinds: readonly StoredKind[] = [
+  "HTTPFilter",
+  "TrafficExtension",
+  "EnvoyFilter",
+  "BackendTLSPolicy",
+  "MeshConfig",
+];
+
+/** Their listeners have guards, and their labels select guards. */
+export const parentKinds: readonly StoredKind[] = ["Gateway", "ListenerSet"];
+
+export const routeKinds: readonly StoredKind[] = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
+
+/** The labels of Services matter only while a guard selects by them. */
+export const orderedKinds: ReadonlySet<StoredKind> = new Set([
+  ...policyKinds,
+  ...parentKinds,
+  ...routeKinds,
+  "Service",
+]);
+
+/**
+ * `opens`: the change may let new requests through, so the guards that were stored before it must be known. `uncovers`:
+ * it may take a guard from a route, so the routes that were deleted before it must be known as well.
+ */
+export type Risk = "opens" | "uncovers";
+
+export function riskOf(kind: StoredKind, before: Stored | undefined, after: Stored | undefined): Risk | undefined {
+  if (before !== undefined && (after !== undefined || policyKinds.includes(kind))) {
+    const kept = new Set(after === undefined ? [] : coverOf(after));
+    if (coverOf(before).some((part) => !kept.has(part))) return "uncovers";
+  }
+  return after !== undefined && (routeKinds.includes(kind) || parentKinds.includes(kind)) ? "opens" : undefined;
+}
+
+const specOf = (object: Stored | undefined) => fieldsOf(fieldOf(object, "spec"));
+
+/** Whether two versions are the same to guards and routes, as after a write of the status. */
+export const isSameInEffect = (before: Stored | undefined, after: Stored | undefined): boolean =>
+  before !== undefined &&
+  after !== undefined &&
+  deepEqual(before.metadata.labels, after.metadata.labels) &&
+  deepEqual(specOf(before), specOf(after));
+
+/** What an object protects, in parts. An edit that keeps all parts protects at least the same requests. */
+function coverOf(object: Stored): readonly string[] {
+  const spec = specOf(object);
+  const labels = Object.entries(object.metadata.labels ?? {});
+  const targets = [...listOf(spec["targetRefs"]), ...listOf(spec["targetSelectors"])];
+  const texts = (parts: readonly unknown[]) => parts.map((part) => JSON.stringify(part));
+  switch (object.kind) {
+    case "HTTPFilter":
+    case "BackendTLSPolicy":
+      return texts(targets.map((target) => [target, spec["except"], spec["scope"], Object.keys(spec).toSorted()]));
+    case "TrafficExtension":
+      return texts((targets.length > 0 ? targets : [spec["selector"]]).map((target) => [target, spec["match"]]));
+    case "EnvoyFilter":
+    case "MeshConfig":
+      return texts([spec]);
+    case "Gateway":
+    case "ListenerSet": {
+      const filters = listOf(spec["listeners"]).flatMap((listener) => {
+        const { name, filters: own } = fieldsOf(listener);
+        return own === undefined ? [] : [[name, own]];
+      });
+      return texts([...labels, ...filters, ...[spec["tls"] ?? [], spec["infrastructure"] ?? []].flat()]);
+    }
+    case "Service":
+      return texts([...labels, spec["selector"] ?? {}]);
+    default:
+      return [];
+  }
+}
+
+/** Whether a guard may choose Services by their labels, or by those of their pods. */
+export const selectsServices = (object: Stored | undefined): boolean =>
+  object?.kind === "HTTPFilter"
+    ? object.spec.targetSelectors?.some(({ kind }) => kind === "Service") === true
+    : object?.kind === "TrafficExtension" && specOf(object)["selector"] !== undefined;
+
+/** Whether a policy may protect Services. */
+export const coversServices = (object: Stored | undefined): boolean =>
+  selectsServices(object) ||
+  listOf(specOf(object)["targetRefs"]).some((target) => fieldOf(target, "kind") === "Service");
+
+/** The objects of a kind that may protect a route or Gateway, or that it replaces. Undefined stands for all. */
+export function scopesFor(kind: StoredKind, { kind: own, key, object }: Change): readonly Scope[] | undefined {
+  const namespace = namespaceOf(key);
+  const spec = specOf(object);
+  const named = (refs: readonly unknown[], defaultKind: string) =>
+    refs.map((ref) => ({
+      kind: textOf(fieldOf(ref, "kind")) || defaultKind,
+      namespace: textOf(fieldOf(ref, "namespace")) || namespace,
+      name: textOf(fieldOf(ref, "name")),
+    }));
+  const parents = named([...listOf(spec["parentRefs"]), spec["parentRef"] ?? []].flat(), "Gateway");
+  const backends = named(
+    listOf(spec["rules"]).flatMap((rule) => listOf(fieldOf(rule, "backendRefs"))),
+    "Service",
+  );
+  const involved = [{ kind: own, namespace, name: key.slice(namespace.length + 1) }, ...parents, ...backends];
+  const hasUnnamedGateway = spec["useDefaultGateways"] === "All" || parents.some((ref) => ref.kind === "ListenerSet");
+  if (hasUnnamedGateway && (kind === "Gateway" || kind === "HTTPFilter")) return undefined;
+  if (kind === "HTTPFilter" || kind === "BackendTLSPolicy")
+    return involved.map((ref) => ({ namespace: ref.namespace }));
+  return policyKinds.includes(kind) ? undefined : involved.filter((ref) => ref.kind === kind);
+}
