@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { until } from "../lab/testing/until.ts";
+import { describeAccidents } from "./support/accidents.ts";
 import { type FaultLab, openFaultLab } from "./support/fault-lab.ts";
 import { wholeLife } from "./support/life.ts";
 import {
@@ -551,7 +552,13 @@ function describeFaults(): void {
           try {
             await faults.command({ endWatches: true });
             await faults.counts("gatewright_source_troubled", ofKind, (sum) => sum === 2);
-            await faults.takesChanges(`without-${resource}`);
+            // The listeners of a Gateway can have guards, so a new route waits while Gateways cannot be read.
+            if (kind === "Gateway") {
+              await makeRoutes(1, () => "waits");
+              await faults.counts("gatewright_source_current", /^/, (sum) => sum === 0);
+              assert.equal(await faults.ask("waits.example"), "404");
+              await faults.remove("httproute/waits");
+            } else await faults.takesChanges(`without-${resource}`);
             await faults.answers("spare.example", "200", { tls: true });
           } finally {
             await faults.lab.kubectl(["replace", "--filename=-"], withoutServerFields(role));
@@ -576,6 +583,8 @@ function describeFaults(): void {
         await faults.takesChanges("after-repair");
       }));
   });
+
+  describeAccidents(() => faults);
 }
 
 /** Makes the output of `kubectl get` fit to be created again. For a role, it can omit one resource. */

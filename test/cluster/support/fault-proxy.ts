@@ -24,6 +24,10 @@ export type FaultCommand = {
   readonly expireWatches?: boolean;
   /** Watches that are open end at once. */
   readonly endWatches?: boolean;
+  /** The open watches of the kind with this plural get nothing more, not even their end. */
+  readonly silence?: string;
+  /** The client with this address gets no answer any more, until this is empty. */
+  readonly cutOff?: string;
 };
 
 export type FaultReport = {
@@ -50,13 +54,17 @@ function main({ port, certificate, key, authority }: ProxyOptions): void {
   let delayMs = 0;
   let cuts = 0;
   let expired = 0;
-  type Watch = { isToBeCut: boolean; readonly end: () => void };
+  let cutOff = "";
+  type Watch = { isToBeCut: boolean; isSilent: boolean; readonly request: IncomingMessage; readonly end: () => void };
+
+  const isCutOff = ({ socket }: IncomingMessage) => socket.remoteAddress === cutOff;
 
   const count = (counts: Record<string, number>, what: string) => (counts[what] = (counts[what] ?? 0) + 1);
 
   function take(incoming: IncomingMessage, outgoing: ServerResponse): void {
     const { method = "GET", url = "/" } = incoming;
     const { pathname, searchParams } = new URL(url, "https://server");
+    if (isCutOff(incoming)) return;
     count(methods, method);
     if (!["true", "1"].includes(searchParams.get("watch") ?? "")) return later(() => forward(incoming, outgoing));
     const begin = () => {
@@ -87,7 +95,7 @@ function main({ port, certificate, key, authority }: ProxyOptions): void {
       count(statuses, String(answer.statusCode));
       if (answer.statusCode === 403) forbidden.push(`${method} ${url}`);
       outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
-      if (isWatch) follow(answer, outgoing);
+      if (isWatch) follow(incoming, answer, outgoing);
       else answer.pipe(outgoing);
       answer.on("error", () => outgoing.destroy());
     });
@@ -96,22 +104,26 @@ function main({ port, certificate, key, authority }: ProxyOptions): void {
     incoming.pipe(asked);
   }
 
-  function follow(answer: IncomingMessage, outgoing: ServerResponse): void {
-    const watch: Watch = { isToBeCut: false, end: () => outgoing.destroy() };
+  function follow(request: IncomingMessage, answer: IncomingMessage, outgoing: ServerResponse): void {
+    const watch: Watch = { isToBeCut: false, isSilent: false, request, end: () => outgoing.destroy() };
     open.add(watch);
     outgoing.on("close", () => open.delete(watch));
     outgoing.flushHeaders();
     answer.on("data", (chunk: Buffer) => {
+      if (watch.isSilent) return;
       if (!watch.isToBeCut) return void outgoing.write(chunk);
       cuts++;
       open.delete(watch);
       outgoing.write(chunk.subarray(0, Math.floor(chunk.length / 2)), () => outgoing.destroy());
     });
-    answer.on("end", () => outgoing.end());
+    answer.on("end", () => watch.isSilent || outgoing.end());
   }
 
   function obey(command: FaultCommand): void {
     delayMs = command.delayMs ?? delayMs;
+    cutOff = command.cutOff ?? cutOff;
+    for (const watch of open)
+      watch.isSilent ||= isCutOff(watch.request) || watch.request.url?.includes(`/${command.silence}?`) === true;
     if (command.cutWatches === true) for (const watch of open) watch.isToBeCut = true;
     if (command.expireWatches !== undefined) {
       isExpiring = command.expireWatches;

@@ -175,9 +175,9 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
 
   /** The first watch goes on meanwhile, because only its end tells whether the server's history is still the same. */
   async function watchBeside(seconds: number, signal: AbortSignal): Promise<void> {
-    const list = lists;
+    const listsBefore = lists;
     const onLine = (line: string) => {
-      if (signal.aborted || position === undefined || list !== lists) throw new Interruption({ kind: "ended" });
+      if (signal.aborted || position === undefined || lists !== listsBefore) throw new Interruption({ kind: "ended" });
       take(parseWatchEvent(line, parse), position);
       ahead = position;
     };

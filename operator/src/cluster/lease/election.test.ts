@@ -142,6 +142,21 @@ describe("leader election", () => {
   const spec = () => api.get(path)?.["spec"] as Record<string, unknown> | undefined;
   const leaders = () => replicas.filter(({ election }) => election.isLeader());
 
+  it("gives the Lease to another replica while it stands aside, and leads again afterwards", async () => {
+    const a = join("a");
+    await time.settle();
+    const b = join("b");
+    a.election.standAside(true);
+    await time.advance(8_000);
+    assert.deepEqual(leaders(), [b]);
+    await b.election.stop();
+    await time.advance(30_000);
+    assert.deepEqual(leaders(), []);
+    a.election.standAside(false);
+    await time.advance(8_000);
+    assert.deepEqual(leaders(), [a]);
+  });
+
   it("creates the Lease and renews it every two seconds", async () => {
     const a = join("a");
     await time.settle();

@@ -56,6 +56,8 @@ export type LeaderElection = {
   readonly isLeader: () => boolean;
   /** Returns a function that unsubscribes. */
   readonly onChange: (listener: (leads: boolean) => void) => () => void;
+  /** While this is set, the replica gives up the Lease and does not ask for it. */
+  readonly standAside: (isAside: boolean) => void;
   readonly stats: () => LeaderElectionStats;
   /** Stops leading at once. Resolves when the Lease is released, or could not be. */
   readonly stop: () => Promise<void>;
@@ -108,6 +110,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   let acquired = 0;
   let failures = 0;
   let isStopped = false;
+  let isAside = false;
   let attempt: Promise<void> | undefined;
   let cancelRetry: (() => void) | undefined;
   let cancelDeadline: (() => void) | undefined;
@@ -175,6 +178,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     if (leads) acquired++;
     if (leads) lead.info({ identity }, "this replica is the leader and writes from now on");
     else if (isStopped) lead.info({ identity }, "this replica is no longer the leader: it is shutting down");
+    else if (isAside) lead.info({ identity }, "this replica is no longer the leader: it may miss changes");
     else
       lead.warn({ identity }, "this replica is no longer the leader: its Lease was not renewed in time or was taken");
     for (const listener of listeners) {
@@ -187,6 +191,11 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   }
 
   async function tryToLead(): Promise<Attempt> {
+    if (isAside) {
+      leadsUntilMs = -Infinity;
+      await release();
+      return { kind: "missed" };
+    }
     if (others?.isKnown() === false && !isLeader()) return { kind: "missed" };
     const to = others?.namesake();
     // Yield to another operator that leads for the same controller name. If both lead, the older Lease wins.
@@ -292,6 +301,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
+    standAside: (is) => void (isAside = is),
     stats: () => ({
       leads: isLeader(),
       holder: holderOf(known),

@@ -14,6 +14,7 @@ export function leadingAlone(): LeaderElection {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
+    standAside: () => undefined,
     stats: () => ({ leads, holder: "", leaseTransitions: 0, acquired: leads ? 1 : 0, failures: 0 }),
     stop: async () => {
       leads = false;

@@ -84,6 +84,12 @@ function sourceMetrics({ source }: MetricSources): readonly MetricDefinition[] {
     read: () => [...source.state()].map(([label, state]) => ({ labels: { kind: label }, value: read(state) })),
   });
   return [
+    {
+      name: "gatewright_source_current",
+      help: "Whether this replica sees the changes of the cluster.",
+      kind: "gauge",
+      read: () => flag(source.isSynced() && source.freshness.view().kind === "current"),
+    },
     ofKinds("gatewright_source_objects", "Known objects of a kind.", "gauge", ({ objects }) => objects),
     ofKinds("gatewright_source_listed", "Whether all objects of a kind have been read.", "gauge", ({ isListed }) =>
       isListed ? 1 : 0,

@@ -56,6 +56,7 @@ async function serveUntilAsked(
 const checksOf = (progress: Progress): readonly HealthCheck[] => [
   { name: "start", problem: () => (progress.operator === undefined ? progress.doing : undefined) },
   { name: "objects", problem: () => unreadKinds(progress.operator) },
+  { name: "view", problem: () => progress.operator?.handsOver() },
   {
     name: "xds",
     problem: () => (progress.operator?.isServing() === false ? "not serving proxies yet" : undefined),

@@ -19,6 +19,8 @@ export type SavedData = {
   readonly stored: ReadonlyMap<string, Data>;
   /** The data that is still to be written, by id. A value of undefined means that the ConfigMap is to be deleted. */
   readonly due: Map<string, Data | undefined>;
+  /** The key of the ConfigMap with this id. */
+  readonly keyOf: (id: string) => string;
   /** Writes what is due, if this replica leads. */
   readonly flush: () => void;
   /** Returns the ids of the ConfigMaps that have changed. */
@@ -33,7 +35,7 @@ const retryMs = 5_000;
  * read them.
  */
 export function createSavedData(
-  what: "keys" | "modules" | "settings",
+  what: "guards" | "keys" | "modules" | "settings",
   options: SavedDataOptions,
   onWritten?: () => void,
 ): SavedData {
@@ -94,6 +96,7 @@ export function createSavedData(
   return {
     stored,
     due,
+    keyOf: (id) => keyPrefix + id,
     flush,
     observe: (changes) =>
       changes.flatMap(({ kind, key, object }) => {

@@ -25,6 +25,8 @@ export type Operator = {
   readonly source: KubernetesSource;
   /** Whether proxies can get their configuration. */
   readonly isServing: () => boolean;
+  /** Why this replica leaves its Envoys to others, if it does. */
+  readonly handsOver: () => string | undefined;
   /** Rejects on a fatal error; never resolves. */
   readonly failed: Promise<never>;
   readonly close: () => Promise<void>;
@@ -44,11 +46,7 @@ export async function startOperator(
     isLeader: () => replica.election.isLeader(),
     runtimeOf: (gateway, spec) => workloads.proxies.runtimeOf(gateway, spec),
     tryModule: (...trial) => workloads.tryInPod(...trial),
-    isViewCurrent: () =>
-      input.source
-        .state()
-        .values()
-        .every(({ trouble }) => trouble === undefined),
+    isViewCurrent: () => input.source.freshness.view().kind === "current",
     meshEnvoys: () => workloads.nodes?.envoys() ?? [],
   };
   const pipeline = await createPipeline(options, prerequisites, later);
@@ -72,7 +70,7 @@ export async function startOperator(
     health,
     admission,
   };
-  const input = createInput(options, replica, distributeChanges(options, observers));
+  const input = createInput(options, observers, distributeChanges(options, observers));
   const endpointEvents = createEndpointEvents({
     reconciler: replica.reconciler,
     events: writers.events,
@@ -89,6 +87,7 @@ export async function startOperator(
   return {
     source: input.source,
     isServing: later.isServing,
+    handsOver: input.handOver.reason,
     failed: serving.started.then(() => new Promise<never>(() => undefined)),
     close: async () => {
       // Waits for the ports first, because one that opens after its server was closed would keep the process alive.

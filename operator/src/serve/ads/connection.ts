@@ -7,7 +7,9 @@ import type { Protocol, Stream } from "./stream.ts";
 
 export type Admission =
   | { readonly kind: "admitted"; readonly stream: Stream; readonly logger: Logger; readonly relay: Relay | undefined }
-  | { readonly kind: "refused"; readonly message: string };
+  | { readonly kind: "refused"; readonly message: string }
+  /** The client is welcome, but at another server. */
+  | { readonly kind: "elsewhere"; readonly message: string };
 
 export type ConnectionOptions = {
   readonly call: Call;
@@ -59,9 +61,9 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
     onEnd(admission?.stream, reason);
   }
 
-  const end: Call["end"] = (code, details) => {
+  const end: Call["end"] = (code, details, how) => {
     finish(details);
-    call.end(code, details);
+    call.end(code, details, how);
   };
 
   function refuse(message: string): void {
@@ -82,6 +84,7 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
         return end(status.invalidArgument, "the first request has no node");
       const admitted = admit(decoded.node, call.peer());
       if (admitted.kind === "refused") return refuse(admitted.message);
+      if (admitted.kind === "elsewhere") return end(status.unavailable, admitted.message, { closesConnection: true });
       admission = admitted;
     }
     const { stream, logger: own, relay } = admission;

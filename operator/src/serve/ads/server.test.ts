@@ -411,6 +411,22 @@ describe("the ADS server", () => {
     assert.deepEqual(server.counters.streams, { open: 1, total: 1, refused: 0, stuck: 0 });
   });
 
+  it("turns its clients and new ones away, until it takes them again", async () => {
+    await start();
+    server.publish(node.cluster, world);
+    const [envoy, later] = [new FakeEnvoy("delta"), new FakeEnvoy("delta")];
+    const wire = connect(envoy);
+    await until(() => complete(envoy));
+    server.turnAway("stale");
+    for (const { ended } of [wire, connect(later)])
+      assert.partialDeepStrictEqual(await ended, { code: status.UNAVAILABLE, details: "stale" });
+    assert.equal(complete(later), false);
+    server.turnAway(undefined);
+    const welcome = new FakeEnvoy("delta");
+    connect(welcome);
+    await until(() => complete(welcome));
+  });
+
   it("disconnects the clients of a removed proxy", async () => {
     await start();
     server.publish(node.cluster, world);

@@ -125,6 +125,11 @@ export type AdsServer = {
   readonly adapt: (nodeId: string, owner: string, adaptations: readonly Adaptation[]) => void;
   /** Asks `authorize` again for each client of a proxy, and disconnects those that it refuses now. */
   readonly reauthorize: (proxy: string) => void;
+  /**
+   * Closes the connections of all clients, and of each new one, so that they find another server behind the same
+   * address. Undefined lets them in again.
+   */
+  readonly turnAway: (reason: string | undefined) => void;
   /** Removes a deleted proxy and disconnects its clients. */
   readonly remove: (proxy: string) => void;
   /** Sends a rejected resource again, if the cause was outside of it, such as a port in use. */
@@ -196,6 +201,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     () => outflow.hasRoom,
   );
   let serial = 0;
+  let awayReason: string | undefined;
 
   function takeTurns(proxy: Pick<Proxy, "streams">): void {
     turns.take([...proxy.streams].flatMap((stream) => connections.get(stream) ?? []));
@@ -322,6 +328,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     let proxy: Proxy | undefined;
 
     function admit(claimed: Node, peer: Peer): Admission {
+      if (awayReason !== undefined) return { kind: "elsewhere", message: awayReason };
       const request = { nodeId: claimed.id, nodeCluster: claimed.cluster, peer };
       const authorization = authorize(request);
       if (authorization.kind === "refused") {
@@ -431,6 +438,12 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
         const authorization = request && authorize(request);
         if (authorization?.kind === "refused") connections.get(stream)?.refuse(authorization.message);
       }
+    },
+    turnAway: (reason) => {
+      awayReason = reason;
+      if (reason === undefined) return;
+      for (const connection of connections.values())
+        connection.end(status.unavailable, reason, { closesConnection: true });
     },
     remove: (key) => {
       const proxy = proxies.get(key);

@@ -27,6 +27,8 @@ export type ChangeOrderOptions = {
    * `needsServices` says whether Services are among them; it may change meanwhile.
    */
   readonly confirm: (risk: Risk, held: readonly Held[], needsServices: () => boolean) => Promise<string | undefined>;
+  /** Replaces changes that take a guard away, before they are confirmed. Resolves with the reason if it cannot decide. */
+  readonly revise: (held: readonly Held[]) => Promise<ReadonlyMap<Held, Change> | string>;
   readonly onChanges: (changes: readonly Change[]) => void;
   /** Gets what `confirm` or `onChanges` has thrown. */
   readonly onError: (error: unknown) => void;
@@ -37,6 +39,8 @@ export type ChangeOrderOptions = {
 export type ChangeOrder = {
   /** Passes the changes on, at once or when it is safe. `isSingle` says that none stands for several writes. */
   readonly take: (changes: readonly Change[], isSingle?: boolean) => void;
+  /** The newest objects of a kind that is ordered, by key, whether they wait or not. */
+  readonly latest: (kind: StoredKind) => ReadonlyMap<string, Stored>;
   /** Call it when all kinds are listed. Until then nothing is served, so routes need not wait. */
   readonly begin: () => void;
   /** Resolves when the routes and guards that wait now have been passed on. */
@@ -83,7 +87,6 @@ const endpointKinds: ReadonlySet<StoredKind> = new Set(["EndpointSlice", "Pod"])
  */
 export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   const { onChanges, clock, random } = options;
-  /** The newest version of each object of the ordered kinds, whether it waits or not. */
   const latest = new Map<StoredKind, Map<string, Stored>>([...orderedKinds].map((kind) => [kind, new Map()]));
   const serviceSelectors = new Set<string>();
   const rounds = new Map<Risk, Round>();
@@ -96,14 +99,21 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   let hasBegun = false;
   let cancelDeadline: (() => void) | undefined;
 
+  /** Returns the version that the change replaces. */
+  function noteLatest({ kind, key, object }: Change): Stored | undefined {
+    const objects = latest.get(kind);
+    const before = objects?.get(key);
+    if (object === undefined) objects?.delete(key);
+    else objects?.set(key, object);
+    return before;
+  }
+
   /** Queues a change, unless it can pass at once. */
   function hold(change: Change, isSingle: boolean): boolean {
     const { kind, key, object } = change;
     if (endpointKinds.has(kind)) return false;
     const name = `${kind} ${key}`;
-    const before = latest.get(kind)?.get(key);
-    if (object === undefined) latest.get(kind)?.delete(key);
-    else latest.get(kind)?.set(key, object);
+    const before = noteLatest(change);
     if (selectsServices(object)) serviceSelectors.add(name);
     const last = lastOf.get(name);
     if (isSameInEffect(before, object)) {
@@ -137,14 +147,27 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
     cancelDeadline = undefined;
   }
 
+  async function confirm(risk: Risk, entries: readonly Entry[]): Promise<string | undefined> {
+    // Revise first: if that finds a namespace gone, the confirmation then finds its routes gone.
+    const revised = risk === "uncovers" ? await options.revise(entries) : undefined;
+    if (typeof revised === "string") return revised;
+    for (const entry of entries) {
+      const change = revised?.get(entry);
+      if (change === undefined) continue;
+      entry.change = change;
+      if (lastOf.get(entry.name) === entry) noteLatest(change);
+    }
+    const needsServices = () => serviceSelectors.size > 0 || (risk === "uncovers" && entries.some(isOfServices));
+    return await options.confirm(risk, entries, needsServices);
+  }
+
   async function run(risk: Risk): Promise<void> {
     const backoff = createBackoff({ firstMs: 100, maxMs: 2_000, random });
     const unconfirmed = () => queue.filter((entry) => entry.risk === risk && entry.horizon === undefined);
     let round: Round = {};
     for (let entries = unconfirmed(); entries.length > 0 && !closing.signal.aborted; entries = unconfirmed()) {
       rounds.set(risk, round);
-      const needsServices = () => serviceSelectors.size > 0 || (risk === "uncovers" && entries.some(isOfServices));
-      const failure = await options.confirm(risk, entries, needsServices).catch((error: unknown) => {
+      const failure = await confirm(risk, entries).catch((error: unknown) => {
         options.onError(error);
         return String(error);
       });
@@ -192,6 +215,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
       for (const { risk } of queue.slice(first)) if (risk !== undefined && !rounds.has(risk)) void run(risk);
       pass(passing);
     },
+    latest: (kind) => latest.get(kind) ?? new Map(),
     begin: () => void (hasBegun = true),
     drained: () =>
       new Promise((resolve) => {

@@ -11,7 +11,7 @@ import {
 } from "../../kubernetes/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
 import type { ChangeOrderOptions, Held } from "./change-order.ts";
-import { parentKinds, policyKinds, routeKinds, scopesFor } from "./protection.ts";
+import { guardKinds, parentKinds, policyKinds, routeKinds, scopesFor } from "./protection.ts";
 
 export type ConfirmationOptions = {
   readonly api: ApiServer;
@@ -31,9 +31,6 @@ export type Confirmation = {
 
 const guardingKinds = [...policyKinds, ...parentKinds];
 
-/** Their CRDs may be installed, and a guard and its route be created, before discovery has noticed. */
-const guardKinds: readonly StoredKind[] = ["HTTPFilter", "TrafficExtension"];
-
 type Wanted = (kind: StoredKind) => CatchUpOptions;
 
 /**
@@ -50,6 +47,7 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
     return failure && `${kind} cannot be read: ${failure.message}`;
   }
 
+  /** A CRD may be installed, and a guard and its route be created, before discovery has noticed. */
   async function confirmAbsent(kind: StoredKind): Promise<string | undefined> {
     try {
       const response = await api.request({ method: "GET", path: resourcePath(kinds[kind]), query: { limit: 1 } });

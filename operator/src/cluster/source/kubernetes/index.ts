@@ -7,3 +7,4 @@ export {
 } from "./kubernetes-source.ts";
 export { type ClusterReading, readClusterObject } from "./read-object.ts";
 export { withTypesOf } from "./unread-fields.ts";
+export { keptCauseOf } from "./vanished-guards.ts";

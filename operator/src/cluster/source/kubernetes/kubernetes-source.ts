@@ -31,6 +31,7 @@ import { routeKinds } from "./protection.ts";
 import { readClusterObject } from "./read-object.ts";
 import { createReferencedData, type DataRef } from "./referenced-data.ts";
 import { selectorsOf } from "./selectors.ts";
+import { createVanishedGuards, type VanishedGuards } from "./vanished-guards.ts";
 
 export type KubernetesSourceOptions = {
   readonly api: ApiServer;
@@ -44,6 +45,8 @@ export type KubernetesSourceOptions = {
   readonly logger: Logger;
   /** Gets the changes in an order in which no route is without a guard that the cluster has for it. */
   readonly onChanges: (changes: readonly Change[]) => void;
+  /** Gets the changes as they arrive, before any of them waits. */
+  readonly onArrival?: (changes: readonly Change[]) => void;
   /** The Secrets and ConfigMaps that an object refers to, whose data must therefore be kept whole. Default: none. */
   readonly dataRefsOf?: (change: Change) => readonly DataRef[];
   /**
@@ -77,6 +80,8 @@ export type KubernetesSource = {
   readonly state: () => ReadonlyMap<StoredKind, KindState>;
   /** Whether the view is current. It is judged from the moment that the source is synced. */
   readonly freshness: Freshness;
+  /** For the guards that have vanished with their CRD. */
+  readonly guards: Pick<VanishedGuards, "keep" | "discard">;
   readonly close: () => void;
 };
 
@@ -105,7 +110,17 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     onDoubt: () => options.onMissing?.(),
   });
   const onError = (error: unknown) => logger.error({ err: error }, "failed to apply changes; this is a bug");
-  const order = createChangeOrder({ confirm, onChanges: apply, onError, clock, random });
+  const revise: VanishedGuards["revise"] = (held) => vanished.revise(held);
+  const order = createChangeOrder({ confirm, revise, onChanges: apply, onError, clock, random });
+  const vanished = createVanishedGuards({
+    api: options.api,
+    order,
+    deliver: (change) => deliver([change]),
+    refer: referenced.pass,
+    exists: ({ kind, key }) => [...(readings.get(kind)?.watch.keys() ?? [])].includes(key),
+    logger,
+    clock,
+  });
   const freshness = createFreshness({
     watches: () => new Map([...readings].map(([kind, { watch }]) => [kind, watch])),
     // One namespace that takes our rights away must not make the view of all others stale.
@@ -185,19 +200,26 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
       changes = changes.concat([...listed].flatMap(gate.open));
       listed.clear();
     }
-    order.take(changes, isSingle);
+    arrive(changes, isSingle);
     for (const [resolve, kinds] of dataWaiters) if (!referenced.holds(kinds) && dataWaiters.delete(resolve)) resolve();
     checkSynced();
+  }
+
+  function arrive(changes: readonly Change[], isSingle = false): void {
+    if (changes.length === 0) return;
+    options.onArrival?.(changes);
+    order.take(changes.map(vanished.mark), isSingle);
   }
 
   function apply(changes: readonly Change[]): void {
     options.onChanges(changes);
     followPods(changes);
+    vanished.observe(changes);
   }
 
   namespaces.onChange((namespace) => {
     if (namespaces.has(namespace)) listed.add(namespace);
-    else if (!listed.delete(namespace)) order.take(gate?.close(namespace) ?? []);
+    else if (!listed.delete(namespace)) arrive(gate?.close(namespace) ?? []);
     deliver([]);
   });
 
@@ -261,6 +283,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
       await pause(backoff.next(), closing.signal, clock);
     await order.drained();
     if (closing.signal.aborted) return;
+    vanished.closeEndingNamespaces();
     isSynced = true;
     freshness.start();
     options.onSynced();
@@ -281,9 +304,11 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
         ]),
       ),
     freshness,
+    guards: vanished,
     close: () => {
       closing.abort();
       order.close();
+      vanished.close();
       freshness.close();
       stopListening?.();
       referenced.close();

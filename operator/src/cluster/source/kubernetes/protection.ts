@@ -5,14 +5,10 @@ import type { Change, StoredKind } from "../../../core/store/index.ts";
 
 export type Stored = NonNullable<Change["object"]>;
 
+export const guardKinds: readonly StoredKind[] = ["HTTPFilter", "TrafficExtension"];
+
 /** The kinds that protect routes which do not refer to them. A route that refers to a missing object is closed anyway. */
-export const policyKinds: readonly StoredKind[] = [
-  "HTTPFilter",
-  "TrafficExtension",
-  "EnvoyFilter",
-  "BackendTLSPolicy",
-  "MeshConfig",
-];
+export const policyKinds: readonly StoredKind[] = [...guardKinds, "EnvoyFilter", "BackendTLSPolicy", "MeshConfig"];
 
 /** Their listeners have guards, and their labels select guards. */
 export const parentKinds: readonly StoredKind[] = ["Gateway", "ListenerSet"];
@@ -63,8 +59,9 @@ function coverOf(object: Stored): readonly string[] {
     case "TrafficExtension":
       return texts((targets.length > 0 ? targets : [spec["selector"]]).map((target) => [target, spec["match"]]));
     case "EnvoyFilter":
-    case "MeshConfig":
       return texts([spec]);
+    case "MeshConfig":
+      return spec["requireGuards"] === true ? ["requireGuards"] : [];
     case "Gateway":
     case "ListenerSet": {
       const filters = listOf(spec["listeners"]).flatMap((listener) => {

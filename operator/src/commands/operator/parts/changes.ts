@@ -9,7 +9,7 @@ export function distributeChanges(
   options: OperatorOptions,
   parts: Omit<Assembly, keyof Input | "endpointEvents">,
 ): (changes: readonly Change[]) => void {
-  const { refusals, records, savedKeys, finalizers, reconciler, authority, secrets, nodes, admission, applier } = parts;
+  const { refusals, records, savedKeys, finalizers, reconciler, authority, secrets, nodes, applier } = parts;
   const keepClasses = createKeptClasses(options);
   return (changes) => {
     refusals.observe(changes);
@@ -22,7 +22,6 @@ export function distributeChanges(
     parts.meshAuthority?.observe(changes);
     for (const each of secrets) each.observe(changes);
     nodes?.observe(changes);
-    admission.observe(changes);
     for (const { kind, key, object } of changes) if (object === undefined) applier.noteGone(kind, key);
   };
 }

@@ -3,24 +3,45 @@ import {
   type Freshness,
   type KubernetesSource,
 } from "../../../cluster/source/kubernetes/index.ts";
+import { systemClock } from "../../../core/lib/index.ts";
 import { backendKinds, type Change } from "../../../core/store/index.ts";
 import { authorityDataOf, dataRefsOf, definitionOf } from "../../../gatewayapi/index.ts";
+import type { Admission } from "../admission.ts";
 import { type Availability, createAvailability } from "../availability.ts";
+import { createHandOver, type HandOver } from "../hand-over.ts";
 import type { OperatorOptions } from "../options.ts";
+import { askPeer } from "../peer-view.ts";
+import { createSavedGuards, type SavedGuards } from "../saved-guards.ts";
 import type { Replica } from "./replica.ts";
+import type { Writers } from "./writers.ts";
 
-/** The parts that read the cluster: its objects, and which optional kinds it serves. */
+/** The parts that read the cluster: its objects, which optional kinds it serves, and what follows if we miss changes. */
 export type Input = {
   readonly availability: Availability;
   readonly source: KubernetesSource;
-  readonly freshness: Freshness;
+  readonly handOver: HandOver;
+  readonly savedGuards: SavedGuards;
 };
+
+/** The operator's Service gives each connection to a replica at random, so we ask several times. */
+const questions = 6;
 
 export function createInput(
   options: OperatorOptions,
-  { api, discovery, namespaces, reconciler }: Replica,
+  replica: Replica & Pick<Writers, "events"> & { readonly admission: Admission },
   onChanges: (changes: readonly Change[]) => void,
 ): Input {
+  const { api, discovery, namespaces, reconciler, election } = replica;
+  const savedGuards = createSavedGuards({
+    ...options,
+    api,
+    namespace: replica.namespace,
+    events: replica.events,
+    guards: () => source.guards,
+    isLeader: election.isLeader,
+    clock: systemClock,
+  });
+  election.onChange(savedGuards.update);
   const availability = createAvailability({
     kinds: [
       "BackendTLSPolicy",
@@ -42,12 +63,32 @@ export function createInput(
     served: discovery,
     namespaces,
     logger: options.logger,
-    onChanges,
+    onChanges: (changes) => {
+      onChanges(changes);
+      savedGuards.observe(changes);
+    },
+    // The webhook must not refuse a filter because the deletion of its predecessor still waits.
+    onArrival: replica.admission.observe,
     dataRefsOf: (change) => [...dataRefsOf(change), ...authorityDataOf(change)],
     onNearlySynced: reconciler.prepare,
     onSynced: reconciler.synced,
     onState: availability.update,
     onMissing: () => void discovery.probe(),
   });
-  return { availability, source, freshness: source.freshness };
+  return { availability, source, savedGuards, handOver: handOverOf(options, replica, source.freshness) };
+}
+
+function handOverOf({ adsPort, logger }: OperatorOptions, replica: Replica, freshness: Freshness): HandOver {
+  const { adsName, identity, ads, election } = replica;
+  const ask = () => askPeer({ address: `${adsName}:${adsPort}`, servername: adsName }, identity).catch(() => false);
+  return createHandOver({
+    freshness,
+    isPeerCurrent: async () => (await Promise.all(Array.from({ length: questions }, ask))).includes(true),
+    onChange: (reason) => {
+      ads.turnAway(reason && `this replica of the operator may miss changes: ${reason}`);
+      election.standAside(reason !== undefined);
+    },
+    clock: systemClock,
+    logger,
+  });
 }

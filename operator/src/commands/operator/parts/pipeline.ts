@@ -25,6 +25,7 @@ import { watchesSomeNamespaces } from "../namespaces.ts";
 import type { OperatorOptions } from "../options.ts";
 import type { RuntimeOf } from "../proxy-crashes.ts";
 import { createSavedKeys, type SavedKeys } from "../saved-keys.ts";
+import { viewMethods } from "../view-service.ts";
 
 /** The loop, the xDS server that it publishes to, and the parts that fetch modules and keys for it. */
 export type Pipeline = {
@@ -89,6 +90,7 @@ export async function createPipeline(
     methods: {
       ...modules.serving.methods,
       ...logs.methods,
+      ...viewMethods(later.isViewCurrent),
       ...keyMethods(providers.fetchKeys),
       ...(meshNamespace !== undefined && certificateMethods({ api, identity, namespace: meshNamespace, logger })),
     },

@@ -17,6 +17,8 @@ export async function shutDown(parts: Assembly): Promise<void> {
   endpointEvents.close();
   parts.health.close();
   nodes?.close();
+  parts.savedGuards.close();
+  parts.handOver.close();
   availability.close();
   source.close();
   namespaces.close();

@@ -44,7 +44,12 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
 
   discovery.onChange(availability.update);
   defineMetrics(metrics, { version: options.version, reconciler, source, ads, election, statuses, events, applier });
-  for (const definition of [...modules.metrics, ...providers.metrics, ...parts.health.metrics])
+  for (const definition of [
+    ...modules.metrics,
+    ...providers.metrics,
+    ...parts.health.metrics,
+    parts.savedGuards.metric,
+  ])
     metrics.define(definition);
   modules.onReports(refusals.update);
   modules.onReports(records.update);

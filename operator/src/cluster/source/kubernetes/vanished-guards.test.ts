@@ -1,0 +1,93 @@
+import assert from "node:assert/strict";
+import { until } from "../../kubernetes/testing/index.ts";
+import { type Cluster, filter, filterDefinition, route, startCluster } from "./testing/cluster.ts";
+import { keptCauseOf } from "./vanished-guards.ts";
+
+describe("a guard that Kubernetes deletes", () => {
+  let cluster: Cluster;
+  beforeEach(async () => {
+    cluster = await startCluster();
+    cluster.server.put("httpfilters", filter("admin"));
+    cluster.server.put("httproutes", route("admin"));
+  });
+  afterEach(() => cluster.close());
+
+  const ending = { deletionTimestamp: "2026-01-03T00:00:00Z" };
+  const cause = () => keptCauseOf(cluster.store.get("HTTPFilter a/admin"));
+  const define = (metadata: object) =>
+    cluster.server.put("customresourcedefinitions", { metadata: { ...filterDefinition.metadata, ...metadata } });
+
+  it("stays until its namespace is gone, also if the watch of namespaces is silent at first", async () => {
+    const { server, store, opened } = cluster;
+    await cluster.start();
+    server.silence("namespaces");
+    server.put("namespaces", { metadata: { name: "a", ...ending } });
+    server.remove("httpfilters", "a/admin");
+    await until(() => cause() === "namespace");
+    cluster.install("Namespace", "other version")();
+    await until(() => store.get("Namespace a")?.metadata.deletionTimestamp !== undefined);
+    server.silence("httproutes");
+    server.remove("httproutes", "a/admin");
+    server.remove("namespaces", "a");
+    await until(() => !store.has("HTTPFilter a/admin"));
+    assert.deepEqual(opened, []);
+  });
+
+  it("has its namespace's routes and Services closed by an operator that starts afterwards", async () => {
+    const { server, store, opened } = cluster;
+    server.put("services", { metadata: { name: "app", namespace: "a" } });
+    server.put("namespaces", { metadata: { name: "a", ...ending } });
+    server.remove("httpfilters", "a/admin");
+    await cluster.start();
+    server.put("httproutes", { ...route("admin"), status: { parents: [] } });
+    await until(() => JSON.stringify(store.get("HTTPRoute a/admin")).includes("parents"));
+    assert.match(JSON.stringify(store.get("HTTPRoute a/admin")), /its guards may be gone/);
+    assert.deepEqual([opened, store.has("Service a/app")], [[], false]);
+  });
+
+  for (const [title, change] of [
+    ["is being deleted", () => define(ending)],
+    ["is gone", () => cluster.server.remove("customresourcedefinitions", filterDefinition.metadata.name)],
+    ["was replaced", () => define({ creationTimestamp: ending.deletionTimestamp })],
+  ] as const)
+    it(`stays if its CRD ${title}, until it is created again`, async () => {
+      const { server, store, opened } = cluster;
+      await cluster.start();
+      change();
+      server.remove("httpfilters", "a/admin");
+      await until(() => cause() === "CRD");
+      cluster.withdraw("HTTPFilter");
+      await cluster.roundTrip();
+      define({});
+      cluster.install("HTTPFilter")();
+      server.put("httpfilters", filter("admin"));
+      await until(() => cause() === undefined);
+      assert.deepEqual(opened, []);
+      server.remove("httpfilters", "a/admin");
+      await until(() => !store.has("HTTPFilter a/admin"));
+    });
+
+  it("stays if discovery drops its kind before the watch reports anything", async () => {
+    await cluster.start();
+    cluster.server.remove("customresourcedefinitions", filterDefinition.metadata.name);
+    cluster.withdraw("HTTPFilter");
+    await until(() => cause() === "CRD");
+    assert.deepEqual(cluster.opened, []);
+  });
+
+  it("keeps the data of its Secret, and ends when it is discarded", async () => {
+    const { server, store } = cluster;
+    const users = (password: string) => ({ metadata: { name: "users", namespace: "a" }, data: { password } });
+    server.put("secrets", users("eA=="));
+    await cluster.start({
+      dataRefsOf: ({ kind, object }) => (kind === "HTTPFilter" && object ? [{ kind: "Secret", key: "a/users" }] : []),
+    });
+    define(ending);
+    server.remove("httpfilters", "a/admin");
+    await until(() => cause() === "CRD");
+    server.put("secrets", users("eQ=="));
+    await until(() => JSON.stringify(store.get("Secret a/users")).includes("eQ=="));
+    cluster.source().guards.discard("HTTPFilter", "a/admin");
+    await until(() => !store.has("HTTPFilter a/admin"));
+  });
+});

@@ -1,0 +1,63 @@
+import type { Freshness } from "../../cluster/source/kubernetes/index.ts";
+import type { Clock, Logger } from "../../core/lib/index.ts";
+
+export type HandOverOptions = {
+  readonly freshness: Freshness;
+  /** Whether an Envoy that connects again can reach another replica whose view is current. It never rejects. */
+  readonly isPeerCurrent: () => Promise<boolean>;
+  /** Called with the reason when this replica must turn its Envoys away, and with undefined when it takes them again. */
+  readonly onChange: (reason: string | undefined) => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+};
+
+export type HandOver = {
+  /** Why this replica leaves its Envoys to others; undefined if it serves them. */
+  readonly reason: () => string | undefined;
+  readonly close: () => void;
+};
+
+const askAgainMs = 3_000;
+/** One question may miss the current replica by chance. */
+const maxMisses = 2;
+
+/**
+ * Decides whether a replica with a stale view hands its Envoys over. It does so only while another replica is current:
+ * if the API server is down for all, a stale configuration is the best that any Envoy can get.
+ */
+export function createHandOver({ freshness, isPeerCurrent, onChange, clock, logger }: HandOverOptions): HandOver {
+  let reason: string | undefined;
+  /** The present spell of a stale view. Answers that arrive after its end do not count. */
+  let spell: { misses: number; cancel?: () => void } | undefined;
+
+  function set(now: string | undefined): void {
+    if ((now === undefined) === (reason === undefined)) return;
+    reason = now;
+    if (now === undefined) logger.info({}, "this replica serves Envoys again");
+    else logger.warn({ reason: now }, "handing the Envoys over to a replica that sees the changes of the cluster");
+    onChange(now);
+  }
+
+  async function ask(own: NonNullable<typeof spell>): Promise<void> {
+    const isCurrent = await isPeerCurrent();
+    const view = freshness.view();
+    if (spell !== own || view.kind === "current") return;
+    own.misses = isCurrent ? 0 : own.misses + 1;
+    if (isCurrent) set(view.reason);
+    else if (own.misses >= maxMisses) set(undefined);
+    own.cancel = clock.after(askAgainMs, () => void ask(own));
+  }
+
+  function endSpell(): void {
+    spell?.cancel?.();
+    spell = undefined;
+  }
+
+  freshness.onChange(() => {
+    endSpell();
+    if (freshness.view().kind === "current") set(undefined);
+    else void ask((spell = { misses: 0 }));
+  });
+
+  return { reason: () => reason, close: endSpell };
+}

@@ -1,0 +1,42 @@
+// A replica that is cut off from the API server cannot learn from there how the others are. So it asks them itself, at
+// the address at which its Envoys would look for them.
+import { connect } from "node:http2";
+import type { Identity } from "../../cluster/identity/index.ts";
+import { frameMessage } from "../../serve/ads/index.ts";
+import { viewMethod } from "./view-service.ts";
+
+export type PeerAddress = {
+  /** In the form `host:port`. */
+  readonly address: string;
+  /** The name in the operator's certificate. */
+  readonly servername: string;
+};
+
+const timeoutMs = 3_000;
+
+/** Whether the replica that a new connection to this address reaches has a current view. It may be this replica. */
+export async function askPeer(
+  { address, servername }: PeerAddress,
+  identity: Pick<Identity, "bundle" | "replicaCertificate">,
+): Promise<boolean> {
+  const { certificate, privateKey } = await identity.replicaCertificate();
+  const tls = { servername, ca: identity.bundle(), cert: certificate, key: privateKey.reveal() };
+  const session = connect(`https://${address}`, tls);
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const fail = () => resolve(false);
+  const timer = setTimeout(fail, timeoutMs);
+  session.on("error", fail).on("close", fail);
+  // After a TLS alert, Node never closes the socket.
+  session.on("connect", (_, socket) => socket.on("error", () => socket.destroy()));
+  session
+    .request({ ":method": "POST", ":path": viewMethod, "content-type": "application/grpc" })
+    .on("trailers", (trailers) => resolve(trailers["grpc-status"] === "0"))
+    .on("error", fail)
+    .on("close", fail)
+    .end(frameMessage(Buffer.alloc(0)))
+    .resume();
+  return await promise.finally(() => {
+    clearTimeout(timer);
+    session.destroy();
+  });
+}
