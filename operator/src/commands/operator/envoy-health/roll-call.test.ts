@@ -78,7 +78,7 @@ describe("the roll call of Envoys", () => {
   const faults: readonly (readonly [string, Partial<Replica>, RegExp])[] = [
     ["Disconnected", { attendees: [] }, /is connected to no replica/],
     ["NotAcknowledged", { attendees: [attendee("b", { waitingMs: 10_000 })] }, /does not acknowledge/],
-    ["NotAcknowledged", { attendees: [attendee("b", { isSynced: false })] }, /does not acknowledge/],
+    ["NotAcknowledged", { attendees: [attendee("b", { isSynced: false })] }, /has got no whole configuration/],
     ["ReplicaStale", { isCurrent: false }, /the replica two, which has an outdated view/],
     ["ReplicaStale", { isCutOff: true }, /the replica two, which has stopped reporting/],
     ["EnvoyTooOld", { attendees: [attendee("b", { tooOld: "1.39.3" })] }, /version 1\.39\.3, .* needs Envoy 1\.40 /],
@@ -132,6 +132,14 @@ describe("the roll call of Envoys", () => {
     assert.deepEqual(one.told, well);
     world.serving = ["one"];
     await world.pass(30);
+    assert.equal(one.behind()?.reason, "Disconnected");
+  });
+
+  it("does not blame a replica that has ended", async () => {
+    const { world, one, two } = await twoReplicas();
+    two.health.close();
+    world.serving = ["one"];
+    await world.pass(45);
     assert.equal(one.behind()?.reason, "Disconnected");
   });
 

@@ -137,12 +137,15 @@ export function createRollCall(options: RollCallOptions): RollCall {
   function judge(): void {
     rounds++;
     const nowSeconds = Math.floor(now().getTime() / 1000);
-    const knowsAll = [...(options.replicas?.() ?? [])].every((name) => heard.has(name));
+    const serving = [...(options.replicas?.() ?? [])];
+    const knowsAll = serving.every((name) => heard.has(name));
+    // The last report of a replica that has ended stays for as long as its pod does, but explains nothing any more.
+    const telling = [...heard].filter(([name, each]) => isLive(each) || serving.length === 0 || serving.includes(name));
     const live = [...heard.values()].filter(isLive);
     const next = new Map<string, Suspect>();
     for (const envoy of options.envoys()) {
       const id = envoyId(envoy);
-      const found = findingOn(id, heard);
+      const found = findingOn(id, telling);
       // An Envoy that is too old never becomes ready. Other Envoys get no requests until they are.
       if (found === undefined || (!envoy.isReady && found.reason !== "EnvoyTooOld")) continue;
       const before = suspects.get(id);
@@ -185,7 +188,7 @@ const laggingEnvoyOf = ({ nodeId, cause: { reason, detail }, sinceSeconds }: Sus
 });
 
 /** Why an Envoy lacks the current configuration; undefined if it has it. While it moves, two replicas may list it. */
-function findingOn(id: string, heard: ReadonlyMap<string, Heard>): Finding | undefined {
+function findingOn(id: string, heard: readonly (readonly [replica: string, Heard])[]): Finding | undefined {
   let isCurrent = false;
   let ofLive: Finding | undefined;
   let ofSilent: Finding | undefined;
@@ -200,10 +203,14 @@ function findingOn(id: string, heard: ReadonlyMap<string, Heard>): Finding | und
     else if (version !== undefined) return { reason: "EnvoyTooOld", detail: tooOldWords(version), forSeconds };
     else if (isStale) ofLive = { ...stale("has an outdated view of the API server"), forSeconds };
     else if (current.has(id)) isCurrent = true;
-    else ofLive = { reason: "NotAcknowledged", detail: "does not acknowledge what the operator sends", forSeconds };
+    else ofLive = { reason: "NotAcknowledged", detail: forSeconds > 0 ? unanswered : unserved, forSeconds };
   }
   return isCurrent ? undefined : (ofLive ?? ofSilent ?? disconnected);
 }
+
+const unanswered = "does not acknowledge what the operator sends";
+/** The operator may have nothing to send, as for a Gateway whose parameters have been invalid since it started. */
+const unserved = "has got no whole configuration since it connected";
 
 const disconnected: Finding = {
   reason: "Disconnected",
