@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Testing } from "cdk8s";
-import { Crds, MeshNodes, Operator, UserRoles } from "./index.ts";
+import { Crds, ExtensionCrds, MeshNodes, Operator, UserRoles } from "./index.ts";
 
 type Synthesized = {
   readonly kind: string;
@@ -24,6 +24,15 @@ describe("Crds", () => {
     assert.equal(experimental.get("httproutes.gateway.networking.k8s.io"), "experimental");
     assert.ok([...standard.keys()].every((name) => experimental.has(name)));
     assert.ok(experimental.size > standard.size);
+  });
+
+  it("asks Argo CD and Flux to keep each CRD", () => {
+    const charts = [new Crds(Testing.app(), "crds", "standard"), new ExtensionCrds(Testing.app(), "crds")];
+    for (const { metadata } of charts.flatMap((chart): Synthesized[] => chart.toJson()))
+      assert.partialDeepStrictEqual(metadata.annotations, {
+        "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+        "kustomize.toolkit.fluxcd.io/prune": "disabled",
+      });
   });
 
   it("has the admission policy for ExternalAuth and its binding in the channel that has the filter", () => {

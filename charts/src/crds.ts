@@ -18,8 +18,8 @@ export type Overlay = "cluster-trust-bundle-ref";
 export const overlays: readonly Overlay[] = ["cluster-trust-bundle-ref"];
 
 /**
- * The CustomResourceDefinitions of the Gateway API, as its release ships them unless there is an overlay. The experimental channel
- * includes the ValidatingAdmissionPolicy for the headers of ExternalAuth.
+ * The CustomResourceDefinitions of the Gateway API, with the schemas of its release unless there is an overlay. The experimental
+ * channel includes the ValidatingAdmissionPolicy for the headers of ExternalAuth.
  */
 export class GatewayApiCrds extends Chart {
   constructor(scope: Construct, id: string, channel: Channel, overlay?: Overlay) {
@@ -60,13 +60,27 @@ export const allDefinitions = (channel: Channel, overlay?: Overlay): readonly De
 function addDefinitions(chart: Chart, folders: readonly string[]): void {
   // An overlay's definition replaces the one of the same name.
   const definitions = new Map(folders.flatMap(readFolder).map((definition) => [idOf(definition), definition]));
-  for (const [id, definition] of definitions) new ApiObject(chart, id, definition);
+  for (const [id, definition] of definitions) new ApiObject(chart, id, keptFromPruning(definition));
+}
+
+/**
+ * Asks Argo CD and Flux never to delete a CRD, since that would delete all objects of its kind: Gateways with their
+ * addresses, and the guards of routes.
+ */
+function keptFromPruning(definition: Definition): Definition {
+  if (definition.kind !== "CustomResourceDefinition") return definition;
+  const annotations = {
+    ...definition.metadata.annotations,
+    "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+    "kustomize.toolkit.fluxcd.io/prune": "disabled",
+  };
+  return { ...definition, metadata: { ...definition.metadata, annotations } };
 }
 
 type Definition = {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly metadata: { readonly name: string };
+  readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
 };
 
 /**
