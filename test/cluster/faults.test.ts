@@ -5,6 +5,7 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { until } from "../lab/testing/until.ts";
 import { describeAccidents } from "./support/accidents.ts";
+import { describeEnvoyFaults } from "./support/envoy-faults.ts";
 import { type FaultLab, openFaultLab } from "./support/fault-lab.ts";
 import { wholeLife } from "./support/life.ts";
 import {
@@ -221,6 +222,8 @@ function describeFaults(): void {
         await faults.remove("httproute", "comes");
       }));
   });
+
+  slow.describe("at single Envoys", () => describeEnvoyFaults(() => faults));
 
   slow.describe("among writers", () => {
     it("conflict storms: others write objects and their statuses all the time", () =>

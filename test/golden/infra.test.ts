@@ -1,5 +1,6 @@
 // Gateways in (`infra/*.in.yaml`), what they need in the cluster out (`infra/*.out.yaml`).
 import assert from "node:assert/strict";
+import { meshDefaults } from "../../charts/src/mesh-nodes.ts";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
 import { bootstrapNeeds, type DesiredObject } from "../../operator/src/cluster/infra/index.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/envoy-pin.ts";
@@ -34,6 +35,7 @@ describe("golden: infra", () => {
   it("deploys the Envoy that everything is tested with", () => {
     const text = JSON.stringify(infraOf(goldenCases("infra").find(({ name }) => name === "defaults")?.documents ?? []));
     assert.match(text, new RegExp(`"image":"docker.io/envoyproxy/envoy:distroless-v${envoyVersion}"`));
+    assert.equal(meshDefaults.envoyImage, `docker.io/envoyproxy/envoy:v${envoyVersion}`);
   });
 
   it("has no outputs left over", () => checkOrphans("infra"));

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
+import type { Condition } from "@gatewright/crd-types/meta/v1";
 import { checkExtension, controllerName, placed, rootNamespace } from "../../../../test/support/translation.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
+import { type EnvoyFaults, envoyFaultsIn } from "../../gatewayapi/index.ts";
 import { createReconciler, type Publisher, type Reconciler } from "./index.ts";
 
 const group = "gateway.networking.k8s.io/v1";
@@ -24,6 +26,24 @@ function putGateway({ store: { objects } }: Reconciler, listener: Gateway["spec"
 }
 
 describe("createReconciler(): proxies", () => {
+  it("has conditions for faults of Envoys only while they last, and stays programmed", async () => {
+    const settings = { controllerName, rootNamespace };
+    const reconciler = createReconciler({ logger: silentLogger, settings, checkExtension });
+    putGateway(reconciler, { name: "web", port: 80, protocol: "HTTP" });
+    reconciler.synced();
+    reconciler.place("infra/gw", placed("127.0.0.1"));
+    const conditionsWith = async (faults: EnvoyFaults) => {
+      reconciler.report("infra/gw", { kind: "ready", ...faults });
+      await reconciler.settled();
+      return reconciler.statuses.get("Gateway infra/gw")?.status["conditions"] as readonly Condition[];
+    };
+    const faults = { behind: { reason: "Disconnected", message: "a" }, stuck: { reason: "NotReady", message: "b" } };
+    const [troubled, well] = [await conditionsWith(faults), await conditionsWith({})];
+    assert.deepEqual([envoyFaultsIn(troubled), envoyFaultsIn(well)], [faults, {}]);
+    assert.deepEqual(troubled.slice(0, -2), well);
+    await reconciler.close();
+  });
+
   it("reports when a proxy is needed and when not, and removes it after its last publication", async () => {
     const calls: string[] = [];
     const publisher: Publisher = {

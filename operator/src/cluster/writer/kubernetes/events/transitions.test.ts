@@ -27,6 +27,13 @@ describe("happeningsIn()", () => {
     assert.deepEqual(told(undefined, good), []);
   });
 
+  it("reports a fault of Envoys, and its end under a reason of its own", () => {
+    const good = condition("Programmed", "True", "Programmed");
+    const behind = of(good, condition("EnvoysBehind", "True", "Disconnected", "Envoy a"));
+    assert.deepEqual(told(of(good), behind), [["Warning", "Program", "Disconnected", "EnvoysBehind is True: Envoy a"]]);
+    assert.deepEqual(told(behind, of(good)), [["Normal", "Program", "EnvoysCurrent", "EnvoysBehind is no longer True"]]);
+  });
+
   it("reports that a module has reached its first Envoy, and then the others", () => {
     const good = of(condition("Programmed", "True", "Programmed", "runs"));
     const first = of(condition("Programmed", "False", "OnFirstEnvoy", "on a"));
