@@ -26,14 +26,24 @@ export function describeEnvoyFaults(open: () => FaultLab): void {
       const output = "--output=jsonpath={.items[0].metadata.name} {.items[0].status.podIP}";
       const [pod = "", ip = ""] = (await faults.kubectl("get", "pods", selector, output)).split(" ");
       const rules = `ip saddr ${ip} tcp dport 18000 drop; ip daddr ${ip} tcp sport 18000 drop;`;
-      await faults.lab.run(["nft", `table ip cut { chain c { type filter hook prerouting priority -300; ${rules} }; }`]);
+      await faults.lab.run([
+        "nft",
+        `table ip cut { chain c { type filter hook prerouting priority -300; ${rules} }; }`,
+      ]);
       try {
         await faults.apply(route("missed", { gateway: "steady" }));
-        await becomes("EnvoysBehind", "message", new RegExp(`^Envoy faults/${pod} has been behind [^;]+no replica[^;]+$`));
+        await becomes(
+          "EnvoysBehind",
+          "message",
+          new RegExp(`^Envoy faults/${pod} has been behind [^;]+no replica[^;]+$`),
+        );
         assert.equal(await faults.ask("missed.example", { address: ip }), "404");
         await hasEvent(/^Disconnected$/);
         await faults.counts("gatewright_envoy_behind_seconds", new RegExp(`envoy="faults/${pod}"`), (sum) => sum > 0);
-        assert.match(await doctor(), new RegExp(`Gateway faults/steady has Envoys that miss changes: Envoy faults/${pod}`));
+        assert.match(
+          await doctor(),
+          new RegExp(`Gateway faults/steady has Envoys that miss changes: Envoy faults/${pod}`),
+        );
 
         const stored = () => faults.field("gateway/steady", '.status.conditions[?(@.type=="EnvoysBehind")]');
         const before = await stored();

@@ -31,7 +31,9 @@ describe("happeningsIn()", () => {
     const good = condition("Programmed", "True", "Programmed");
     const behind = of(good, condition("EnvoysBehind", "True", "Disconnected", "Envoy a"));
     assert.deepEqual(told(of(good), behind), [["Warning", "Program", "Disconnected", "EnvoysBehind is True: Envoy a"]]);
-    assert.deepEqual(told(behind, of(good)), [["Normal", "Program", "EnvoysCurrent", "EnvoysBehind is no longer True"]]);
+    assert.deepEqual(told(behind, of(good)), [
+      ["Normal", "Program", "EnvoysCurrent", "EnvoysBehind is no longer True"],
+    ]);
   });
 
   it("reports that a module has reached its first Envoy, and then the others", () => {
