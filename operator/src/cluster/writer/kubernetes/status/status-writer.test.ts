@@ -294,8 +294,10 @@ describe("createStatusWriter()", () => {
     it("keeps nothing of deleted objects while it does not lead", async () => {
       // With no request allowed, the queue shows all that a new leader wants to compare.
       begin({ leads: false, maxInFlight: 0 });
-      for (const name of routes(5).slice(1)) world.api.delete(world.path("HTTPRoute", `a/${name}`));
-      await world.time.settle();
+      const names = routes(5);
+      await world.rest();
+      for (const name of names.slice(1)) world.api.delete(world.path("HTTPRoute", `a/${name}`));
+      await world.rest();
       world.lead(true);
       assert.equal(world.writer.stats().queued, 1);
     });
