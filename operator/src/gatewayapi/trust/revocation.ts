@@ -1,5 +1,10 @@
-// Decides how the revocation lists that are stored with the CAs for clients apply, and warns of gaps in them:
-// docs/adr/0091-revocation-lists-lie-beside-their-ca.md
+// Decides how the revocation lists that are stored with the CAs for clients apply, and warns of gaps in them.
+//
+// The lists lie beside their CA, as in ingress-nginx: in a separate object they could change at another time, and
+// `tls.frontend` has no field for one. If Envoy checks a whole chain, it rejects each certificate whose issuer has no
+// list. We can tell from the bundle whether that works, so there is no setting, whose wrong value would lock all
+// clients out or ignore a list. An unusable list takes its CAs with it, since Envoy would admit revoked certificates.
+// We parse lists ourselves, so that `@gatewright/check` need not include `@peculiar/x509`.
 import type { ClientValidation } from "../../core/ir/index.ts";
 import { formatTime, listed } from "../messages.ts";
 import { listsField, type RevocationList } from "./revocation-lists.ts";
