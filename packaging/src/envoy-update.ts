@@ -7,7 +7,11 @@ const records =
   /^(docs\/performance\/|test\/packages\/released\/|CHANGELOG\.md$|packaging\/src\/envoy-update\.test\.ts$)/;
 
 /** These pages say which version to install. Elsewhere, a bare version says with which one something was tried. */
-const instructions = new Set(["CONTRIBUTING.md", "docs/reference/commands/standalone.md"]);
+const instructions = new Set([
+  "CONTRIBUTING.md",
+  "docs/reference/commands/standalone.md",
+  "docs/reference/platforms.md",
+]);
 
 /** Replaces the version in the names of Envoy's images, and in instructions. */
 export function withVersion(file: string, text: string, from: string, to: string): string {

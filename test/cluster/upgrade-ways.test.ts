@@ -222,7 +222,7 @@ function describeHelm(): void {
   const { lab, current, follow, runForEarlier } = useInstallation("upgrade-helm", "helm install", async () => {
     const [, meshConfig] = (await classWithMesh()).split("---");
     await lab.kubectl(["apply", "--filename=-"], meshConfig);
-    await runForEarlier(await shownIn("reference/operator.md", "kubectl patch gatewayclass"));
+    await runForEarlier(await shownIn("reference/meshconfig.md", "kubectl patch gatewayclass"));
   });
 
   it("keeps its values, and a class that was patched", async () => {
