@@ -1,5 +1,6 @@
 // What the comparison with the real Envoy Gateway has shown: docs/contributing/conversion.md.
 import assert from "node:assert/strict";
+import { entriesOf, objectStates } from "../../operator/src/commands/import/report/report.ts";
 import { at, find, textAt } from "../bench/conversion/fields.ts";
 import { manifest } from "../support/manifest.ts";
 import { importDocuments } from "./support/envoy-gateway.ts";
@@ -25,7 +26,8 @@ function imported(...documents: readonly object[]) {
   const { manifests, notes } = importDocuments([gateway, ...documents], true);
   const lines = notes.map(({ source, topic, verdict, message }) => `${source?.name} ${topic}: ${verdict}, ${message}`);
   const filters = manifests.filter((each) => textAt(each, "kind") === "HTTPFilter");
-  return { manifests, filters, report: lines.join("\n") };
+  const states = objectStates(entriesOf(notes)).map(({ object, state }) => `${object}: ${state}`);
+  return { manifests, filters, states, report: lines.join("\n") };
 }
 
 describe("import from Envoy Gateway, where the answers would differ", () => {
@@ -127,6 +129,116 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
     assert.match(
       imported(route("a"), policy("SecurityPolicy", "a", { jwt })).report,
       /claim-headers: differs, .* x-user /,
+    );
+  });
+});
+
+describe("import from Envoy Gateway, of objects as the API server stores them", () => {
+  const envoyService = { loadBalancerSourceRanges: ["192.0.2.0/24"] };
+  const proxy = manifest(`${group}/v1alpha1`, "EnvoyProxy", "private", {
+    spec: { provider: { type: "Kubernetes", kubernetes: { envoyService } } },
+  });
+  const parametersRef = { group, kind: "EnvoyProxy", name: "private", namespace: "team-a" };
+  const classWith = (spec: object) => ofGatewayApi("GatewayClass", "eg", { controllerName: `${group}/c`, ...spec });
+
+  it("ignores the namespace of a GatewayClass", () => {
+    const { manifests } = imported(classWith({ parametersRef }), proxy);
+    assert.match(JSON.stringify(manifests), /"loadBalancerSourceRanges":\["192\.0\.2\.0\/24"\]/);
+  });
+
+  it("drops no settings of a load balancer in silence", () => {
+    assert.match(imported(proxy).report, /^web gatewayClassName: blocked, .*EnvoyProxy team-a\/private/m);
+    assert.match(imported(classWith({}), proxy).report, /^private kind: decide/m);
+    const file = manifest("v1", "ConfigMap", "config", { data: { "envoy-gateway.yaml": "envoyProxy:\n  provider: {}" } });
+    assert.match(imported(file).report, /^config envoyProxy: decide/m);
+  });
+
+  it("turns an empty passive health check into outlier detection, and names an empty keepalive", () => {
+    const spec = { healthCheck: { passive: {} }, tcpKeepalive: {} };
+    const { manifests, report } = imported(route("a"), policy("BackendTrafficPolicy", "a", spec));
+    assert.deepEqual(find(manifests, "outlierDetection"), [{ consecutiveErrors: 5, ejectionTime: "30s", maxEjectionPercent: 10 }]);
+    assert.match(report, /^a tcpKeepalive: differs/m);
+  });
+
+  /** The filters that target the route, whose policy is merged into that of the Gateway. */
+  const mergedFilters = (kind: string, above: object, own: object, mergeType = "StrategicMerge") =>
+    imported(route("a"), policy(kind, "web", above), policy(kind, "a", { mergeType, ...own }), {
+      decisions: [`${kind}/team-a/web/replaced: except`],
+    }).filters.filter((each) => textAt(each, "spec", "targetRefs", "kind") === "HTTPRoute");
+  const http = (name: string) => ({ http: { backendRefs: [{ name, port: 80 }] } });
+
+  it("lets the defaults of a route's policy win the merge", () => {
+    const asking = mergedFilters("SecurityPolicy", { extAuth: { failOpen: true, ...http("audit") } }, { extAuth: http("authz") });
+    assert.deepEqual([asking.length, find(asking, "failureModeAllow")], [1, []]);
+    const own = { authorization: { rules: [{ action: "Allow", principal: { clientCIDRs: ["10.0.0.0/8"] } }] } };
+    assert.equal(mergedFilters("SecurityPolicy", { authorization: { defaultAction: "Allow" } }, own).length, 1);
+  });
+
+  it("resolves an inherited reference in the namespace of the policy that states it", () => {
+    const listeners = [{ name: "http", port: 80, protocol: "HTTP", allowedRoutes: { namespaces: { from: "All" } } }];
+    const inShop = (object: object, more: object = {}) => ({ ...object, metadata: { name: "a", namespace: "shop" }, ...more });
+    const { filters } = imported(
+      ofGatewayApi("Gateway", "web", { gatewayClassName: "eg", listeners }),
+      inShop(route("a"), { spec: { parentRefs: [{ name: "web", namespace: "team-a" }], rules: [{}] } }),
+      policy("SecurityPolicy", "web", { extAuth: http("authz") }),
+      inShop(policy("SecurityPolicy", "a", { mergeType: "StrategicMerge", extAuth: { timeout: "1s" } })),
+    );
+    const own = filters.filter((each) => textAt(each, "metadata", "namespace") === "shop");
+    assert.deepEqual(find(own, "backendRef"), [{ name: "authz", namespace: "team-a", port: 80 }]);
+  });
+
+  const rule = (requests: number, selector?: object) => ({
+    clientSelectors: selector && [selector],
+    limit: { requests, unit: "Minute" },
+  });
+  const local = (...rules: readonly object[]) => ({ rateLimit: { local: { rules } } });
+
+  for (const mergeType of ["StrategicMerge", "JSONMerge"])
+    it(`replaces the Gateway's local rule without selectors in a ${mergeType}, and keeps its other rules`, () => {
+      const above = local(rule(3), rule(7, { headers: [{ name: "x-user", value: "ann" }] }));
+      const own = mergedFilters("BackendTrafficPolicy", above, local(rule(100)), mergeType);
+      assert.deepEqual(new Set(find(own, "maxTokens")), new Set([100, 7]));
+    });
+
+  it("gives the methods of a rule one count", () => {
+    const matchesOf = (...methods: readonly object[]) => {
+      const rules = [rule(3, { methods })];
+      const { filters } = imported(route("a"), policy("BackendTrafficPolicy", "a", { rateLimit: { local: { rules }, global: { rules } } }));
+      return [find(filters, "stringMatch"), find(filters, "expectMatch")];
+    };
+    const both = (stringMatch: object, expects: boolean) => [[stringMatch, stringMatch], [expects, expects]];
+    assert.deepEqual(matchesOf({ value: "POST" }, { value: "PUT" }), both({ safeRegex: { regex: "POST|PUT" } }, true));
+    assert.deepEqual(matchesOf({ value: "POST" }, { value: "GET", invert: true }), both({ exact: "GET" }, false));
+  });
+
+  it("enforces a local rule without selectors despite shadowMode", () => {
+    const { filters } = imported(route("a"), policy("BackendTrafficPolicy", "a", local({ ...rule(3), shadowMode: true })));
+    assert.deepEqual(find(filters, "localRateLimit"), [{ requests: 3, per: "1m" }]);
+  });
+
+  it("turns a patch for escaped slashes into the setting, and still closes for other patches", () => {
+    const patch = (field: string, value: unknown) => ({
+      type: "type.googleapis.com/envoy.config.listener.v3.Listener",
+      operation: { op: "add", path: `/default_filter_chain/filters/0/typed_config/${field}`, value },
+    });
+    const withPatches = (...jsonPatches: readonly object[]) =>
+      imported(policy("EnvoyPatchPolicy", "web", { targetRef: { kind: "Gateway", name: "web" }, jsonPatches }));
+    const slashes = patch("path_with_escaped_slashes_action", "KEEP_UNCHANGED");
+    const { manifests, states } = withPatches(slashes);
+    assert.deepEqual([find(manifests, "escapedSlashes"), states[0]], [["KeepUnchanged"], "EnvoyPatchPolicy team-a/web: ready"]);
+    assert.equal(withPatches(slashes, patch("http_filters/0", {})).states[0], "EnvoyPatchPolicy team-a/web: blocked");
+  });
+
+  it("counts no policy as ready that an answer keeps closed, or opens", () => {
+    const stateAfter = (answer: string, server: object = { grpc: http("auth").http }) =>
+      imported(
+        route("a"),
+        policy("SecurityPolicy", "a", { extAuth: { contextExtensions: [{ name: "for", value: "staff" }], ...server } }),
+        { decisions: [`SecurityPolicy/team-a/a/extAuth.contextExtensions: ${answer}`] },
+      ).states.at(-1);
+    assert.deepEqual(
+      [stateAfter("deny"), stateAfter("open"), stateAfter("deny", http("auth"))],
+      ["blocked", "differs", "ready"].map((state) => `SecurityPolicy team-a/a: ${state}`),
     );
   });
 });

@@ -153,6 +153,7 @@ script: >
   kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop unknown --type merge -p
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 notes:
+  - "Gateway web gatewayClassName: differs, GatewayClass eg is not in the input, so no EnvoyProxy of it applies"
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "EnvoyPatchPolicy patch jsonPatches: decide, it is left out: Gatewright does not patch Envoy's configuration: write an HTTPFilter or a
     setting in its place"
@@ -168,4 +169,8 @@ notes:
   - "SecurityPolicy opened authorization.defaultAction: no effect, authorization is not converted"
   - "SecurityPolicy opened authorization.rules[].action: no effect, authorization is not converted"
   - "SecurityPolicy ungranted basicAuth.users.name: no effect, basicAuth is not converted"
+  - "SecurityPolicy ungranted basicAuth.users.group: no effect, basicAuth is not converted"
+  - "SecurityPolicy ungranted basicAuth.users.kind: no effect, basicAuth is not converted"
   - "SecurityPolicy unknown basicAuth.users.name: no effect, basicAuth is not converted"
+  - "SecurityPolicy unknown basicAuth.users.group: no effect, basicAuth is not converted"
+  - "SecurityPolicy unknown basicAuth.users.kind: no effect, basicAuth is not converted"

@@ -47,6 +47,7 @@ manifests:
           externalTrafficPolicy: Local
           annotations:
             service.beta.kubernetes.io/aws-load-balancer-scheme: internal
+          type: LoadBalancer
       routeDefaults:
         http:
           timeouts:
@@ -168,8 +169,12 @@ notes:
   - "EnvoyProxy proxy provider.type: same, the Gateway's MeshConfig"
   - "EnvoyProxy proxy provider.kubernetes.envoyDeployment.replicas: same, proxy"
   - "EnvoyProxy proxy provider.kubernetes.envoyService.annotations: same, proxy.service"
+  - "EnvoyProxy proxy provider.kubernetes.envoyService.externalTrafficPolicy: same, proxy.service"
+  - "EnvoyProxy proxy provider.kubernetes.envoyService.type: same, proxy.service"
   - "EnvoyProxy proxy telemetry.accessLog.disable: same, no access log"
   - "SecurityPolicy db authorization.rules[].action: same, rbac"
   - "SecurityPolicy db authorization.rules[].principal.clientCIDRs[]: same, rbac"
+  - "SecurityPolicy db authorization.defaultAction: same, rbac"
   - "SecurityPolicy office authorization.rules[].action: same, rbac"
   - "SecurityPolicy office authorization.rules[].principal.clientCIDRs[]: same, rbac"
+  - "SecurityPolicy office authorization.defaultAction: same, rbac"

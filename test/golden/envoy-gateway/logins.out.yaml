@@ -249,6 +249,7 @@ script: >
   kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop tokens --type merge -p
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 notes:
+  - "Gateway web gatewayClassName: differs, GatewayClass eg is not in the input, so no EnvoyProxy of it applies"
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "SecurityPolicy keys apiKeyAuth.credentialRefs: differs, the filter names each entry of the Secrets: import again when you add or remove
     one"
@@ -262,11 +263,15 @@ notes:
   - "SecurityPolicy server extAuth.http.backendRefs[].port: same, backendRef"
   - "SecurityPolicy server extAuth.http.path: same, ext_authz"
   - "SecurityPolicy server extAuth.http.headersToBackend[]: differs, ext_authz; the backend never gets the client's own value"
+  - "SecurityPolicy server extAuth.failOpen: same, ext_authz"
   - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users log in again once, and only browsers get 302, others 401. Set-Cookie has
     other names and comes with Cache-Control, and backends get no Cookie of the login"
   - "SecurityPolicy sso oidc.clientID: same, oidc"
   - "SecurityPolicy sso oidc.clientSecret.name: same, oidc"
+  - "SecurityPolicy sso oidc.clientSecret.group: same, oidc"
+  - "SecurityPolicy sso oidc.clientSecret.kind: same, oidc"
   - "SecurityPolicy sso oidc.passThroughAuthHeader: same, bearerTokens"
+  - "SecurityPolicy sso oidc.refreshToken: same, oidc"
   - "SecurityPolicy sso jwt.providers[].name: same, jwt"
   - "SecurityPolicy sso jwt.providers[].issuer: same, jwt"
   - "SecurityPolicy sso jwt.providers[].audiences[]: same, jwt"
@@ -282,3 +287,4 @@ notes:
   - "SecurityPolicy tokens authorization.rules[].principal.jwt.claims[].name: same, rbac"
   - "SecurityPolicy tokens authorization.rules[].principal.jwt.claims[].valueType: same, rbac"
   - "SecurityPolicy tokens authorization.rules[].principal.jwt.claims[].values[]: same, rbac"
+  - "SecurityPolicy tokens authorization.defaultAction: same, rbac"

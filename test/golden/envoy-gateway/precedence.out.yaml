@@ -180,6 +180,7 @@ script: >
   kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop reports --type merge -p
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 notes:
+  - "Gateway web gatewayClassName: differs, GatewayClass eg is not in the input, so no EnvoyProxy of it applies"
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "SecurityPolicy login replaced: decided, SecurityPolicy shop/public replaces it for shop.example/public; until you decide, these
     requests must pass both; decision: except"
@@ -187,6 +188,8 @@ notes:
     this one replaces"
   - "SecurityPolicy chart csrf.additionalOrigins[]: same, csrf"
   - "SecurityPolicy login basicAuth.users.name: same, basicAuth"
+  - "SecurityPolicy login basicAuth.users.group: same, basicAuth"
+  - "SecurityPolicy login basicAuth.users.kind: same, basicAuth"
   - "SecurityPolicy public cors.allowOrigins[]: differs, cors; responses get Vary: Origin, and lose the backend's
     Access-Control-Allow-Credentials unless allowCredentials is set"
   - "SecurityPolicy public cors.allowMethods[]: same, cors"
@@ -194,3 +197,4 @@ notes:
   - "SecurityPolicy office mergeType: same, the routes in the input get the result of the merge"
   - "SecurityPolicy office authorization.rules[].action: same, rbac"
   - "SecurityPolicy office authorization.rules[].principal.clientCIDRs[]: same, rbac"
+  - "SecurityPolicy office authorization.defaultAction: same, rbac"

@@ -278,6 +278,7 @@ script: >
   kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop plain --type merge -p
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 notes:
+  - "Gateway web gatewayClassName: differs, GatewayClass eg is not in the input, so no EnvoyProxy of it applies"
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "Backend any type: blocked, Gatewright does not forward to the host that a client names"
   - "HTTPRoute mixed rules[].backendRefs[].name: blocked, Backend shop/any is not converted"
@@ -302,3 +303,5 @@ notes:
   - "HTTPRouteFilter to-backend credentialInjection.credential.valueRef.name: differs, header_mutation; write each % in the Secret as %%, or
     use backendCredential"
   - "SecurityPolicy login basicAuth.users.name: same, basicAuth"
+  - "SecurityPolicy login basicAuth.users.group: same, basicAuth"
+  - "SecurityPolicy login basicAuth.users.kind: same, basicAuth"

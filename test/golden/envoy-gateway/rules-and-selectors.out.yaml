@@ -147,6 +147,7 @@ script: >
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 notes:
   - "SecurityPolicy a-later-one targetRefs: not served, SecurityPolicy shop/keys has HTTPRoute shop/api"
+  - "Gateway web gatewayClassName: differs, GatewayClass eg is not in the input, so no EnvoyProxy of it applies"
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "SecurityPolicy keys replaced: decided, SecurityPolicy shop/status replaces it for shop.example/status; until you decide, these requests
     must pass both; decision: except"
@@ -159,9 +160,14 @@ notes:
   - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users log in again once, and only browsers get 302, others 401. Set-Cookie has
     other names and comes with Cache-Control, and backends get no Cookie of the login"
   - "SecurityPolicy sso oidc.clientIDRef.name: same, oidc"
+  - "SecurityPolicy sso oidc.clientIDRef.group: same, oidc"
+  - "SecurityPolicy sso oidc.clientIDRef.kind: same, oidc"
   - "SecurityPolicy sso oidc.clientSecret.name: same, oidc"
+  - "SecurityPolicy sso oidc.clientSecret.group: same, oidc"
+  - "SecurityPolicy sso oidc.clientSecret.kind: same, oidc"
   - "SecurityPolicy sso oidc.scopes[]: same, oidc"
   - "SecurityPolicy sso oidc.redirectURL: differs, callbackPath; the scheme and the host are those that the browser has used"
+  - "SecurityPolicy sso oidc.refreshToken: same, oidc"
   - "SecurityPolicy status authorization.defaultAction: same, rbac"
   - "SecurityPolicy status authorization.rules[].action: same, rbac"
   - "SecurityPolicy status authorization.rules[].principal.clientCIDRs[]: same, rbac"

@@ -289,6 +289,9 @@ manifests:
         timeout: 5s
         http:
           path: /healthz
+        healthyThreshold: 1
+        interval: 3s
+        unhealthyThreshold: 3
   - apiVersion: config.aether.io/v1
     kind: ServicePolicy
     metadata:
@@ -313,9 +316,10 @@ script: >
   kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop home --type merge -p
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 notes:
+  - "Gateway web gatewayClassName: differs, GatewayClass eg is not in the input, so no EnvoyProxy of it applies"
+  - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "Gateway web timeout: differs, rules without timeouts get 10m, not 15s, since a policy gives that to some of them"
   - "BackendTrafficPolicy upload retry: differs, its rules get the retry of BackendTrafficPolicy shop/all"
-  - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].clientSelectors[].headers: decided, it runs before extensions, so it sees what the
     client has sent; decision: ignore"
   - "BackendTrafficPolicy all backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add a
@@ -332,10 +336,15 @@ notes:
   - "BackendTrafficPolicy all healthCheck.active.type: differs, healthCheck; unhealthy endpoints get no requests, even if all are unhealthy"
   - "BackendTrafficPolicy all healthCheck.active.timeout: differs, healthCheck; it is at most 5s"
   - "BackendTrafficPolicy all healthCheck.active.http.path: differs, healthCheck.http; without expectedStatuses, 200 to 399 pass"
+  - "BackendTrafficPolicy all healthCheck.active.http.protocol: no effect, it is the default"
+  - "BackendTrafficPolicy all healthCheck.active.healthyThreshold: same, healthCheck"
+  - "BackendTrafficPolicy all healthCheck.active.interval: same, healthCheck"
+  - "BackendTrafficPolicy all healthCheck.active.unhealthyThreshold: same, healthCheck"
   - "BackendTrafficPolicy upload timeout.http.requestTimeout: same, routeDefaults of the Gateway"
   - "BackendTrafficPolicy upload timeout.http.streamIdleTimeout: same, idleTimeout for a route, and clients.streamIdleTimeout for a Gateway"
   - "BackendTrafficPolicy upload timeout.tcp.connectTimeout: same, connectTimeout"
   - "BackendTrafficPolicy upload requestBuffer.limit: differs, buffer; LimitOnly is left out, and WebSockets still work"
+  - "BackendTrafficPolicy upload requestBuffer.mode: differs, buffer; LimitOnly is left out, and WebSockets still work"
   - "BackendTrafficPolicy upload rateLimit.local.rules[].limit.requests: differs, a local limit; on a Gateway it has one count for all
     routes, where each rule had its own"
   - "BackendTrafficPolicy upload rateLimit.local.rules[].limit.unit: same, a rate limit"

@@ -122,7 +122,9 @@ function fromEnvoyGateway(sources: Sources, options: RunOptions): Report {
         `Add the new Gateway to the parentRefs of each route${script}`,
         ...switching(imported.gateways, "Envoy Gateway again. Its objects have not changed."),
       ];
-  const nextSteps = check ? [] : [...deciding(imported.notes, options), ...steps];
+  const closed = [...new Set(notes.flatMap(({ object, answer }) => (answer === "deny" ? (object ?? []) : [])))];
+  const replacing = closed.map((object) => `Write what takes the place of ${object}: its requests get 403.`);
+  const nextSteps = check ? [] : [...deciding(imported.notes, options), ...replacing, ...steps];
   return { hosts: [], objects: objectStates(notes), notes, unreadable, files, nextSteps };
 }
 

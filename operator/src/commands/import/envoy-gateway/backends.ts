@@ -148,7 +148,7 @@ function serviceFor(conversion: Conversion, backend: SourceObject): Service | un
 
 /** The Service to which a reference to a Backend leads, or why there is none. */
 export function resolveBackend(conversion: Conversion, ref: Field): (Service & { isFallback: boolean }) | string {
-  const key = keyOf({ namespace: ref.at("namespace").text ?? ref.source.namespace, name: ref.at("name").text ?? "" });
+  const key = keyOf({ namespace: ref.at("namespace").text ?? ref.owner.namespace, name: ref.at("name").text ?? "" });
   const backend = conversion.lookup("Backend", key);
   if (backend === undefined) return `Backend ${key} is not in the input`;
   // Envoy Gateway refuses all Backends unless its administrator has enabled them.
@@ -158,7 +158,7 @@ export function resolveBackend(conversion: Conversion, ref: Field): (Service & {
   if (
     service &&
     service.namespace !== backend.namespace &&
-    !isGranted(conversion, ref.source, { kind: "Service", ...service })
+    !isGranted(conversion, ref.owner, { kind: "Service", ...service })
   )
     conversion.notes.confirm(
       { source: backend, topic: `endpoints/${service.namespace}/${service.name}` },

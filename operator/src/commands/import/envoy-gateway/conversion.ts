@@ -104,7 +104,7 @@ export function isGranted(
 
 /** Reads a reference. The import grants nothing that was not granted before, unless the user says so. */
 export function referenceIn(conversion: Conversion, field: Field, usualKind: string): Reference & { kind: string } {
-  const { source } = field;
+  const { owner: source } = field;
   const to = {
     kind: field.at("kind").text ?? usualKind,
     name: field.at("name").text ?? "",
@@ -124,7 +124,7 @@ export function secretIn(conversion: Conversion, field: Field): Reference {
 
 /** The entry of a ConfigMap that Envoy Gateway reads: the usual one, or else the first. */
 export function entryIn({ lookup }: Conversion, valueRef: Field, usualKey: string) {
-  const reference = { name: valueRef.at("name").text ?? "", namespace: valueRef.source.namespace };
+  const reference = { name: valueRef.at("name").text ?? "", namespace: valueRef.owner.namespace };
   const map = lookup("ConfigMap", keyOf(reference));
   const data = dataOf(map);
   const keys = [...data.keys(), ...Object.keys(fieldsOf(map?.value["binaryData"])).toSorted(compareText)];

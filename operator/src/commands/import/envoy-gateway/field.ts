@@ -9,8 +9,11 @@ export class Field {
   /** The path below `spec`. */
   readonly path: Path;
   readonly value: unknown;
+  /** For a merged value: the fields that it is merged from. The last one takes precedence. */
+  private readonly layers: readonly Field[];
 
-  constructor(source: SourceObject, path: Path, value: unknown) {
+  constructor(source: SourceObject, path: Path, value: unknown, layers: readonly Field[] = []) {
+    this.layers = layers;
     this.source = source;
     this.path = path;
     // The API server drops nulls.
@@ -23,11 +26,21 @@ export class Field {
   }
 
   member(name: string): Field {
-    return new Field(this.source, [...this.path, name], fieldOf(this.value, name));
+    const layers = this.layers.map((layer) => layer.member(name)).filter(({ isSet }) => isSet);
+    return new Field(this.source, [...this.path, name], fieldOf(this.value, name), layers);
+  }
+
+  /** The object that states the value. A reference is resolved in its namespace, also if a route's policy inherits it. */
+  get owner(): SourceObject {
+    return this.layers.at(-1)?.source ?? this.source;
   }
 
   get items(): readonly Field[] {
-    return listOf(this.value).map((item, index) => new Field(this.source, [...this.path, index], item));
+    const { source, owner, path } = this;
+    return listOf(this.value).map((item, index) => {
+      const layers = owner === source ? [] : [new Field(owner, [...path, index], item)];
+      return new Field(source, [...path, index], item, layers);
+    });
   }
 
   get isSet(): boolean {

@@ -1,17 +1,18 @@
 // Each Gateway gets a successor with a MeshConfig of its own, from its EnvoyProxy and its policies.
-import { mayPatchGuard } from "../../../cluster/source/index.ts";
 import { deepEqual, type Fields, fieldOf, fieldsOf } from "../../../core/lib/index.ts";
 import { configGroup, manifest } from "../convert/output.ts";
 import { dig, keyOf, type SourceObject } from "../input/objects.ts";
 import { addObject, closedFilter, describe, metadataFor, newName, withoutRejected } from "./conversion.ts";
-import { type Field, merged, specOf } from "./field.ts";
+import { merged, specOf } from "./field.ts";
 import { importedClass } from "./gateway-class.ts";
 import { tlsOf } from "./listener-tls.ts";
+import { convertPatches, patchPoliciesOf } from "./patches.ts";
 import { attachToListeners, type Placing } from "./placement.ts";
 import type { Policies } from "./policies.ts";
+import { proxiesOf } from "./proxies.ts";
 import { routeSettingsOf } from "./route-defaults.ts";
 import { metadataInPlaceOf } from "./routes.ts";
-import { isOfEnvoyGateway, type Listener } from "./topology.ts";
+import type { Listener } from "./topology.ts";
 
 /** The defaults of Envoy Gateway that differ from ours. */
 const defaults = {
@@ -32,24 +33,6 @@ const defaultLog = {
   method: "%REQ(:METHOD)%",
   "x-envoy-origin-path": "%REQ(X-ENVOY-ORIGINAL-PATH?:PATH)%",
 };
-
-/** The EnvoyProxies of a Gateway. The last one takes precedence. */
-function proxiesOf({ lookup, verdicts }: Placing, gateway: SourceObject): readonly SourceObject[] {
-  const className = specOf(gateway).at("gatewayClassName");
-  const known = lookup("GatewayClass", `default/${className.text}`);
-  const find = (ref: Field | undefined, at: Field) => {
-    if (ref === undefined || !isOfEnvoyGateway(ref)) return undefined;
-    const key = keyOf({ namespace: ref.at("namespace").text ?? gateway.namespace, name: ref.at("name").text ?? "" });
-    const proxy = lookup("EnvoyProxy", key);
-    if (proxy === undefined)
-      verdicts.refuse(at, `EnvoyProxy ${key} is not in the input, and may keep the load balancer private`);
-    return proxy;
-  };
-  const ref = specOf(gateway).at("infrastructure.parametersRef");
-  const own = find(ref, ref);
-  if (own !== undefined && (specOf(own).at("mergeType").text ?? "Replace") === "Replace") return [own];
-  return [find(known && specOf(known).at("parametersRef"), className) ?? [], own ?? []].flat();
-}
 
 /** Beside the old load balancer, the new one must take neither its name in DNS nor its address. */
 function withoutClaims({ notes, options }: Placing, source: SourceObject, annotations: unknown): unknown {
@@ -156,11 +139,13 @@ export function addGateway(placing: Placing, gateway: SourceObject, client: Poli
   const name = newName(placing, gateway.name);
   const listeners = placing.listeners.filter((listener) => listener.gateway === gateway);
   const proxies = proxiesOf(placing, gateway);
+  const patches = patchPoliciesOf(placing, gateway);
   const parts: readonly unknown[] = [
     defaults,
     routeSettingsOf(placing, gateway, backend),
     clientSettingsOf(placing, listeners, client),
     proxySettingsOf(placing, gateway, proxies),
+    ...patches.map((policy) => convertPatches(placing, policy, gateway)),
   ];
   const settings = withoutRejected("MeshConfig", fieldsOf(parts.reduce(merged)), (path, why) => {
     const message = `${path} is left out of its MeshConfig: ${why}`;
@@ -211,20 +196,6 @@ export function addGateway(placing: Placing, gateway: SourceObject, client: Poli
     "same",
     `Gateway ${keyOf({ ...gateway, name })} has the class ${importedClass}`,
   );
-  for (const source of [gateway, ...proxies, ...patchesOf(placing, gateway)].filter(verdicts.isClosed))
+  for (const source of [gateway, ...proxies, ...patches].filter(verdicts.isClosed))
     attachToListeners(placing, closedFilter(specOf(source)), listeners);
-}
-
-/** The EnvoyPatchPolicies of a Gateway. None is converted, and one that may be a guard closes the Gateway. */
-function patchesOf({ all, verdicts, notes }: Placing, gateway: SourceObject): readonly SourceObject[] {
-  return all("EnvoyPatchPolicy").filter((policy) => {
-    const [target, patches] = [specOf(policy).at("targetRef"), specOf(policy).at("jsonPatches")];
-    const isForClass = target.at("kind").text === "GatewayClass";
-    const name = isForClass ? specOf(gateway).at("gatewayClassName").text : gateway.name;
-    if (target.at("name").text !== name || (!isForClass && policy.namespace !== gateway.namespace)) return false;
-    const why = "Gatewright does not patch Envoy's configuration: write an HTTPFilter or a setting in its place";
-    if (mayPatchGuard(patches.value)) verdicts.refuse(patches, `it may be a guard of ${describe(gateway)}, and ${why}`);
-    else notes.confirm(patches.subject, `it is left out: ${why}`);
-    return true;
-  });
 }

@@ -7,12 +7,14 @@ import { createNotes, type Note, type Notes } from "../report/notes.ts";
 import { addServicePolicies, noteTrustBundles } from "./backends.ts";
 import { catalogs, generalDifferences } from "./catalog/index.ts";
 import { type Conversion, describe, type EnvoyGatewayOptions, newName } from "./conversion.ts";
+import { withDefaults } from "./defaults.ts";
 import { createFilterWriter } from "./filter-writer.ts";
 import { addGatewayClass } from "./gateway-class.ts";
 import { addGateway } from "./gateways.ts";
 import { checkEarlyHeaders, checkRouteLogins } from "./header-order.ts";
 import { placeFilters, type Placing } from "./placement.ts";
 import { readPolicies } from "./policies.ts";
+import { noteConfigurationFiles, shapesLoadBalancer } from "./proxies.ts";
 import { attachFile, attachScript, copyRoute, noteHeaderCommands } from "./routes.ts";
 import { securityConverters } from "./security.ts";
 import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology, type Route } from "./topology.ts";
@@ -38,7 +40,8 @@ export const hasEnvoyGateway = (objects: readonly SourceObject[]): boolean =>
 function usable(objects: readonly SourceObject[], notes: Notes): readonly SourceObject[] {
   const byName = new Map<string, SourceObject>();
   const hasNamespaces = objects.some((each) => groupIn(each) === gatewayGroup && each.namespace !== "default");
-  for (const source of objects) {
+  for (const stated of objects) {
+    const source = groupIn(stated) === envoyGatewayGroup ? withDefaults(stated) : stated;
     const group = groupIn(source);
     const isRead = catalogs.has(source.kind)
       ? group === envoyGatewayGroup
@@ -104,13 +107,17 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   for (const route of routes) if (route.isCopied) copyRoute(conversion, route);
   for (const route of routes) noteHeaderCommands(conversion, route);
   noteTrustBundles(conversion);
+  noteConfigurationFiles(conversion);
   addServicePolicies(conversion, routes, backend);
   placing.writer.write();
 
   for (const source of objects.filter((each) => groupIn(each) === envoyGatewayGroup))
     if (verdicts.isUsed(source)) verdicts.noteFields(source);
+    else if (notes.has(source, "jsonPatches")) continue;
     else if (!catalogs.has(source.kind))
       notes.confirm({ source, topic: "kind" }, `it is not imported: ${source.kind} is not converted`);
+    else if (shapesLoadBalancer(source) && options.className === undefined)
+      notes.confirm({ source, topic: "kind" }, "no imported Gateway uses it, so no load balancer gets its settings");
     else if (!notes.has(source, "targetRefs"))
       notes.add({ source, topic: "kind" }, "not served", "no imported Gateway or route uses it");
   if (notes.all().length === 0) return { gateways: [], files: new Map(), notes: [] };

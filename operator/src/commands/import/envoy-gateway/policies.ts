@@ -5,6 +5,7 @@ import { dig, keyOf, type SourceObject } from "../input/objects.ts";
 import { denial } from "../report/notes.ts";
 import { closedFilter, type Conversion, describe, type Filter, isGranted, rejectionOf } from "./conversion.ts";
 import { Field, merged, specOf } from "./field.ts";
+import { mergeRateLimits } from "./rate-limits.ts";
 import { choosesNamespace, labelsOf, type Listener, type Route, routeKinds, selects } from "./topology.ts";
 import { isGuard } from "./verdicts.ts";
 
@@ -119,7 +120,7 @@ export function featuresOf(chain: readonly SourceObject[], last: SourceObject): 
     const byType = () => Map.groupBy(values.flatMap(listOf), (item) => fieldOf(item, "type")).values();
     const isJoined = isStrategic(last) && joinedLists.has(name) && values.length > 1;
     const value = isJoined ? [...byType()].map((items) => items.reduce(merged)) : values.reduce(merged, undefined);
-    return new Field(stated.at(-1)?.source ?? last, [name], value);
+    return new Field(stated.at(-1)?.source ?? last, [name], value, stated);
   };
 }
 
@@ -133,9 +134,8 @@ export function convertFeatures(
   const last = chain.at(-1);
   if (last === undefined) return [];
   const features = featuresOf(chain, last);
-  // A strategic merge keeps the rules of both rate limits, each with its own counts.
   const partsOf = (name: string) =>
-    name === "rateLimit" && isStrategic(last) ? chain.map((policy) => specOf(policy).member(name)) : [features(name)];
+    name === "rateLimit" ? mergeRateLimits(chain, isStrategic(last)) : [features(name)];
   const parts = Object.entries(converters).flatMap(([name, convert]) =>
     partsOf(name).map((field) => ({ name, convert, field })),
   );

@@ -1,9 +1,10 @@
 // The rules of `rateLimit`. Those for all requests, or for each client, get a typed form, and the others Envoy's descriptors.
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { defaultRateLimitService } from "../../../gatewayapi/index.ts";
+import type { SourceObject } from "../input/objects.ts";
 import { checkExtensions, cidrRange } from "./authorization.ts";
 import { type Conversion, type Filter, filterOf, opaque } from "./conversion.ts";
-import { type Field, unlessEmpty } from "./field.ts";
+import { Field, specOf, unlessEmpty } from "./field.ts";
 
 const day = 86_400;
 const unitSeconds = new Map(
@@ -20,6 +21,12 @@ const selected = (rule: Field, name: string): readonly Field[] =>
 
 const isDistinct = (match: Field): boolean => match.at("type").text === "Distinct";
 
+const hasSelectors = (rule: Field): boolean => rule.at("clientSelectors").items.length > 0;
+
+/** Envoy Gateway enforces a local rule without selectors, whatever its `shadowMode` says. */
+const isShadow = (rule: Field): boolean =>
+  rule.at("shadowMode").isTrue && (hasSelectors(rule) || !rule.path.includes("local"));
+
 /** The typed form of a rule, if it has one. */
 function typed(rule: Field) {
   const ranges = selected(rule, "sourceCIDR");
@@ -33,7 +40,7 @@ function typed(rule: Field) {
     requests: requestsOf(rule),
     per: seconds < 60 ? "1s" : seconds < 3600 ? "1m" : `${seconds / 3600}h`,
     keys: ranges.length > 0 ? { clientAddress: true, ipv6PrefixLength: 128 } : undefined,
-    mode: rule.at("shadowMode").isTrue ? "AUDIT" : undefined,
+    mode: isShadow(rule) ? "AUDIT" : undefined,
   };
 }
 
@@ -47,9 +54,21 @@ function pathMatcher(path: Field): object {
   };
 }
 
+/** The methods of a rule are alternatives that share one count, so they become one match. */
+function methodMatch(methods: readonly Field[]) {
+  const namesOf = (isInverted: boolean) =>
+    new Set(methods.filter((each) => each.at("invert").isTrue === isInverted).map((each) => each.at("value").text ?? ""));
+  const [wanted, unwanted] = [namesOf(false), namesOf(true)];
+  const isAny = unwanted.size > 1 || !wanted.isDisjointFrom(unwanted);
+  const [first, ...others] = unwanted.size > 0 ? unwanted : wanted;
+  const regex = isAny ? ".+" : [...wanted].map(escapeRegex).join("|");
+  const stringMatch = isAny || others.length > 0 ? { safeRegex: { regex } } : { exact: first };
+  return { descriptorValue: "match", expectMatch: isAny || unwanted.size === 0, headers: [{ name: ":method", stringMatch }] };
+}
+
 /** The actions of a rule, each with its entry in the descriptor. An entry without a value has a count for each value. */
-function descriptorOf(rule: Field, method: Field | undefined, id: string) {
-  const value = "match";
+function descriptorOf(rule: Field) {
+  const [id, value, methods] = [`rule${rule.path.at(-1)}-0`, "match", selected(rule, "methods")];
   const matcher = (match: Field) => {
     const text = match.at("value").text;
     return match.at("type").text === "RegularExpression" ? { safeRegex: { regex: text } } : { exact: text };
@@ -68,7 +87,7 @@ function descriptorOf(rule: Field, method: Field | undefined, id: string) {
         ? (["requestHeaders", { headerName: name }] as const)
         : header(match, name, matcher(match));
     }),
-    ...(method === undefined ? [] : [header(method, ":method", matcher(method))]),
+    ...(methods.length === 0 ? [] : [["headerValueMatch", methodMatch(methods), value] as const]),
     // Of several paths or ranges, Envoy Gateway uses only the last.
     ...selected(rule, "path")
       .slice(-1)
@@ -105,12 +124,6 @@ function descriptorOf(rule: Field, method: Field | undefined, id: string) {
   };
 }
 
-/** A rule has a descriptor for each of its methods. */
-const descriptorsOf = (rule: Field) =>
-  (unlessEmpty(selected(rule, "methods")) ?? [undefined]).map((method, index) =>
-    descriptorOf(rule, method, `rule${rule.path.at(-1)}-${index}`),
-  );
-
 const always = { defaultValue: { numerator: 100 } };
 const bucketOf = (rule: Field) => ({
   maxTokens: requestsOf(rule),
@@ -119,14 +132,14 @@ const bucketOf = (rule: Field) => ({
 });
 
 function localLimits(field: Field): readonly Filter[] {
-  const rules = field.at("local.rules").items;
+  const rules = rulesIn(field, "local");
   const [only, ...others] = rules.map(typed);
   if (rules.length === 0) return [];
   if (only !== undefined && others.length === 0) return [filterOf(field, "local-limit", { localRateLimit: only })];
   // The rule without selectors counts only the requests that match no other rule.
-  const usual = rules.find((rule) => rule.at("clientSelectors").items.length === 0);
+  const usual = rules.find((rule) => !hasSelectors(rule));
   const descriptors = rules.flatMap((rule) =>
-    rule === usual ? [] : descriptorsOf(rule).map((each) => ({ rule, ...each })),
+    rule === usual ? [] : { rule, ...descriptorOf(rule) },
   );
   const config = {
     statPrefix: "imported",
@@ -161,7 +174,7 @@ function globalLimit({ options }: Conversion, field: Field, rule: Field): Filter
     enableRetryAfterHeader: true,
     disableXEnvoyRatelimitedHeader: true,
     filterEnforced: rule.at("shadowMode").isTrue ? { defaultValue: { numerator: 0 } } : undefined,
-    rateLimits: descriptorsOf(rule).map(({ actions }) => ({ actions, limit })),
+    rateLimits: [{ actions: descriptorOf(rule).actions, limit }],
   };
   return filterOf(field, purpose, {
     ...opaque("ratelimit", "RateLimit", config),
@@ -169,12 +182,35 @@ function globalLimit({ options }: Conversion, field: Field, rule: Field): Filter
   });
 }
 
+/** The rules of one scope that Envoy Gateway reads. */
+const rulesIn = (field: Field, scope: "local" | "global"): readonly Field[] =>
+  field.at("type").text === (scope === "local" ? "Global" : "Local") ? [] : field.at(`${scope}.rules`).items;
+
+/**
+ * What is left of each policy's `rateLimit` after Envoy Gateway's merge. A strategic merge keeps the rules of both, and a
+ * JSON merge keeps the parent's only if the route has none. But the local rule without selectors is always the route's,
+ * also if that has none, and it counts only the requests that match no rule of either policy.
+ */
+export function mergeRateLimits(chain: readonly SourceObject[], isStrategic: boolean): readonly Field[] {
+  const stated = chain.map((policy) => specOf(policy).member("rateLimit")).filter(({ isSet }) => isSet);
+  const [parent, own] = stated;
+  if (parent === undefined || own === undefined) return stated;
+  const withRules = ({ source, path }: Field, ...scopes: readonly (readonly Field[])[]) => {
+    const [local, global] = scopes.map((rules) => ({ rules: rules.map(({ value }) => value) }));
+    return new Field(source, path, { local, global });
+  };
+  const [above, below] = [rulesIn(parent, "local"), rulesIn(own, "local")];
+  const staysApart = below.length === 0 || (isStrategic && [...above, ...below].every(hasSelectors));
+  const inherited = staysApart || (!isStrategic && below.some(hasSelectors)) ? [] : above.filter(hasSelectors);
+  const global = rulesIn(own, "global");
+  return [
+    withRules(parent, staysApart ? above : [], isStrategic || global.length === 0 ? rulesIn(parent, "global") : []),
+    withRules(own, [...below, ...inherited], global),
+  ];
+}
+
 export function rateLimit(conversion: Conversion, field: Field): readonly Filter[] {
-  const type = field.at("type").text;
   for (const rule of ["local", "global"].flatMap((scope) => field.at(`${scope}.rules`).items))
     for (const selector of rule.at("clientSelectors").items) checkExtensions(conversion, selector.at("headers"));
-  return [
-    ...(type === "Global" ? [] : localLimits(field)),
-    ...(type === "Local" ? [] : field.at("global.rules").items.map((rule) => globalLimit(conversion, field, rule))),
-  ];
+  return [...localLimits(field), ...rulesIn(field, "global").map((rule) => globalLimit(conversion, field, rule))];
 }

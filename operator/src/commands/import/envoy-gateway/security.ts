@@ -246,6 +246,14 @@ function extAuth(conversion: Conversion, field: Field) {
     failureModeAllow: field.at("failOpen").isTrue || undefined,
     statusOnError: { code: field.at("statusOnError").value ?? 403 },
   };
+  const { verdicts } = conversion;
+  if (http.isSet && field.at("grpc").isSet)
+    verdicts.refuse(field.at("grpc"), "it has both http and grpc, which a merge of two policies can cause");
+  // Envoy sends these only to a gRPC server.
+  if (!http.isSet && field.at("contextExtensions").items.length > 0)
+    verdicts.refuse(field.at("contextExtensions"), "the server does not get it, and may decide by it", {
+      ignore: "convert the rest without this field",
+    });
   const backendRef = serverIn(conversion, http.isSet ? http : field.at("grpc"));
   return [filterOf(field, "ext-auth", { ...opaque("ext_authz", "ExtAuthz", config), backendRef })];
 }

@@ -29,9 +29,12 @@ export const keyOf = ({ namespace, name }: { readonly namespace: string; readonl
 
 export const dig = (value: unknown, ...path: readonly string[]): unknown => path.reduce(fieldOf, value);
 
+/** The API server ignores the namespace of these kinds, and charts often write one. All their objects count as in `default`. */
+const clusterScoped = new Set(["GatewayClass", "IngressClass", "Namespace", "ClusterTrustBundle"]);
+
 export const sourceObject = (value: Fields, kind = textOf(value["kind"])): SourceObject => ({
   kind,
-  namespace: textOf(dig(value, "metadata", "namespace")) || "default",
+  namespace: (!clusterScoped.has(kind) && textOf(dig(value, "metadata", "namespace"))) || "default",
   name: textOf(dig(value, "metadata", "name")),
   value,
 });

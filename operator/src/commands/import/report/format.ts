@@ -1,6 +1,6 @@
 import { printable } from "../../../core/lib/index.ts";
 import type { Proof } from "../prove/proof.ts";
-import type { Entry, HostState, Report } from "./report.ts";
+import type { Entry, ObjectState, Report } from "./report.ts";
 
 export type ReportFormat = "text" | "json" | "markdown";
 
@@ -59,9 +59,9 @@ const openQuestion = ({ verdict, question }: Entry): readonly string[] =>
     ? []
     : [`${question.id}: ${Object.keys(question.choices).join(" | ")}`];
 
-function stateSection(unit: string, hosts: Report["hosts"], notes: readonly Entry[]): Section {
-  const count = (wanted: HostState) => hosts.filter(({ state }) => state === wanted).length;
-  const [ready, open, blocked] = [count("ready"), count("decide"), count("blocked")];
+function stateSection(unit: string, hosts: readonly { readonly host: string; readonly state: ObjectState }[], notes: readonly Entry[]): Section {
+  const count = (wanted: ObjectState) => hosts.filter(({ state }) => state === wanted).length;
+  const [ready, differing, open, blocked] = [count("ready"), count("differs"), count("decide"), count("blocked")];
   const byHost = Map.groupBy(
     notes.flatMap((note) => note.hosts.map((host) => ({ host, note }))),
     ({ host }) => host,
@@ -78,6 +78,7 @@ function stateSection(unit: string, hosts: Report["hosts"], notes: readonly Entr
     title:
       [
         `${ready} of ${hosts.length} ${unit}${hosts.length === 1 ? " is" : "s are"} ready`,
+        ...(differing > 0 ? [`${differing} ${differing === 1 ? "differs" : "differ"}`] : []),
         ...(open > 0 ? [`${open} ${open === 1 ? "needs" : "need"} a decision`] : []),
         ...(blocked > 0 ? [`${blocked} ${blocked === 1 ? "is" : "are"} blocked`] : []),
       ].join(", ") + rest,

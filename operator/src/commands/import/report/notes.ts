@@ -57,6 +57,8 @@ export type Note = Subject & {
   readonly verdict: Verdict;
   readonly message: string;
   readonly question?: { readonly id: string; readonly choices: Choices };
+  /** The user's answer to the question. */
+  readonly answer?: string;
 };
 
 export type Notes = {
@@ -115,7 +117,7 @@ export function createNotes(decisions: Decisions): Notes {
     put(
       answer === undefined
         ? { ...subject, verdict: open, message, question }
-        : { ...subject, verdict: "decided", message: `${message}; decision: ${answer}`, question },
+        : { ...subject, verdict: "decided", message: `${message}; decision: ${answer}`, question, answer },
     );
     return answer;
   };

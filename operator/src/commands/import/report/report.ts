@@ -4,6 +4,7 @@ import type { Proof } from "../prove/proof.ts";
 import { type Note, verdicts } from "./notes.ts";
 
 export type HostState = "ready" | "decide" | "blocked";
+export type ObjectState = HostState | "differs";
 
 export type Entry = Omit<Note, "source" | "hosts" | "path"> &
   Partial<Place> & { readonly object?: string; readonly hosts: readonly string[] };
@@ -14,7 +15,7 @@ export type FileChange = { readonly file: string; readonly change: "written" | "
 export type Report = {
   readonly hosts: readonly { readonly host: string; readonly state: HostState }[];
   /** An import from Envoy Gateway has these in place of hosts. */
-  readonly objects?: readonly { readonly object: string; readonly state: HostState }[];
+  readonly objects?: readonly { readonly object: string; readonly state: ObjectState }[];
   readonly notes: readonly Entry[];
   readonly unreadable: readonly Unreadable[];
   readonly files: readonly FileChange[];
@@ -68,11 +69,19 @@ export function hostStates(
     .map((host) => ({ host, state: blocked.has(host) ? "blocked" : undecided.has(host) ? "decide" : "ready" }));
 }
 
-/** The state of each object that has notes. */
+/** The answers with which the user agrees that an object does less, or more, than it did in Envoy Gateway. */
+const departures = new Set(["open", "ignore", "accept", "both"]);
+
+/** The state of each object that has notes. An answer does not make an object ready that stays closed or differs. */
 export function objectStates(notes: readonly Entry[]): NonNullable<Report["objects"]> {
   const asHosts = notes.map((note) => ({ ...note, hosts: note.object === undefined ? [] : [note.object] }));
   const objects = asHosts.flatMap(({ hosts, verdict }) => (verdict === "not served" ? [] : hosts));
-  return hostStates(objects, asHosts, []).map(({ host, state }) => ({ object: host, state }));
+  const closed = asHosts.flatMap(({ hosts, answer }) => (answer === "deny" ? hosts : []));
+  const differing = new Set(asHosts.flatMap(({ hosts, answer = "" }) => (departures.has(answer) ? hosts : [])));
+  return hostStates(objects, asHosts, closed).map(({ host, state }) => ({
+    object: host,
+    state: state === "ready" && differing.has(host) ? "differs" : state,
+  }));
 }
 
 export const needsAttention = ({ notes, unreadable, files, proof }: Report): boolean =>

@@ -5,7 +5,8 @@ import { type Field, merged } from "../field.ts";
 export type Ruling = {
   /**
    * The fields, separated by spaces. `a.{b,c}` is short for `a.b a.c`, `a[]` is each item of a list, `a.*` is `a` with
-   * all that it has, and `a=x|y` is `a` with one of these values. The first row that fits a field applies.
+   * all that it has, `a()` is `a` without fields, and `a=x|y` is `a` with one of these values.
+   * The first row that fits a field applies.
    */
   readonly fields: string;
   /** `refused` closes the targets of a guard, and leaves another feature out. `left out` concerns only the field. */
@@ -86,6 +87,9 @@ export function createCatalog(guards: RegExp, rulings: readonly Ruling[]): Catal
     const whole = byTopic.get(`${topic}.*`)?.[0];
     if (whole !== undefined) return [{ field, ruling: whole.ruling }];
     if (Array.isArray(value) && parents.has(`${topic}[`)) return field.items.flatMap(judge);
+    // An empty object can switch a feature on.
+    const ofEmpty = isFields(value) && Object.keys(value).length === 0 ? byTopic.get(`${topic}()`)?.[0] : undefined;
+    if (ofEmpty !== undefined) return [{ field, ruling: ofEmpty.ruling }];
     if (isFields(value) && (field.path.length === 0 || parents.has(`${topic}.`)))
       return Object.keys(value).flatMap((name) => judge(field.member(name)));
     const entry =

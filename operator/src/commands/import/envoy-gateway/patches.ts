@@ -1,0 +1,43 @@
+// An EnvoyPatchPolicy edits Envoy's configuration. Only the patches for which a MeshConfig has a setting are converted.
+import { mayPatchGuard } from "../../../cluster/source/index.ts";
+import type { Fields } from "../../../core/lib/index.ts";
+import type { SourceObject } from "../input/objects.ts";
+import { type Conversion, describe } from "./conversion.ts";
+import { type Field, specOf } from "./field.ts";
+
+/** The fields of `paths`, by the field of Envoy's connection manager and its value. Removing a field gives Envoy's default. */
+const pathSettings: readonly (readonly [RegExp, string, string])[] = [
+  [/^path_?with_?escaped_?slashes_?action=(KEEP_UNCHANGED|remove)$/i, "escapedSlashes", "KeepUnchanged"],
+  [/^path_?with_?escaped_?slashes_?action=UNESCAPE_AND_REDIRECT$/i, "escapedSlashes", "UnescapeAndRedirect"],
+  [/^merge_?slashes=(false|remove)$/i, "repeatedSlashes", "KeepUnchanged"],
+];
+
+function settingOf(patch: Field) {
+  const operation = patch.at("operation");
+  const [op = "", place] = [operation.at("op").text, operation.at("path").text || operation.at("jsonPath").text];
+  if (!patch.at("type").text?.endsWith(".Listener") || !["add", "replace", "remove"].includes(op)) return undefined;
+  const edit = `${place?.split(/[./]/).at(-1)}=${op === "remove" ? op : operation.at("value").text}`;
+  return pathSettings.find(([pattern]) => pattern.test(edit));
+}
+
+export const patchPoliciesOf = ({ all }: Conversion, gateway: SourceObject): readonly SourceObject[] =>
+  all("EnvoyPatchPolicy").filter((policy) => {
+    const target = specOf(policy).at("targetRef");
+    return target.at("kind").text === "GatewayClass"
+      ? target.at("name").text === specOf(gateway).at("gatewayClassName").text
+      : target.at("name").text === gateway.name && policy.namespace === gateway.namespace;
+  });
+
+/** The settings that the patches of a policy become. Of the other patches, one that may be a guard closes the Gateway. */
+export function convertPatches({ verdicts, notes }: Conversion, policy: SourceObject, gateway: SourceObject): Fields {
+  const patches = specOf(policy).at("jsonPatches");
+  const settings = patches.items.map(settingOf).filter((each) => each !== undefined);
+  for (const [, name, value] of settings)
+    notes.add(patches.subject, "differs", `paths.${name}: ${value}, for all listeners of ${describe(gateway)}`);
+  const others = patches.items.filter((patch) => settingOf(patch) === undefined).map(({ value }) => value);
+  const why = "Gatewright does not patch Envoy's configuration: write an HTTPFilter or a setting in its place";
+  if (mayPatchGuard(settings.length > 0 ? others : patches.value))
+    verdicts.refuse(patches, `it may be a guard of ${describe(gateway)}, and ${why}`);
+  else if (others.length > 0 || settings.length === 0) notes.confirm(patches.subject, `it is left out: ${why}`);
+  return settings.length === 0 ? {} : { paths: Object.fromEntries(settings.map(([, name, value]) => [name, value])) };
+}
