@@ -13,21 +13,12 @@ type Stated = NonNullable<HTTPRouteRule["sessionPersistence"]>;
  * Reads `sessionPersistence`. `owner` identifies the rule or backend, so that each gets a different default cookie
  * name. `at` is the path of the field. https://gateway-api.sigs.k8s.io/geps/gep-1619/
  */
-export function parseSession(sessionPersistence: Stated, owner: string, at: string): SessionPersistence | Problem {
+export function parseSession(stated: Stated, owner: string, at: string): SessionPersistence | Problem {
   const reject: Reject = (field, message) => ({ reason: "UnsupportedValue", field: at + field, message });
-  const stated = withCurrentNames(sessionPersistence);
   const { type = "Cookie" } = stated;
   if (type === "Header") return sessionByHeader(stated, reject);
   if (type === "Cookie") return sessionByCookie(stated, owner, reject);
   return reject(".type", `${JSON.stringify(type)} is not supported`);
-}
-
-/** The names that these fields have in Gateway API CRDs before v1.7. */
-type Former = { readonly sessionName?: string; readonly cookieConfig?: Stated["cookie"] };
-
-function withCurrentNames({ sessionName: name, cookieConfig, ...stated }: Stated & Former): Stated {
-  const named = name === undefined ? undefined : { name };
-  return { ...(named && { header: named }), ...stated, cookie: { ...named, ...cookieConfig, ...stated.cookie } };
 }
 
 function sessionByHeader({ header, absoluteTimeout }: Stated, reject: Reject): SessionPersistence | Problem {

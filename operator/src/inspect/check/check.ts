@@ -106,7 +106,8 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
       onError: (table, key, error) => tally.add(bugOf(table, key, error)),
     });
   const translated = translate(all);
-  const conditions = { reporter, assumed: assumed.names, isWritten, isComplete };
+  const mayBeAsWritten = !changes.some(({ kind }) => kind === "GatewayClass");
+  const conditions = { reporter, assumed: assumed.names, isWritten, isComplete, mayBeAsWritten };
   const standIns = tellWithStandIns(translated, conditions, controllerName);
   for (const finding of lostPolicies({ foreign, objects }, translated, assumed.names)) tally.add(finding);
   tellDanglingReferences(present, { reporter, controllerName, isComplete });

@@ -30,6 +30,8 @@ export type ConditionOptions = {
   readonly assumed: ReadonlySet<string>;
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
   readonly isComplete: boolean;
+  /** Set if the files lack the GatewayClass, so that the cluster may order filters in either way. */
+  readonly mayBeAsWritten?: boolean;
 };
 
 /** Reports the problems in all objects' conditions, and the configuration that Envoy would reject. */

@@ -2,7 +2,7 @@ import type { Change } from "../../core/store/index.ts";
 import { parsePath } from "./documents.ts";
 import type { Finding } from "./finding.ts";
 import { type Input, type ReadObjects, readInputs } from "./read.ts";
-import { createServed } from "./served.ts";
+import { createAnyChannel } from "./served.ts";
 import { createTally } from "./tally.ts";
 
 /** Objects as `check` reads them, before translation. */
@@ -19,7 +19,7 @@ export type Manifests = Pick<ReadObjects, "objects" | "written"> & {
 
 export function readManifests(inputs: readonly Input[]): Manifests {
   const tally = createTally();
-  const { objects, changes, written, foreign } = readInputs(inputs, createServed("experimental"), tally);
+  const { objects, changes, written, foreign } = readInputs(inputs, createAnyChannel(), tally);
   const inMemory = new Set(inputs.flatMap((input) => ("values" in input ? input.name : [])));
   function place(kind: string, key: string, field = ""): string | undefined {
     const { document, path = [] } = written.get(`${kind} ${key}`) ?? {};

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { findKindInGroup, kinds, versionOf } from "@gatewright/crd-types";
+import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { allKinds, type CustomKind, parseText, type ServedKinds } from "../../cluster/source/index.ts";
 import { isStoredKind, type StoredKind, storedKinds } from "../../core/store/index.ts";
@@ -48,6 +49,28 @@ export function createServed(channel: Channel, minor: number = kubernetesMinors.
     absent: Object.keys(storedKinds)
       .filter(isStoredKind)
       .filter((kind) => versionsOf(kind).length === 0),
+  };
+}
+
+const withAnyHeaderValue = new WeakMap<Schema, Schema>();
+
+/**
+ * What a cluster with either channel accepts. Only the experimental CRDs have a pattern for header values, which
+ * translation validates itself.
+ */
+export function createAnyChannel(): Served {
+  const served = createServed("experimental");
+  const withoutPattern = (key: string, value: unknown) =>
+    key === "pattern" && textOf(value).startsWith("^[!-~]+(") ? undefined : value;
+  return {
+    ...served,
+    schemaOf(kind, object) {
+      const schema = served.schemaOf(kind, object);
+      if (!isOfGatewayApi(kind)) return schema;
+      const lenient: Schema = withAnyHeaderValue.get(schema) ?? JSON.parse(JSON.stringify(schema, withoutPattern));
+      withAnyHeaderValue.set(schema, lenient);
+      return lenient;
+    },
   };
 }
 

@@ -23,7 +23,7 @@ export function tellTranslated(translated: Translated, options: ConditionOptions
   tellLogins(translated, assumed, reporter);
   tellConnections(translated, reporter);
   tellUncopiedHeaders(translated, reporter);
-  tellFilterOrder(translated, reporter);
+  tellFilterOrder(translated, options);
   tellLimitsByAddress(translated, reporter);
   tellOpenDefaults(translated, reporter);
 }

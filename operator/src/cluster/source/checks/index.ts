@@ -3,4 +3,5 @@ export { labelViolations, labelValueViolations, qualifiedNameViolations, subdoma
 export { metadataViolations } from "./metadata.ts";
 export { overlaidFieldsOf, overlayAdvice, overlaySchemaOf } from "./overlay.ts";
 export { completeBuiltin, metadataViolationsOf, objectViolations, schemaOf } from "./object.ts";
+export { withCurrentFields } from "./former-fields.ts";
 export { readPod } from "./pod.ts";

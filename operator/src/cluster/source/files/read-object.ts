@@ -26,6 +26,7 @@ import {
   objectViolations,
   readPod,
   schemaOf,
+  withCurrentFields,
 } from "../checks/index.ts";
 import { ruleProblems } from "../rules/index.ts";
 import { type ForeignPolicy, readForeignPolicy } from "./foreign-policy.ts";
@@ -224,7 +225,7 @@ function validateWhole(kind: StoredKind, given: Fields, schema: Schema): Validat
   if (!isFields(given["metadata"] ?? {})) return { whole: undefined, violations: ofMetadata };
   const spelled = storedKinds[kind].group.endsWith(".istio.io")
     ? withCamelCase(given, schema)
-    : { object: given, violations: [] };
+    : withCurrentNames(kind, given);
   const { object: completed, violations: ofData } = completeBuiltin(kind, place(kind, spelled.object));
   const defaulted = applyDefaults(schema, completed);
   const fields = fieldsOf(defaulted);
@@ -244,6 +245,17 @@ function validateWhole(kind: StoredKind, given: Fields, schema: Schema): Validat
     violations.push(...by("cel", ruleProblems(schema, fields)));
   // The schema has validated the type.
   return { whole: violations.some(isError) ? undefined : (defaulted as ReadObject["object"]), violations };
+}
+
+/** Fields of earlier releases of the Gateway API are served, with a warning that says where clusters differ. */
+function withCurrentNames(kind: StoredKind, given: Fields): { object: Fields; violations: readonly Violation[] } {
+  const { object, former } = withCurrentFields(kind, given);
+  const violations = former.map(({ path, current }) => ({
+    path,
+    message: `${formatPath(path)}: only the CRDs of Gateway API v1.3 to v1.6 accept this field; since v1.7 it is ${current}`,
+    isWarning: true,
+  }));
+  return { object, violations };
 }
 
 const blocking: ReadonlySet<SchemaProblemKind> = new Set(["required", "type", "unsupported", "tooLong", "tooMany"]);

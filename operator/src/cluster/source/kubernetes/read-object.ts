@@ -5,6 +5,7 @@ import { fieldOf, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts"
 import type { RawObject } from "../../kubernetes/index.ts";
 import { type Change, keyOf, type StoredKind } from "../../../core/store/index.ts";
 // These checks are imported directly, because the index of their folder would also load the CEL library.
+import { withCurrentFields } from "../checks/former-fields.ts";
 import { overlaySchemaOf } from "../checks/overlay.ts";
 import { readPod } from "../checks/pod.ts";
 import { findUnreadFields, withTypesOf } from "./unread-fields.ts";
@@ -30,7 +31,7 @@ const largeValue = 16 * 1024;
  */
 export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData = false): ClusterReading {
   if (kind === "Pod") return { kind: "change", change: { kind, key: keyOf(raw), object: readPod(raw) } };
-  const { status, ...given } = keepsAllData ? raw : slim(kind, raw);
+  const { status, ...given } = withCurrentFields(kind, keepsAllData ? raw : slim(kind, raw)).object;
   // List items have no kind. Objects are stored in the version that translation reads.
   const { apiVersion } = kinds[kind];
   const schema = overlaySchemaOf(kind, given) ?? schemas[kind];
