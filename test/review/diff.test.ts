@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { deriveChanges } from "../../operator/src/inspect/request-classes/index.ts";
-import { type Diff, diffAsMarkdown, diffAsText } from "../../operator/src/inspect/review/index.ts";
+import { type Diff, diff, diffAsMarkdown, diffAsText, fromInputs, translateVersions } from "../../operator/src/inspect/review/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
 import {
@@ -23,7 +23,7 @@ import {
   shop,
   takeover,
 } from "./support/site.ts";
-import { diffOf, versionsOf } from "./support/versions.ts";
+import { diffOf, options, versionsOf } from "./support/versions.ts";
 
 const linesOf = ({ changes, gaps }: Diff): readonly string[] => [
   ...changes
@@ -70,6 +70,12 @@ const cors = { type: "CORS", cors: { allowOrigins: ["*"] } };
 const edgeLogin = manifest("HTTPFilter", "edge/login", basicAuth);
 const ofClass = (spec: object) =>
   classWith("own", spec) + gatewayWith([listener("HTTP", 80)], { gatewayClassName: "own" });
+const release = (values: object) =>
+  `---\n${JSON.stringify({ apiVersion: "helm.toolkit.fluxcd.io/v2", kind: "HelmRelease", metadata: { name: "admin", namespace: "shop" }, spec: { values } })}\n`;
+const inOrder = (...filters: readonly (string | object)[]) =>
+  ofClass({ extensionFilters: { ordering: "AsWritten" } }) +
+  filter("ops", { rbac: { policies: [{ name: "ops", permissions: [{ header: { name: "x-a", value: "1" } }] }] } }) +
+  route("shop/shop", [rule("/", "app", filters)]);
 const inMesh = (backend: string) =>
   classWith("gatewright", { mesh: { enabled: true } }) +
   app() +
@@ -334,6 +340,37 @@ describe("diff", () => {
       ["http://shop.io/: guards"],
       "Secret shop/users",
     ],
+    "another Secret that is not in the files": [
+      guardedBy(basicAuth),
+      guardedBy({ basicAuth: { usersFrom: { name: "customers" } } }),
+      ["http://shop.io/: guards"],
+      "HTTPFilter shop/guard spec.basicAuth.usersFrom.name",
+    ],
+    "another certificate that is not in the files": [
+      https({}),
+      gatewayWith([listener("HTTPS", 443, { tls: { certificateRefs: [{ name: "other" }] } })]) + plain,
+      ["gap: Gateway edge/web"],
+    ],
+    "a MeshConfig that is not in the files": [
+      https({}),
+      https({ infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "private" } } }),
+      ["gap: Gateway edge/web"],
+    ],
+    "other values of a HelmRelease": [
+      gateway + release({ route: false }),
+      gateway + release({ route: true }),
+      ["gap: HelmRelease shop/admin"],
+    ],
+    "a header that is now set before the guard that reads it": [
+      inOrder("ops", setsHeader),
+      inOrder(setsHeader, "ops"),
+      ["http://shop.io/: cannot-say filters"],
+    ],
+    "escaped slashes that are kept": [
+      ofClass({}) + plain,
+      ofClass({ paths: { escapedSlashes: "KeepUnchanged" } }) + plain,
+      ["gap: Gateway edge/web"],
+    ],
     "a deleted Service": [
       gateway + plain + app(),
       gateway + plain,
@@ -424,6 +461,39 @@ describe("diff", () => {
       const [first] = found.changes[0]?.causes ?? [];
       assert.ok(`${first?.object} ${first?.field}`.startsWith(cause), diffAsText(found));
     });
+
+  it("names a changed setting with both values, unless it may be secret", () => {
+    const withAudiences = (...audiences: readonly string[]) =>
+      guardedBy({ jwt: { providers: [{ ...jwt.providers[0], audiences }] } });
+    assert.deepEqual(diffOf(withAudiences("a", "b"), withAudiences("a")).changes[0]?.remarks, [
+      'HTTPFilter shop/guard spec.jwt.providers[0].audiences: ["a","b"] -> ["a"]',
+    ]);
+    const trusting = (hops: number) => ofClass({ clients: { trustedProxies: { hops } } }) + plain;
+    assert.match(diffAsText(diffOf(trusting(1), trusting(2))), /spec\.clients\.trustedProxies\.hops: 1 -> 2/);
+    const sending = (value: string) => guardedBy({ headerMutation: { request: { set: [{ name: "x-key", value }] } } });
+    const text = diffAsText(diffOf(sending("MARK-1"), sending("MARK-2")));
+    assert.match(text, /set\[0\]\.value differs/);
+    assert.doesNotMatch(text, /MARK/);
+  });
+
+  it("cannot say what a changed file of a chart does", () => {
+    const chart = (values: string) =>
+      fromInputs(
+        Object.entries({ "Chart.yaml": "apiVersion: v2", "values.yaml": values, "web.yaml": gateway }).map(
+          ([name, text]) => ({ name: `shop/${name}`, bytes: Buffer.from(text), isFound: true }),
+        ),
+      );
+    const placesOf = (values: string) =>
+      diff(translateVersions([chart("a: 1"), chart(values)], options), 1).gaps.map(({ place }) => place);
+    assert.deepEqual([placesOf("a: 1"), placesOf("a: 2")], [[], ["shop/values.yaml:1"]]);
+  });
+
+  it("takes no notice of the release of the Gateway API that a route is written for", () => {
+    const sticky = (session: object) => site(rule("/", "app", [], { sessionPersistence: session }));
+    assert.deepEqual(diffOf(sticky({ sessionName: "a" }), sticky({ cookie: { name: "a" } })).counts, {});
+    const spaced = site(rule("/"), rule(withHeader("a  b"), "b"));
+    assert.deepEqual(diffOf(site(rule("/")), spaced).counts, { backends: 1 });
+  });
 
   it("names an address that only one of two policies admits", () => {
     const [change] = diffOf(guardedBy(allowing("10.0.0.0/8")), guardedBy(allowing("10.0.0.0/8", "fd00::/8"))).changes;

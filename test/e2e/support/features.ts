@@ -125,8 +125,8 @@ const objectOf = ({ properties = {}, required = [] }: Schema, path: string, dice
 const fieldsOf = ({ properties = {} }: Schema = {}, except: RegExp) =>
   Object.entries(properties).filter(([field]) => !except.test(field));
 
-const featuresOf = (of: Feature["of"], schema: Schema | undefined, except: RegExp): readonly Feature[] =>
-  fieldsOf(schema, except).map(([name, own]) => ({ name, of, draw: (dice) => ({ [name]: valueOf(own, name, dice) }) }));
+export const featuresOf = <Of extends string>(of: Of, schema: Schema | undefined, except: RegExp) =>
+  fieldsOf(schema, except).map(([name, own]) => ({ name, of, draw: (dice: Dice): Fields => ({ [name]: valueOf(own, name, dice) }) }));
 
 /** The filters that have no typed form, as their pages show them. */
 async function opaqueFilters(): Promise<readonly Feature[]> {

@@ -8,7 +8,7 @@ import {
   type Version,
 } from "../../../operator/src/inspect/review/index.ts";
 
-const options = {
+export const options = {
   controllerName: "gatewright.dev/gateway-controller",
   gatewayClass: "gatewright",
   rootNamespace: "gatewright-system",

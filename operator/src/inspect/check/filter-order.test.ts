@@ -113,6 +113,14 @@ const statusOf = (object: string, ...stated: Parameters<typeof translated>): str
 type Case = readonly [readonly Name[], RegExp];
 
 describe("check: filters in the fixed order", () => {
+  it("says that a new installation refuses a list, if the files lack the class", () => {
+    const [, , ...others] = textOf(["rewrite", "office"], {}).toString().split("\n---\n");
+    const options = { ...settings, channel: "experimental", isComplete: false, gatewayClass: "a" } as const;
+    const found = check([{ name: "a.yaml", bytes: Buffer.from(others.join("\n---\n")) }], options).findings;
+    assert.match(found.map(({ message }) => message).join(), /^a new installation.* answers 500 for this rule: move /);
+    assert.doesNotMatch(findings({}, "rewrite", "office"), /new installation/);
+  });
+
   const cases: readonly Case[] = [
     [
       ["office", "limit"],

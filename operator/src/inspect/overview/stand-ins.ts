@@ -1,5 +1,5 @@
 // Valid objects in place of those that are referred to but missing. Nothing that is built from them is ever served.
-import { createPrivateKey, createPublicKey } from "node:crypto";
+import { createPrivateKey, createPublicKey, hash } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
 import { readObjects } from "../../cluster/source/index.ts";
 import { fieldOf, type Fields, namespaceOf, textOf } from "../../core/lib/index.ts";
@@ -28,7 +28,18 @@ const privateKey = (): string =>
     .export({ format: "pem", type: "pkcs8" })
     .toString();
 
-const keySet = (): string => JSON.stringify({ keys: [createPublicKey(certificate).export({ format: "jwk" })] });
+/** The content of each stand-in depends on its name, so that `diff` sees a reference to another one as a change. */
+const markOf = (name: string): string => hash("sha256", name).slice(0, 8);
+
+/** The certificate with a mark in place of its name. Nothing verifies its signature. */
+function certificateFor({ key }: Ref): string {
+  const [begin, ...lines] = certificate.trimEnd().split("\n");
+  const marked = btoa(atob(lines.slice(0, -1).join("")).replaceAll("stand-in", markOf(key)));
+  return [begin, ...(marked.match(/.{1,64}/g) ?? []), lines.at(-1), ""].join("\n");
+}
+
+const keySet = (kid: string): string =>
+  JSON.stringify({ keys: [{ ...createPublicKey(certificate).export({ format: "jwk" }), kid }] });
 
 /**
  * Makes up an object that satisfies all references to it (`uses`). Returns none for kinds whose content cannot be
@@ -38,11 +49,11 @@ export function standInFor(ref: Ref, uses: readonly Reference[], controllerName:
   if (isBackendKind(ref.kind)) return backendFor(ref.kind, ref.key, uses);
   switch (ref.kind) {
     case "Secret":
-      return changeOf(ref, secretFor(uses));
+      return changeOf(ref, secretFor(ref, uses));
     case "ConfigMap":
-      return changeOf(ref, { data: { "ca.crt": certificate, ...entriesFor(uses) } });
+      return changeOf(ref, { data: { "ca.crt": certificateFor(ref), ...entriesFor(uses) } });
     case "ClusterTrustBundle":
-      return changeOf(ref, { spec: { ...signerOf(ref.key), trustBundle: certificate } });
+      return changeOf(ref, { spec: { ...signerOf(ref.key), trustBundle: certificateFor(ref) } });
     case "GatewayClass":
       return changeOf(ref, { spec: { controllerName } });
     case "MeshConfig":
@@ -75,12 +86,12 @@ function backendFor(kind: BackendKind, key: string, uses: readonly Reference[]):
   ];
 }
 
-function secretFor(uses: readonly Reference[]): Fields {
+function secretFor(ref: Ref, uses: readonly Reference[]): Fields {
   if (uses.some(({ from }) => from.field?.endsWith("imagePullSecret")))
     return { type: "kubernetes.io/dockerconfigjson", stringData: { ".dockerconfigjson": '{"auths":{}}' } };
   const entries = entriesFor(uses);
   if (uses.length > 0 && uses.every(({ from }) => from.kind === "HTTPFilter")) return { stringData: entries };
-  const tls = { "tls.crt": certificate, "tls.key": privateKey(), "ca.crt": certificate };
+  const tls = { "tls.crt": certificateFor(ref), "tls.key": privateKey(), "ca.crt": certificateFor(ref) };
   return { type: "kubernetes.io/tls", stringData: { ...entries, ...tls } };
 }
 
@@ -89,11 +100,12 @@ const entriesFor = (uses: readonly Reference[]): Fields =>
   Object.fromEntries(
     uses
       .filter(({ from }) => from.kind === "HTTPFilter")
-      .map(({ from: { field = "" }, fields }) => {
+      .map(({ from: { field = "" }, to, fields }) => {
         const purpose = `${field} ${textOf(fields["field"])}`;
         const key = textOf(fields["key"]) || ".htpasswd";
-        if (/users/i.test(purpose)) return [key, `user:{SHA}${btoa("-".repeat(20))}`];
-        return [key, /jwt|jwks/i.test(purpose) ? keySet() : "value"];
+        const mark = markOf(`${to.kind} ${to.key} ${key}`);
+        if (/users/i.test(purpose)) return [key, `user:{SHA}${btoa(mark.padEnd(20, "-"))}`];
+        return [key, /jwt|jwks/i.test(purpose) ? keySet(mark) : `value${mark}`];
       }),
   );
 

@@ -4,7 +4,7 @@ import type { Ref } from "../overview/index.ts";
 import type { Backend } from "./backends.ts";
 import type { Effect, Filter } from "./filters.ts";
 
-export const aspects = ["status", "backends", "guards", "rewrites", "timeouts", "filters", "order"] as const;
+export const aspects = ["status", "backends", "guards", "rewrites", "timeouts", "filters", "order", "remainder"] as const;
 export type Aspect = (typeof aspects)[number];
 
 /** A setting for people (`text`), and for comparison (`id`). */
@@ -33,7 +33,7 @@ export type Share = {
   /** The filter that answers with `status`. */
   readonly refusedBy?: Filter;
   readonly filters: readonly Applied[];
-  readonly settings: Partial<Readonly<Record<"rewrites" | "timeouts" | "filters", readonly Setting[]>>>;
+  readonly settings: Partial<Readonly<Record<"rewrites" | "timeouts" | "filters" | "remainder", readonly Setting[]>>>;
 };
 
 export type Rule = {
@@ -82,6 +82,7 @@ const settingsOf: Readonly<Record<Exclude<Aspect, "status" | "backends">, (share
       ...filters.filter(({ isGuard, type }) => !isGuard && type !== positionMark).map(settingOf),
       ...(settings.filters ?? []),
     ]),
+  remainder: ({ settings }) => join(settings.remainder ?? []),
   order: ({ filters }) => setting(filters.map(({ name }) => name).join(", then "), filters.map(({ id }) => id).join()),
 };
 
@@ -118,7 +119,7 @@ function summarize(shares: readonly Share[], of: (share: Share) => Setting): Set
 
 export function createHandling(rule: Rule | undefined, shares: readonly Share[]): Handling {
   const answers = shares.map((share) => (share.backend ? { ...share, end: setting("forwarded") } : share));
-  const { guards, rewrites, timeouts, filters, order } = settingsOf;
+  const { guards, rewrites, timeouts, filters, order, remainder } = settingsOf;
   const own = {
     status: describeEnds(answers),
     backends: describeEnds(shares),
@@ -127,6 +128,7 @@ export function createHandling(rule: Rule | undefined, shares: readonly Share[])
     timeouts: summarize(shares, timeouts),
     filters: summarize(shares, filters),
     order: summarize(shares, order),
+    remainder: summarize(shares, remainder),
   };
   return { rule, shares, aspects: own, id: aspects.map((aspect) => own[aspect].id).join("\n") };
 }

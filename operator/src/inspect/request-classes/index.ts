@@ -18,4 +18,5 @@ export {
   type Handling,
   type Share,
 } from "./handling.ts";
+export { omit } from "./remainder.ts";
 export { type Entrance, mapPair, type Pair, portsOf, type Site } from "./sites.ts";

@@ -24,6 +24,7 @@ import {
   ruleOf,
   withPreflights,
 } from "./outcomes.ts";
+import { remainderOf } from "./remainder.ts";
 import type { Space } from "./search.ts";
 import type { Entrance, Site } from "./sites.ts";
 
@@ -106,7 +107,9 @@ function outcomesOfRule(
   const failing: Rule = { name, origin, match, action: { kind: "respond", status: 500 }, extensions: [] };
   const route = isRejected ? failing : stated;
   const { rule, reason } = ruleOf(entrance, refOf(origin), name);
-  const outcomes = (plans = plansOf(entrance, route, reason, isAdded)) => outcomesOf(rule, plans, when, space);
+  const remainder = isStandIn(route.action) ? [] : remainderOf(entrance.host, route);
+  const own = plansOf(entrance, route, reason, isAdded).map((plan) => ({ ...plan, settings: { ...plan.settings, remainder } }));
+  const outcomes = (plans: Parameters<typeof outcomesOf>[1] = own) => outcomesOf(rule, plans, when, space);
   return isStandIn(route.action) ? outcomes() : withPreflights(entrance, route, outcomes);
 }
 

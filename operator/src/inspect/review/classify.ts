@@ -18,6 +18,7 @@ import {
   whyRerouted,
 } from "../request-classes/index.ts";
 import { nameOf } from "./assumptions.ts";
+import { changedInputs, isReordered } from "./guard-inputs.ts";
 import { type ChangeKind, changeKinds, type Difference } from "./results.ts";
 import { distinct } from "./treatment.ts";
 
@@ -37,13 +38,15 @@ function aspectsThatDiffer([before, after]: Pair<Handling>): readonly Aspect[] {
   if (differs("status") && !areForwarded)
     return ["status", ...details.filter((aspect) => after.aspects[aspect].text !== "" && aspect !== "guards")];
   const found = [...(["status", "backends"] as const).filter(differs), ...details];
-  return found.length > 0 ? found : ["order"];
+  return found.length > 0 ? found : [differs("order") ? "order" : "remainder"];
 }
+
+export const withOtherSettings = (text: string): string => `${text}, with other settings`;
 
 function differenceIn([earlier, later]: Pair<Handling>, aspect: Aspect): Difference {
   const source = aspect === "status" ? "backends" : aspect;
   const [before, after] = [earlier.aspects[source].text || "none", later.aspects[source].text || "none"];
-  return { what: aspect, before, after: after === before ? `${after}, with other settings` : after };
+  return { what: aspect, before, after: after === before ? withOtherSettings(after) : after };
 }
 
 /** Returns a function that judges each class. `before` is the earlier configuration. */
@@ -79,7 +82,9 @@ export function createClassifier(before: Configuration): (of: RequestClass) => V
     const doubts = [
       ...(isAdded || isRemoved ? [] : changedPrograms(handlings)),
       ...(isUnusual ? [] : policiesBeforeRewrite(of)),
-      ...(aspects.includes("order") ? ["the filters run in another order, which may or may not matter"] : []),
+      ...changedInputs(of),
+      ...(aspects.includes("order") || isReordered(of) ? ["the filters run in another order, which may or may not matter"] : []),
+      ...(aspects.includes("remainder") ? ["the rules differ in a setting whose effect diff does not know"] : []),
       ...[whyRerouted(of) ?? []].flat().map((cause) => `${cause}, so other requests for this host may change too`),
     ];
     const holding: Partial<Record<ChangeKind, boolean>> = {

@@ -11,10 +11,13 @@ import {
 } from "../request-classes/index.ts";
 import { nameOf } from "./assumptions.ts";
 import { changedObjects, createCauseFinder } from "./causes.ts";
-import { createClassifier, type Verdict } from "./classify.ts";
-import { changedSettings, forbiddenKinds, notesOn, notesOnEdits, unreadParts, unseenObjects, usersOf } from "./gaps.ts";
+import { createClassifier, type Verdict, withOtherSettings } from "./classify.ts";
+import { describeEdits } from "./edits.ts";
+import { forbiddenKinds, notesOn, notesOnEdits, unreadParts, unseenObjects, usersOf } from "./gaps.ts";
 import { type Change, type ChangeKind, changeKinds, type Diff, type Gap } from "./results.ts";
 import { distinct, requestsOf, treatmentOf } from "./treatment.ts";
+import { unexplained } from "./unexplained.ts";
+import { unrenderedEdits } from "./unrendered.ts";
 import { createTranslator, requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
 
 export function translateVersions(sources: Pair<Source>, options: ReviewOptions): Pair<Version> {
@@ -56,20 +59,19 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
   const chosen = new Set(inTurns(sorted, rankOf).slice(0, maxClasses));
   const changes = sorted
     .filter((each) => chosen.has(each))
-    .map(
-      (each): Change => ({ ...describe(each), causes: findCauses(each.of), ...(isMinor(each) && { isMinor: true }) }),
-    );
+    .map((each) => withEdits({ ...describe(each), causes: findCauses(each.of), ...(isMinor(each) && { isMinor: true }) }, versions));
   const rest = sorted.filter((each) => !chosen.has(each));
   const major = rest.filter((each) => !isMinor(each));
   const unseen = new Map(
     [...changed, ...usersOf(after, changed)].map(({ kind, key }) => [nameOf({ kind, key }), { kind, key }]),
   );
+  const unread = [...unreadParts(after, before), ...unreadParts(before, after)];
   const gaps = distinctGaps([
     ...forbiddenKinds(after),
-    ...unreadParts(after, before),
-    ...unreadParts(before, after),
+    ...unread,
+    ...unrenderedEdits(versions, unread),
     ...unseenObjects(versions, [...unseen.values()]),
-    ...changedSettings(versions, changed, renamed),
+    ...unexplained(versions, changed, renamed),
   ]);
   const kinds = [
     ...[...changes.filter((change) => !change.isMinor), ...major].flatMap((each) => each.kinds),
@@ -90,6 +92,16 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
       ...notesOn(after, before),
     ],
   };
+}
+
+/** If both sides read alike, the remarks name the settings that differ. */
+function withEdits(change: Change, versions: Pair<Version>): Change {
+  if (!change.differences.some(({ before, after }) => after === withOtherSettings(before))) return change;
+  const edits = change.causes.flatMap(({ object = "" }) => {
+    const [kind = "", key = ""] = object.split(" ");
+    return describeEdits(versions, { kind, key });
+  });
+  return { ...change, remarks: [...change.remarks, ...edits] };
 }
 
 /** Within a rank, namespaces take turns, so that the many classes of one cannot hide the few of another. */

@@ -52,7 +52,7 @@ function bodyOf({
       (moves || kinds.includes("lost-guard")) && (stated("backends") ?? stated("status") ?? own.answer),
       isAboutGuards &&
         (isRetuned || own.access === "no-backend" ? prefixed("guards", stated("guards")) : guardsText(own)),
-      ...["rewrites", "timeouts", "filters", "order"].map((what) =>
+      ...["rewrites", "timeouts", "filters", "order", "remainder"].map((what) =>
         moves && stated(what) === "none" ? undefined : prefixed(what, stated(what)),
       ),
       own.rule !== other.rule && own.rule && other.rule && `by ${own.rule}`,

@@ -1,16 +1,16 @@
 // What the input has, but the classes of requests do not show. Without these, silence would read as "no change".
 import { hash } from "node:crypto";
-import { gatewayOf, isReceivedTable } from "../../core/ir/index.ts";
 import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind } from "../../core/store/index.ts";
 import { disallowancesOf } from "../../gatewayapi/index.ts";
 import type { Finding, Input } from "../check/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
 import { objectAt, type Ref, referencesOf } from "../overview/index.ts";
-import { type Configuration, type Entrance, type Pair, portsOf } from "../request-classes/index.ts";
+import type { Configuration, Pair } from "../request-classes/index.ts";
 import { nameOf } from "./assumptions.ts";
 import type { Gap } from "./results.ts";
 import { distinct, listSome, placeOf } from "./treatment.ts";
+import { generatorsIn } from "./unrendered.ts";
 import type { Version } from "./versions.ts";
 
 const refOf = ({ kind, namespace, name }: Pick<Finding, "kind" | "namespace" | "name">): Ref => ({
@@ -174,79 +174,14 @@ export function forbiddenKinds({ cluster }: Version): readonly Gap[] {
   return kinds.length === 0 ? [] : [{ text: `you may not read every ${kinds.join(", ")} of the cluster` }];
 }
 
-function settingsOf({ configuration, listener }: Entrance) {
-  const { addresses, deployment, backendIdleTimeoutMs } =
-    configuration.ir.proxies.get(gatewayOf(listener?.proxy ?? "")) ?? {};
-  const ofChains = (listener?.filterChains ?? []).flatMap(({ tls }) =>
-    tls?.parameters ? JSON.stringify(tls.parameters) : [],
-  );
-  return {
-    ...listener?.clients,
-    // The classes have the defaults, as the timeouts and retries of their rules.
-    routeDefaults: undefined,
-    "TLS parameters": distinct(ofChains).toSorted(),
-    addresses,
-    "the Gateway's Service": deployment?.service,
-    network: deployment?.network,
-    backendIdleTimeoutMs,
-  };
-}
-
-/** The changed settings of whole ports, and of mTLS. They can affect any request, but the classes leave them out. */
-export function changedSettings(
-  versions: Pair<Version>,
-  changed: readonly Ref[],
-  renamed: ReadonlyMap<string, string>,
-): readonly Gap[] {
-  const [before, after] = versions;
-  const ofPorts = portsOf(before.configuration, after.configuration, renamed).flatMap(([earlier, later]) => {
-    if (earlier.listener === undefined || later.listener === undefined || later.listener.captures) return [];
-    const [left, right] = [fieldsOf(settingsOf(earlier)), fieldsOf(settingsOf(later))];
-    const names = Object.keys({ ...left, ...right }).filter((name) => !deepEqual(left[name], right[name]));
-    return names.map((name) => ({ gateway: later.listener?.proxy ?? "", name: name.replace(/Ms$/, "") }));
-  });
-  const ofGateways = [...Map.groupBy(ofPorts, ({ gateway }) => gateway)].map(([key, own]) => ({
-    ...placeOf(after, { kind: "Gateway", key }),
-    text: `settings differ that can affect any request: ${distinct(own.map(({ name }) => name)).join(", ")}`,
-  }));
-  const mtlsOf = ({ configuration: { store } }: Version, { kind, key }: Ref) => {
-    const spec = kind === "ServicePolicy" ? store.objects.ServicePolicy.get(key)?.spec : undefined;
-    return spec?.mtls && [spec.mtls, spec.targetRefs];
-  };
-  const ofPolicies = changed
-    .filter((ref) => !deepEqual(mtlsOf(before, ref), mtlsOf(after, ref)))
-    .map((ref) => ({ ...placeOf(after, ref), text: "its mTLS differs, which the nodes of the pods enforce" }));
-  const [earlier, later] = [before.configuration.ir.virtualHosts, after.configuration.ir.virtualHosts];
-  const ofReceivers = [...later.keys()]
-    .filter((key) => isReceivedTable(key) && earlier.get(key) && !deepEqual(earlier.get(key), later.get(key)))
-    .map((key) => ({
-      text: `the filters or callers of the port with mTLS ${key.split("|").at(-1)?.slice(0, -2)} differ`,
-    }));
-  return [...ofGateways, ...ofPolicies, ...ofReceivers];
-}
-
-/** Objects from which other tools generate manifests. */
-const generators = new Set(["Application", "ApplicationSet", "HelmRelease", "Kustomization", "HelmChart"]);
-
-/** What the answer takes for granted. With two versions, only the generators that differ are named. */
+/** What the answer takes for granted. With two versions, the generators that differ are gaps instead. */
 export function notesOn(version: Version, other?: Version): readonly string[] {
   const { assumed, manifests } = version;
   const names = [...assumed].filter((name) => !name.startsWith("ReferenceGrant ")).toSorted();
   const isSpecial = (name: string) => /^(Gateway|GatewayClass|ListenerSet|Namespace) /.test(name);
   const ofKind = (kind: string) =>
     names.filter((name) => name.startsWith(`${kind} `)).map((name) => name.slice(kind.length + 1));
-  const generatorsOf = (each: Version | undefined) =>
-    Map.groupBy(each?.manifests?.objects.filter(({ kind }) => generators.has(kind)) ?? [], (object) =>
-      nameOf(refOf(object)),
-    );
-  const [own, others] = [generatorsOf(version), generatorsOf(other)];
-  const unrendered = distinct([...own.keys(), ...others.keys()]).filter(
-    (name) =>
-      !deepEqual(
-        own.get(name)?.map(({ value }) => value),
-        others.get(name)?.map(({ value }) => value),
-      ),
-  );
+  const unrendered = other === undefined ? distinct(generatorsIn(version)) : [];
   const note = (items: readonly string[], say: (list: string) => string) =>
     items.length > 0 ? [say(listSome(items, 3))] : [];
   return [

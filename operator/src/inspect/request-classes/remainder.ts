@@ -1,0 +1,48 @@
+// Handlings describe the members of a rule that we know. Envoy's resources are built from nothing but the IR, so all other
+// members are compared as they are. A member that is added later thus counts as a difference until it is listed here.
+import type { Route, VirtualHost } from "../../core/ir/index.ts";
+import { fieldsOf, isFields } from "../../core/lib/index.ts";
+import { fingerprint } from "./fingerprint.ts";
+import { type Setting, setting } from "./handling.ts";
+
+/** The members that `plansOf` describes, that follow from these, or that only say where something comes from. */
+const described = {
+  host: "proxy routeTable host routes filterSettings rerouting modules",
+  route: "name origin match action requestHeaders responseHeaders cors overrides misorder",
+  action:
+    "kind status answer scheme host port path backends failing rewrite mirrors requestTimeoutMs backendTimeoutMs idleTimeoutMs retry inherited",
+  backend:
+    "cluster upgradeClusters members primaryLabel isMerged weight requestHeaders responseHeaders hostRewrite receiver",
+};
+
+/** An object without the members in `names`, which are separated by spaces. */
+export function omit(object: unknown, names: string): Readonly<Record<string, unknown>> {
+  const omitted = names.split(" ");
+  return Object.fromEntries(Object.entries(fieldsOf(object)).filter(([name]) => !omitted.includes(name)));
+}
+
+/** Whether a value has nothing but filters. Those are compared in the order in which a request passes them. */
+const hasOnlyFilters = (value: unknown): boolean =>
+  Array.isArray(value)
+    ? value.every(hasOnlyFilters)
+    : isFields(value)
+      ? ("filter" in value && "config" in value) || Object.values(value).every(hasOnlyFilters)
+      : value === undefined;
+
+/** The settings of a rule and its host that no other aspect of a handling has. */
+export function remainderOf(host: VirtualHost | undefined, route: Route): readonly Setting[] {
+  const { action } = route;
+  const parts = [
+    omit(host, described.host),
+    omit(route, described.route),
+    omit(action, described.action),
+    ...(action.kind === "forward" ? action.backends : []).map((backend) => omit(backend, described.backend)),
+    omit(action.kind === "forward" && action.rewrite, "host path"),
+    omit(action.kind === "forward" && action.retry, "attempts statusCodes backoffMs"),
+    omit(action.kind === "respond" && action.answer, "body"),
+  ];
+  const settings = parts
+    .flatMap(Object.entries)
+    .flatMap(([name, value]) => (hasOnlyFilters(value) ? [] : setting(name, fingerprint([name, value]))));
+  return [...new Map(settings.map((each) => [each.id, each])).values()];
+}

@@ -1,0 +1,48 @@
+// Names the settings that an edit changes, with their old and new values.
+import { deepEqual, fieldsOf, isFields } from "../../core/lib/index.ts";
+import type { Ref } from "../overview/index.ts";
+import type { Pair } from "../request-classes/index.ts";
+import { nameOf } from "./assumptions.ts";
+import type { Version } from "./versions.ts";
+
+type Edit = { readonly field: string; readonly values: Pair<unknown> };
+
+function editsIn(before: unknown, after: unknown, field: string): readonly Edit[] {
+  if (deepEqual(before, after)) return [];
+  if (Array.isArray(before) && Array.isArray(after) && before.length === after.length && before.some(isFields))
+    return before.flatMap((item, index) => editsIn(item, after[index], `${field}[${index}]`));
+  if (!isFields(before ?? {}) || !isFields(after ?? {})) return [{ field, values: [before, after] }];
+  const [left, right] = [fieldsOf(before), fieldsOf(after)];
+  const edits = Object.keys({ ...left, ...right }).flatMap((name) => editsIn(left[name], right[name], `${field}.${name}`));
+  return edits.length > 0 ? edits : [{ field, values: [before, after] }];
+}
+
+/** Fields with free text, or with the configuration of other programs. Users write passwords and tokens into these. */
+const mayBeSecret = /typedConfig|Config(?:Text)?\b|\bpatch\b|inlineCode|\b(?:env|body|args|command|value)\b/;
+
+/** Whether a text has a URL with a password or a query, which may be a token. */
+const hasCredential = (text: string): boolean => /:\/\/[^"/]*@|:\/\/[^"]*\?/.test(text);
+
+const maxLength = 100;
+
+function format({ field, values }: Edit): string {
+  const texts = values.map((value) => (value === undefined ? "none" : JSON.stringify(value)));
+  // Numbers and booleans are no passwords. Neither is the value of a path match.
+  const isPlain = values.every((value) => typeof value !== "string" && typeof value !== "object");
+  const names = [field, ...(texts.join().match(/"\w+":/g) ?? [])].join(" ").replaceAll(/path[. "]+:?\s*"?value/g, "");
+  if (!isPlain && (mayBeSecret.test(names) || texts.some(hasCredential))) return `${field} differs`;
+  const [before, after] = texts.map((text) => (text.length > maxLength ? `${text.slice(0, maxLength)}…` : text));
+  return before === after ? `${field} differs` : `${field}: ${before} -> ${after}`;
+}
+
+const maxEdits = 4;
+
+/** The changed settings of an object that both versions have. Of a Secret or ConfigMap, it says only that data differ. */
+export function describeEdits(versions: Pair<Version>, ref: Pick<Ref, "kind" | "key">): readonly string[] {
+  const [before, after] = versions.map(({ objects }) => objects.get(nameOf(ref))?.object);
+  if (before === undefined || after === undefined) return [];
+  if (ref.kind === "Secret" || ref.kind === "ConfigMap") return [`${nameOf(ref)} has other data`];
+  const edits = editsIn(fieldsOf(before)["spec"], fieldsOf(after)["spec"], "spec");
+  const more = edits.length > maxEdits ? [`has ${edits.length - maxEdits} more changed settings`] : [];
+  return [...edits.slice(0, maxEdits).map(format), ...more].map((text) => `${nameOf(ref)} ${text}`);
+}

@@ -1,0 +1,55 @@
+// A guard decides by what the filters before it have left of a request. So an edit can open a guard without touching it.
+import { filtersOnWay, type RequestFilter } from "../../core/ir/index.ts";
+import { headersOf, traitsOf } from "../../filters/index.ts";
+import { type Applied, describeFilter, type Entrance, type Handling, mapPair, type RequestClass } from "../request-classes/index.ts";
+import { distinct } from "./treatment.ts";
+
+const known = new WeakMap<object, ReadonlyMap<string, RequestFilter>>();
+
+/** The filters of a host, by their ids. */
+function filtersAt({ configuration, host }: Entrance): ReadonlyMap<string, RequestFilter> {
+  if (host === undefined) return new Map();
+  const all = () =>
+    host.routes.flatMap((route) =>
+      route.action.kind === "forward" ? route.action.backends.flatMap((each) => filtersOnWay(host, route, each)) : [],
+    );
+  const filters = known.get(host) ?? new Map(all().map((each) => [describeFilter(configuration, each).id, each]));
+  known.set(host, filters);
+  return filters;
+}
+
+function mayInfluence(filter: RequestFilter | undefined, guard: RequestFilter | undefined): boolean {
+  if (filter === undefined) return false;
+  const { writes = [], writesUnnamed, removesUnnamed } = headersOf(filter) ?? {};
+  const { writesMetadata, provides, changesAnyHeader } = traitsOf(filter);
+  const reads = (guard && headersOf(guard)?.reads) ?? (() => true);
+  return Boolean(writesUnnamed ?? removesUnnamed ?? writesMetadata ?? provides ?? changesAnyHeader) || writes.some(reads);
+}
+
+const waysOf = ({ shares }: Handling) => shares.flatMap(({ backend, filters }) => (backend ? [filters] : []));
+
+/** Whether the filters that both sides have run in another order. */
+export function isReordered({ handlings }: RequestClass): boolean {
+  const [before, after] = mapPair(handlings, (each) => distinct(waysOf(each)[0]?.map(({ id }) => id) ?? []));
+  return before.filter((id) => after.includes(id)).join() !== after.filter((id) => before.includes(id)).join();
+}
+
+/** Names each filter that runs before a guard on only one side, if it may change what that guard decides by. */
+export function changedInputs({ handlings, entrances }: RequestClass): readonly string[] {
+  const ways = mapPair(handlings, waysOf);
+  const ahead = (way: readonly Applied[], guard: Applied) => way.slice(0, way.findIndex(({ id }) => id === guard.id));
+  const remarks = ([0, 1] as const).flatMap((side) =>
+    ways[side].flatMap((way) =>
+      way.flatMap((guard) => {
+        const others = ways[side === 0 ? 1 : 0].filter((other) => other.some(({ id }) => id === guard.id));
+        if (!guard.isGuard || others.length === 0) return [];
+        const filterOf = ({ id }: Applied) => filtersAt(entrances[side]).get(id);
+        return ahead(way, guard)
+          .filter(({ id, isGuard }) => !isGuard && !others.some((other) => ahead(other, guard).some((each) => each.id === id)))
+          .filter((filter) => mayInfluence(filterOf(filter), filterOf(guard)))
+          .map(({ name }) => `${name} runs before ${guard.name}, and may change what that decides by`);
+      }),
+    ),
+  );
+  return distinct(remarks);
+}

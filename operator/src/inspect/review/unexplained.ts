@@ -1,0 +1,170 @@
+// "No request changes" needs a proof. The classes of requests explain the differences between rules. Every other
+// difference is a gap, unless it is listed here as one without effect on requests. So a new setting cannot be missed.
+import { gatewayOf, isReceivedTable } from "../../core/ir/index.ts";
+import { deepEqual, type Fields, fieldOf, type Table } from "../../core/lib/index.ts";
+import { isBackendKind } from "../../core/store/index.ts";
+import { type Ref, referencesOf } from "../overview/index.ts";
+import { type Configuration, type Entrance, mapPair, omit, type Pair, portsOf } from "../request-classes/index.ts";
+import { nameOf } from "./assumptions.ts";
+import { describeEdits } from "./edits.ts";
+import type { Gap } from "./results.ts";
+import { distinct, placeOf } from "./treatment.ts";
+import type { Version } from "./versions.ts";
+
+/** The members that the classes compare, that are only names, or that decide nothing about a request. */
+const explained = {
+  proxy: "namespace name uid generation className ports deployment clients hasAgent",
+  deployment:
+    "kind replicas autoscaling rollingUpdate disruption resources concurrency splitRouteTables drainSeconds minReadySeconds logLevel scheduling service",
+  listener: "proxy name port bind filterChains udp accessLog clients captures extensions awaits",
+  // The classes have the defaults, as the timeouts and retries of their rules.
+  clients: "routeDefaults",
+  chain: "name serverNames tls passthrough http tcp",
+  tls: "certificates clients parameters",
+  http: "routeTable observation tracing",
+  connections: "backends cluster failingWeight addressLists",
+  table: "proxy name discovery routeAttributes keyModuleFolder staysWhole http3Authority",
+};
+
+function settingsOfPort({ configuration, listener }: Entrance): Fields {
+  const proxy = configuration.ir.proxies.get(gatewayOf(listener?.proxy ?? ""));
+  return {
+    ...omit(proxy, explained.proxy),
+    ...omit(proxy?.deployment, explained.deployment),
+    "the Gateway's Service": proxy?.deployment.service,
+    ...omit(listener, explained.listener),
+    ...omit(listener?.clients, explained.clients),
+    ...omit(listener?.udp, explained.connections),
+  };
+}
+
+/** The settings of each filter chain, by what it serves. The classes show a chain that only one version has. */
+const settingsOfChains = ({ configuration: { ir }, listener }: Entrance): ReadonlyMap<string, Fields> =>
+  new Map(
+    (listener?.filterChains ?? []).flatMap((chain) => {
+      const { name, serverNames, tls, http, tcp } = chain;
+      const settings = {
+        ...omit(chain, explained.chain),
+        ...omit(tls, explained.tls),
+        "TLS parameters": tls?.parameters,
+        certificates: tls?.certificates.map((secret) => ir.secrets.get(secret)?.certificateChain),
+        ...omit(http, explained.http),
+        ...omit(ir.routeTables.get(http?.routeTable ?? ""), explained.table),
+        ...omit(tcp, explained.connections),
+      };
+      const hosts = listener?.captures ? [name] : serverNames.length > 0 ? serverNames : ["*"];
+      return hosts.map((host) => [[host, tls !== undefined, http !== undefined].join(), settings] as const);
+    }),
+  );
+
+const namesThatDiffer = ([left, right]: Pair<Fields>): readonly string[] =>
+  Object.keys({ ...left, ...right }).filter((name) => !deepEqual(left[name], right[name]));
+
+function differencesAt(port: Pair<Entrance>): readonly string[] {
+  if (port.some(({ listener }) => listener === undefined)) return [];
+  const [earlier, later] = mapPair(port, settingsOfChains);
+  const ofChains = [...later].flatMap(([host, own]) => namesThatDiffer([earlier.get(host) ?? own, own]));
+  return [...namesThatDiffer(mapPair(port, settingsOfPort)), ...ofChains].map((name) => name.replace(/Ms$/, ""));
+}
+
+/** A text with the edits of the objects that may be behind it. */
+const withEdits = (text: string, versions: Pair<Version>, refs: readonly Ref[]): string =>
+  [text, ...refs.slice(0, 2).flatMap((ref) => describeEdits(versions, ref))].join("; ");
+
+/** The changed objects among a Gateway, its class, and what these refer to. */
+function changedBehind({ objects }: Version, gateway: Ref, changed: readonly Ref[]): readonly Ref[] {
+  const withReferences = (ref: Ref) => [ref, ...referencesOf(ref, objects.get(nameOf(ref))?.object).map(({ to }) => to)];
+  const names = new Set(withReferences(gateway).flatMap(withReferences).map(nameOf));
+  return changed.filter((ref) => names.has(nameOf(ref)));
+}
+
+/** The changed settings of whole ports. They can affect any request, but the classes leave them out. */
+function ofPorts(versions: Pair<Version>, changed: readonly Ref[], renamed: ReadonlyMap<string, string>): readonly Gap[] {
+  const [before, after] = versions;
+  const found = portsOf(before.configuration, after.configuration, renamed).flatMap((port) => {
+    const { captures, proxy = "" } = port[1].listener ?? {};
+    return differencesAt(port).map((name) => ({ gateway: captures ? "" : proxy, name }));
+  });
+  return [...Map.groupBy(found, ({ gateway }) => gateway)].map(([key, own]) => {
+    const text = `settings differ that can affect any request: ${distinct(own.map(({ name }) => name)).join(", ")}`;
+    const gateway = { kind: "Gateway", key };
+    return key === ""
+      ? { text: withEdits(`in the mesh, ${text}`, versions, changed.filter(isOfClass)) }
+      : { ...placeOf(after, gateway), text: withEdits(text, versions, changedBehind(after, gateway, changed)) };
+  });
+}
+
+function ofMtls([before, after]: Pair<Version>, changed: readonly Ref[]): readonly Gap[] {
+  const mtlsOf = ({ configuration: { store } }: Version, { kind, key }: Ref) => {
+    const spec = kind === "ServicePolicy" ? store.objects.ServicePolicy.get(key)?.spec : undefined;
+    return spec?.mtls && [spec.mtls, spec.targetRefs];
+  };
+  const ofPolicies = changed
+    .filter((ref) => !deepEqual(mtlsOf(before, ref), mtlsOf(after, ref)))
+    .map((ref) => ({ ...placeOf(after, ref), text: "its mTLS differs, which the nodes of the pods enforce" }));
+  const [earlier, later] = [before.configuration.ir.virtualHosts, after.configuration.ir.virtualHosts];
+  const ofReceivers = [...later.keys()]
+    .filter((key) => isReceivedTable(key) && earlier.get(key) && !deepEqual(earlier.get(key), later.get(key)))
+    .map((key) => ({
+      text: `the filters or callers of the port with mTLS ${key.split("|").at(-1)?.slice(0, -2)} differ`,
+    }));
+  return [...ofPolicies, ...ofReceivers];
+}
+
+const isOfClass = ({ kind }: Ref): boolean => ["MeshConfig", "GatewayClass", "XMesh"].includes(kind);
+
+/** What translation orders beside Envoy's resources. `diff` fetches nothing, so it cannot see what these lead to. */
+const orders: Readonly<Record<string, (configuration: Configuration) => Table<unknown> | undefined>> = {
+  "how modules are fetched and admitted": ({ extensionPlans }) => extensionPlans,
+  "how the keys of providers are fetched": ({ providerOrders }) => providerOrders,
+  "which GeoIP databases are fetched": ({ databaseOrders }) => databaseOrders,
+};
+
+/** The settings of classes that do not reach Envoy. The classes show the edits of the filters and extensions themselves. */
+function ofClasses(versions: Pair<Version>, changed: readonly Ref[]): readonly Gap[] {
+  const causes = changed.filter((ref) => isOfClass(ref) || ref.kind === "Secret" || ref.kind === "ConfigMap");
+  const edited = new Set(changed.filter((ref) => !causes.includes(ref)).map(({ key }) => key));
+  const [first] = causes;
+  if (first === undefined) return [];
+  const [before, after] = mapPair(versions, ({ configuration }) => configuration);
+  const differing = Object.entries(orders).flatMap(([what, tableOf]) => {
+    const [earlier, later] = [tableOf(before), tableOf(after)];
+    const differs = (key: string) => !edited.has(key) && !deepEqual(earlier?.get(key) ?? later?.get(key), later?.get(key));
+    return [...(later?.keys() ?? [])].some(differs) ? what : [];
+  });
+  const [earlier, later] = [before, after].map(({ mesh }) =>
+    [...mesh.keys()].map((key) => [mesh.get(key)?.failureMode, fieldOf(mesh.get(key)?.config.spec, "mesh")]),
+  );
+  if (earlier?.length && later?.length && !deepEqual(earlier, later)) differing.push("how the mesh runs");
+  const text = `settings differ for ${differing.join(", and ")}`;
+  return differing.length === 0 ? [] : [{ ...placeOf(versions[1], first), text: withEdits(text, versions, causes) }];
+}
+
+/** The stand-ins of these kinds differ by their names, so a reference to another one changes a class or a port. */
+const isToldApart = (kind: string): boolean =>
+  isBackendKind(kind) || /^(Secret|ConfigMap|ClusterTrustBundle|HTTPFilter|Gateway|ListenerSet)$/.test(kind);
+
+/** The objects that begin or cease to refer to one that the input lacks, such as a MeshConfig. */
+function ofAssumed(versions: Pair<Version>, changed: readonly Ref[]): readonly Gap[] {
+  return changed.flatMap((ref) => {
+    const objects = mapPair(versions, (version) => version.objects.get(nameOf(ref))?.object);
+    const [before, after] = mapPair(objects, (object) =>
+      referencesOf(ref, object).flatMap(({ to }) => (isToldApart(to.kind) ? [] : nameOf(to))),
+    );
+    const unknown = [...new Set(before).symmetricDifference(new Set(after))].filter((name) => versions[1].assumed.has(name));
+    if (objects.includes(undefined) || unknown.length === 0) return [];
+    return { ...placeOf(versions[1], ref), text: `only one side refers to ${unknown.join(" or ")}, which the input lacks` };
+  });
+}
+
+/** The differences that no class of requests shows. `renamed` is as for `portsOf`. */
+export const unexplained = (
+  versions: Pair<Version>,
+  changed: readonly Ref[],
+  renamed: ReadonlyMap<string, string>,
+): readonly Gap[] => [
+  ...ofPorts(versions, changed, renamed),
+  ...ofMtls(versions, changed),
+  ...ofClasses(versions, changed),
+  ...ofAssumed(versions, changed),
+];
