@@ -12,8 +12,14 @@ const owned = "ownerReferences: [{apiVersion: v1, kind: Service, name: a}]";
 const controller = (name: string) => `{apiVersion: v1, kind: Service, name: ${name}, uid: ${name}, controller: true}`;
 
 const mistakes = {
-  "since Gateway API v1.7 this is cookie.name": object("HTTPRoute", "rules: [{sessionPersistence: {sessionName: a, cookie: {}}}]"),
-  "since Gateway API v1.7 this is cookie)": object("GRPCRoute", "rules: [{sessionPersistence: {cookieConfig: {}, cookie: {}}}]"),
+  "since Gateway API v1.7 this is cookie.name": object(
+    "HTTPRoute",
+    "rules: [{sessionPersistence: {sessionName: a, cookie: {}}}]",
+  ),
+  "since Gateway API v1.7 this is cookie)": object(
+    "GRPCRoute",
+    "rules: [{sessionPersistence: {cookieConfig: {}, cookie: {}}}]",
+  ),
   "run envsubst first": object("HTTPRoute", `hostnames: ["a.\${DOMAIN}"]`),
   "omit it to match all hosts": gateway('protocol: HTTP, hostname: "*"'),
   "protocol http is not supported; write HTTP": gateway("protocol: http"),

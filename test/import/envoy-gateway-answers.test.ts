@@ -149,14 +149,18 @@ describe("import from Envoy Gateway, of objects as the API server stores them", 
   it("drops no settings of a load balancer in silence", () => {
     assert.match(imported(proxy).report, /^web gatewayClassName: blocked, .*EnvoyProxy team-a\/private/m);
     assert.match(imported(classWith({}), proxy).report, /^private kind: decide/m);
-    const file = manifest("v1", "ConfigMap", "config", { data: { "envoy-gateway.yaml": "envoyProxy:\n  provider: {}" } });
+    const file = manifest("v1", "ConfigMap", "config", {
+      data: { "envoy-gateway.yaml": "envoyProxy:\n  provider: {}" },
+    });
     assert.match(imported(file).report, /^config envoyProxy: decide/m);
   });
 
   it("turns an empty passive health check into outlier detection, and names an empty keepalive", () => {
     const spec = { healthCheck: { passive: {} }, tcpKeepalive: {} };
     const { manifests, report } = imported(route("a"), policy("BackendTrafficPolicy", "a", spec));
-    assert.deepEqual(find(manifests, "outlierDetection"), [{ consecutiveErrors: 5, ejectionTime: "30s", maxEjectionPercent: 10 }]);
+    assert.deepEqual(find(manifests, "outlierDetection"), [
+      { consecutiveErrors: 5, ejectionTime: "30s", maxEjectionPercent: 10 },
+    ]);
     assert.match(report, /^a tcpKeepalive: differs/m);
   });
 
@@ -168,7 +172,11 @@ describe("import from Envoy Gateway, of objects as the API server stores them", 
   const http = (name: string) => ({ http: { backendRefs: [{ name, port: 80 }] } });
 
   it("lets the defaults of a route's policy win the merge", () => {
-    const asking = mergedFilters("SecurityPolicy", { extAuth: { failOpen: true, ...http("audit") } }, { extAuth: http("authz") });
+    const asking = mergedFilters(
+      "SecurityPolicy",
+      { extAuth: { failOpen: true, ...http("audit") } },
+      { extAuth: http("authz") },
+    );
     assert.deepEqual([asking.length, find(asking, "failureModeAllow")], [1, []]);
     const own = { authorization: { rules: [{ action: "Allow", principal: { clientCIDRs: ["10.0.0.0/8"] } }] } };
     assert.equal(mergedFilters("SecurityPolicy", { authorization: { defaultAction: "Allow" } }, own).length, 1);
@@ -176,7 +184,11 @@ describe("import from Envoy Gateway, of objects as the API server stores them", 
 
   it("resolves an inherited reference in the namespace of the policy that states it", () => {
     const listeners = [{ name: "http", port: 80, protocol: "HTTP", allowedRoutes: { namespaces: { from: "All" } } }];
-    const inShop = (object: object, more: object = {}) => ({ ...object, metadata: { name: "a", namespace: "shop" }, ...more });
+    const inShop = (object: object, more: object = {}) => ({
+      ...object,
+      metadata: { name: "a", namespace: "shop" },
+      ...more,
+    });
     const { filters } = imported(
       ofGatewayApi("Gateway", "web", { gatewayClassName: "eg", listeners }),
       inShop(route("a"), { spec: { parentRefs: [{ name: "web", namespace: "team-a" }], rules: [{}] } }),
@@ -203,16 +215,25 @@ describe("import from Envoy Gateway, of objects as the API server stores them", 
   it("gives the methods of a rule one count", () => {
     const matchesOf = (...methods: readonly object[]) => {
       const rules = [rule(3, { methods })];
-      const { filters } = imported(route("a"), policy("BackendTrafficPolicy", "a", { rateLimit: { local: { rules }, global: { rules } } }));
+      const { filters } = imported(
+        route("a"),
+        policy("BackendTrafficPolicy", "a", { rateLimit: { local: { rules }, global: { rules } } }),
+      );
       return [find(filters, "stringMatch"), find(filters, "expectMatch")];
     };
-    const both = (stringMatch: object, expects: boolean) => [[stringMatch, stringMatch], [expects, expects]];
+    const both = (stringMatch: object, expects: boolean) => [
+      [stringMatch, stringMatch],
+      [expects, expects],
+    ];
     assert.deepEqual(matchesOf({ value: "POST" }, { value: "PUT" }), both({ safeRegex: { regex: "POST|PUT" } }, true));
     assert.deepEqual(matchesOf({ value: "POST" }, { value: "GET", invert: true }), both({ exact: "GET" }, false));
   });
 
   it("enforces a local rule without selectors despite shadowMode", () => {
-    const { filters } = imported(route("a"), policy("BackendTrafficPolicy", "a", local({ ...rule(3), shadowMode: true })));
+    const { filters } = imported(
+      route("a"),
+      policy("BackendTrafficPolicy", "a", local({ ...rule(3), shadowMode: true })),
+    );
     assert.deepEqual(find(filters, "localRateLimit"), [{ requests: 3, per: "1m" }]);
   });
 
@@ -225,7 +246,10 @@ describe("import from Envoy Gateway, of objects as the API server stores them", 
       imported(policy("EnvoyPatchPolicy", "web", { targetRef: { kind: "Gateway", name: "web" }, jsonPatches }));
     const slashes = patch("path_with_escaped_slashes_action", "KEEP_UNCHANGED");
     const { manifests, states } = withPatches(slashes);
-    assert.deepEqual([find(manifests, "escapedSlashes"), states[0]], [["KeepUnchanged"], "EnvoyPatchPolicy team-a/web: ready"]);
+    assert.deepEqual(
+      [find(manifests, "escapedSlashes"), states[0]],
+      [["KeepUnchanged"], "EnvoyPatchPolicy team-a/web: ready"],
+    );
     assert.equal(withPatches(slashes, patch("http_filters/0", {})).states[0], "EnvoyPatchPolicy team-a/web: blocked");
   });
 

@@ -2,7 +2,14 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { deriveChanges } from "../../operator/src/inspect/request-classes/index.ts";
-import { type Diff, diff, diffAsMarkdown, diffAsText, fromInputs, translateVersions } from "../../operator/src/inspect/review/index.ts";
+import {
+  type Diff,
+  diff,
+  diffAsMarkdown,
+  diffAsText,
+  fromInputs,
+  translateVersions,
+} from "../../operator/src/inspect/review/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
 import {

@@ -21,8 +21,13 @@ const withoutEffect = [
 ];
 
 const object = (kind: keyof typeof schemas, name: string, content: Fields, namespace = "shop") => {
-  const group = /^(HTTPFilter|MeshConfig|ServicePolicy)$/.test(kind) ? "config.aether.io/v1" : "gateway.networking.k8s.io/v1";
-  const others: Fields = { TrafficExtension: "extensions.istio.io/v1alpha1", XBackendTrafficPolicy: "gateway.networking.x-k8s.io/v1alpha1" };
+  const group = /^(HTTPFilter|MeshConfig|ServicePolicy)$/.test(kind)
+    ? "config.aether.io/v1"
+    : "gateway.networking.k8s.io/v1";
+  const others: Fields = {
+    TrafficExtension: "extensions.istio.io/v1alpha1",
+    XBackendTrafficPolicy: "gateway.networking.x-k8s.io/v1alpha1",
+  };
   const apiVersion = /^(Secret|ConfigMap|Service)$/.test(kind) ? "v1" : (others[kind] ?? group);
   return { apiVersion, kind, metadata: { name, namespace }, ...content };
 };
@@ -30,11 +35,15 @@ const object = (kind: keyof typeof schemas, name: string, content: Fields, names
 /** Each Secret and ConfigMap has a twin with other data, whose name ends in 2. So has each entry. */
 const data = ["", "2"].flatMap((twin) => {
   const { certificate, privateKey } = makeCertificate({ dnsNames: ["shop.io"], authority: true });
-  const keys = (kid: string) => JSON.stringify({ keys: [{ ...createPublicKey(certificate).export({ format: "jwk" }), kid }] });
+  const keys = (kid: string) =>
+    JSON.stringify({ keys: [{ ...createPublicKey(certificate).export({ format: "jwk" }), kid }] });
   return [
     object("Secret", `values${twin}`, { stringData: { key: `first${twin}`, key2: `second${twin}` } }),
     object("Secret", `users${twin}`, { stringData: { ".htpasswd": `ada:{SHA}${hash("sha1", twin, "base64")}` } }),
-    object("Secret", `tls${twin}`, { type: "kubernetes.io/tls", stringData: { "tls.crt": certificate, "tls.key": privateKey } }),
+    object("Secret", `tls${twin}`, {
+      type: "kubernetes.io/tls",
+      stringData: { "tls.crt": certificate, "tls.key": privateKey },
+    }),
     object("ConfigMap", `keys${twin}`, { data: { keys: keys("a"), keys2: keys("b"), "ca.crt": certificate } }),
   ];
 });
@@ -48,14 +57,28 @@ function configuration(of: string, fields: Fields): readonly object[] {
   const isCredential = of === "HTTPFilter" && "backendCredential" in fields;
   const filters = of === "filter" ? [fields] : of === "HTTPFilter" && !isCredential ? [filterRef("own")] : [];
   const backendRefs = "requestRedirect" in fields ? [] : [{ name: "app", port: 80 }];
-  const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "own", namespace: options.rootNamespace };
+  const parametersRef = {
+    group: "config.aether.io",
+    kind: "MeshConfig",
+    name: "own",
+    namespace: options.rootNamespace,
+  };
   const listener = { name: "https", port: 443, protocol: "HTTPS", tls: { certificateRefs: [{ name: "tls" }] } };
   const allowed = typeof fields["filter"] === "string" ? { extensionFilters: { allowed: [fields["filter"]] } } : {};
   return [
-    object("MeshConfig", "own", { spec: own("MeshConfig", { trafficExtensions: { luaNamespaces: ["shop"] }, ...allowed }) }, options.rootNamespace),
+    object(
+      "MeshConfig",
+      "own",
+      { spec: own("MeshConfig", { trafficExtensions: { luaNamespaces: ["shop"] }, ...allowed }) },
+      options.rootNamespace,
+    ),
     object("GatewayClass", "own", { spec: { controllerName: options.controllerName, parametersRef } }),
-    object("Gateway", "web", { spec: own("Gateway", { gatewayClassName: "own", listeners: [own("listener", listener)] }) }),
-    object("HTTPRoute", "shop", { spec: { parentRefs: [{ name: "web" }], rules: [own("rule", { filters, backendRefs })] } }),
+    object("Gateway", "web", {
+      spec: own("Gateway", { gatewayClassName: "own", listeners: [own("listener", listener)] }),
+    }),
+    object("HTTPRoute", "shop", {
+      spec: { parentRefs: [{ name: "web" }], rules: [own("rule", { filters, backendRefs })] },
+    }),
     ...only("HTTPFilter", isCredential ? { targetRefs } : {}),
     ...only("ServicePolicy", { targetRefs }),
     ...only("XBackendTrafficPolicy", { targetRefs }),
@@ -81,8 +104,12 @@ async function features() {
     ...featuresOf("TrafficExtension", specOf("TrafficExtension"), /^target/),
     // The schemas do not say which objects these references need.
     fixed("listener", { tls: { certificateRefs: [{ name: "tls" }] } }),
-    fixed("Gateway", { tls: { frontend: { default: { validation: authorities } }, backend: { clientCertificateRef: { name: "tls" } } } }),
-    fixed("BackendTLSPolicy", { validation: { ...authorities, hostname: "app.io", subjectAltNames: [{ type: "Hostname", hostname: "a.io" }] } }),
+    fixed("Gateway", {
+      tls: { frontend: { default: { validation: authorities } }, backend: { clientCertificateRef: { name: "tls" } } },
+    }),
+    fixed("BackendTLSPolicy", {
+      validation: { ...authorities, hostname: "app.io", subjectAltNames: [{ type: "Hostname", hostname: "a.io" }] },
+    }),
   ];
 }
 
@@ -95,7 +122,8 @@ function* editsOf(value: unknown, other: unknown, field: string): Generator<Edit
     for (const edit of inner) yield { ...edit, value: [edit.value ?? [], ...value.slice(1)].flat() };
   } else if (isFields(value)) {
     for (const [name, item] of Object.entries(value))
-      for (const edit of editsOf(item, fieldsOf(other)[name], `${field}.${name}`)) yield { ...edit, value: { ...value, [name]: edit.value } };
+      for (const edit of editsOf(item, fieldsOf(other)[name], `${field}.${name}`))
+        yield { ...edit, value: { ...value, [name]: edit.value } };
   } else if (other !== undefined && other !== value) yield { field, value: other };
   else if (typeof value === "string") yield { field, value: /^\d+[a-zA-Z]+$/.test(value) ? `1${value}` : `${value}2` };
   else if (value !== undefined) yield { field, value: typeof value === "number" ? value + 1 : !value };
@@ -140,7 +168,9 @@ describe("diff, for an edit of a single field", function () {
       effective++;
       for (const versions of [whole, translateVersions(bare, options)])
         if (Object.keys(diff(versions, 1).counts).length === 0)
-          missed.add(`${field}${versions === whole ? "" : " without Secrets"}: ${JSON.stringify(fields)} to ${JSON.stringify(value)}`);
+          missed.add(
+            `${field}${versions === whole ? "" : " without Secrets"}: ${JSON.stringify(fields)} to ${JSON.stringify(value)}`,
+          );
     }
     if (process.env["FUZZ_RUNS"]) console.log(`${tried.size} edits, of which ${effective} change what Envoy is sent`);
     assert.deepEqual([...missed], []);

@@ -126,7 +126,11 @@ const fieldsOf = ({ properties = {} }: Schema = {}, except: RegExp) =>
   Object.entries(properties).filter(([field]) => !except.test(field));
 
 export const featuresOf = <Of extends string>(of: Of, schema: Schema | undefined, except: RegExp) =>
-  fieldsOf(schema, except).map(([name, own]) => ({ name, of, draw: (dice: Dice): Fields => ({ [name]: valueOf(own, name, dice) }) }));
+  fieldsOf(schema, except).map(([name, own]) => ({
+    name,
+    of,
+    draw: (dice: Dice): Fields => ({ [name]: valueOf(own, name, dice) }),
+  }));
 
 /** The filters that have no typed form, as their pages show them. */
 async function opaqueFilters(): Promise<readonly Feature[]> {

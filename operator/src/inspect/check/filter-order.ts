@@ -4,7 +4,8 @@ import type { ConditionOptions } from "./conditions.ts";
 import { orderHint } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
-const classHint = "write the filters in the order in which they run; if your class has the fixed order, add it to the files";
+const classHint =
+  "write the filters in the order in which they run; if your class has the fixed order, add it to the files";
 
 export function tellFilterOrder(translated: Translated, { reporter, mayBeAsWritten }: ConditionOptions): void {
   const { attachments, rules, classFilters, ir } = translated;

@@ -4,7 +4,16 @@ import type { Ref } from "../overview/index.ts";
 import type { Backend } from "./backends.ts";
 import type { Effect, Filter } from "./filters.ts";
 
-export const aspects = ["status", "backends", "guards", "rewrites", "timeouts", "filters", "order", "remainder"] as const;
+export const aspects = [
+  "status",
+  "backends",
+  "guards",
+  "rewrites",
+  "timeouts",
+  "filters",
+  "order",
+  "remainder",
+] as const;
 export type Aspect = (typeof aspects)[number];
 
 /** A setting for people (`text`), and for comparison (`id`). */

@@ -108,7 +108,10 @@ function outcomesOfRule(
   const route = isRejected ? failing : stated;
   const { rule, reason } = ruleOf(entrance, refOf(origin), name);
   const remainder = isStandIn(route.action) ? [] : remainderOf(entrance.host, route);
-  const own = plansOf(entrance, route, reason, isAdded).map((plan) => ({ ...plan, settings: { ...plan.settings, remainder } }));
+  const own = plansOf(entrance, route, reason, isAdded).map((plan) => ({
+    ...plan,
+    settings: { ...plan.settings, remainder },
+  }));
   const outcomes = (plans: Parameters<typeof outcomesOf>[1] = own) => outcomesOf(rule, plans, when, space);
   return isStandIn(route.action) ? outcomes() : withPreflights(entrance, route, outcomes);
 }

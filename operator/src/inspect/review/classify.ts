@@ -83,7 +83,9 @@ export function createClassifier(before: Configuration): (of: RequestClass) => V
       ...(isAdded || isRemoved ? [] : changedPrograms(handlings)),
       ...(isUnusual ? [] : policiesBeforeRewrite(of)),
       ...changedInputs(of),
-      ...(aspects.includes("order") || isReordered(of) ? ["the filters run in another order, which may or may not matter"] : []),
+      ...(aspects.includes("order") || isReordered(of)
+        ? ["the filters run in another order, which may or may not matter"]
+        : []),
       ...(aspects.includes("remainder") ? ["the rules differ in a setting whose effect diff does not know"] : []),
       ...[whyRerouted(of) ?? []].flat().map((cause) => `${cause}, so other requests for this host may change too`),
     ];

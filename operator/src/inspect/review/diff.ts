@@ -59,7 +59,9 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
   const chosen = new Set(inTurns(sorted, rankOf).slice(0, maxClasses));
   const changes = sorted
     .filter((each) => chosen.has(each))
-    .map((each) => withEdits({ ...describe(each), causes: findCauses(each.of), ...(isMinor(each) && { isMinor: true }) }, versions));
+    .map((each) =>
+      withEdits({ ...describe(each), causes: findCauses(each.of), ...(isMinor(each) && { isMinor: true }) }, versions),
+    );
   const rest = sorted.filter((each) => !chosen.has(each));
   const major = rest.filter((each) => !isMinor(each));
   const unseen = new Map(

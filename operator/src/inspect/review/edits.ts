@@ -13,7 +13,9 @@ function editsIn(before: unknown, after: unknown, field: string): readonly Edit[
     return before.flatMap((item, index) => editsIn(item, after[index], `${field}[${index}]`));
   if (!isFields(before ?? {}) || !isFields(after ?? {})) return [{ field, values: [before, after] }];
   const [left, right] = [fieldsOf(before), fieldsOf(after)];
-  const edits = Object.keys({ ...left, ...right }).flatMap((name) => editsIn(left[name], right[name], `${field}.${name}`));
+  const edits = Object.keys({ ...left, ...right }).flatMap((name) =>
+    editsIn(left[name], right[name], `${field}.${name}`),
+  );
   return edits.length > 0 ? edits : [{ field, values: [before, after] }];
 }
 

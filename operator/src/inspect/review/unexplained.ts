@@ -73,13 +73,20 @@ const withEdits = (text: string, versions: Pair<Version>, refs: readonly Ref[]):
 
 /** The changed objects among a Gateway, its class, and what these refer to. */
 function changedBehind({ objects }: Version, gateway: Ref, changed: readonly Ref[]): readonly Ref[] {
-  const withReferences = (ref: Ref) => [ref, ...referencesOf(ref, objects.get(nameOf(ref))?.object).map(({ to }) => to)];
+  const withReferences = (ref: Ref) => [
+    ref,
+    ...referencesOf(ref, objects.get(nameOf(ref))?.object).map(({ to }) => to),
+  ];
   const names = new Set(withReferences(gateway).flatMap(withReferences).map(nameOf));
   return changed.filter((ref) => names.has(nameOf(ref)));
 }
 
 /** The changed settings of whole ports. They can affect any request, but the classes leave them out. */
-function ofPorts(versions: Pair<Version>, changed: readonly Ref[], renamed: ReadonlyMap<string, string>): readonly Gap[] {
+function ofPorts(
+  versions: Pair<Version>,
+  changed: readonly Ref[],
+  renamed: ReadonlyMap<string, string>,
+): readonly Gap[] {
   const [before, after] = versions;
   const found = portsOf(before.configuration, after.configuration, renamed).flatMap((port) => {
     const { captures, proxy = "" } = port[1].listener ?? {};
@@ -129,7 +136,8 @@ function ofClasses(versions: Pair<Version>, changed: readonly Ref[]): readonly G
   const [before, after] = mapPair(versions, ({ configuration }) => configuration);
   const differing = Object.entries(orders).flatMap(([what, tableOf]) => {
     const [earlier, later] = [tableOf(before), tableOf(after)];
-    const differs = (key: string) => !edited.has(key) && !deepEqual(earlier?.get(key) ?? later?.get(key), later?.get(key));
+    const differs = (key: string) =>
+      !edited.has(key) && !deepEqual(earlier?.get(key) ?? later?.get(key), later?.get(key));
     return [...(later?.keys() ?? [])].some(differs) ? what : [];
   });
   const [earlier, later] = [before, after].map(({ mesh }) =>
@@ -151,9 +159,14 @@ function ofAssumed(versions: Pair<Version>, changed: readonly Ref[]): readonly G
     const [before, after] = mapPair(objects, (object) =>
       referencesOf(ref, object).flatMap(({ to }) => (isToldApart(to.kind) ? [] : nameOf(to))),
     );
-    const unknown = [...new Set(before).symmetricDifference(new Set(after))].filter((name) => versions[1].assumed.has(name));
+    const unknown = [...new Set(before).symmetricDifference(new Set(after))].filter((name) =>
+      versions[1].assumed.has(name),
+    );
     if (objects.includes(undefined) || unknown.length === 0) return [];
-    return { ...placeOf(versions[1], ref), text: `only one side refers to ${unknown.join(" or ")}, which the input lacks` };
+    return {
+      ...placeOf(versions[1], ref),
+      text: `only one side refers to ${unknown.join(" or ")}, which the input lacks`,
+    };
   });
 }
 

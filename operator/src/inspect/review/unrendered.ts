@@ -26,7 +26,10 @@ function withValues({ manifests }: Version): ReadonlyMap<string, readonly Writte
   const named = new Set(
     objects
       .filter(({ kind }) => generators.test(kind))
-      .flatMap(({ value: { spec } }) => [fieldOf(spec, "valuesFrom"), fieldOf(fieldOf(spec, "postBuild"), "substituteFrom")])
+      .flatMap(({ value: { spec } }) => [
+        fieldOf(spec, "valuesFrom"),
+        fieldOf(fieldOf(spec, "postBuild"), "substituteFrom"),
+      ])
       .flatMap(listOf)
       .map((ref) => `${textOf(fieldOf(ref, "kind"))} ${textOf(fieldOf(ref, "name"))}`),
   );
@@ -56,23 +59,34 @@ function ofObjects(versions: Pair<Version>): readonly Gap[] {
 /** The files of folders with a chart or a kustomization that gave no object, such as values and patches, by their content. */
 function sourcesOf({ manifests }: Version): ReadonlyMap<string, string> {
   const { inputs = [], objects = [] } = manifests ?? {};
-  const roots = inputs.flatMap(({ name }) => (/^(Chart|kustomization)\.ya?ml$/.test(basename(name)) ? dirname(name) + sep : []));
+  const roots = inputs.flatMap(({ name }) =>
+    /^(Chart|kustomization)\.ya?ml$/.test(basename(name)) ? dirname(name) + sep : [],
+  );
   const read = new Set(objects.map(({ document }) => document.file));
-  const isSource = (name: string) => !read.has(name) && roots.some((root) => root === `.${sep}` || name.startsWith(root));
+  const isSource = (name: string) =>
+    !read.has(name) && roots.some((root) => root === `.${sep}` || name.startsWith(root));
   return new Map(
-    inputs.flatMap((input) => ("bytes" in input && isSource(input.name) ? [[hash("sha256", input.bytes), input.name] as const] : [])),
+    inputs.flatMap((input) =>
+      "bytes" in input && isSource(input.name) ? [[hash("sha256", input.bytes), input.name] as const] : [],
+    ),
   );
 }
 
 /** `known` are the gaps that may already name a file. */
 export function unrenderedEdits(versions: Pair<Version>, known: readonly Gap[]): readonly Gap[] {
   const [before, after] = mapPair(versions, sourcesOf);
-  const onlyIn = (own: typeof before, other: typeof before) => [...own].flatMap(([content, name]) => (other.has(content) ? [] : name));
+  const onlyIn = (own: typeof before, other: typeof before) =>
+    [...own].flatMap(([content, name]) => (other.has(content) ? [] : name));
   const added = onlyIn(after, before);
-  const files = [...added, ...onlyIn(before, after).filter((name) => !added.some((each) => basename(each) === basename(name)))];
+  const files = [
+    ...added,
+    ...onlyIn(before, after).filter((name) => !added.some((each) => basename(each) === basename(name))),
+  ];
   const text = "this file of a chart or kustomization differs: compare the rendered manifests";
   return [
     ...ofObjects(versions),
-    ...files.flatMap((file) => (known.some(({ place }) => place?.startsWith(`${file}:`)) ? [] : { place: `${file}:1`, text })),
+    ...files.flatMap((file) =>
+      known.some(({ place }) => place?.startsWith(`${file}:`)) ? [] : { place: `${file}:1`, text },
+    ),
   ];
 }

@@ -8,14 +8,21 @@ const targetRefs = [{ group: "", kind: "Service", name: "app" }];
 const holders = [
   ["HTTPRoute", "gateway.networking.k8s.io/v1", (sessionPersistence: object) => ({ rules: [{ sessionPersistence }] })],
   ["GRPCRoute", "gateway.networking.k8s.io/v1", (sessionPersistence: object) => ({ rules: [{ sessionPersistence }] })],
-  ["XBackendTrafficPolicy", "gateway.networking.x-k8s.io/v1alpha1", (sessionPersistence: object) => ({ targetRefs, sessionPersistence })],
+  [
+    "XBackendTrafficPolicy",
+    "gateway.networking.x-k8s.io/v1alpha1",
+    (sessionPersistence: object) => ({ targetRefs, sessionPersistence }),
+  ],
 ] as const;
 const sessions = [
   [
     { sessionName: "basket", absoluteTimeout: "1h", cookieConfig: { lifetimeType: "Permanent" } },
     { absoluteTimeout: "1h", cookie: { name: "basket", lifetimeType: "Permanent" } },
   ],
-  [{ type: "Header", sessionName: "X-Basket" }, { type: "Header", header: { name: "X-Basket" } }],
+  [
+    { type: "Header", sessionName: "X-Basket" },
+    { type: "Header", header: { name: "X-Basket" } },
+  ],
 ] as const;
 
 describe("sessions in the form of Gateway API v1.6", () => {

@@ -19,8 +19,10 @@ export function withCurrentFields(
     const { sessionName: name, cookieConfig, ...others } = session;
     const carrier = others["type"] === "Header" ? "header" : "cookie";
     if ((name ?? cookieConfig) === undefined || (cookieConfig !== undefined && !isFields(cookieConfig))) return holder;
-    if (name !== undefined) former.push({ path: [...at, "sessionPersistence", "sessionName"], current: `${carrier}.name` });
-    if (cookieConfig !== undefined) former.push({ path: [...at, "sessionPersistence", "cookieConfig"], current: "cookie" });
+    if (name !== undefined)
+      former.push({ path: [...at, "sessionPersistence", "sessionName"], current: `${carrier}.name` });
+    if (cookieConfig !== undefined)
+      former.push({ path: [...at, "sessionPersistence", "cookieConfig"], current: "cookie" });
     const own = { ...(carrier === "cookie" && cookieConfig), ...(name !== undefined && { name }) };
     return { ...fieldsOf(holder), sessionPersistence: { ...others, [carrier]: own } };
   }

@@ -40,7 +40,8 @@ export function proxiesOf(conversion: Conversion, gateway: SourceObject): readon
     const [unnamed] = unnamedProxies(conversion);
     const lack = `GatewayClass ${className.text} is not in the input`;
     if (unnamed === undefined) notes.add(className.subject, "differs", `${lack}, so no EnvoyProxy of it applies`);
-    else verdicts.refuse(className, `${lack}; it may name ${describe(unnamed)}, which may keep the load balancer private`);
+    else
+      verdicts.refuse(className, `${lack}; it may name ${describe(unnamed)}, which may keep the load balancer private`);
   }
   return [find(known && specOf(known).at("parametersRef"), className) ?? [], own ?? []].flat();
 }

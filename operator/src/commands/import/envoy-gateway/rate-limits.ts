@@ -57,13 +57,19 @@ function pathMatcher(path: Field): object {
 /** The methods of a rule are alternatives that share one count, so they become one match. */
 function methodMatch(methods: readonly Field[]) {
   const namesOf = (isInverted: boolean) =>
-    new Set(methods.filter((each) => each.at("invert").isTrue === isInverted).map((each) => each.at("value").text ?? ""));
+    new Set(
+      methods.filter((each) => each.at("invert").isTrue === isInverted).map((each) => each.at("value").text ?? ""),
+    );
   const [wanted, unwanted] = [namesOf(false), namesOf(true)];
   const isAny = unwanted.size > 1 || !wanted.isDisjointFrom(unwanted);
   const [first, ...others] = unwanted.size > 0 ? unwanted : wanted;
   const regex = isAny ? ".+" : [...wanted].map(escapeRegex).join("|");
   const stringMatch = isAny || others.length > 0 ? { safeRegex: { regex } } : { exact: first };
-  return { descriptorValue: "match", expectMatch: isAny || unwanted.size === 0, headers: [{ name: ":method", stringMatch }] };
+  return {
+    descriptorValue: "match",
+    expectMatch: isAny || unwanted.size === 0,
+    headers: [{ name: ":method", stringMatch }],
+  };
 }
 
 /** The actions of a rule, each with its entry in the descriptor. An entry without a value has a count for each value. */
@@ -138,9 +144,7 @@ function localLimits(field: Field): readonly Filter[] {
   if (only !== undefined && others.length === 0) return [filterOf(field, "local-limit", { localRateLimit: only })];
   // The rule without selectors counts only the requests that match no other rule.
   const usual = rules.find((rule) => !hasSelectors(rule));
-  const descriptors = rules.flatMap((rule) =>
-    rule === usual ? [] : { rule, ...descriptorOf(rule) },
-  );
+  const descriptors = rules.flatMap((rule) => (rule === usual ? [] : { rule, ...descriptorOf(rule) }));
   const config = {
     statPrefix: "imported",
     tokenBucket: usual ? bucketOf(usual) : { maxTokens: 2 ** 32 - 1, tokensPerFill: 2 ** 32 - 1, fillInterval: "1s" },

@@ -59,7 +59,11 @@ const openQuestion = ({ verdict, question }: Entry): readonly string[] =>
     ? []
     : [`${question.id}: ${Object.keys(question.choices).join(" | ")}`];
 
-function stateSection(unit: string, hosts: readonly { readonly host: string; readonly state: ObjectState }[], notes: readonly Entry[]): Section {
+function stateSection(
+  unit: string,
+  hosts: readonly { readonly host: string; readonly state: ObjectState }[],
+  notes: readonly Entry[],
+): Section {
   const count = (wanted: ObjectState) => hosts.filter(({ state }) => state === wanted).length;
   const [ready, differing, open, blocked] = [count("ready"), count("differs"), count("decide"), count("blocked")];
   const byHost = Map.groupBy(

@@ -1,7 +1,14 @@
 // A guard decides by what the filters before it have left of a request. So an edit can open a guard without touching it.
 import { filtersOnWay, type RequestFilter } from "../../core/ir/index.ts";
 import { headersOf, traitsOf } from "../../filters/index.ts";
-import { type Applied, describeFilter, type Entrance, type Handling, mapPair, type RequestClass } from "../request-classes/index.ts";
+import {
+  type Applied,
+  describeFilter,
+  type Entrance,
+  type Handling,
+  mapPair,
+  type RequestClass,
+} from "../request-classes/index.ts";
 import { distinct } from "./treatment.ts";
 
 const known = new WeakMap<object, ReadonlyMap<string, RequestFilter>>();
@@ -23,7 +30,9 @@ function mayInfluence(filter: RequestFilter | undefined, guard: RequestFilter | 
   const { writes = [], writesUnnamed, removesUnnamed } = headersOf(filter) ?? {};
   const { writesMetadata, provides, changesAnyHeader } = traitsOf(filter);
   const reads = (guard && headersOf(guard)?.reads) ?? (() => true);
-  return Boolean(writesUnnamed ?? removesUnnamed ?? writesMetadata ?? provides ?? changesAnyHeader) || writes.some(reads);
+  return (
+    Boolean(writesUnnamed ?? removesUnnamed ?? writesMetadata ?? provides ?? changesAnyHeader) || writes.some(reads)
+  );
 }
 
 const waysOf = ({ shares }: Handling) => shares.flatMap(({ backend, filters }) => (backend ? [filters] : []));
@@ -37,7 +46,11 @@ export function isReordered({ handlings }: RequestClass): boolean {
 /** Names each filter that runs before a guard on only one side, if it may change what that guard decides by. */
 export function changedInputs({ handlings, entrances }: RequestClass): readonly string[] {
   const ways = mapPair(handlings, waysOf);
-  const ahead = (way: readonly Applied[], guard: Applied) => way.slice(0, way.findIndex(({ id }) => id === guard.id));
+  const ahead = (way: readonly Applied[], guard: Applied) =>
+    way.slice(
+      0,
+      way.findIndex(({ id }) => id === guard.id),
+    );
   const remarks = ([0, 1] as const).flatMap((side) =>
     ways[side].flatMap((way) =>
       way.flatMap((guard) => {
@@ -45,7 +58,10 @@ export function changedInputs({ handlings, entrances }: RequestClass): readonly 
         if (!guard.isGuard || others.length === 0) return [];
         const filterOf = ({ id }: Applied) => filtersAt(entrances[side]).get(id);
         return ahead(way, guard)
-          .filter(({ id, isGuard }) => !isGuard && !others.some((other) => ahead(other, guard).some((each) => each.id === id)))
+          .filter(
+            ({ id, isGuard }) =>
+              !isGuard && !others.some((other) => ahead(other, guard).some((each) => each.id === id)),
+          )
           .filter((filter) => mayInfluence(filterOf(filter), filterOf(guard)))
           .map(({ name }) => `${name} runs before ${guard.name}, and may change what that decides by`);
       }),
