@@ -502,6 +502,26 @@ describe("diff", () => {
     assert.deepEqual(diffOf(site(rule("/")), spaced).counts, { backends: 1 });
   });
 
+  it("decides nested prefixes, and says that only paths with parameters change", () => {
+    const version = (...paths: readonly string[]) =>
+      filter("refuse", { directResponse: { status: 401 } }) +
+      site(...paths.flatMap((value) => [rule({ path: { value }, ...withHeader("a") }), rule(value, "", ["refuse"])]));
+    const { changes } = diffOf(version("/api/v1/index"), version("/api/v1/index", "/api/v1/index/stats"));
+    assert.deepEqual(
+      changes.filter(
+        ({ kinds, when, except }) =>
+          kinds.includes("cannot-say") || !when.includes('path with ";"') || except.includes(""),
+      ),
+      [],
+    );
+  });
+
+  it("reports a removed listener without routes once", () => {
+    const version = (...names: readonly string[]) =>
+      gatewayWith(names.map((name) => listener("HTTPS", 443, { name, hostname: `${name}.io` }))) + plain;
+    assert.deepEqual(linesOf(diffOf(version("shop", "a", "b"), version("shop", "a"))), ["https://b.io/: status"]);
+  });
+
   it("names an address that only one of two policies admits", () => {
     const [change] = diffOf(guardedBy(allowing("10.0.0.0/8")), guardedBy(allowing("10.0.0.0/8", "fd00::/8"))).changes;
     assert.deepEqual([change?.kinds, change?.from], [["guards"], "fd00::1"]);

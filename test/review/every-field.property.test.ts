@@ -17,7 +17,7 @@ import { options } from "./support/versions.ts";
 const withoutEffect = [
   /^MeshConfig\.telemetry\b/,
   /^MeshConfig\.proxy\.splitRouteTables\b/,
-  /^(?:listener|rule)\.name$/,
+  /^(?:listener|rule|HTTPFilter\.rbac\.policies)\.name$/,
 ];
 
 const object = (kind: keyof typeof schemas, name: string, content: Fields, namespace = "shop") => {
@@ -91,7 +91,7 @@ function configuration(of: string, fields: Fields): readonly object[] {
 }
 
 const authorities = { caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "keys" }] };
-const fixed = (of: string, fields: Fields) => ({ of, draw: () => fields });
+const fixed = (of: string, fields: Fields) => ({ of, name: "", draw: () => fields });
 
 async function features() {
   const specOf = (kind: keyof typeof schemas) => schemas[kind].properties?.["spec"];
@@ -140,12 +140,13 @@ describe("diff, for an edit of a single field", function () {
 
   it("reports each one that changes what Envoy is sent, with and without the Secrets among the files", async () => {
     const { numRuns, seed } = fuzzSettings(40);
-    const random = randomFrom(seed);
-    const dice = diceOf(random);
-    const drawn = (await features()).flatMap(({ of, draw }) =>
-      Array.from({ length: Math.ceil(numRuns / 300) }).flatMap(() => {
+    // Each feature has its own random numbers, so that a new one leaves the edits of the others as they are.
+    const numberOf = (name: string) => hash("sha256", `${seed} ${name}`, "buffer").readUInt32BE() >>> 1;
+    const drawn = (await features()).flatMap(({ of, name, draw }) =>
+      Array.from({ length: Math.ceil(numRuns / 300) }).flatMap((_, round) => {
+        const dice = diceOf(randomFrom(numberOf(`${of} ${name} ${round}`)));
         const fields = draw(dice);
-        return [...editsOf(fields, draw(dice), of)].map((edit) => ({ of, fields, ...edit, rank: random() }));
+        return [...editsOf(fields, draw(dice), of)].map((edit) => ({ of, fields, ...edit, rank: numberOf(edit.field) }));
       }),
     );
     // A reference to another object is the edit that is most easily missed, so a third of the edits are of this kind.
@@ -159,6 +160,8 @@ describe("diff, for an edit of a single field", function () {
     for (const { of, fields, field, value } of [...names.slice(0, numRuns / 3), ...others]) {
       if (tried.size >= numRuns) break;
       if (tried.has(field) || withoutEffect.some((pattern) => pattern.test(field.replace(/-$/, "")))) continue;
+      // A policy in the mode AUDIT only writes to the log.
+      if ([fields, value].every((each) => JSON.stringify(each).includes('"AUDIT"'))) continue;
       const bare = [sourceOf(configuration(of, fields)), sourceOf(configuration(of, fieldsOf(value)))] as const;
       if (bare.some(({ manifests }) => manifests?.findings.some(({ severity }) => severity === "error"))) continue;
       tried.add(field);
@@ -172,7 +175,6 @@ describe("diff, for an edit of a single field", function () {
             `${field}${versions === whole ? "" : " without Secrets"}: ${JSON.stringify(fields)} to ${JSON.stringify(value)}`,
           );
     }
-    if (process.env["FUZZ_RUNS"]) console.log(`${tried.size} edits, of which ${effective} change what Envoy is sent`);
     assert.deepEqual([...missed], []);
     assert.ok(effective > tried.size / 4, `only ${effective} of ${tried.size} edits have an effect`);
   });

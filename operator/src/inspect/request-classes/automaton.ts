@@ -119,11 +119,12 @@ function search(wanted: readonly string[], unwanted: readonly string[], alphabet
   const first = all.map(({ start }, index): Run => ({ index, state: start }));
   const queue = [{ text: "", runs: first }];
   const seen = new Set<string>();
+  const acceptsAll = createFinalTest(characters);
   for (const { text, runs } of queue) {
     if (runs.every(({ index, state }) => state.accepts === index < wanted.length)) return text;
     for (const character of characters) {
       const next = advance(runs, character.charCodeAt(0), wanted.length);
-      if (next === undefined) continue;
+      if (next === undefined || next.some(({ index, state }) => index >= wanted.length && acceptsAll(state))) continue;
       const key = next.map(({ index, state }) => `${index}:${state.id}`).join();
       if (!seen.has(key)) queue.push({ text: text + character, runs: next });
       seen.add(key);
@@ -131,6 +132,26 @@ function search(wanted: readonly string[], unwanted: readonly string[], alphabet
     if (seen.size > maxStates) throw new CannotSay("regular expressions that are too complex to compare");
   }
   return undefined;
+}
+
+/** Returns a test of whether a state accepts however the text goes on. No text that leads there can miss its expression. */
+function createFinalTest(characters: readonly string[]): (state: State) => boolean {
+  const known = new Map<State, boolean>();
+  function isFinal(first: State): boolean {
+    const reached = new Set([first]);
+    for (const state of reached)
+      for (const character of known.get(state) ? [] : characters) {
+        const next = state.after(character.charCodeAt(0));
+        if (!next?.accepts || known.get(next) === false || reached.size > maxStates) return false;
+        reached.add(next);
+      }
+    for (const state of reached) known.set(state, true);
+    return true;
+  }
+  return (state) => {
+    if (!known.has(state)) known.set(state, state.accepts && isFinal(state));
+    return known.get(state) === true;
+  };
 }
 
 /** Drops the runs that can no longer match. Undefined if one of the first `required` is among them. */

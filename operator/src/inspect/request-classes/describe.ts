@@ -62,6 +62,7 @@ export function describeRequests(of: RequestClass | Undecided): Requests {
   ];
   if (!isHttp(of)) return { url: origin, when: ofSite, except: [] };
   const others = wanted.filter((part) => part !== path && mayHold(all([path, not(part)]), space));
+  const hasParameters = of.kind === "class" && of.isUnusual && of.sample.get("path")?.[0]?.includes(";");
   const known = new Set(wanted.map(keyOf));
   const unwanted = parts.flatMap((part) => (part.kind === "not" ? operandsOf("any", part.of) : []));
   return {
@@ -69,6 +70,7 @@ export function describeRequests(of: RequestClass | Undecided): Requests {
     pathType: path.by === "exact" ? "Exact" : path.by === "regex" ? "RegularExpression" : "PathPrefix",
     when: [
       ...ofSite,
+      ...(hasParameters && !path.value.includes(";") ? ['path with ";"'] : []),
       ...others.filter((part) => !isOneHost || part.kind !== "test" || part.on !== "host").map(describe),
     ],
     except: listExceptions(all(wanted), unwanted, known, space),
@@ -84,7 +86,9 @@ function listExceptions(
 ): readonly string[] {
   const listed: Condition[] = [];
   // Envoy tries the narrow routes first, so the wide ones are at the end.
-  const widestFirst = unwanted.toReversed();
+  const isNew = (part: Condition) => !known.has(keyOf(part)) && keyOf(part) !== keyOf(everyPath);
+  // A class of unusual paths has the match of a rule that takes the usual ones. That rule is no exception.
+  const widestFirst = unwanted.filter((each) => operandsOf("all", each).some(isNew)).toReversed();
   for (const [index, each] of widestFirst.entries()) {
     if (!mayHold(all([wanted, each, ...listed.map(not)]), space)) continue;
     if (listed.length === maxExceptions) return [...texts(), `up to ${widestFirst.length - index} more`];
@@ -93,7 +97,6 @@ function listExceptions(
   return texts();
 
   function texts(): readonly string[] {
-    const isNew = (part: Condition) => !known.has(keyOf(part)) && keyOf(part) !== keyOf(everyPath);
     return listed.map((each) => describe(all(operandsOf("all", each).filter(isNew)))).toSorted();
   }
 }

@@ -1,15 +1,10 @@
 // A guard decides by what the filters before it have left of a request. So an edit can open a guard without touching it.
 import { filtersOnWay, type RequestFilter } from "../../core/ir/index.ts";
 import { headersOf, traitsOf } from "../../filters/index.ts";
-import {
-  type Applied,
-  describeFilter,
-  type Entrance,
-  type Handling,
-  mapPair,
-  type RequestClass,
-} from "../request-classes/index.ts";
-import { distinct } from "./treatment.ts";
+import type { RequestClass } from "./derive.ts";
+import { describeFilter } from "./filters.ts";
+import type { Applied, Handling } from "./handling.ts";
+import { type Entrance, mapPair } from "./sites.ts";
 
 const known = new WeakMap<object, ReadonlyMap<string, RequestFilter>>();
 
@@ -38,13 +33,16 @@ function mayInfluence(filter: RequestFilter | undefined, guard: RequestFilter | 
 const waysOf = ({ shares }: Handling) => shares.flatMap(({ backend, filters }) => (backend ? [filters] : []));
 
 /** Whether the filters that both sides have run in another order. */
-export function isReordered({ handlings }: RequestClass): boolean {
-  const [before, after] = mapPair(handlings, (each) => distinct(waysOf(each)[0]?.map(({ id }) => id) ?? []));
+function isReordered({ handlings }: RequestClass): boolean {
+  const [before, after] = mapPair(handlings, (each) => [...new Set(waysOf(each)[0]?.map(({ id }) => id))]);
   return before.filter((id) => after.includes(id)).join() !== after.filter((id) => before.includes(id)).join();
 }
 
-/** Names each filter that runs before a guard on only one side, if it may change what that guard decides by. */
-export function changedInputs({ handlings, entrances }: RequestClass): readonly string[] {
+export const reordered = "the filters run in another order, which may or may not matter";
+
+/** Says if filters swap, or if one runs before a guard on only one side and may change what that guard decides by. */
+export function changedInputs(of: RequestClass): readonly string[] {
+  const { handlings, entrances } = of;
   const ways = mapPair(handlings, waysOf);
   const ahead = (way: readonly Applied[], guard: Applied) =>
     way.slice(
@@ -67,5 +65,6 @@ export function changedInputs({ handlings, entrances }: RequestClass): readonly 
       }),
     ),
   );
-  return distinct(remarks);
+  const order = isReordered(of) ? [reordered] : [];
+  return [...new Set([...remarks, ...order])];
 }

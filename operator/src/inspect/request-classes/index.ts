@@ -7,6 +7,7 @@ export { describeRequests } from "./describe.ts";
 export { whyRerouted } from "./doubts.ts";
 export { chooseExample, formatExample } from "./example.ts";
 export { describeFilter } from "./filters.ts";
+export { changedInputs, reordered } from "./guard-inputs.ts";
 export {
   type Access,
   accessOf,

@@ -6,6 +6,7 @@ import {
   accessOf,
   type Applied,
   type Aspect,
+  changedInputs,
   type Configuration,
   describeFilter,
   guardsOf,
@@ -13,12 +14,12 @@ import {
   type Pair,
   partsOf,
   type RequestClass,
+  reordered,
   type Share,
   testsIn,
   whyRerouted,
 } from "../request-classes/index.ts";
 import { nameOf } from "./assumptions.ts";
-import { changedInputs, isReordered } from "./guard-inputs.ts";
 import { type ChangeKind, changeKinds, type Difference } from "./results.ts";
 import { distinct } from "./treatment.ts";
 
@@ -48,6 +49,11 @@ function differenceIn([earlier, later]: Pair<Handling>, aspect: Aspect): Differe
   const [before, after] = [earlier.aspects[source].text || "none", later.aspects[source].text || "none"];
   return { what: aspect, before, after: after === before ? withOtherSettings(after) : after };
 }
+
+const doubtful: Partial<Record<Aspect, string>> = {
+  order: reordered,
+  remainder: "the rules differ in a setting whose effect diff does not know",
+};
 
 /** Returns a function that judges each class. `before` is the earlier configuration. */
 export function createClassifier(before: Configuration): (of: RequestClass) => Verdict {
@@ -79,16 +85,13 @@ export function createClassifier(before: Configuration): (of: RequestClass) => V
       isBroken || (earlier.rule !== undefined && later.rule === undefined && forwarded(later).length === 0);
     const isLost = losesGuard(earlier, later);
     const bypassed = isLost || isUnusual ? [] : bypass(handlings);
-    const doubts = [
+    const doubts = distinct([
       ...(isAdded || isRemoved ? [] : changedPrograms(handlings)),
       ...(isUnusual ? [] : policiesBeforeRewrite(of)),
       ...changedInputs(of),
-      ...(aspects.includes("order") || isReordered(of)
-        ? ["the filters run in another order, which may or may not matter"]
-        : []),
-      ...(aspects.includes("remainder") ? ["the rules differ in a setting whose effect diff does not know"] : []),
+      ...aspects.flatMap((aspect) => doubtful[aspect] ?? []),
       ...[whyRerouted(of) ?? []].flat().map((cause) => `${cause}, so other requests for this host may change too`),
-    ];
+    ]);
     const holding: Partial<Record<ChangeKind, boolean>> = {
       ...Object.fromEntries(aspects.map((aspect) => [aspect, aspect === "status" || !(isAdded || isRemoved)])),
       "lost-guard": isLost || bypassed.length > 0,

@@ -156,9 +156,12 @@ function createMinorTest(all: readonly Judged[]): (each: Judged) => boolean {
       .filter((each) => !isUnusual(each))
       .flatMap((each) => scopesOf(each).flatMap((scope) => ["", ...each.kinds].map((kind) => `${scope} ${kind}`))),
   );
+  // Without a route, a listener still has one class that stands for all its others.
+  const plain = new Set(all.filter(({ of }) => of.kind === "class" && !of.isUnusual).map((each) => scopesOf(each)[0]));
   return (each) => {
     const scope = scopesOf(each)[each.of.site.serverName !== undefined || isUnrouted(each) ? 0 : 1];
     const alarming = each.kinds.filter((kind) => ["lost-guard", "other-namespace", "cannot-say"].includes(kind));
+    if (each.of.kind === "class" && each.of.isUnusual && alarming.length === 0 && plain.has(scope)) return true;
     return isUnusual(each) && ["", ...alarming].every((kind) => usual.has(`${scope} ${kind}`));
   };
 }

@@ -27,8 +27,12 @@ const explained = {
 };
 
 function settingsOfPort({ configuration, listener }: Entrance): Fields {
-  const proxy = configuration.ir.proxies.get(gatewayOf(listener?.proxy ?? ""));
+  const gateway = gatewayOf(listener?.proxy ?? "");
+  const proxy = configuration.ir.proxies.get(gateway);
+  const own = configuration.store.objects.Gateway.get(gateway)?.spec.tls?.backend;
+  const secrets = referencesOf({ kind: "Gateway", key: gateway }, { spec: own });
   return {
+    "the certificate for backends": secrets.map(({ to }) => [to.key, configuration.store.objects.Secret.get(to.key)?.data]),
     ...omit(proxy, explained.proxy),
     ...omit(proxy?.deployment, explained.deployment),
     "the Gateway's Service": proxy?.deployment.service,

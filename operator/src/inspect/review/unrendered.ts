@@ -1,9 +1,9 @@
 // The inputs from which other tools make manifests. `diff` cannot render them, so it cannot say what their edits do.
 import { hash } from "node:crypto";
 import { basename, dirname, sep } from "node:path";
-import { deepEqual, type Fields, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { deepEqual, type Fields, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import type { Manifests } from "../check/index.ts";
-import { mapPair, type Pair } from "../request-classes/index.ts";
+import { mapPair, omit, type Pair } from "../request-classes/index.ts";
 import type { Gap } from "./results.ts";
 import type { Version } from "./versions.ts";
 
@@ -40,10 +40,10 @@ function withValues({ manifests }: Version): ReadonlyMap<string, readonly Writte
 }
 
 /** How often and how patiently a generator runs does not change its manifests. */
-function essenceOf({ metadata: _, status: __, spec, ...others }: Fields): unknown {
-  const { interval: _i, retryInterval: _r, timeout: _t, ...rest } = fieldsOf(spec);
-  return [others, rest];
-}
+const essenceOf = (object: Fields): unknown => [
+  omit(object, "metadata status spec"),
+  omit(object["spec"], "interval retryInterval timeout"),
+];
 
 function ofObjects(versions: Pair<Version>): readonly Gap[] {
   // A cluster's side has only the kinds that we translate, and its other side has these too.

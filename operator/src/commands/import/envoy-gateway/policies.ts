@@ -5,7 +5,7 @@ import { dig, keyOf, type SourceObject } from "../input/objects.ts";
 import { denial } from "../report/notes.ts";
 import { closedFilter, type Conversion, describe, type Filter, isGranted, rejectionOf } from "./conversion.ts";
 import { Field, merged, specOf } from "./field.ts";
-import { mergeRateLimits } from "./rate-limits.ts";
+import { mergeRateLimits } from "./limit-rules.ts";
 import { choosesNamespace, labelsOf, type Listener, type Route, routeKinds, selects } from "./topology.ts";
 import { isGuard } from "./verdicts.ts";
 

@@ -1,10 +1,10 @@
 // The rules of `rateLimit`. Those for all requests, or for each client, get a typed form, and the others Envoy's descriptors.
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { defaultRateLimitService } from "../../../gatewayapi/index.ts";
-import type { SourceObject } from "../input/objects.ts";
 import { checkExtensions, cidrRange } from "./authorization.ts";
 import { type Conversion, type Filter, filterOf, opaque } from "./conversion.ts";
-import { Field, specOf, unlessEmpty } from "./field.ts";
+import { type Field, unlessEmpty } from "./field.ts";
+import { hasSelectors, rulesIn } from "./limit-rules.ts";
 
 const day = 86_400;
 const unitSeconds = new Map(
@@ -20,8 +20,6 @@ const selected = (rule: Field, name: string): readonly Field[] =>
     .flatMap((field) => (Array.isArray(field.value) ? field.items : field.isSet ? field : []));
 
 const isDistinct = (match: Field): boolean => match.at("type").text === "Distinct";
-
-const hasSelectors = (rule: Field): boolean => rule.at("clientSelectors").items.length > 0;
 
 /** Envoy Gateway enforces a local rule without selectors, whatever its `shadowMode` says. */
 const isShadow = (rule: Field): boolean =>
@@ -184,33 +182,6 @@ function globalLimit({ options }: Conversion, field: Field, rule: Field): Filter
     ...opaque("ratelimit", "RateLimit", config),
     backendRef: defaultRateLimitService(options.rootNamespace),
   });
-}
-
-/** The rules of one scope that Envoy Gateway reads. */
-const rulesIn = (field: Field, scope: "local" | "global"): readonly Field[] =>
-  field.at("type").text === (scope === "local" ? "Global" : "Local") ? [] : field.at(`${scope}.rules`).items;
-
-/**
- * What is left of each policy's `rateLimit` after Envoy Gateway's merge. A strategic merge keeps the rules of both, and a
- * JSON merge keeps the parent's only if the route has none. But the local rule without selectors is always the route's,
- * also if that has none, and it counts only the requests that match no rule of either policy.
- */
-export function mergeRateLimits(chain: readonly SourceObject[], isStrategic: boolean): readonly Field[] {
-  const stated = chain.map((policy) => specOf(policy).member("rateLimit")).filter(({ isSet }) => isSet);
-  const [parent, own] = stated;
-  if (parent === undefined || own === undefined) return stated;
-  const withRules = ({ source, path }: Field, ...scopes: readonly (readonly Field[])[]) => {
-    const [local, global] = scopes.map((rules) => ({ rules: rules.map(({ value }) => value) }));
-    return new Field(source, path, { local, global });
-  };
-  const [above, below] = [rulesIn(parent, "local"), rulesIn(own, "local")];
-  const staysApart = below.length === 0 || (isStrategic && [...above, ...below].every(hasSelectors));
-  const inherited = staysApart || (!isStrategic && below.some(hasSelectors)) ? [] : above.filter(hasSelectors);
-  const global = rulesIn(own, "global");
-  return [
-    withRules(parent, staysApart ? above : [], isStrategic || global.length === 0 ? rulesIn(parent, "global") : []),
-    withRules(own, [...below, ...inherited], global),
-  ];
 }
 
 export function rateLimit(conversion: Conversion, field: Field): readonly Filter[] {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { fieldOf } from "../../../core/lib/index.ts";
 import { readObjects } from "../files/index.ts";
-import { readClusterObject } from "../kubernetes/read-object.ts";
+import { readClusterObject } from "./read-object.ts";
 
-const metadata = { name: "shop", namespace: "demo" };
+const metadata = { name: "shop", namespace: "demo", resourceVersion: "1" };
 const targetRefs = [{ group: "", kind: "Service", name: "app" }];
 const holders = [
   ["HTTPRoute", "gateway.networking.k8s.io/v1", (sessionPersistence: object) => ({ rules: [{ sessionPersistence }] })],

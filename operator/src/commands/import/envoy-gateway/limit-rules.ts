@@ -1,0 +1,32 @@
+// Which rules of `rateLimit` apply, in one policy and after the merge of two.
+import type { SourceObject } from "../input/objects.ts";
+import { Field, specOf } from "./field.ts";
+
+export const hasSelectors = (rule: Field): boolean => rule.at("clientSelectors").items.length > 0;
+
+/** The rules of one scope that Envoy Gateway reads. */
+export const rulesIn = (field: Field, scope: "local" | "global"): readonly Field[] =>
+  field.at("type").text === (scope === "local" ? "Global" : "Local") ? [] : field.at(`${scope}.rules`).items;
+
+/**
+ * What is left of each policy's `rateLimit` after Envoy Gateway's merge. A strategic merge keeps the rules of both, and a
+ * JSON merge keeps the parent's only if the route has none. But the local rule without selectors is always the route's,
+ * also if that has none, and it counts only the requests that match no rule of either policy.
+ */
+export function mergeRateLimits(chain: readonly SourceObject[], isStrategic: boolean): readonly Field[] {
+  const stated = chain.map((policy) => specOf(policy).member("rateLimit")).filter(({ isSet }) => isSet);
+  const [parent, own] = stated;
+  if (parent === undefined || own === undefined) return stated;
+  const withRules = ({ source, path }: Field, ...scopes: readonly (readonly Field[])[]) => {
+    const [local, global] = scopes.map((rules) => ({ rules: rules.map(({ value }) => value) }));
+    return new Field(source, path, { local, global });
+  };
+  const [above, below] = [rulesIn(parent, "local"), rulesIn(own, "local")];
+  const staysApart = below.length === 0 || (isStrategic && [...above, ...below].every(hasSelectors));
+  const inherited = staysApart || (!isStrategic && below.some(hasSelectors)) ? [] : above.filter(hasSelectors);
+  const global = rulesIn(own, "global");
+  return [
+    withRules(parent, staysApart ? above : [], isStrategic || global.length === 0 ? rulesIn(parent, "global") : []),
+    withRules(own, [...below, ...inherited], global),
+  ];
+}
