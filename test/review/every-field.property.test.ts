@@ -146,7 +146,12 @@ describe("diff, for an edit of a single field", function () {
       Array.from({ length: Math.ceil(numRuns / 300) }).flatMap((_, round) => {
         const dice = diceOf(randomFrom(numberOf(`${of} ${name} ${round}`)));
         const fields = draw(dice);
-        return [...editsOf(fields, draw(dice), of)].map((edit) => ({ of, fields, ...edit, rank: numberOf(edit.field) }));
+        return [...editsOf(fields, draw(dice), of)].map((edit) => ({
+          of,
+          fields,
+          ...edit,
+          rank: numberOf(edit.field),
+        }));
       }),
     );
     // A reference to another object is the edit that is most easily missed, so a third of the edits are of this kind.

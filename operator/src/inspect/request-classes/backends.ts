@@ -42,11 +42,16 @@ function describe(configuration: Configuration, cluster: Cluster): Backend {
     title,
     { ...settings, endpoints: withoutExceptions(settings.endpoints) },
     credentials?.map(({ config }) => config),
+    certificateOf(configuration, cluster),
     members.map((member) => member.id),
     selection,
   ]);
   return { name: title, ref, id, pods, standbys: members.slice(1) };
 }
+
+/** The certificate that Envoy shows to the backend. The cluster has only its name. */
+export const certificateOf = ({ ir }: Configuration, { tls }: Cluster): string | undefined =>
+  ir.secrets.get(tls?.clientCertificate ?? "")?.certificateChain;
 
 /** The exceptions of a credential divide the requests of a rule, and do not make its backend another one. */
 const withoutExceptions = (endpoints: Cluster["endpoints"]): unknown =>

@@ -4,7 +4,7 @@ import { useKey, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import { refOf, routeKeyOf } from "../explain/index.ts";
-import { selectionOf } from "./backends.ts";
+import { certificateOf, selectionOf } from "./backends.ts";
 import { all, always, any, type Condition, not, type Sample } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
 import type { Handling } from "./handling.ts";
@@ -90,6 +90,7 @@ function usersOfChangedBackends(before: Configuration, after: Configuration): Re
     const ref = refOf(later.origin);
     // The weights in a route's own cluster are not part of the cluster.
     if (routeKeyOf(ref) !== "" || !deepEqual(earlier, later)) return true;
+    if (certificateOf(before, earlier) !== certificateOf(after, later)) return true;
     return !deepEqual(selectionOf(before, name, ref), selectionOf(after, name, ref));
   });
   const proxies = new Set([...after.ir.listeners.keys()].flatMap((key) => after.ir.listeners.get(key)?.proxy ?? []));

@@ -32,7 +32,10 @@ function settingsOfPort({ configuration, listener }: Entrance): Fields {
   const own = configuration.store.objects.Gateway.get(gateway)?.spec.tls?.backend;
   const secrets = referencesOf({ kind: "Gateway", key: gateway }, { spec: own });
   return {
-    "the certificate for backends": secrets.map(({ to }) => [to.key, configuration.store.objects.Secret.get(to.key)?.data]),
+    "the certificate for backends": secrets.map(({ to }) => [
+      to.key,
+      configuration.store.objects.Secret.get(to.key)?.data,
+    ]),
     ...omit(proxy, explained.proxy),
     ...omit(proxy?.deployment, explained.deployment),
     "the Gateway's Service": proxy?.deployment.service,
