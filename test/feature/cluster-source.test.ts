@@ -198,7 +198,8 @@ function describeReading(): void {
     await until("the recovery is logged", () =>
       Promise.resolve(logs(observer).find((line) => line.includes("is reachable again"))),
     );
-    assert.equal(logs(observer).filter((line) => line.includes("cannot be reached")).length, 1);
+    // A long outage is also the reason in the line about a stale view.
+    assert.equal(logs(observer).filter((line) => /cannot be reached.*; trying again/.test(line)).length, 1);
     assert.equal(logs(observer).filter((line) => line.includes("is reachable again")).length, 1);
     assert.equal(Object.keys(last(observer, "served")?.kinds ?? {}).length, Object.keys(storedKinds).length);
   });

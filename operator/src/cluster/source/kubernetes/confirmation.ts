@@ -31,6 +31,8 @@ export type Confirmation = {
 
 const guardingKinds = [...policyKinds, ...parentKinds];
 
+const firstKinds = guardingKinds.filter((kind) => kind !== "EnvoyFilter");
+
 type Wanted = (kind: StoredKind) => CatchUpOptions;
 
 /**
@@ -66,13 +68,19 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
     return failures.find((failure) => failure !== undefined);
   }
 
+  /** The kinds that matter only with certain guards. An EnvoyFilter does nothing but configure a TrafficExtension. */
+  const dependentKinds = (needsServices: boolean): readonly StoredKind[] => [
+    ...(needsServices ? (["Service"] as const) : []),
+    ...(watchOf("TrafficExtension")?.state().objects ? (["EnvoyFilter"] as const) : []),
+  ];
+
   async function steps(
     wanted: Wanted,
     needsServices: () => boolean,
     last: readonly StoredKind[],
     wantedLast = wanted,
   ): Promise<string | undefined> {
-    const failure = (await step(guardingKinds, wanted)) ?? (await step(needsServices() ? ["Service"] : [], wanted));
+    const failure = (await step(firstKinds, wanted)) ?? (await step(dependentKinds(needsServices()), wanted));
     return failure ?? (await step(last, wantedLast));
   }
 
