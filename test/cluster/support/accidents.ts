@@ -217,7 +217,7 @@ export function describeAccidents(lab: () => FaultLab): void {
         }
       }));
 
-    it("the CRD of HTTPFilter is deleted: its guards hold, also through a restart, until their copy is deleted", async () => {
+    it("the CRD of HTTPFilter is deleted: nothing opens, also through a restart or without an operator", async () => {
       const inSystem = (...args: readonly string[]) => lab().lab.kubectl([...args, `--namespace=${systemNamespace}`]);
       const crd = "crd/httpfilters.config.aether.io";
       const { metadata, spec, apiVersion, kind } = JSON.parse(await inSystem("get", crd, "--output=json"));
@@ -237,9 +237,23 @@ export function describeAccidents(lab: () => FaultLab): void {
       await inSystem("delete", await until("the guard is saved", saved));
       await lab().allAnswer("kept.example", "200");
       const definition = { apiVersion, kind, metadata: { name, labels, annotations }, spec };
-      await lab().lab.kubectl(["create", "--filename=-"], JSON.stringify(definition));
-      await until("the kind is served", () => lab().apply(guard("kept")));
-      await lab().allAnswer("kept.example", "403");
+      const restore = async () => {
+        await lab().lab.kubectl(["create", "--filename=-"], JSON.stringify(definition));
+        await until("the kind is served", () => lab().apply(guard("kept")));
+        await lab().allAnswer("kept.example", "403");
+      };
+      await restore();
+      await only(["403", "500"], "kept.example", async () => {
+        await lab().says("httproute/kept", { HTTPFilterAffected: "True" });
+        await inSystem("scale", "deployment/gatewright", "--replicas=0");
+        await until("no operator", async () => ((await lab().operators()).length === 0 ? true : undefined));
+        await inSystem("delete", crd);
+        await inSystem("scale", "deployment/gatewright", "--replicas=2");
+        await lab().rollout("deployment/gatewright", systemNamespace);
+        await lab().allAnswer("kept.example", "500");
+        await lab().becomes("httproute/kept", ".status.parents[*].conditions[*].message", /deleted with their CRD/);
+        await restore();
+      });
       await deleteGuarded("kept");
     });
 

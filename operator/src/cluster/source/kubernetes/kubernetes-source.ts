@@ -24,6 +24,7 @@ import {
   unreadFieldsOf,
 } from "../../../core/store/index.ts";
 import { createChangeOrder } from "./change-order.ts";
+import { createClosedAtStart } from "./closed-at-start.ts";
 import { createConfirmation } from "./confirmation.ts";
 import { createFreshness, type Freshness } from "./freshness.ts";
 import { createNamespaceGate } from "./namespace-gate.ts";
@@ -114,13 +115,13 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const order = createChangeOrder({ confirm, revise, onChanges: apply, onError, clock, random });
   const vanished = createVanishedGuards({
     api: options.api,
-    order,
     deliver: (change) => deliver([change]),
     refer: referenced.pass,
     exists: ({ kind, key }) => [...(readings.get(kind)?.watch.keys() ?? [])].includes(key),
     logger,
     clock,
   });
+  const closed = createClosedAtStart({ api: options.api, order, isEnding: vanished.isEnding, logger });
   const freshness = createFreshness({
     watches: () => new Map([...readings].map(([kind, { watch }]) => [kind, watch])),
     // One namespace that takes our rights away must not make the view of all others stale.
@@ -208,13 +209,14 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   function arrive(changes: readonly Change[], isSingle = false): void {
     if (changes.length === 0) return;
     options.onArrival?.(changes);
-    order.take(changes.map(vanished.mark), isSingle);
+    order.take(changes.map(closed.mark), isSingle);
   }
 
   function apply(changes: readonly Change[]): void {
     options.onChanges(changes);
     followPods(changes);
     vanished.observe(changes);
+    closed.observe(changes);
   }
 
   namespaces.onChange((namespace) => {
@@ -279,11 +281,10 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   /** The kinds were listed at different times, so a route may be listed and its guard not. */
   async function finishSync(): Promise<void> {
     const backoff = createBackoff({ firstMs: 100, maxMs: 2_000, random });
-    while (!closing.signal.aborted && (await confirmStart(order.hasServiceSelectors)) !== undefined)
+    const attempt = async () => (await confirmStart(order.hasServiceSelectors)) ?? order.drained().then(closed.decide);
+    while (!closing.signal.aborted && (await attempt()) !== undefined)
       await pause(backoff.next(), closing.signal, clock);
-    await order.drained();
     if (closing.signal.aborted) return;
-    vanished.closeEndingNamespaces();
     isSynced = true;
     freshness.start();
     options.onSynced();

@@ -110,3 +110,7 @@ export function scopesFor(kind: StoredKind, { kind: own, key, object }: Change):
     return involved.map((ref) => ({ namespace: ref.namespace }));
   return policyKinds.includes(kind) ? undefined : involved.filter((ref) => ref.kind === kind);
 }
+
+/** A change that brings an object with further fields, which only the store knows. */
+export const withFields = (change: Change, object: Stored, fields: object): Change =>
+  Object.assign({ ...change }, { object: { ...object, ...fields } });

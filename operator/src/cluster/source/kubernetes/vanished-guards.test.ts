@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { until } from "../../kubernetes/testing/index.ts";
+import { unreadFieldsOf } from "../../../core/store/index.ts";
 import { type Cluster, filter, filterDefinition, route, startCluster } from "./testing/cluster.ts";
 import { keptCauseOf } from "./vanished-guards.ts";
 
@@ -73,6 +74,48 @@ describe("a guard that Kubernetes deletes", () => {
     cluster.withdraw("HTTPFilter");
     await until(() => cause() === "CRD");
     assert.deepEqual(cluster.opened, []);
+  });
+
+  describe("while no operator runs", () => {
+    const condition = { type: "HTTPFilterAffected", status: "True", lastTransitionTime: "2026-01-02T00:00:00Z" };
+    const report = (told: object, generation = 1) => {
+      const { metadata, spec } = route("admin", `v${generation}.example`);
+      const status = { parents: [{ conditions: [{ ...told, observedGeneration: 1 }] }] };
+      cluster.server.put("httproutes", { metadata: { ...metadata, generation }, spec, status });
+    };
+    const closure = () => unreadFieldsOf(cluster.store.get("HTTPRoute a/admin") ?? assert.fail())[0]?.message;
+    beforeEach(() => {
+      report(condition);
+      cluster.server.remove("httpfilters", "a/admin");
+    });
+
+    for (const [title, change] of [
+      ["is being deleted", () => define(ending)],
+      ["is gone", () => cluster.server.remove("customresourcedefinitions", filterDefinition.metadata.name)],
+      ["was replaced", () => define({ creationTimestamp: ending.deletionTimestamp })],
+    ] as const)
+      it(`leaves its route closed if its CRD ${title}, until a filter targets the route again`, async () => {
+        change();
+        await cluster.start();
+        assert.match(closure() ?? "", /were deleted with their CRD; create one again/);
+        cluster.server.put("httpfilters", filter("admin"));
+        await until(() => closure() === undefined);
+        assert.deepEqual(cluster.opened, []);
+      });
+
+    it("leaves its route closed for the next operator too, until the route is edited", async () => {
+      const message = "spec: the HTTPFilters that targeted this object were deleted with their CRD";
+      report({ type: "Accepted", status: "False", message });
+      await cluster.start();
+      assert.notEqual(closure(), undefined);
+      report({}, 2);
+      await until(() => closure() === undefined);
+    });
+
+    it("closes nothing if somebody has deleted just the guard", async () => {
+      await cluster.start();
+      assert.equal(closure(), undefined);
+    });
   });
 
   it("keeps the data of its Secret, and ends when it is discarded", async () => {

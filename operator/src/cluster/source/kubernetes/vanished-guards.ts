@@ -1,11 +1,11 @@
 // Kubernetes deletes the objects of a namespace or a CRD for us, in any order. Nobody has then asked for a route to be
 // open, so a guard that vanishes in this way stays in force.
-import { kinds } from "@gatewright/crd-types";
-import { apiFailure, type ApiServer, ApiUnreachableError, isSuccess, resourcePath } from "../../kubernetes/index.ts";
-import { type Clock, fieldOf, type Logger, namespaceOf, textOf } from "../../../core/lib/index.ts";
+import type { ApiServer } from "../../kubernetes/index.ts";
+import { type Clock, fieldOf, type Logger, namespaceOf } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
-import type { ChangeOrder, Held } from "./change-order.ts";
-import { guardKinds, parentKinds, routeKinds, type Stored } from "./protection.ts";
+import type { Held } from "./change-order.ts";
+import { definitionPath, type Lifetime, namespacePath, readLifetime } from "./lifetimes.ts";
+import { guardKinds, type Stored, withFields } from "./protection.ts";
 
 /** What was deleted, and has taken a guard with it. */
 export type KeptCause = "CRD" | "namespace";
@@ -18,7 +18,6 @@ export function keptCauseOf(object: Stored | undefined): KeptCause | undefined {
 
 export type VanishedGuardsOptions = {
   readonly api: ApiServer;
-  readonly order: Pick<ChangeOrder, "latest" | "take">;
   /** Takes a change as if the watch of its kind had reported it. */
   readonly deliver: (change: Change) => void;
   /** Keeps the data of the Secrets and ConfigMaps that a guard refers to. */
@@ -34,13 +33,8 @@ export type VanishedGuards = {
   readonly revise: (held: readonly Held[]) => Promise<ReadonlyMap<Held, Change> | string>;
   /** Call it with the changes that were applied. */
   readonly observe: (changes: readonly Change[]) => void;
-  /**
-   * Call it when all kinds are listed. A namespace that is being deleted may have lost guards that we have never seen,
-   * so its routes, Gateways and Services are closed.
-   */
-  readonly closeEndingNamespaces: () => void;
-  /** Returns a change as it is, or closed if it is of such a namespace. */
-  readonly mark: (change: Change) => Change;
+  /** Whether a namespace is being deleted, as far as its watch knows. */
+  readonly isEnding: (namespace: string) => boolean;
   /** Puts a guard in force that another replica has kept after its CRD was deleted, unless the cluster has it again. */
   readonly keep: (change: Change) => "kept" | "exists";
   /** Ends a guard that is kept since its CRD was deleted. */
@@ -51,71 +45,41 @@ export type VanishedGuards = {
 /** How long we wait for the watch to show that a namespace is being deleted, before we ask the API server again. */
 const recheckMs = 2_000;
 
-const closableKinds: readonly StoredKind[] = [...routeKinds, ...parentKinds, "Service"];
-
-const unread = [
-  {
-    field: "metadata.namespace",
-    reason: "UnsupportedValue",
-    message: "the namespace was being deleted when the operator started, so its guards may be gone",
-  },
-];
-
-const withFields = (change: Change, object: Stored, fields: object): Change =>
-  Object.assign({ ...change }, { object: { ...object, ...fields } });
+function causeOf(guard: Stored, namespace: Lifetime, definition: Lifetime): KeptCause | undefined {
+  const { creationTimestamp } = guard.metadata;
+  if (namespace.isGoneSince(creationTimestamp)) return undefined;
+  if (namespace.isEnding) return "namespace";
+  // A namespace that is no longer being deleted is a new one, even if it was created within the same second.
+  if (keptCauseOf(guard) === "namespace") return undefined;
+  return definition.isEnding || definition.isGoneSince(creationTimestamp) ? "CRD" : undefined;
+}
 
 export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGuards {
-  const { api, order, deliver, exists, logger, clock } = options;
+  const { api, deliver, exists, logger, clock } = options;
   const ending = new Set<string>();
-  const closed = new Set<string>();
   /** The deletions of the guards that stay until their namespace is gone. */
   const deferred = new Map<string, Change>();
   const discards = new WeakSet<Change>();
   let cancelRecheck: (() => void) | undefined;
 
-  /** The metadata of an object, or `gone`. Without the right to read it, we cannot tell, and take it as unchanged. */
-  async function read(path: string): Promise<unknown> {
-    const accept = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
-    const response = await api.request({ method: "GET", path, accept, timeoutMs: 10_000 });
-    if (response.status === 404) return "gone";
-    if (isSuccess(response) || response.status === 403) return fieldOf(response.body, "metadata");
-    throw new ApiUnreachableError(`${path} cannot be read: ${apiFailure(response)}`);
-  }
-
-  async function causeOf({ change, before }: Held, readOnce: typeof read): Promise<KeptCause | undefined> {
-    const { group, plural } = kinds[change.kind];
-    const definitions = { group: "apiextensions.k8s.io", version: "v1", plural: "customresourcedefinitions" };
-    const [namespace, definition] = await Promise.all([
-      readOnce(resourcePath({ ...kinds.Namespace, name: namespaceOf(change.key) })),
-      readOnce(resourcePath({ ...definitions, name: `${plural}.${group}` })),
-    ]);
-    const isEnding = (metadata: unknown) => textOf(fieldOf(metadata, "deletionTimestamp")) !== "";
-    const isNewer = (metadata: unknown) =>
-      Date.parse(textOf(fieldOf(metadata, "creationTimestamp"))) > Date.parse(before?.metadata.creationTimestamp ?? "");
-    if (namespace === "gone" || isNewer(namespace)) return undefined;
-    if (isEnding(namespace)) return "namespace";
-    // A namespace that is not being deleted must be a new one, although it was created within the same second.
-    if (keptCauseOf(before) === "namespace") return undefined;
-    return definition === "gone" || isEnding(definition) || isNewer(definition) ? "CRD" : undefined;
-  }
-
   async function revise(held: readonly Held[]): Promise<ReadonlyMap<Held, Change> | string> {
-    const reads = new Map<string, Promise<unknown>>();
-    const readOnce = (path: string) => reads.get(path) ?? reads.set(path, read(path)).get(path) ?? read(path);
     const lost = held.filter(
       ({ change }) => !change.object && guardKinds.includes(change.kind) && !discards.has(change),
     );
-    try {
-      const causes = await Promise.all(lost.map((each) => causeOf(each, readOnce)));
-      return new Map(
-        lost.flatMap((each, index) =>
-          causes[index] && each.before ? [[each, withFields(each.change, each.before, { kept: causes[index] })]] : [],
-        ),
-      );
-    } catch (error) {
-      if (error instanceof ApiUnreachableError) return error.message;
-      throw error;
+    const pathsOf = ({ change }: Held) => [namespacePath(namespaceOf(change.key)), definitionPath(change.kind)];
+    const reads = [...new Set(lost.flatMap(pathsOf))].map(
+      async (path) => [path, await readLifetime(api, path)] as const,
+    );
+    const lifetimes = new Map(await Promise.all(reads));
+    const revised = new Map<Held, Change>();
+    for (const each of lost) {
+      const [namespace = "", definition = ""] = pathsOf(each).map((path) => lifetimes.get(path));
+      if (typeof namespace === "string") return namespace;
+      if (typeof definition === "string") return definition;
+      const kept = each.before && causeOf(each.before, namespace, definition);
+      if (each.before && kept) revised.set(each, withFields(each.change, each.before, { kept }));
     }
+    return revised;
   }
 
   /** Offers the deletions again whose namespace is no longer being deleted, as far as its watch knows. */
@@ -131,10 +95,8 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
       const { kind, key, object } = change;
       if (keptCauseOf(object) !== undefined && !exists(change)) options.refer(change);
       if (kind === "Namespace" && object?.metadata.deletionTimestamp !== undefined) ending.add(key);
-      else if (kind === "Namespace") {
-        closed.delete(key);
-        hasEnded = ending.delete(key) || hasEnded;
-      } else if (keptCauseOf(object) === "namespace") {
+      else if (kind === "Namespace") hasEnded = ending.delete(key) || hasEnded;
+      else if (keptCauseOf(object) === "namespace") {
         logger.info({}, `${kind} ${key} stays in force until its namespace is gone`);
         deferred.set(`${kind} ${key}`, { kind, key, object: undefined });
         cancelRecheck?.();
@@ -144,26 +106,10 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
     if (hasEnded) recheck();
   }
 
-  function mark(change: Change): Change {
-    const { kind, key, object } = change;
-    if (closed.size === 0 || object === undefined || !closed.has(namespaceOf(key))) return change;
-    if (kind === "Service") return { kind, key, object: undefined };
-    return closableKinds.includes(kind) ? withFields(change, object, { unread }) : change;
-  }
-
   return {
     revise,
     observe,
-    mark,
-    closeEndingNamespaces: () => {
-      if (ending.size === 0) return;
-      for (const namespace of ending) closed.add(namespace);
-      logger.info({ namespaces: [...closed] }, "closing the routes of namespaces that are being deleted");
-      for (const kind of closableKinds) {
-        const objects = [...order.latest(kind)].filter(([key]) => closed.has(namespaceOf(key)));
-        order.take(objects.map(([key, object]) => mark(withFields({ kind, key, object: undefined }, object, {}))));
-      }
-    },
+    isEnding: (namespace) => ending.has(namespace),
     keep: (change) => {
       if (change.object === undefined || exists(change)) return "exists";
       deliver(withFields(change, change.object, { kept: "CRD" }));

@@ -1,0 +1,129 @@
+// An operator that starts cannot keep guards that vanished before it saw them. So it closes what they may have guarded,
+// in the way in which a field that we cannot read closes its object.
+import type { ApiServer } from "../../kubernetes/index.ts";
+import { fieldOf, fieldsOf, listOf, type Logger, namespaceOf, textOf } from "../../../core/lib/index.ts";
+import type { Change, StoredKind } from "../../../core/store/index.ts";
+import type { ChangeOrder } from "./change-order.ts";
+import { definitionPath, readLifetime } from "./lifetimes.ts";
+import { parentKinds, routeKinds, type Stored, withFields } from "./protection.ts";
+
+export type ClosedAtStartOptions = {
+  readonly api: ApiServer;
+  readonly order: Pick<ChangeOrder, "latest" | "take">;
+  readonly isEnding: (namespace: string) => boolean;
+  readonly logger: Logger;
+};
+
+export type ClosedAtStart = {
+  /** Call it when all kinds are read. Resolves with the reason if it cannot decide now. */
+  readonly decide: () => Promise<string | undefined>;
+  /** Returns a change that arrives as it is, or closed. */
+  readonly mark: (change: Change) => Change;
+  /** Call it with the changes that were applied. */
+  readonly observe: (changes: readonly Change[]) => void;
+};
+
+const targetKinds: readonly StoredKind[] = [...routeKinds, ...parentKinds];
+
+const ofNamespace = "the namespace was being deleted when the operator started, so its guards may be gone";
+const ofDefinition = "the HTTPFilters that targeted this object were deleted with their CRD";
+
+const closing = (field: string, message: string) => ({ unread: [{ field, reason: "UnsupportedValue", message }] });
+
+export function createClosedAtStart({ api, order, isEnding, logger }: ClosedAtStartOptions): ClosedAtStart {
+  const namespaces = new Set<string>();
+  /** The objects whose filters went with their CRD, by kind and key, as they arrived. */
+  const orphans = new Map<string, Change>();
+
+  function mark(change: Change): Change {
+    if (namespaces.size + orphans.size === 0) return change;
+    const { kind, key, object } = change;
+    if (object !== undefined && namespaces.has(namespaceOf(key))) {
+      if (kind === "Service") return { kind, key, object: undefined };
+      if (targetKinds.includes(kind)) return withFields(change, object, closing("metadata.namespace", ofNamespace));
+    }
+    const name = `${kind} ${key}`;
+    const before = orphans.get(name)?.object?.metadata;
+    orphans.delete(name);
+    if (object === undefined || before === undefined) return change;
+    if (before.uid !== object.metadata.uid || before.generation !== object.metadata.generation) return change;
+    orphans.set(name, change);
+    return withFields(change, object, closing("spec", `${ofDefinition}; create one again, or edit this spec`));
+  }
+
+  const changesOf = (kind: StoredKind, isWanted: (object: Stored, key: string) => boolean): Change[] =>
+    [...order.latest(kind)].flatMap(([key, object]) =>
+      isWanted(object, key) ? withFields({ kind, key, object: undefined }, object, {}) : [],
+    );
+
+  /** The objects whose status tells of filters, although none targets them. */
+  function findSuspects(): readonly Change[] {
+    const targets = new Set([...order.latest("HTTPFilter").values()].flatMap(targetsOf));
+    return targetKinds
+      .flatMap((kind) => changesOf(kind, (object) => conditionsOf(object).some(tellsOfFilters)))
+      .filter((change) => !namesOf(change).some((name) => targets.has(name)));
+  }
+
+  async function decide(): Promise<string | undefined> {
+    const lifetime = findSuspects().length > 0 ? await readLifetime(api, definitionPath("HTTPFilter")) : undefined;
+    if (typeof lifetime === "string") return lifetime;
+    const isOrphan = ({ object }: Change) =>
+      conditionsOf(object).some(
+        (each) =>
+          // Another operator has closed the object, and that has replaced the condition about its filters.
+          (isClosing(each) && each["observedGeneration"] === object?.metadata.generation) ||
+          (isAffected(each) && (lifetime?.isEnding || lifetime?.isGoneSince(textOf(each["lastTransitionTime"])))),
+      );
+    for (const change of lifetime === undefined ? [] : findSuspects().filter(isOrphan)) {
+      orphans.set(`${change.kind} ${change.key}`, change);
+      logger.warn({}, `${change.kind} ${change.key} is closed: ${ofDefinition}`);
+    }
+    const ofEnding = [...targetKinds, "Service" as const].flatMap((kind) =>
+      changesOf(kind, (_, key) => isEnding(namespaceOf(key))),
+    );
+    for (const { key } of ofEnding) namespaces.add(namespaceOf(key));
+    if (namespaces.size > 0) logger.info({ namespaces: [...namespaces] }, "closing namespaces that are being deleted");
+    order.take([...orphans.values(), ...ofEnding].map(mark));
+    return undefined;
+  }
+
+  function observe(changes: readonly Change[]): void {
+    if (namespaces.size + orphans.size === 0) return;
+    for (const { kind, key } of changes) if (kind === "Namespace" && !isEnding(key)) namespaces.delete(key);
+    const targets = new Set(changes.flatMap(({ object }) => (object === undefined ? [] : targetsOf(object))));
+    if (targets.size === 0) return;
+    const guarded = [...orphans].filter(([, change]) => namesOf(change).some((name) => targets.has(name)));
+    for (const [name] of guarded) orphans.delete(name);
+    order.take(guarded.map(([, change]) => mark(change)));
+  }
+
+  return { decide, mark, observe };
+}
+
+/** What an HTTPFilter targets: objects by kind and key, and by kind and namespace those that it may select. */
+function targetsOf(filter: Stored): readonly string[] {
+  if (filter.kind !== "HTTPFilter") return [];
+  const { namespace = "" } = filter.metadata;
+  const { targetRefs = [], targetSelectors = [] } = filter.spec;
+  return [
+    ...targetRefs.map(({ kind, name }) => `${kind} ${namespace}/${name}`),
+    ...targetSelectors.map(({ kind }) => `${kind} ${namespace}`),
+  ];
+}
+
+const namesOf = ({ kind, key }: Change): readonly string[] => [`${kind} ${key}`, `${kind} ${namespaceOf(key)}`];
+
+type Condition = ReturnType<typeof fieldsOf>;
+
+function conditionsOf(object: Stored | undefined): readonly Condition[] {
+  const status = fieldOf(object, "status");
+  const parts = [status, ...listOf(fieldOf(status, "parents")), ...listOf(fieldOf(status, "listeners"))];
+  return parts.flatMap((part) => listOf(fieldOf(part, "conditions"))).map(fieldsOf);
+}
+
+const isAffected = ({ type, status }: Condition): boolean =>
+  status === "True" && textOf(type).endsWith("HTTPFilterAffected");
+
+const isClosing = ({ message }: Condition): boolean => textOf(message).includes(ofDefinition);
+
+const tellsOfFilters = (condition: Condition): boolean => isAffected(condition) || isClosing(condition);

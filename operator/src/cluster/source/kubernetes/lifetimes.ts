@@ -1,0 +1,34 @@
+import { kinds } from "@gatewright/crd-types";
+import { apiFailure, type ApiServer, ApiUnreachableError, isSuccess, resourcePath } from "../../kubernetes/index.ts";
+import { fieldOf, textOf } from "../../../core/lib/index.ts";
+import type { StoredKind } from "../../../core/store/index.ts";
+
+/** What the API server says of a namespace or CRD. Without the right to read it, we take it as unchanged. */
+export type Lifetime = {
+  readonly isEnding: boolean;
+  /** Whether the one that existed at this time is gone, even if another of its name has followed. */
+  readonly isGoneSince: (time: string | undefined) => boolean;
+};
+
+export const namespacePath = (name: string): string => resourcePath({ ...kinds.Namespace, name });
+
+export const definitionPath = (kind: StoredKind): string =>
+  `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${kinds[kind].plural}.${kinds[kind].group}`;
+
+/** Asks the API server itself, since a watch may be late. A text says why there is no answer. */
+export async function readLifetime(api: ApiServer, path: string): Promise<Lifetime | string> {
+  const accept = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
+  try {
+    const response = await api.request({ method: "GET", path, accept, timeoutMs: 10_000 });
+    if (response.status === 404) return { isEnding: false, isGoneSince: () => true };
+    if (!isSuccess(response) && response.status !== 403) return `${path} cannot be read: ${apiFailure(response)}`;
+    const timeOf = (field: string) => textOf(fieldOf(fieldOf(response.body, "metadata"), field));
+    return {
+      isEnding: timeOf("deletionTimestamp") !== "",
+      isGoneSince: (time = "") => Date.parse(timeOf("creationTimestamp")) > Date.parse(time),
+    };
+  } catch (error) {
+    if (error instanceof ApiUnreachableError) return error.message;
+    throw error;
+  }
+}
