@@ -89,8 +89,10 @@ export function createCatchUp(follower: Follower): CatchUp {
   /** Returns a function that tells whether each object is known as it is listed, or in a later version. */
   function compare(listed: ReadonlyMap<string, string>, version: string, scope: Scope | undefined): () => boolean {
     let differing = [...listed.keys(), ...keysIn(scope)];
+    // Until a new list is complete, a higher version may also be one from before a restore of etcd.
+    const isLater = (key: string) => position() !== undefined && isOlder(version, known.get(key));
     return () => {
-      differing = differing.filter((key) => known.get(key) !== listed.get(key) && !isOlder(version, known.get(key)));
+      differing = differing.filter((key) => known.get(key) !== listed.get(key) && !isLater(key));
       return differing.length === 0;
     };
   }

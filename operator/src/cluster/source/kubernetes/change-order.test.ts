@@ -63,6 +63,26 @@ describe("the order of changes", () => {
     assert.deepEqual(opened, []);
   });
 
+  it("holds a route that a restore of etcd brings back, while it still has a later version of the guard", async () => {
+    const { server, store, opened } = cluster;
+    server.put("httpfilters", filter("login", ["admin"]));
+    server.put("httproutes", route("admin"));
+    const restore = server.backUp();
+    server.remove("httproutes", "a/admin");
+    server.put("httpfilters", filter("login", ["other"]));
+    await cluster.start();
+    const allow = server.intercept(({ path, headers }) =>
+      path.endsWith("/httpfilters") && !headers.accept?.includes("Metadata") ? { status: 500 } : undefined,
+    );
+    server.cut("reset");
+    restore();
+    await until(() => asked("httpfilters").filter(({ headers }) => headers.accept?.includes("Metadata")).length > 1);
+    await askedAgain("httpfilters");
+    allow();
+    await until(() => store.has("HTTPRoute a/admin"));
+    assert.deepEqual(opened, []);
+  });
+
   it("holds a route while its guard waits for the data of a Secret", async () => {
     const { server, store, opened } = cluster;
     server.put("secrets", { metadata: { name: "users", namespace: "a" }, data: { password: "eA==" } });

@@ -247,7 +247,9 @@ function findWaiting(queue: readonly Entry[]): ReadonlySet<Entry> {
     const firstOf = new Map(ordered.toReversed().map(({ name, serial }) => [name, serial]));
     const causes = ordered.filter((entry) => orderedKinds.has(entry.change.kind) && !isLostPolicy(entry));
     const mayPrecede = {
-      opens: precedenceOf(causes.filter(({ change }) => !routeKinds.includes(change.kind))),
+      opens: precedenceOf(
+        causes.filter(({ change }) => change.object !== undefined && !routeKinds.includes(change.kind)),
+      ),
       uncovers: precedenceOf(causes),
     };
     for (const entry of queue) {
