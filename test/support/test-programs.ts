@@ -22,6 +22,8 @@ export const testPrograms = {
   oracle: own("oracle", "../oracle"),
   /** Reads files with kubectl's code. */
   manifestFiles: own("manifest-files", "../oracle/manifest-files"),
+  /** Connects to servers with the defaults of Go's TLS client. */
+  tlsClient: own("go-tls-client", "go-tls-client"),
   wasmPlugin: {
     ...own("wasm-plugin", "wasm-plugin"),
     flags: ["-buildmode=c-shared", "-buildvcs=false", ...goBuildFlags],

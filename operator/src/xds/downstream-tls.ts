@@ -54,9 +54,9 @@ const protocols = {
   "1.3": TlsProtocol.TLSv1_3,
 };
 
-function tlsParams(own: TlsParameters = {}, defaults: TlsParameters = {}) {
+export function tlsParams(own: TlsParameters = {}, defaults: TlsParameters = {}) {
   const { minVersion = "1.2", maxVersion = "1.3", ciphers = [] } = { ...defaults, ...own };
-  // If a listener states a minimum or maximum version that conflicts with the default of the other bound, the stated
+  // If a listener or policy states a minimum or maximum version that conflicts with the default of the other bound, the stated
   // one becomes the only version.
   const only = minVersion > maxVersion ? (own.minVersion ?? maxVersion) : undefined;
   return {

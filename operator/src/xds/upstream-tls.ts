@@ -1,30 +1,44 @@
 import {
   type SubjectAltNameMatcherSchema,
   SubjectAltNameMatcher_SanType,
-  TlsParameters_TlsProtocol as TlsProtocol,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { Cluster, UpstreamTls } from "../core/ir/index.ts";
 import { escapeRegex } from "../core/lib/index.ts";
 import { adsConfigSource, type Init, packAny } from "../core/proto/index.ts";
+import { tlsParams } from "./downstream-tls.ts";
 import { validatedBy } from "./trust-bundle.ts";
 
 /** The path of the `ca-certificates` bundle on Debian and its derivatives. */
 const systemTrust = { specifier: { case: "filename", value: "/etc/ssl/certs/ca-certificates.crt" } } as const;
 
-/** The versions of TLS for backends. As a client, Envoy offers nothing above 1.2 by default. */
-const protocols = { tlsMinimumProtocolVersion: TlsProtocol.TLSv1_2, tlsMaximumProtocolVersion: TlsProtocol.TLSv1_3 };
+const suitesOf = (ciphers: string) =>
+  ciphers.split(" ").flatMap((cipher) => [`ECDHE-ECDSA-${cipher}`, `ECDHE-RSA-${cipher}`]);
+
+/**
+ * We offer what Go's client offers, because the owners of backends test with such clients. Envoy's own defaults lack
+ * TLS 1.3, CBC, the curves P-384 and P-521, and signatures with P-521 and Ed25519.
+ */
+const defaults = {
+  ciphers: suitesOf("AES128-GCM-SHA256 CHACHA20-POLY1305 AES256-GCM-SHA384 AES128-SHA AES256-SHA"),
+};
+const algorithms = {
+  ecdhCurves: ["X25519", "P-256", "P-384", "P-521", "X25519MLKEM768"],
+  signatureAlgorithms: `ecdsa_secp256r1_sha256 rsa_pss_rsae_sha256 rsa_pkcs1_sha256 ecdsa_secp384r1_sha384
+    rsa_pss_rsae_sha384 rsa_pkcs1_sha384 ecdsa_secp521r1_sha512 rsa_pss_rsae_sha512 rsa_pkcs1_sha512 ed25519
+    rsa_pkcs1_sha1`.split(/\s+/),
+};
 
 /** TLS to a backend. */
 export function upstreamTlsSocket(
-  { serverName, authorities, subjectAltNames, clientCertificate }: UpstreamTls,
+  { serverName, authorities, subjectAltNames, clientCertificate, parameters }: UpstreamTls,
   protocol: Cluster["protocol"],
 ) {
   const rules = { matchTypedSubjectAltNames: subjectAltNames.map(nameMatcher) };
   const context = packAny(UpstreamTlsContextSchema, {
     sni: serverName,
     commonTlsContext: {
-      tlsParams: protocols,
+      tlsParams: { ...tlsParams(parameters, defaults), ...algorithms },
       alpnProtocols: protocol === "http2" ? ["h2"] : [],
       ...(clientCertificate !== undefined && {
         tlsCertificateSdsSecretConfigs: [{ name: clientCertificate, sdsConfig: adsConfigSource() }],

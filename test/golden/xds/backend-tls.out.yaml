@@ -24,6 +24,35 @@ cluster:
           tls_params:
             tls_minimum_protocol_version: TLSv1_2
             tls_maximum_protocol_version: TLSv1_3
+            cipher_suites:
+              - ECDHE-ECDSA-AES128-GCM-SHA256
+              - ECDHE-RSA-AES128-GCM-SHA256
+              - ECDHE-ECDSA-CHACHA20-POLY1305
+              - ECDHE-RSA-CHACHA20-POLY1305
+              - ECDHE-ECDSA-AES256-GCM-SHA384
+              - ECDHE-RSA-AES256-GCM-SHA384
+              - ECDHE-ECDSA-AES128-SHA
+              - ECDHE-RSA-AES128-SHA
+              - ECDHE-ECDSA-AES256-SHA
+              - ECDHE-RSA-AES256-SHA
+            ecdh_curves:
+              - X25519
+              - P-256
+              - P-384
+              - P-521
+              - X25519MLKEM768
+            signature_algorithms:
+              - ecdsa_secp256r1_sha256
+              - rsa_pss_rsae_sha256
+              - rsa_pkcs1_sha256
+              - ecdsa_secp384r1_sha384
+              - rsa_pss_rsae_sha384
+              - rsa_pkcs1_sha384
+              - ecdsa_secp521r1_sha512
+              - rsa_pss_rsae_sha512
+              - rsa_pkcs1_sha512
+              - ed25519
+              - rsa_pkcs1_sha1
           combined_validation_context:
             default_validation_context:
               match_typed_subject_alt_names:
@@ -93,6 +122,35 @@ cluster:
           tls_params:
             tls_minimum_protocol_version: TLSv1_2
             tls_maximum_protocol_version: TLSv1_3
+            cipher_suites:
+              - ECDHE-ECDSA-AES128-GCM-SHA256
+              - ECDHE-RSA-AES128-GCM-SHA256
+              - ECDHE-ECDSA-CHACHA20-POLY1305
+              - ECDHE-RSA-CHACHA20-POLY1305
+              - ECDHE-ECDSA-AES256-GCM-SHA384
+              - ECDHE-RSA-AES256-GCM-SHA384
+              - ECDHE-ECDSA-AES128-SHA
+              - ECDHE-RSA-AES128-SHA
+              - ECDHE-ECDSA-AES256-SHA
+              - ECDHE-RSA-AES256-SHA
+            ecdh_curves:
+              - X25519
+              - P-256
+              - P-384
+              - P-521
+              - X25519MLKEM768
+            signature_algorithms:
+              - ecdsa_secp256r1_sha256
+              - rsa_pss_rsae_sha256
+              - rsa_pkcs1_sha256
+              - ecdsa_secp384r1_sha384
+              - rsa_pss_rsae_sha384
+              - rsa_pkcs1_sha384
+              - ecdsa_secp521r1_sha512
+              - rsa_pss_rsae_sha512
+              - rsa_pkcs1_sha512
+              - ed25519
+              - rsa_pkcs1_sha1
           tls_certificate_sds_secret_configs:
             - name: infra/proxy
               sds_config:
@@ -202,6 +260,35 @@ cluster:
           tls_params:
             tls_minimum_protocol_version: TLSv1_2
             tls_maximum_protocol_version: TLSv1_3
+            cipher_suites:
+              - ECDHE-ECDSA-AES128-GCM-SHA256
+              - ECDHE-RSA-AES128-GCM-SHA256
+              - ECDHE-ECDSA-CHACHA20-POLY1305
+              - ECDHE-RSA-CHACHA20-POLY1305
+              - ECDHE-ECDSA-AES256-GCM-SHA384
+              - ECDHE-RSA-AES256-GCM-SHA384
+              - ECDHE-ECDSA-AES128-SHA
+              - ECDHE-RSA-AES128-SHA
+              - ECDHE-ECDSA-AES256-SHA
+              - ECDHE-RSA-AES256-SHA
+            ecdh_curves:
+              - X25519
+              - P-256
+              - P-384
+              - P-521
+              - X25519MLKEM768
+            signature_algorithms:
+              - ecdsa_secp256r1_sha256
+              - rsa_pss_rsae_sha256
+              - rsa_pkcs1_sha256
+              - ecdsa_secp384r1_sha384
+              - rsa_pss_rsae_sha384
+              - rsa_pkcs1_sha384
+              - ecdsa_secp521r1_sha512
+              - rsa_pss_rsae_sha512
+              - rsa_pkcs1_sha512
+              - ed25519
+              - rsa_pkcs1_sha1
           alpn_protocols:
             - h2
           combined_validation_context:

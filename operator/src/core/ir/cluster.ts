@@ -1,6 +1,7 @@
 import type { UpstreamMtls } from "./mtls.ts";
 import type { Origin } from "./origin.ts";
 import type { RequestFilter } from "./request-filter.ts";
+import type { TlsParameters } from "./tls-parameters.ts";
 import type { Shedding, TrafficPolicy } from "./traffic-policy.ts";
 
 /** A backend as proxies see it. Named by identity and policy (`namespace/service|port|…`), never by the route that uses it, so routes share it. */
@@ -109,6 +110,8 @@ export type UpstreamTls = {
   readonly clientCertificate?: string;
   /** The backend's certificate must have one of these. Empty only if it is not verified. */
   readonly subjectAltNames: readonly { readonly kind: "dns" | "uri"; readonly value: string }[];
+  /** The versions and cipher suites that replace our defaults. */
+  readonly parameters?: Omit<TlsParameters, "alpnProtocols">;
 };
 
 /** The addresses of a cluster. Their changes are published at once, without waiting for a batch of route changes. */

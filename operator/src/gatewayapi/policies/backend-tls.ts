@@ -21,7 +21,7 @@ import { authorityKey, bundleRefOf } from "../trust/index.ts";
 import type { DesiredCondition } from "../views.ts";
 import { createPrecedence, missingTargets, type PolicyTargets, serviceOf, statedTargets } from "./targets.ts";
 import { unreadProblem } from "../unread.ts";
-import { listed } from "../messages.ts";
+import { parseBackendTlsOptions } from "./tls-options.ts";
 
 /** A translated BackendTLSPolicy, by its key. */
 export type BackendTlsView = {
@@ -131,25 +131,19 @@ function translatePolicy(
   policy: BackendTLSPolicy,
   { trust, conflict, missing, lost }: PolicyParts,
 ): Omit<BackendTlsView, "services"> {
-  const unread = unreadProblem(policy, PolicyReasonInvalid);
-  const own = unread === undefined ? translateValidation(policy.spec.validation, trust, validationField) : {};
-  const problem = unread ?? own.problem ?? conflict ?? lost;
+  const { parameters, warnings, problem: ofOptions } = parseBackendTlsOptions(policy);
+  const unusable = unreadProblem(policy, PolicyReasonInvalid) ?? ofOptions;
+  const own = unusable === undefined ? translateValidation(policy.spec.validation, trust, validationField) : {};
+  const problem = unusable ?? own.problem ?? conflict ?? lost;
   return {
-    tls: own.tls,
+    tls: own.tls && parameters ? { ...own.tls, parameters } : own.tls,
     conditions: [
       problem === undefined
-        ? isTrue(PolicyConditionAccepted, PolicyReasonAccepted, [...missing, ...ignoredOptions(policy)])
+        ? isTrue(PolicyConditionAccepted, PolicyReasonAccepted, [...missing, ...warnings])
         : isFalse(PolicyConditionAccepted, problem),
       resolvedRefs(trust),
     ],
   };
-}
-
-function ignoredOptions({ spec: { options = {} } }: BackendTLSPolicy): readonly Problem[] {
-  const names = Object.keys(options).toSorted();
-  return names.length === 0
-    ? []
-    : [{ reason: "no-effect", field: "spec.options", message: `ignored options: ${listed(names)}` }];
 }
 
 function authoritiesOf(

@@ -1,0 +1,3 @@
+module gatewright.dev/test/go-tls-client
+
+go 1.27.0
