@@ -101,7 +101,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   },
   providers: { folders: ["ir", "lib", "modules", "telemetry"], libraries: [] },
   proto: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
-  replay: { folders: [], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"] },
+  replay: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"] },
   filters: { folders: ["ir", "lib", "proto", "replay"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
   gatewayapi: { folders: ["filters", "ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
   xds: {

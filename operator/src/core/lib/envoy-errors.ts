@@ -47,6 +47,9 @@ export const isConfigRejection = (error: string): boolean => error.includes("Fai
  */
 export const isBindFailure = (error: string): boolean => /cannot bind/i.test(error);
 
+/** The name of the script that has failed to load, if that is the error. Our sandbox starts each such error with it. */
+export const failedScriptOf = (error: string): string | undefined => /^script load error: ([\w.-]+):/.exec(error)?.[1];
+
 /** Whether Envoy could not open this file. */
 export const isAboutFile = (error: string, path: string): boolean => error.includes(`'${path}'`);
 

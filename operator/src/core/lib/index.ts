@@ -51,7 +51,7 @@ export { parseQuantity } from "./quantity.ts";
 export { messageOf } from "./message-of.ts";
 export { editDistance, nearestName } from "./nearest-name.ts";
 export { compareText } from "./compare-text.ts";
-export { parseRegex, type Regex, regexProblem } from "./regex.ts";
+export { bytesOf, compileRegex, parseRegex, type Regex, regexProblem } from "./regex.ts";
 export { embedRegex, escapeRegex, literalPrefix, mapEncoded, regexTokens } from "./regex-text.ts";
 export { Sensitive } from "./sensitive.ts";
 export { type FormatPlace, type FormatProblem, formatProblem } from "./substitution.ts";
@@ -72,6 +72,7 @@ export {
   cannotOpen,
   downloadError,
   errorOfListener,
+  failedScriptOf,
   isAboutFile,
   isBindFailure,
   isConfigRejection,

@@ -1,5 +1,7 @@
 import { RE2JS } from "re2js";
 import { messageOf } from "./message-of.ts";
+import { unicodeClasses } from "./regex-classes.ts";
+import { regexTokens } from "./regex-text.ts";
 
 /** A regular expression in RE2's syntax, which Envoy uses. https://github.com/google/re2/wiki/Syntax */
 export type Regex =
@@ -14,17 +16,29 @@ export type Regex =
     }
   | { readonly kind: "invalid"; readonly message: string };
 
+/** A text with one character for each byte, because Envoy matches bytes, not characters. */
+export const bytesOf = (text: string): string => Buffer.from(text).toString("latin1");
+
+/** Compiles a pattern for texts that `bytesOf` has converted. */
+export const compileRegex = (pattern: string): RE2JS =>
+  RE2JS.compile(bytesOf(/\\C|\(\?P?</.test(pattern) ? portable(regexTokens(pattern)) : pattern));
+
+/** Unlike RE2, the library lacks `\C`, which matches any byte, and refuses groups that share a name. */
+const portable = (tokens: readonly string[]): string =>
+  tokens.map((token, at) => (token === "\\C" ? "(?s:.)" : token.replace(/^\(\?P?<\w+>$/, `(?P<n${at}>`))).join("");
+
 export function parseRegex(pattern: string): Regex {
   // Envoy requires at least one character.
   if (pattern === "") return { kind: "invalid", message: "the regular expression is empty" };
-  if (beyondLatin1.test(pattern)) return unreadable("Envoy supports characters up to \\x{ff}");
+  const problem = escapeProblem(pattern);
+  if (problem !== undefined) return unreadable(problem);
   try {
-    const compiled = RE2JS.compile(pattern);
+    const compiled = compileRegex(pattern);
     return {
       kind: "regex",
       programSize: estimateProgramSize(compiled),
       groups: compiled.groupCount(),
-      matches: (text) => compiled.matches(text),
+      matches: (text) => compiled.matches(bytesOf(text)),
     };
   } catch (error) {
     return unreadable(messageOf(error));
@@ -43,7 +57,20 @@ export function regexProblem(pattern: string, maxProgramSize: number): string | 
 
 /** Envoy treats pattern and text as Latin-1. */
 const lastByte = 0xff;
-const beyondLatin1 = /(?<!\\)(\\\\)*\\x\{0*[1-9a-f][0-9a-f]{2,}\}/i;
+
+/** Matches a quotation or an escape, and captures the code of a character or the name of a Unicode class. */
+const escape = /\\(?:Q[^]*?(?:\\E|$)|x\{([0-9a-fA-F]+)\}|([0-7]{3})|[pP]\{\^?(\w+)\}|[^])/g;
+
+/** Finds the escapes that the library takes and Envoy's RE2 does not. */
+function escapeProblem(pattern: string): string | undefined {
+  for (const [text, hex = "0", octal = "0", name] of pattern.matchAll(escape)) {
+    if (Math.max(Number.parseInt(hex, 16), Number.parseInt(octal, 8)) > lastByte)
+      return "Envoy supports characters up to \\x{ff}";
+    if (name !== undefined && !unicodeClasses.has(name))
+      return `${text} is no class that it knows; it has categories such as \\p{L}, and scripts such as \\p{Latin}`;
+  }
+  return undefined;
+}
 
 /**
  * Estimates the size of Envoy's RE2 program: one instruction for each byte range of a character class, one for every

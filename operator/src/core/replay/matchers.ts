@@ -8,7 +8,8 @@ import type {
   Matcher,
   Matcher_MatcherList_Predicate,
 } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
-import { RE2JS } from "re2js";
+import type { RE2JS } from "re2js";
+import { bytesOf, compileRegex } from "../lib/index.ts";
 import { CannotSay } from "./known-fields.ts";
 import { linesOf, type Request } from "./request.ts";
 
@@ -19,15 +20,12 @@ export const some = (values: readonly Maybe[]): Maybe =>
   values.includes(true) || (values.includes(undefined) ? undefined : false);
 export const every = (values: readonly Maybe[]): Maybe => not(some(values.map(not)));
 
-/** A text with one character for each byte, because Envoy matches bytes, not characters. */
-const bytesOf = (text: string): string => Buffer.from(text).toString("latin1");
-
 /** Caches compiled patterns, since some are matched against every header of every request. */
 const compiled = new Map<string, RE2JS>();
 const maxCompiled = 100;
 
 export function matchesRegex(pattern: string, text: string): boolean {
-  const regex = compiled.get(pattern) ?? RE2JS.compile(bytesOf(pattern));
+  const regex = compiled.get(pattern) ?? compileRegex(pattern);
   if (compiled.size >= maxCompiled) compiled.clear();
   compiled.set(pattern, regex);
   return regex.matches(bytesOf(text));
@@ -35,7 +33,7 @@ export function matchesRegex(pattern: string, text: string): boolean {
 
 /** Replaces all matches; `\1` in the substitution is a group. */
 export function replaceRegex(pattern: string, substitution: string, text: string): string {
-  const matcher = RE2JS.compile(pattern).matcher(text);
+  const matcher = compileRegex(pattern).matcher(text);
   const expand = (_: string, escaped: string) =>
     /\d/.test(escaped) ? (matcher.group(Number(escaped)) ?? "") : escaped;
   let result = "";
@@ -72,12 +70,21 @@ export function matchesString(matcher: StringMatcher | undefined, text: string |
 /** Whether the lines of a header match. One matching line of a repeated header is enough. */
 export function matchesHeader(matcher: HeaderMatcher, lines: readonly (string | undefined)[]): Maybe {
   const { headerMatchSpecifier: wanted, invertMatch, treatMissingHeaderAsEmpty } = matcher;
-  if (treatMissingHeaderAsEmpty) return undefined;
-  const isPresent = lines.length > 0;
-  if (wanted.case === "presentMatch") return (isPresent === wanted.value) !== invertMatch;
-  if (wanted.case !== "stringMatch") return undefined;
-  const matches = some(lines.map((line) => matchesString(wanted.value, line)));
-  return isPresent && invertMatch ? not(matches) : matches;
+  if (wanted.case === "presentMatch")
+    return treatMissingHeaderAsEmpty ? undefined : (lines.length > 0 === wanted.value) !== invertMatch;
+  if (wanted.case !== "stringMatch" && wanted.case !== "rangeMatch") return undefined;
+  const values = lines.length === 0 && treatMissingHeaderAsEmpty ? [""] : lines;
+  const matches = some(
+    values.map((line) =>
+      wanted.case === "stringMatch" ? matchesString(wanted.value, line) : isWithin(wanted.value, line),
+    ),
+  );
+  return values.length > 0 && invertMatch ? not(matches) : matches;
+}
+
+function isWithin({ start, end }: { readonly start: bigint; readonly end: bigint }, text: string | undefined): Maybe {
+  if (text === undefined) return undefined;
+  return /^[+-]?\d+$/.test(text) && BigInt(text) >= start && BigInt(text) < end;
 }
 
 const familyOf = (address: string) => (isIPv6(address) ? "ipv6" : "ipv4");

@@ -1,6 +1,6 @@
-import { RE2JS } from "re2js";
+import type { RE2JS } from "re2js";
 import { isIPv6 } from "node:net";
-import { parseIpRange } from "../../core/lib/index.ts";
+import { compileRegex, parseIpRange } from "../../core/lib/index.ts";
 import type { Condition, Subject, Test } from "../../filters/index.ts";
 
 export {
@@ -62,7 +62,7 @@ const compiled = new Map<string, RE2JS>();
 const maxCompiled = 2_000;
 
 export function compile(pattern: string): RE2JS {
-  const regex = compiled.get(pattern) ?? RE2JS.compile(bytesOf(pattern));
+  const regex = compiled.get(pattern) ?? compileRegex(pattern);
   if (compiled.size >= maxCompiled) compiled.clear();
   compiled.set(pattern, regex);
   return regex;
