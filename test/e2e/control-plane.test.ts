@@ -93,7 +93,7 @@ describe("control plane and Envoy", function () {
     assert.match(JSON.stringify(status?.status), /"type":"Accepted","status":"False"/);
     assert.match(JSON.stringify(status?.status), /x-tenant/, "Envoy's own words");
     assert.doesNotMatch(JSON.stringify(status?.status), /typed_config|goo\.gle/, "and not the whole resource");
-    assert.equal(control.ads.counters.types.virtualHost.nacks, 1, "refused once, not sent again");
+    assert.equal(control.ads.counters.types.virtualHost.nacks, 3, "rejected once, and two dry runs");
     assert.ok(sent() - before <= 8, `${sent() - before} responses for one bad object`);
     await control.apply(good("2"), 2);
     await goodServes("2");

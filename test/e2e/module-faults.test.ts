@@ -12,11 +12,12 @@ import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { envoyFilter, extension, greeting } from "../support/extension-manifests.ts";
 import { freePort } from "../support/free-port.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
-import { type Answer, eventually, send, type SendOptions, type Target } from "../support/http-client.ts";
+import { type Answer, eventually, send, type SendOptions, startLoad, type Target } from "../support/http-client.ts";
 import { openHttp1, openHttp2 } from "../support/kept-connections.ts";
 import { classWithModules } from "../support/module-manifests.ts";
 import { type ModuleProxy, startModuleProxy } from "../support/module-proxy.ts";
 import { buildModule } from "../support/native-module.ts";
+import { refusingPlugin } from "../support/refusing-plugin.ts";
 import { buildWasmPlugin } from "../support/wasm-plugin.ts";
 import { httpGateway, httpRoute, service } from "./support/manifests.ts";
 import { type ModuleOperator, startModuleOperator } from "./support/module-operator.ts";
@@ -317,6 +318,24 @@ describe("an Envoy that gets modules from the mirror", function () {
       assert.ok([200, 418].includes(status));
     }
     await reports(/Programmed=False Rejected.*script load error/);
+  });
+
+  it("keeps its plugins running while the operator searches for the one that it rejects", async () => {
+    const plugin = async (name: string, version: number, how: "good" | "rejects" = "good") => {
+      const path = join(folder, `${name}-${how}.wasm`);
+      await writeFile(path, refusingPlugin(`x-${name}`, how));
+      return extension(name, { wasm: { url: `file://${path}`, pluginConfig: { version }, failStrategy: "FAIL_OPEN" } });
+    };
+    await operator.apply(await plugin("a", 1), await plugin("hello", 1), await plugin("z", 1));
+    await start();
+    await eventually(target, "/", ({ status }) => status === 401, { headers: { "x-z": "1" }, withinMs: 30_000 });
+    const loads = ["x-a", "x-z"].map((name) => startLoad(target, "/", { headers: { [name]: "1" }, connections: 1 }));
+    await operator.apply(await plugin("a", 2), await plugin("hello", 2, "rejects"), await plugin("z", 2));
+    await reports(/Programmed=False Rejected/);
+    await eventually(target, "/", ({ status }) => status === 200, { headers: { "x-hello": "1" }, withinMs: 30_000 });
+    for (const load of loads) assert.deepEqual([...(await load.stop()).keys()], ["401"]);
+    assert.match(operator.log(), /dry-run-/);
+    assert.equal(operator.log().match(/it is left out until it changes/g)?.length, 1);
   });
 
   it("denies requests after two seconds without the file of a new guard, and never says Programmed", async () => {

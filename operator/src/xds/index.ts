@@ -39,9 +39,10 @@ export {
   filtersOfRule,
   matchesExceptions,
 } from "./filters/index.ts";
-export { ambiguousPathRoute, buildMatch, buildRouteTable, buildVirtualHost } from "./route/index.ts";
+export { ambiguousPathRoute, buildMatch, buildRouteTable, buildVirtualHost, isForUploads } from "./route/index.ts";
 export { dumpByType, staticConfig } from "./static-config.ts";
 export { createXdsTables, type XdsTables } from "./tables.ts";
 export { parentDecision } from "./sampler.ts";
 export { asInPart, keyModuleFiles, scopeCollections } from "./split/index.ts";
 export { refusingSuffix } from "./listener-chains.ts";
+export { buildDryHost, buildDryStage, buildDryTable, type DryRun } from "./dry-run.ts";

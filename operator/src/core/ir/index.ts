@@ -137,7 +137,14 @@ export {
   type TrafficExtension,
   type WasmCode,
 } from "./traffic-extension.ts";
-export { luaGlobals, luaModules, luaOsFunctions, plainLuaGlobals, reservedStatePrefixes } from "./lua-sandbox.ts";
+export {
+  luaGlobals,
+  luaModules,
+  luaOsFunctions,
+  plainLuaGlobals,
+  reservedStatePrefixes,
+  scriptNameOf,
+} from "./lua-sandbox.ts";
 export {
   type Provider,
   type WantedProvider,

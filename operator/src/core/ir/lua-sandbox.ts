@@ -1,3 +1,5 @@
+import type { Origin } from "./origin.ts";
+
 // The parts of LuaJIT and Envoy that a user's script gets. Nothing here leads to a file, a process or native code.
 
 /** The globals that a script gets unchanged. */
@@ -17,3 +19,7 @@ export const luaModules: readonly string[] = "bit coroutine json math os string 
 
 /** Filter state that selects routes and addresses has these prefixes. */
 export const reservedStatePrefixes: readonly string[] = ["envoy.", "gatewright."];
+
+/** The name of an object's script in errors, logs and statistics. No namespace has a `_`, so the kinds share no name. */
+export const scriptNameOf = ({ kind, namespace, name }: Origin): string =>
+  `${kind === "HTTPFilter" ? "httpfilter_" : ""}${namespace}.${name}`;

@@ -1,6 +1,6 @@
 import type { LuaScript } from "@gatewright/crd-types/config/v1";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { sizeProblem } from "../../core/ir/index.ts";
+import { scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { bufferSizeProblem, bytesOfSize, type Filter, fixedHeadersOf, typedForm } from "../kit/index.ts";
 import { sandboxed } from "./sandbox.ts";
@@ -51,8 +51,7 @@ export const lua: Filter<LuaScript> = {
     const { config, origin, servers = [] } = filter;
     const names = serverNamesOf(config);
     const script = sandboxed(config.inlineCode, {
-      // No TrafficExtension can have this name, so none shares the script's globals.
-      name: `httpfilter_${origin?.namespace}.${origin?.name}`,
+      name: origin ? scriptNameOf(origin) : "",
       clusters: Object.fromEntries(servers.map(({ cluster }, index) => [names[index] ?? "", cluster])),
       isGuard: true,
       fixedHeaders: fixedHeadersOf(filter, config.allowPathChange),

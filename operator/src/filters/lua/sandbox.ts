@@ -11,6 +11,8 @@ const each = (names: readonly string[]): string => `("${names.join(" ")}"):gmatc
  * On the first request, `seal` also restricts the methods of Envoy's Lua classes; Envoy registers those only after it
  * has loaded the script. `seal` limits calls to `clusters`, protects the filter state that selects routes and
  * addresses, and hides `__gc`, which runs a C++ destructor.
+ *
+ * An error at load time always starts with the script's name, by which the quarantine knows whom to leave out.
  */
 const sandbox = `
 local env, modules = {os = {}}, {}
@@ -66,7 +68,11 @@ local function confined(hook)
   end
 end
 local function loadScript()
-  assert(env.load(source, "=" .. name))()
+  local isLoaded, message = pcall(function() assert(env.load(source, "=" .. name))() end)
+  if not isLoaded then
+    message = type(message) == "string" and message or "raised an error"
+    error(find(message, name .. ":", 1, true) == 1 and message or name .. ": " .. message, 0)
+  end
   return confined(env.envoy_on_request), confined(env.envoy_on_response)
 end
 `;

@@ -1,27 +1,81 @@
-import luaparse, { type Expression, type Node } from "luaparse";
+import luaparse, { type Chunk, type Expression, type Node } from "luaparse";
 import { luaGlobals, luaModules, luaOsFunctions, reservedStatePrefixes } from "../../core/ir/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 
 export type Script =
   { readonly kind: "parsed"; readonly nodes: readonly Node[] } | { readonly kind: "invalid"; readonly message: string };
 
+/** A script is invalid if Envoy cannot load it, as far as its text shows. */
 export function parseScript(source: string): Script {
   const nodes: Node[] = [];
   try {
     // Non-ASCII characters become `_`, because LuaJIT takes them as letters and the parser does not.
-    luaparse.parse(source.replace(/^\uFEFF/, "").replaceAll(/\P{ASCII}/gu, "_"), {
+    const chunk = luaparse.parse(source.replace(/^\uFEFF/, "").replaceAll(/\P{ASCII}/gu, "_"), {
       luaVersion: "LuaJIT",
       comments: false,
       scope: true,
       locations: true,
       onCreateNode: (node) => nodes.push(node),
     });
-    return { kind: "parsed", nodes };
+    const message = loadFailure(chunk, nodes);
+    return message === undefined ? { kind: "parsed", nodes } : { kind: "invalid", message };
   } catch (error) {
     const place = error instanceof SyntaxError ? messageOf(error).replace(/^\[(\d+):\d+\]/, "line $1:") : "the script";
     return { kind: "invalid", message: `syntax error in ${place}` };
   }
 }
+
+/**
+ * The first use of something that the sandbox lacks, if it certainly runs while the script loads. That is so for a
+ * simple statement at the top level, before any statement that might end the script.
+ */
+function loadFailure({ body }: Chunk, nodes: readonly Node[]): string | undefined {
+  const targets = nodes.flatMap(targetsOf);
+  const mayRedefine =
+    nodes.some((node) => /^(?:_G|load|loadstring)$/.test(globalOf(node) ?? "")) ||
+    targets.some((target) => /^(?:os|require)$/.test(globalOf("base" in target ? target.base : target) ?? ""));
+  if (mayRedefine) return undefined;
+  const defined = definedBy(targets);
+  const end = body.findIndex(({ type }) => !/^(?:(?:Local|Assignment|Call)Statement|FunctionDeclaration)$/.test(type));
+  for (const statement of end === -1 ? body : body.slice(0, end))
+    for (const node of evaluatedIn(statement)) {
+      const lack = lackOf(node, defined);
+      if (lack !== undefined) return `line ${node.loc?.start.line}: ${lack}, so Envoy cannot load the script`;
+    }
+  return undefined;
+}
+
+/** The calls and lookups that a statement or an expression makes in any case. */
+function evaluatedIn(node: Node): readonly Node[] {
+  if ("init" in node) return node.init.flatMap(evaluatedIn);
+  if (node.type === "CallStatement") return evaluatedIn(node.expression);
+  if (node.type === "LogicalExpression") return evaluatedIn(node.left);
+  if (node.type === "BinaryExpression") return [node.left, node.right].flatMap(evaluatedIn);
+  if (node.type === "TableConstructorExpression") return node.fields.flatMap(({ value }) => evaluatedIn(value));
+  if (!("base" in node)) return [];
+  return [...[node.base, ...(node.type === "CallExpression" ? node.arguments : [])].flatMap(evaluatedIn), node];
+}
+
+/** Says what a call or a lookup needs that the sandbox lacks. */
+function lackOf(node: Node, defined: ReadonlySet<string>): string | undefined {
+  if (!("base" in node)) return undefined;
+  const { base } = node;
+  const name = globalOf(base);
+  if (name !== undefined && !defined.has(name)) return `${name} is not available to extensions`;
+  if (
+    base.type === "MemberExpression" &&
+    globalOf(base.base) === "os" &&
+    !luaOsFunctions.includes(base.identifier.name)
+  )
+    return `os.${base.identifier.name} is not available to extensions`;
+  const module = name === "require" ? literalOf(firstArgumentOf(node)) : undefined;
+  return module === undefined || luaModules.includes(module)
+    ? undefined
+    : `module ${module} is not available to extensions`;
+}
+
+const definedBy = (targets: readonly Node[]): ReadonlySet<string> =>
+  new Set([...luaGlobals, ...targets.flatMap((target) => globalOf(target) ?? [])]);
 
 /** How a script is used. `refs` is the name of the field that lists its `clusters`. */
 type Use = { readonly clusters: readonly string[]; readonly refs: string; readonly isGuard: boolean };
@@ -29,7 +83,7 @@ type Use = { readonly clusters: readonly string[]; readonly refs: string; readon
 /** What will fail or have no effect when the script runs, as far as its text shows. */
 export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard }: Use): readonly string[] {
   const targets = nodes.flatMap(targetsOf);
-  const defined = new Set([...luaGlobals, ...targets.flatMap((target) => globalOf(target) ?? [])]);
+  const defined = definedBy(targets);
   const textOf = createTextReader(nodes, targets);
   const effect = isGuard ? "a request that gets there is answered 500" : "the script ends there";
 
@@ -93,10 +147,11 @@ const calledMember = (node: Node | undefined) =>
 const methodOf = (node: Node | undefined): string | undefined => calledMember(node)?.identifier.name;
 const receiverOf = (node: Node): Node | undefined => calledMember(node)?.base;
 
+const literalOf = (node: Node | undefined) =>
+  node?.type === "StringLiteral" ? /^["']([^\\]*)["']$/.exec(node.raw)?.[1] : undefined;
+
 /** Returns a function that gives the text of a literal without escapes, or of a variable that is set to one and to nothing else. */
 function createTextReader(nodes: readonly Node[], targets: readonly Node[]) {
-  const literalOf = (node: Node | undefined) =>
-    node?.type === "StringLiteral" ? /^["']([^\\]*)["']$/.exec(node.raw)?.[1] : undefined;
   const byName = Map.groupBy(targets, (target) => (target.type === "Identifier" ? target.name : ""));
   const values = new Map<Node | undefined, Node | undefined>(
     nodes.flatMap((node) => ("init" in node ? node.variables.map((each, at) => [each, node.init[at]] as const) : [])),

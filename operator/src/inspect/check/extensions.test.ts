@@ -197,6 +197,20 @@ spec:
   ] as const)
     it(`names the mistake in ${JSON.stringify(code)}`, () => assertOnly(ofScript(onRequest(code)), expected));
 
+  it("refuses a script that certainly needs what the sandbox lacks while it loads, and only such a script", () => {
+    const atTop = (code: string) => ofScript({ lua: { inlineCode: `${code}\nfunction envoy_on_request() end` } });
+    for (const code of [`local json = require("cjson")`, `key = "a" .. os.getenv("KEY")`, `print({io.open("a")})`])
+      assertOnly(atTop(code), /^error .*line 1: .* is not available to extensions, so Envoy cannot load the script/);
+    for (const code of [
+      `local has, json = pcall(require, "cjson")`,
+      `local key = os.getenv and os.getenv("KEY")`,
+      `if io then io.open("a") end`,
+      `os.getenv = tostring local key = os.getenv("KEY")`,
+      `_G["cjson"] = {} local decode = cjson.decode`,
+    ])
+      assert.doesNotMatch(atTop(code).join("\n"), /^error/m, code);
+  });
+
   it("says what an error does outside of guards, and that a script has no hook", () => {
     assertOnly(ofScript(onRequest("io.read()"), "STATS"), /so the script ends there/);
     for (const inlineCode of ["function envoy_on_requests(h) end", "local function envoy_on_request(h) end"])

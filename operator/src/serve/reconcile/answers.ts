@@ -1,18 +1,13 @@
 import { parseQuarantineKey } from "../../gatewayapi/index.ts";
-import {
-  type ConfigurationKey,
-  parsePartName,
-  routeTableKeyOf,
-  useKey,
-  type VirtualHost,
-  virtualHostKeyOf,
-} from "../../core/ir/index.ts";
+import { type ConfigurationKey, useKey } from "../../core/ir/index.ts";
 import type { Answer, Clock, Graph, Logger, ResourceType } from "../../core/lib/index.ts";
+import type { Change } from "../../core/store/index.ts";
 import { createListenerAnswers } from "./listener-answers.ts";
 import type { Publisher } from "./publisher.ts";
 import { createQuarantine, type Quarantine } from "./quarantine.ts";
 import type { SharedRejection } from "./rejections.ts";
 import type { Sources } from "./sources.ts";
+import { suspectsOf } from "./suspects.ts";
 import type { Tables } from "./tables.ts";
 
 export type Answers = {
@@ -21,6 +16,8 @@ export type Answers = {
   readonly handle: (answer: Answer) => boolean;
   /** Gives these TrafficExtensions and all overrides another chance, because the builds of their modules have changed. */
   readonly retryModules: (extensions: readonly string[]) => void;
+  /** Gives the objects that have changed another chance, and the HTTPFilters whose values may have. */
+  readonly forget: (changes: readonly Change[]) => void;
   readonly refusals: () => readonly SharedRejection[];
   readonly close: () => void;
 };
@@ -38,11 +35,9 @@ export function createAnswers(
   const quarantine = createQuarantine(
     rejected.objects,
     {
-      virtualHostsIn: ({ proxy, type }, { name, version }) =>
-        publishedVersion(proxy, type, name) === version ? virtualHostsOf(type, name) : [],
-      extensionsIn: (proxy, name) => xds.extensionGroups.get(useKey(proxy, name))?.extensions ?? [],
-      limitsIn: (name) => limitsIn(name).map(({ origin }) => origin),
-      publishedVersion,
+      suspectsOf: (sent) => suspectsOf(ir, xds, sent),
+      isCurrent: ({ proxy, type, name, version }) => publishedVersion(proxy, type, name) === version,
+      publish: (proxy, change) => publisher?.publish(proxy, [change]),
       contentOf: contentOfSuspect,
       isRejectedElsewhere: rejections.isRejectedElsewhere,
     },
@@ -73,24 +68,15 @@ export function createAnswers(
     return store.objects.HTTPFilter.get(key)?.spec.moduleOverride !== undefined;
   }
 
+  /** Whether a suspect is an HTTPFilter that has the name of this Secret or ConfigMap in some reference. */
+  function mayRead(suspect: string, source: string): boolean {
+    const { kind, key } = parseQuarantineKey(suspect);
+    const spec = kind === "HTTPFilter" ? store.objects.HTTPFilter.get(key)?.spec : undefined;
+    return spec !== undefined && JSON.stringify(spec).includes(`"name":"${source.split("/").at(-1)}"`);
+  }
+
   function publishedVersion(proxy: ConfigurationKey, type: ResourceType, name: string): string | undefined {
     return xds[type].get(useKey(proxy, name))?.version;
-  }
-
-  function limitsIn(name: string) {
-    return parsePartName(name) ? xds.hostsOfPart(name).flatMap(xds.limitsOfHost) : xds.limitsIn(routeTableKeyOf(name));
-  }
-
-  function virtualHostsOf(type: ResourceType, name: string): readonly VirtualHost[] {
-    return [...keysOfHosts(type, name)].flatMap((key) => ir.virtualHosts.get(key) ?? []);
-  }
-
-  function keysOfHosts(type: ResourceType, name: string): Iterable<string> {
-    if (type === "virtualHost") return [virtualHostKeyOf(name)];
-    if (parsePartName(name)) return xds.hostsOfPart(name);
-    const table = routeTableKeyOf(name);
-    // For a table with VHDS, accepting the table says nothing about its virtual hosts.
-    return ir.routeTables.get(table)?.discovery === "vhds" ? [] : (ir.virtualHostsOf.get(table) ?? []);
   }
 
   function handlerOf(type: ResourceType): (answer: Answer) => boolean {
@@ -123,10 +109,12 @@ export function createAnswers(
       quarantine.release(isOverride);
     },
     refusals: () =>
-      rejections.ofOwn({
-        object: (key) => !quarantine.isSought(key),
-        cluster: (name, { proxy, content }) => content === publishedVersion(proxy, "cluster", name),
-      }),
+      rejections.ofOwn((name, { proxy, content }) => content === publishedVersion(proxy, "cluster", name)),
+    forget: (changes) => {
+      quarantine.forget(changes.map(({ kind, key }) => `${kind} ${key}`));
+      const values = changes.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap");
+      if (values.length > 0) quarantine.release((suspect) => values.some(({ key }) => mayRead(suspect, key)));
+    },
     close: listenerAnswers.close,
   };
 }

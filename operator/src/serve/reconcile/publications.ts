@@ -10,7 +10,6 @@ import { buildAmendments, resourceTypes } from "../../xds/index.ts";
 import { createDrainingTables } from "./draining-tables.ts";
 import { createEnvoyLocations } from "./envoy-locations.ts";
 import type { Publisher } from "./publisher.ts";
-import type { Quarantine } from "./quarantine.ts";
 import type { RemovedTable } from "./removed-tables.ts";
 import type { Round } from "./round.ts";
 import type { Sources } from "./sources.ts";
@@ -29,7 +28,6 @@ type Options = {
   readonly removedTables: Table<RemovedTable>;
   /** Whether the changes of a configuration are held back until the module of an extension has been fetched. */
   readonly isHeld: (proxy: ConfigurationKey) => boolean;
-  readonly onGone: Quarantine["gone"];
 };
 
 /** Follows the xDS tables, and hands their changes to the publisher by configuration. */
@@ -37,7 +35,7 @@ export function createPublications(
   graph: Graph,
   { store, placements }: Sources,
   { translation, ir, xds }: Tables,
-  { publisher, removedTables, isHeld, onGone }: Options,
+  { publisher, removedTables, isHeld }: Options,
 ): Publications {
   const draining = createDrainingTables(graph, { ir, xds, placements, removed: removedTables });
   const published = new Map(resourceTypes.map((type) => [type, [xds[type].watch(), draining[type]?.watch()]]));
@@ -85,9 +83,7 @@ export function createPublications(
       for (const key of new Set(changed.flatMap((each) => [...(each?.take() ?? [])]))) {
         const { proxy, name } = parseUseKey(key);
         const changes = byProxy.get(proxy) ?? [];
-        const resource = xds[type].get(key);
-        if (resource === undefined) onGone({ proxy, type, name });
-        changes.push({ type, name, resource: resource ?? draining[type]?.get(key) });
+        changes.push({ type, name, resource: xds[type].get(key) ?? draining[type]?.get(key) });
         byProxy.set(proxy, changes);
       }
     }

@@ -1,155 +1,162 @@
 import assert from "node:assert/strict";
 import type { Rejection } from "../../gatewayapi/index.ts";
-import type { Route, VirtualHost } from "../../core/ir/index.ts";
-import { createGraph, silentLogger, type Answer } from "../../core/lib/index.ts";
+import { createGraph, silentLogger } from "../../core/lib/index.ts";
 import { createQuarantine } from "./quarantine.ts";
 
-const routeOf = (kind: string, name: string, ...filters: string[]): Route => ({
-  name: `team-a/${name}/0/0`,
-  origin: { kind, namespace: "team-a", name },
-  match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
-  action: { kind: "respond", status: 200 },
-  extensions: filters.map((filter) => ({
-    filter: "envoy.filters.http.header_to_metadata",
-    config: { typeUrl: "", value: new Uint8Array() },
-    origin: { kind: "HTTPFilter", namespace: "team-a", name: filter },
-  })),
-});
+const filter = (name: string) => `HTTPFilter team-a/${name}`;
+const route = (name: string) => `HTTPRoute team-a/${name}`;
 
-const route = (name: string, ...filters: string[]): Route => routeOf("HTTPRoute", name, ...filters);
-
-/** A route table without the quarantined objects, served to an Envoy that rejects some objects. */
-function fixture(
-  routes: readonly Route[],
-  isBad: (suspect: string, content: string) => boolean,
-  filters: VirtualHost["filters"] = [],
-) {
-  const rejections = createGraph().source<Rejection>("quarantine");
-  const contents = new Map<string, string>();
-  for (const { origin, extensions } of routes)
-    for (const { kind, namespace, name } of [origin, ...extensions.map((extension) => extension.origin)])
-      contents.set(`${kind} ${namespace}/${name}`, "1");
-  for (const filter of filters) if (filter.origin) contents.set(`HTTPFilter team-a/${filter.origin.name}`, "1");
-  const host: VirtualHost = { proxy: "team-a/gw", routeTable: "team-a/gw|80", host: "*", routes, filters };
-  const held = () =>
-    new Set([...contents.keys()].filter((suspect) => rejections.get(suspect)?.content === contents.get(suspect)));
-  const version = () => JSON.stringify([...contents].filter(([suspect]) => !held().has(suspect)));
+/**
+ * Resources that each have some objects, served without the quarantined ones to an Envoy that rejects the `bad` ones.
+ * The version of a resource lists its objects.
+ */
+function fixture(resources: Readonly<Record<string, readonly string[]>>, ...badAtFirst: readonly string[]) {
+  const table = createGraph().source<Rejection>("quarantine");
+  const bad = new Set(badAtFirst);
+  const contents = new Map<string, string>(
+    Object.values(resources).flatMap((objects) => objects.map((each) => [each, "1"] as const)),
+  );
+  const everHeld = new Set<string>();
+  const published = new Map<string, string>();
+  const unanswered = new Map<string, string>();
+  const counts = { rejections: 0 };
+  const versionOf = (objects: readonly string[], mark = "") =>
+    JSON.stringify([mark, objects, objects.map((each) => contents.get(each))]);
+  const objectsIn = (version: string): readonly string[] => JSON.parse(version)[1];
   const quarantine = createQuarantine(
-    rejections,
+    table,
     {
-      virtualHostsIn: (_, resource) => (resource.version === version() ? [host] : []),
-      publishedVersion: version,
+      isCurrent: ({ name, version }) => published.get(name) === version,
+      suspectsOf: ({ name, version }) =>
+        published.get(name) === version
+          ? {
+              filters: objectsIn(version).filter((each) => each.startsWith("HTTPFilter")),
+              routes: (resources[name] ?? []).filter((each) => !each.startsWith("HTTPFilter")),
+              namedIn: (error) => (error.includes("script") ? error.replace("bad ", "") : undefined),
+              dryRun: (leftOut, mark) => {
+                const kept = objectsIn(version).filter((each) => !leftOut.has(each));
+                return { name, version: versionOf(kept, mark), typeUrl: "", body: new Uint8Array() };
+              },
+            }
+          : undefined,
+      publish: (_, { name, resource }) => unanswered.set(name, resource?.version ?? ""),
       contentOf: (suspect) => contents.get(suspect),
     },
     silentLogger,
   );
-  let known: string | undefined;
-  let rejected = 0;
-  /** Sends new versions to Envoy and handles its answers until nothing changes. */
-  function converge(): void {
-    for (let again = true; again; ) {
-      again = quarantine.published();
-      const sent = version();
-      if (sent === known) continue;
-      const kind = [...contents].some(([suspect, content]) => !held().has(suspect) && isBad(suspect, content))
-        ? "refused"
-        : "accepted";
-      if (kind === "accepted") known = sent;
-      else rejected++;
-      const answer: Answer = {
-        kind,
-        proxy: "team-a/gw",
-        type: "route",
-        resources: [{ name: "team-a/gw|80", version: sent }],
-        message: kind === "refused" ? "no" : "",
-      };
-      again = quarantine.handle(answer) || again;
+
+  function publish(): void {
+    for (const each of table.keys()) everHeld.add(each);
+    for (const [name, objects] of Object.entries(resources)) {
+      const version = versionOf(objects.filter((each) => table.get(each) === undefined));
+      if (published.get(name) !== version) unanswered.set(name, version);
+      published.set(name, version);
     }
+    if (quarantine.published()) publish();
   }
-  return {
-    quarantine,
-    contents,
-    held,
-    converge,
-    rejections: () => rejected,
-    message: (suspect: string) => rejections.get(suspect)?.message,
-  };
+
+  /** Envoy answers all that it has been sent. Returns whether the loop must run again. */
+  function answer(): boolean {
+    const sent = [...unanswered];
+    unanswered.clear();
+    const changes = sent.map(([name, version]) => {
+      const culprit = objectsIn(version).find((each) => bad.has(each));
+      const message: string = culprit === undefined ? JSON.parse(version)[0] : `bad ${culprit}`;
+      if (message !== "") counts.rejections++;
+      const kind = message === "" ? "accepted" : "refused";
+      return quarantine.handle({ kind, proxy: "team-a/gw", type: "route", resources: [{ name, version }], message });
+    });
+    return changes.includes(true);
+  }
+
+  function converge(): void {
+    for (publish(); unanswered.size > 0; ) if (answer()) publish();
+  }
+
+  function edit(object: string, isBad: boolean): boolean {
+    contents.set(object, `${contents.get(object)}+`);
+    if (isBad) bad.add(object);
+    else bad.delete(object);
+    return quarantine.forget([object]);
+  }
+
+  return { quarantine, table, bad, everHeld, counts, publish, answer, converge, edit };
 }
 
 describe("createQuarantine()", () => {
-  it("quarantines the only HTTPFilter that no Envoy has accepted, with Envoy's error, after one rejection", () => {
-    const it = fixture(
-      [route("good", "fine"), route("half", "bad")],
-      (suspect, content) => suspect === "HTTPFilter team-a/bad" && content === "2",
-    );
-    it.converge();
-    assert.equal(it.rejections(), 0);
-    it.contents.set("HTTPFilter team-a/bad", "2");
-    it.converge();
-    assert.deepEqual([...it.held()], ["HTTPFilter team-a/bad"]);
-    assert.equal(it.message("HTTPFilter team-a/bad"), "no");
-    assert.equal(it.rejections(), 1);
+  const many = Array.from({ length: 20 }, (_, index) => [route(`r${index}`), filter(`f${index}`)]).flat();
+
+  it("leaves out the only object that no Envoy has accepted, with Envoy's error, after one rejection", () => {
+    for (const object of [filter("f3"), route("r3")]) {
+      const world = fixture({ table: many });
+      world.converge();
+      world.edit(object, true);
+      world.converge();
+      assert.deepEqual([...world.everHeld], [object]);
+      assert.equal(world.table.get(object)?.message, `bad ${object}`);
+      assert.equal(world.counts.rejections, 1);
+    }
   });
 
-  it("quarantines an HTTPFilter of the listener, which is part of the virtual host but of no route", () => {
-    const [extension] = route("r", "of-listener").extensions;
-    assert.ok(extension !== undefined);
-    const isBad = (suspect: string, content: string) => suspect === "HTTPFilter team-a/of-listener" && content === "2";
-    const it = fixture([route("good", "fine")], isBad, [extension]);
-    it.converge();
-    it.contents.set("HTTPFilter team-a/of-listener", "2");
-    it.converge();
-    assert.deepEqual([...it.held()], ["HTTPFilter team-a/of-listener"]);
+  it("leaves out the object that the error names, after one rejection", () => {
+    const world = fixture({ table: [...many, filter("script")] }, filter("script"));
+    world.converge();
+    assert.deepEqual([[...world.everHeld], world.counts.rejections], [[filter("script")], 1]);
   });
 
-  it("finds the bad filters among many new ones", () => {
-    const names = Array.from({ length: 20 }, (_, index) => `f${index}`);
-    const it = fixture(
-      names.map((name) => route(`r-${name}`, name)),
-      (suspect) => suspect.endsWith("/f7") || suspect.endsWith("/f13"),
-    );
-    it.converge();
-    assert.deepEqual(it.held(), new Set(["HTTPFilter team-a/f7", "HTTPFilter team-a/f13"]));
-    assert.ok(it.rejections() < 20, `${it.rejections()} rejections`);
+  it("finds the bad routes and filters among many new ones, each with its own error, and never leaves out another", () => {
+    const bad = [route("r2"), filter("f7"), filter("f13"), "GRPCRoute team-a/fat"];
+    const world = fixture({ table: [...many, "GRPCRoute team-a/fat"] }, ...bad);
+    world.converge();
+    assert.deepEqual(world.everHeld, new Set(bad));
+    for (const object of bad) assert.equal(world.table.get(object)?.message, `bad ${object}`);
+    assert.ok(world.counts.rejections <= 7 * bad.length, `${world.counts.rejections} rejections`);
   });
 
-  it("suspects the routes if no filter is suspicious", () => {
-    const it = fixture([route("good"), route("fat")], (suspect) => suspect === "HTTPRoute team-a/fat");
-    it.converge();
-    assert.deepEqual([...it.held()], ["HTTPRoute team-a/fat"]);
+  it("searches once for an object that many resources have", () => {
+    const hosts = Array.from({ length: 30 }, (_, at) => [`host${at}`, [route(`r${at}`), route("bad")]] as const);
+    const world = fixture(Object.fromEntries(hosts), route("bad"));
+    world.converge();
+    assert.deepEqual([...world.everHeld], [route("bad")]);
+    assert.ok(world.counts.rejections <= hosts.length + 2, `${world.counts.rejections} rejections`);
   });
 
-  it("quarantines routes of any kind", () => {
-    const it = fixture([route("good"), routeOf("GRPCRoute", "fat")], (suspect) => suspect === "GRPCRoute team-a/fat");
-    it.converge();
-    assert.deepEqual([...it.held()], ["GRPCRoute team-a/fat"]);
-    it.contents.set("GRPCRoute team-a/fat", "2");
-    assert.equal(it.quarantine.forget(["GRPCRoute team-a/fat"]), true);
-    assert.equal(it.held().size, 0);
+  it("finds a filter that has gone bad without an edit", () => {
+    const world = fixture({ table: many });
+    world.converge();
+    world.bad.add(filter("f4"));
+    for (const object of [route("r1"), route("r2")]) world.edit(object, false);
+    world.converge();
+    assert.deepEqual([...world.everHeld], [filter("f4")]);
+  });
+
+  it("blames nobody if the resource fails without its suspects", () => {
+    const world = fixture({ table: many });
+    world.converge();
+    world.bad.add(route("r0"));
+    for (const object of [route("r1"), filter("f2")]) world.edit(object, false);
+    world.converge();
+    assert.deepEqual([...world.everHeld], []);
+  });
+
+  it("starts anew when the resource changes during a search", () => {
+    const world = fixture({ table: many }, filter("f7"));
+    world.publish();
+    world.answer();
+    world.answer();
+    world.edit(filter("f7"), false);
+    world.edit(route("r9"), true);
+    world.converge();
+    assert.deepEqual([...world.everHeld], [route("r9")]);
   });
 
   it("releases an object when it changes, and only then", () => {
-    const it = fixture(
-      [route("half", "bad")],
-      (suspect, content) => suspect === "HTTPFilter team-a/bad" && content === "1",
-    );
-    it.converge();
-    assert.equal(it.held().size, 1);
-    assert.equal(it.quarantine.forget(["HTTPFilter team-a/bad"]), false);
-    assert.equal(it.held().size, 1);
-    it.contents.set("HTTPFilter team-a/bad", "2");
-    assert.equal(it.quarantine.forget(["HTTPFilter team-a/bad"]), true);
-    it.converge();
-    assert.equal(it.held().size, 0);
-    assert.equal(it.rejections(), 1);
-  });
-
-  it("does not suspect objects that an Envoy has accepted", () => {
-    const it = fixture([route("r", "old", "new")], (suspect, content) => suspect.endsWith("/new") && content === "2");
-    it.converge();
-    it.contents.set("HTTPFilter team-a/new", "2");
-    it.converge();
-    assert.deepEqual([...it.held()], ["HTTPFilter team-a/new"]);
-    assert.equal(it.rejections(), 1);
+    const world = fixture({ table: many }, filter("f1"));
+    world.converge();
+    assert.equal(world.quarantine.forget([filter("f1")]), false);
+    assert.deepEqual([...world.table.keys()], [filter("f1")]);
+    assert.equal(world.edit(filter("f1"), false), true);
+    world.converge();
+    assert.deepEqual([...world.table.keys()], []);
   });
 });

@@ -1,21 +1,16 @@
-import { parseQuarantineKey, quarantineKey, quarantineKeyIn, type Rejection } from "../../gatewayapi/index.ts";
-import type { Origin, TrafficExtension, VirtualHost } from "../../core/ir/index.ts";
-import { type Logger, type Source, type Answer } from "../../core/lib/index.ts";
-import { filtersOfRoute } from "../../xds/index.ts";
-import { createSearch, type Search } from "./search.ts";
+import { parseQuarantineKey, type Rejection } from "../../gatewayapi/index.ts";
+import type { Answer, Logger, ResourceChange, Source } from "../../core/lib/index.ts";
+import { afterAttempt, createSearch, nextStep, type Search } from "./search.ts";
+import type { Sent, Suspects } from "./suspects.ts";
 
 /** What the quarantine needs to know about the published configuration. */
 export type QuarantineView = {
-  /**
-   * The virtual hosts in a resource of type `route` or `virtualHost`; none if another version has been published since.
-   */
-  readonly virtualHostsIn: (answer: Answer, resource: Answer["resources"][number]) => readonly VirtualHost[];
-  /** The HTTPFilters behind the rate limits of a route table, by the table's name. Default: none. */
-  readonly limitsIn?: (name: string) => readonly Origin[];
-  /** The TrafficExtensions in a resource of type `extension`. Default: none. */
-  readonly extensionsIn?: (proxy: string, name: string) => readonly TrafficExtension[];
-  /** The last published version of a resource, or undefined if there is none. */
-  readonly publishedVersion: (proxy: string, type: Answer["type"], name: string) => string | undefined;
+  /** The objects that a resource was made from. Undefined if another version has been published since. */
+  readonly suspectsOf: (sent: Sent) => Suspects | undefined;
+  /** Whether this is the version of the resource that translation has built last. */
+  readonly isCurrent: (sent: Sent) => boolean;
+  /** Publishes a dry run in place of a rejected resource. The next change of that resource replaces it. */
+  readonly publish: (proxy: string, change: ResourceChange) => void;
   /** The `metadata.generation` of an object, or undefined if it was deleted. By `quarantineKey`. */
   readonly contentOf: (suspect: string) => string | undefined;
   /** Whether the object is left out already because Envoys of another replica reject it. Default: never. */
@@ -25,187 +20,129 @@ export type QuarantineView = {
 export type Quarantine = {
   /** Processes Envoy's answer. Returns true if the quarantine has changed, so that the loop must run again. */
   readonly handle: (answer: Answer) => boolean;
-  /**
-   * Call it after each publication. A step of a search may publish the version of a resource that Envoy accepted last.
-   * Envoy then sends no answer, so this counts the step as passed. Returns true as `handle` does.
-   */
+  /** Call it after each publication. It ends the searches in resources that have changed. Returns true as `handle` does. */
   readonly published: () => boolean;
-  /** Forgets a resource that no proxy needs any more. */
-  readonly gone: (resource: Pick<Answer, "proxy" | "type"> & { readonly name: string }) => void;
   /** Call it when objects have changed: they get another chance. Returns true if one of them was in quarantine. */
   readonly forget: (changed: Iterable<string>) => boolean;
   /** Gives objects another chance although they have not changed. */
   readonly release: (isSelected: (suspect: string) => boolean) => void;
-  /** Whether the object is left out only while a search for the bad object is running. */
-  readonly isSought: (suspect: string) => boolean;
 };
 
-/** Logged when the bad object is known. */
-const isLeftOut = "Envoy rejects the configuration of this object; it is left out until it changes";
+type Rejected = Sent & { readonly error: string };
 
 type Running = {
+  readonly rejected: Rejected;
   readonly search: Search;
-  readonly suspects: readonly string[];
-  readonly message: string;
-  readonly answer: Answer;
-  readonly name: string;
+  readonly dryRun: Suspects["dryRun"];
+  /** The version of the dry run that Envoy has yet to answer, and the suspects in it. */
+  readonly attempt: { readonly version: string; readonly kept: readonly string[] };
 };
 
 /**
  * Leaves out the objects that make Envoy reject a route table, a virtual host or extensions, so that everything else is
- * served.
+ * served. Translation leaves out all objects in `table`.
  *
- * The suspects are the HTTPFilters in the rejected resource whose current version no Envoy has accepted yet. If there
- * are none, the suspects are the routes in it that no Envoy has accepted yet. With several suspects, a `Search` finds
- * the bad ones. Translation leaves out all objects in `table`.
+ * An object gets there at once if Envoy's error names it, or if it is the only new one in the resource. Otherwise a
+ * search finds it with dry runs, which change neither what Envoy serves nor any status.
  */
 export function createQuarantine(table: Source<Rejection>, view: QuarantineView, logger: Logger): Quarantine {
-  /** The last version of each object that some Envoy has accepted. */
+  /** The last version of each object that some Envoy has found valid. */
   const proven = new Map<string, string>();
-  /** Running searches, by proxy, type and resource name. */
+  /** One search at a time runs in each configuration, since one bad object is often in many resources. */
   const searches = new Map<string, Running>();
-  /** The last accepted version of each resource, by the same key. */
-  const acceptedVersions = new Map<string, string>();
-
-  const searchKey = ({ proxy, type }: Pick<Answer, "proxy" | "type">, name: string) => `${proxy} ${type} ${name}`;
+  /** The rejected resources that have yet to be looked at, by proxy, type and name. */
+  const waiting = new Map<string, Rejected>();
+  /** The objects that have been left out since the last publication. Resources with them are about to be replaced. */
+  const leaving = new Set<string>();
 
   const isHeld = (suspect: string) => table.get(suspect) !== undefined || view.isRejectedElsewhere?.(suspect) === true;
+  const isNew = (suspect: string) => proven.get(objectOf(suspect)) !== view.contentOf(suspect);
 
-  const isSought = (suspect: string) => searches.values().some(({ search }) => search.held.has(suspect));
-
-  function hold(suspect: string, message: string): void {
-    const content = view.contentOf(suspect);
-    if (content !== undefined) table.set(suspect, { message, content });
-  }
-
-  /** Updates `table` to the objects that the search holds back now. */
-  function follow({ search, message }: Running, released: readonly string[]): void {
-    for (const suspect of released) if (!search.held.has(suspect)) table.set(suspect, undefined);
-    for (const suspect of search.held) hold(suspect, message);
-  }
-
-  /** The objects that a resource was made from. Undefined if another version has been published since. */
-  function suspectsOf(answer: Answer, resource: Answer["resources"][number]) {
-    if (answer.type === "extension") {
-      if (view.publishedVersion(answer.proxy, answer.type, resource.name) !== resource.version) return undefined;
-      const objects = keysOf((view.extensionsIn?.(answer.proxy, resource.name) ?? []).flatMap(codeOrigin));
-      const code = objects.map((object) => quarantineKeyIn(object, answer.proxy));
-      return { filters: code, routes: [], code };
+  function prove(suspects: readonly string[]): void {
+    for (const suspect of suspects) {
+      const content = view.contentOf(suspect);
+      if (content !== undefined && !isHeld(suspect)) proven.set(objectOf(suspect), content);
     }
-    const hosts = view.virtualHostsIn(answer, resource);
-    const isTable =
-      answer.type === "route" && view.publishedVersion(answer.proxy, "route", resource.name) === resource.version;
-    if (hosts.length === 0 && !isTable) return undefined;
-    const limits = isTable ? (view.limitsIn?.(resource.name) ?? []) : [];
-    const overrides = hosts.flatMap(overridesOf);
-    return {
-      filters: keysOf([...hosts.flatMap(filtersOf), ...limits, ...overrides]),
-      code: keysOf(overrides),
-      routes: keysOf(hosts.flatMap(routesOf)),
-    };
   }
 
-  function accepted(answer: Answer): boolean {
-    let changed = false;
-    for (const resource of answer.resources) {
-      const suspects = suspectsOf(answer, resource);
-      for (const suspect of suspects ? [...suspects.filters, ...suspects.routes] : []) {
-        const content = view.contentOf(suspect);
-        if (content !== undefined && !isHeld(suspect)) proven.set(objectOf(suspect), content);
-      }
-      const key = searchKey(answer, resource.name);
-      acceptedVersions.set(key, resource.version);
-      const running = searches.get(key);
-      if (running === undefined || suspects === undefined) continue;
-      pass(key, running);
-      changed = true;
-    }
-    return changed;
-  }
-
-  function pass(key: string, running: Running): void {
-    const before = [...running.search.held];
-    running.search.passed();
-    follow(running, before);
-    if (!running.search.active()) searches.delete(key);
-  }
-
-  function rejected(answer: Answer): boolean {
-    let changed = false;
-    for (const resource of answer.resources) {
-      const key = searchKey(answer, resource.name);
-      const running = searches.get(key);
-      if (running !== undefined) {
-        const before = [...running.search.held];
-        const culprit = running.search.failed();
-        follow(running, before);
-        if (culprit !== undefined)
-          logger.warn({ proxy: answer.proxy, object: culprit, envoy: answer.message }, isLeftOut);
-        if (!running.search.active()) searches.delete(key);
-        changed = true;
-        continue;
-      }
-      const found = suspectsOf(answer, resource);
-      if (found === undefined) continue;
-      const { filters, routes, code } = found;
-      // One of these filters is already left out because of another rejected resource. No search is needed: this
-      // resource will be published again without that filter.
-      if (filters.some(isHeld)) continue;
-      // As a last resort, suspect extensions and overrides that Envoys have accepted before: users' code can load once
-      // and fail the next time.
-      const suspects = unproven(filters) ?? unproven(routes) ?? code;
-      if (suspects.length === 0) {
-        logger.error(
-          { proxy: answer.proxy, type: answer.type, resource: resource.name, envoy: answer.message },
-          "Envoy rejects a resource, and no single object is the cause",
-        );
-        continue;
-      }
-      // Several listeners can share these extensions. Start no second search among the same suspects, since it would
-      // release some that the first is holding back.
-      if (
-        answer.type === "extension" &&
-        searches.values().some((other) => suspects.every((each) => other.suspects.includes(each)))
-      )
-        continue;
-      const search = createSearch(suspects);
-      const started = { search, suspects, message: answer.message, answer, name: resource.name };
-      follow(started, []);
-      logger.warn(
-        { proxy: answer.proxy, objects: suspects, envoy: answer.message },
-        suspects.length === 1 ? isLeftOut : "Envoy rejects the configuration of one of these objects; searching for it",
-      );
-      if (suspects.length > 1) searches.set(key, started);
-      changed = true;
-    }
-    return changed;
-  }
-
-  function unproven(suspects: readonly string[]): readonly string[] | undefined {
-    const left = suspects.filter(
-      (suspect) => !isHeld(suspect) && proven.get(objectOf(suspect)) !== view.contentOf(suspect),
+  function hold(culprit: string, proxy: string, message: string): void {
+    const content = view.contentOf(culprit);
+    if (content === undefined) return;
+    table.set(culprit, { message, content });
+    leaving.add(culprit);
+    logger.warn(
+      { proxy, object: culprit, envoy: message },
+      "Envoy rejects the configuration of this object; it is left out until it changes",
     );
-    return left.length === 0 ? undefined : left;
+  }
+
+  function begin(rejected: Rejected): void {
+    const { proxy, error } = rejected;
+    const found = view.suspectsOf(rejected);
+    if (found === undefined || [...found.filters, ...found.routes].some((each) => leaving.has(each))) return;
+    const filters = found.filters.filter((each) => !isHeld(each));
+    const news = [...found.routes.filter((each) => !isHeld(each)), ...filters].filter(isNew);
+    // A filter that Envoy has accepted before may be the cause too: code can load once and fail the next time, and a
+    // value from a Secret can change. Routes stand before the new filters, which cannot be tried without them.
+    const suspects = [...filters.filter((each) => !isNew(each)), ...news];
+    const [only] = news.length === 1 ? news : rejected.type === "extension" && suspects.length === 1 ? suspects : [];
+    const culprit = found.namedIn(error) ?? only;
+    if (culprit === undefined) proceed(rejected, createSearch(suspects, error), found.dryRun);
+    else hold(culprit, proxy, error);
+  }
+
+  function proceed(rejected: Rejected, search: Search, dryRun: Suspects["dryRun"]): void {
+    const { proxy, type, name } = rejected;
+    const step = nextStep(search);
+    searches.delete(proxy);
+    if (step.kind === "found") return hold(step.culprit, proxy, step.error);
+    const resource = step.kind === "attempt" ? dryRun(new Set(step.leftOut), markOf(rejected, step.kept)) : undefined;
+    if (step.kind === "none" || resource === undefined) {
+      const about = { proxy, type, resource: name, envoy: search.error };
+      return logger.error(about, "Envoy rejects a resource, and no single object is the cause");
+    }
+    searches.set(proxy, { rejected, search, dryRun, attempt: { version: resource.version, kept: step.kept } });
+    view.publish(proxy, { type, name, resource });
+  }
+
+  /** Starts the searches that are due. Returns whether an object has been left out since the last publication. */
+  function advance(): boolean {
+    for (const [key, rejected] of waiting) {
+      if (searches.has(rejected.proxy)) continue;
+      waiting.delete(key);
+      begin(rejected);
+    }
+    return leaving.size > 0;
+  }
+
+  function answered(sent: Sent, error: string | undefined): void {
+    const running = searches.get(sent.proxy);
+    if (running?.attempt.version === sent.version) {
+      const { rejected, search, dryRun, attempt } = running;
+      const hasPassed = error === undefined || error.includes(markOf(rejected, attempt.kept));
+      if (hasPassed) prove(attempt.kept);
+      proceed(rejected, afterAttempt(search, hasPassed ? undefined : error), dryRun);
+    } else if (error === undefined) {
+      const found = view.suspectsOf(sent);
+      if (found !== undefined) prove([...found.filters, ...found.routes]);
+    } else if (view.isCurrent(sent)) {
+      // The rejected version has been published again, and has replaced the dry run.
+      if (running !== undefined && keyOf(running.rejected) === keyOf(sent)) searches.delete(sent.proxy);
+      waiting.set(keyOf(sent), { ...sent, error });
+    }
   }
 
   return {
-    handle: (answer) => {
-      if (answer.type !== "route" && answer.type !== "virtualHost" && answer.type !== "extension") return false;
-      return answer.kind === "accepted" ? accepted(answer) : rejected(answer);
+    handle: ({ kind, proxy, type, resources, message }) => {
+      if (type !== "route" && type !== "virtualHost" && type !== "extension") return false;
+      for (const resource of resources)
+        answered({ proxy, type, ...resource }, kind === "refused" ? message : undefined);
+      return advance();
     },
     published: () => {
-      let changed = false;
-      for (const [key, running] of searches) {
-        const version = view.publishedVersion(running.answer.proxy, running.answer.type, running.name);
-        if (version === undefined) searches.delete(key);
-        else if (version === acceptedVersions.get(key)) pass(key, running);
-        else continue;
-        changed = true;
-      }
-      return changed;
-    },
-    gone: (resource) => {
-      acceptedVersions.delete(searchKey(resource, resource.name));
+      leaving.clear();
+      for (const [proxy, { rejected }] of searches) if (!view.isCurrent(rejected)) searches.delete(proxy);
+      return advance();
     },
     forget: (changed) => {
       const objects = new Set(changed);
@@ -217,30 +154,21 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
       return outdated.length > 0;
     },
     release: (isSelected) => {
-      for (const suspect of table.keys()) if (isSelected(suspect) && !isSought(suspect)) table.set(suspect, undefined);
+      for (const suspect of table.keys()) if (isSelected(suspect)) table.set(suspect, undefined);
     },
-    isSought,
   };
 }
+
+const keyOf = ({ proxy, type, name }: Sent): string => `${proxy} ${type} ${name}`;
+
+/**
+ * No user's error can imitate the mark, because the version is a hash of all that users have written. Each attempt has
+ * its own, since Envoy would not be sent the same content twice in a row, and so would not answer.
+ */
+const markOf = ({ version }: Sent, kept: readonly string[]): string =>
+  `dry-run-${kept.length}-${Buffer.from(version).toString("hex")}.invalid`;
 
 function objectOf(suspect: string): string {
   const { kind, key, proxy } = parseQuarantineKey(suspect);
   return proxy === undefined ? suspect : `${kind} ${key}`;
 }
-
-/** The HTTPFilters of a virtual host's routes, of their backends, and of its listener. */
-const filtersOf = ({ routes, filters = [] }: VirtualHost): readonly Origin[] =>
-  [...routes.flatMap(filtersOfRoute), ...filters].flatMap(({ origin }) => origin ?? []);
-
-const codeOrigin = ({ origin, code }: TrafficExtension): readonly Origin[] =>
-  code.kind === "lua" || "file" in code ? [origin] : [];
-
-const overridesOf = ({ routes }: VirtualHost): readonly Origin[] =>
-  routes.flatMap(({ overrides = [] }) => overrides.map(({ origin }) => origin));
-
-const routesOf = ({ routes }: VirtualHost): readonly Origin[] => routes.map(({ origin }) => origin);
-
-/** The keys of the origins, in order and without duplicates. */
-const keysOf = (origins: readonly Origin[]): readonly string[] => [
-  ...new Set(origins.map(({ kind, namespace, name }) => quarantineKey(kind, namespace, name))),
-];

@@ -71,7 +71,6 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     publisher,
     removedTables: removedTables.table,
     isHeld: transitions.isHeld,
-    onGone: answers.quarantine.gone,
   });
   const inbox = createInbox(store);
   const loop = createLoop(options.maxDelayMs ?? 100, logger, runRound, () => isStarting);
@@ -158,7 +157,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     apply: (changes) => {
       const lane = inbox.addChanges(changes, () => {
         store.apply(changes);
-        answers.quarantine.forget(changes.map(({ kind, key }) => `${kind} ${key}`));
+        answers.forget(changes);
       });
       loop.wake(lane);
     },

@@ -26,8 +26,8 @@ export type Rejections = {
   };
   /** Whether Envoys of another replica reject the current version of this object. */
   readonly isRejectedElsewhere: (object: string) => boolean;
-  /** This replica's own rejections that other replicas should know. */
-  readonly ofOwn: (telling: Telling) => readonly SharedRejection[];
+  /** This replica's own rejections that other replicas should know. Those of clusters count if `isCurrent`. */
+  readonly ofOwn: (isCurrent: (name: string, rejection: ClusterRejection) => boolean) => readonly SharedRejection[];
   /**
    * Sets whether an Envoy with this configuration is connected here. Rejections of listeners and clusters end when the
    * Envoy disconnects: its successor may connect to another replica and accept them. Default: true.
@@ -37,12 +37,6 @@ export type Rejections = {
   readonly adopt: (replica: string, rejections: readonly SharedRejection[] | undefined) => void;
   /** Takes over the quarantined objects of a replica that has ended, as if Envoys of this one had rejected them. */
   readonly inherit: (replica: string) => void;
-};
-
-/** Selects the rejections that other replicas should know. */
-export type Telling = {
-  readonly object: (key: string) => boolean;
-  readonly cluster: (name: string, rejection: ClusterRejection) => boolean;
 };
 
 /** `contentOf` returns the current version of an object by `quarantineKey`; undefined if it was deleted. */
@@ -127,18 +121,18 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
     },
     isRejectedElsewhere: (object) =>
       adopted.object.get(object)?.some((rejection) => isPresent(object, rejection)) === true,
-    ofOwn: (telling) => [
+    ofOwn: (isCurrent) => [
       ...entriesOf("listener", own.listeners.keys(), (key) => {
         const rejection = ownListener(key);
         return rejection && holdsForListener(key, rejection) ? rejection : undefined;
       }),
       ...entriesOf("object", own.objects.keys(), (key) => {
         const rejection = own.objects.get(key);
-        return rejection && isPresent(key, rejection) && telling.object(key) ? rejection : undefined;
+        return rejection && isPresent(key, rejection) ? rejection : undefined;
       }),
       ...entriesOf("cluster", own.clusters.keys(), (name) => {
         const rejection = ownCluster(name);
-        return rejection && telling.cluster(name, rejection) ? rejection : undefined;
+        return rejection && isCurrent(name, rejection) ? rejection : undefined;
       }),
     ],
     attend: (proxy, isNowHere) => away.set(proxy, isNowHere ? undefined : true),

@@ -1,43 +1,40 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { createSearch } from "./search.ts";
+import { afterAttempt, createSearch, nextStep } from "./search.ts";
 
-/**
- * Plays an Envoy that rejects everything with a bad suspect. Returns who is held back at the end and how many attempts
- * failed.
- */
-function play(suspects: readonly string[], culprits: ReadonlySet<string>) {
-  const search = createSearch(suspects);
-  const firstHeld = new Set(search.held);
-  let rejections = 0;
-  while (search.active()) {
-    const spoiled = suspects.some((suspect) => culprits.has(suspect) && !search.held.has(suspect));
-    if (spoiled) {
-      rejections++;
-      search.failed();
-    } else search.passed();
+/** Plays an Envoy whose error for a set of suspects is `errorOf`. */
+function play(suspects: readonly string[], errorOf: (kept: readonly string[]) => string | undefined) {
+  let search = createSearch(suspects, errorOf(suspects) ?? "");
+  for (let attempts = 0; ; attempts++) {
+    const step = nextStep(search);
+    if (step.kind !== "attempt") return { step, attempts };
+    search = afterAttempt(search, errorOf(step.kept));
   }
-  return { held: search.held, firstHeld, rejections };
 }
 
-describe("createSearch()", () => {
-  it("holds back a single suspect without an attempt", () => {
-    assert.deepEqual(play(["a"], new Set(["a"])), { held: new Set(["a"]), firstHeld: new Set(["a"]), rejections: 0 });
-  });
-
-  it("holds back everything before the first attempt", () => {
-    assert.deepEqual(play(["a", "b", "c"], new Set(["b"])).firstHeld, new Set(["a", "b", "c"]));
-  });
-
-  it("ends with exactly the bad suspects held back, after few rejections", () => {
-    const suspects = fc.uniqueArray(fc.string({ minLength: 1, maxLength: 4 }), { minLength: 2, maxLength: 40 });
+describe("a search", () => {
+  it("finds the first bad suspect with its own error, in few attempts", () => {
+    const flags = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 }).filter((each) => each.includes(true));
     fc.assert(
-      fc.property(suspects, fc.infiniteStream(fc.boolean()), (all, coin) => {
-        const culprits = new Set(all.filter(() => coin.next().value));
-        const { held, rejections } = play(all, culprits);
-        assert.deepEqual(new Set(held), culprits);
-        assert.ok(rejections <= 2 * culprits.size * (Math.ceil(Math.log2(all.length)) + 1), `${rejections} rejections`);
+      fc.property(flags, (areBad) => {
+        const suspects = areBad.map((isBad, at) => `${isBad ? "bad" : "good"} ${at}`);
+        const { step, attempts } = play(suspects, (kept) => kept.findLast((each) => each.startsWith("bad")));
+        const culprit = suspects[areBad.indexOf(true)];
+        assert.deepEqual(step, { kind: "found", culprit, error: culprit });
+        assert.ok(attempts <= Math.ceil(Math.log2(suspects.length + 1)), `${attempts} attempts`);
       }),
     );
+  });
+
+  it("blames nobody if the resource fails without any suspect", () => {
+    for (const suspects of [[], ["a"], ["a", "b", "c"]])
+      assert.deepEqual(play(suspects, () => "no").step, { kind: "none", error: "no" });
+  });
+
+  it("finds the later of two suspects that fail only together", () => {
+    const { step } = play(["a", "b", "c", "d"], (kept) =>
+      kept.includes("a") && kept.includes("c") ? "no" : undefined,
+    );
+    assert.deepEqual(step, { kind: "found", culprit: "c", error: "no" });
   });
 });

@@ -1,53 +1,39 @@
-import { halves } from "../../core/lib/index.ts";
-
 /**
- * Finds the objects that make Envoy reject a resource, by publishing it with some of the suspects left out.
- *
- * At first all suspects are held back, so that everything else is served at once. Then groups of them are released and
- * tried; a group that fails is held back again and split in half. With n suspects and k bad ones this takes about
- * 2·k·log₂(n) attempts; a single suspect needs none.
+ * Finds the first of the suspects that makes Envoy reject a resource. Each attempt has the first few suspects and lacks
+ * the others, so n suspects take about log₂(n) attempts. If two objects fail only together, the later one is found.
  */
 export type Search = {
-  /** The suspects that are currently held back. */
-  readonly held: ReadonlySet<string>;
-  /** Whether an attempt is running or due. */
-  readonly active: () => boolean;
-  /** The current attempt passed: its group is good. Returns the group. */
-  readonly passed: () => readonly string[];
-  /**
-   * The current attempt failed: its group is held back again and split. Returns the suspect if the group had only one.
-   */
-  readonly failed: () => string | undefined;
+  readonly suspects: readonly string[];
+  /** Envoy takes the resource with this many suspects. It is -1 until an attempt has passed. */
+  readonly passing: number;
+  /** Envoy rejects the resource with this many suspects, with `error`. */
+  readonly failing: number;
+  readonly error: string;
 };
 
-export function createSearch(suspects: readonly string[]): Search {
-  const held = new Set(suspects);
-  // Groups to try after `current`. The first attempt is the one with everything held back.
-  const queue: (readonly string[])[] = suspects.length > 1 ? halves(suspects) : [];
-  let current: readonly string[] = [];
-  let open = true;
+export type Step =
+  | { readonly kind: "attempt"; readonly kept: readonly string[]; readonly leftOut: readonly string[] }
+  | { readonly kind: "found"; readonly culprit: string; readonly error: string }
+  /** Envoy rejects the resource even without any suspect. */
+  | { readonly kind: "none"; readonly error: string };
 
-  function next(): void {
-    const group = queue.shift();
-    current = group ?? [];
-    open = group !== undefined;
-    for (const suspect of current) held.delete(suspect);
-  }
+export const createSearch = (suspects: readonly string[], error: string): Search => ({
+  suspects,
+  passing: -1,
+  failing: suspects.length,
+  error,
+});
 
-  return {
-    held,
-    active: () => open,
-    passed: () => {
-      const acquitted = current;
-      next();
-      return acquitted;
-    },
-    failed: () => {
-      const group = current;
-      for (const suspect of group) held.add(suspect);
-      if (group.length > 1) queue.unshift(...halves(group));
-      next();
-      return group.length === 1 ? group[0] : undefined;
-    },
-  };
+const middleOf = ({ passing, failing }: Search): number => Math.floor((passing + failing) / 2);
+
+export function nextStep(search: Search): Step {
+  const { suspects, passing, failing, error } = search;
+  const middle = middleOf(search);
+  if (middle > passing) return { kind: "attempt", kept: suspects.slice(0, middle), leftOut: suspects.slice(middle) };
+  const culprit = suspects[failing - 1];
+  return culprit === undefined ? { kind: "none", error } : { kind: "found", culprit, error };
 }
+
+/** The search after the attempt of `nextStep`. `error` is undefined if the attempt has passed. */
+export const afterAttempt = (search: Search, error: string | undefined): Search =>
+  error === undefined ? { ...search, passing: middleOf(search) } : { ...search, failing: middleOf(search), error };

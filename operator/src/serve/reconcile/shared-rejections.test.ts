@@ -247,10 +247,10 @@ spec: {ports: [{name: http, port: 80, appProtocol: kubernetes.io/h2c}]}`,
     assert.doesNotMatch(leader.statusOf("HTTPRoute team-a/good"), /not here either/);
   });
 
-  it("do not share objects whose search is still running", async () => {
+  it("neither blame nor share an object while they search", async () => {
     await toBoth(joinDocuments(route("bad", "shared"), route("fine", "shared")), 1);
     await follower.say("refused", "virtualHost", "no such thing");
-    assert.match(follower.statusOf(bad), /no such thing/);
+    assert.doesNotMatch(follower.statusOf(bad) + follower.statusOf("HTTPRoute team-a/fine"), /no such thing/);
     assert.deepEqual(follower.reconciler.refusals(), []);
   });
 

@@ -1,0 +1,108 @@
+import { quarantineKey, quarantineKeyIn } from "../../gatewayapi/index.ts";
+import {
+  type Ir,
+  type Origin,
+  parsePartName,
+  routeTableKeyOf,
+  scriptNameOf,
+  useKey,
+  type VirtualHost,
+  virtualHostKeyOf,
+} from "../../core/ir/index.ts";
+import { type Answer, failedScriptOf, type Resource } from "../../core/lib/index.ts";
+import {
+  buildDryHost,
+  buildDryStage,
+  buildDryTable,
+  type DryRun,
+  filtersOfRoute,
+  type XdsTables,
+} from "../../xds/index.ts";
+
+/** A version of a resource, as an answer of Envoy names it. */
+export type Sent = Pick<Answer, "proxy" | "type"> & Answer["resources"][number];
+
+/** The objects that a resource was made from, each by its `quarantineKey`. */
+export type Suspects = {
+  /** HTTPFilters, overrides and TrafficExtensions. */
+  readonly filters: readonly string[];
+  readonly routes: readonly string[];
+  /** The object that an error of Envoy names as its cause, if it names one. */
+  readonly namedIn: (error: string) => string | undefined;
+  /** Builds a dry run of the resource without some objects. Envoy's error has `mark` if all the rest is valid. */
+  readonly dryRun: (leftOut: ReadonlySet<string>, mark: string) => Resource | undefined;
+};
+
+type Content = {
+  readonly filters: readonly Origin[];
+  readonly routes: readonly Origin[];
+  readonly build: (run: DryRun) => Omit<Resource, "name"> | undefined;
+};
+
+/** Undefined if another version of the resource has been published since. */
+export function suspectsOf(ir: Ir, xds: XdsTables, sent: Sent): Suspects | undefined {
+  const { proxy, type, name, version } = sent;
+  const published = xds[type].get(useKey(proxy, name));
+  if (published?.version !== version) return undefined;
+  const content = type === "extension" ? stageContent(xds, sent) : routeContent(ir, xds, sent);
+  if (content === undefined) return undefined;
+  const keyOf = (origin: Origin) => {
+    const key = quarantineKey(origin.kind, origin.namespace, origin.name);
+    return type === "extension" ? quarantineKeyIn(key, proxy) : key;
+  };
+  return {
+    filters: [...new Set(content.filters.map(keyOf))],
+    routes: [...new Set(content.routes.map(keyOf))],
+    namedIn: (error) => {
+      const script = failedScriptOf(error);
+      const origin = content.filters.find((each) => scriptNameOf(each) === script);
+      return origin && keyOf(origin);
+    },
+    dryRun: (leftOut, mark) => {
+      const built = content.build({ mark, isLeftOut: (origin) => leftOut.has(keyOf(origin)) });
+      // A dry run of routes has all the modules of the resource, and one of a stage may lack some.
+      const facts = type === "extension" ? undefined : published.facts;
+      // Envoy rejects a response as a whole, so a dry run must not share one.
+      return built && { name, ...(facts && { facts }), ...built, isSentAlone: true };
+    },
+  };
+}
+
+function stageContent(xds: XdsTables, { proxy, name }: Sent): Content | undefined {
+  const group = xds.extensionGroups.get(useKey(proxy, name));
+  if (group === undefined) return undefined;
+  const filters = group.extensions.flatMap(({ origin, code }) =>
+    code.kind === "lua" || "file" in code ? [origin] : [],
+  );
+  return { filters, routes: [], build: (run) => buildDryStage(name, group, run) };
+}
+
+function routeContent(ir: Ir, xds: XdsTables, { type, name }: Sent): Content | undefined {
+  if (type === "virtualHost") {
+    const host = ir.virtualHosts.get(virtualHostKeyOf(name));
+    const table = host && ir.routeTables.get(host.routeTable);
+    if (host === undefined || table === undefined) return undefined;
+    return { filters: filtersOf(host), routes: routesOf(host), build: (run) => buildDryHost(name, host, table, run) };
+  }
+  const key = routeTableKeyOf(name);
+  const table = ir.routeTables.get(key);
+  if (table === undefined) return undefined;
+  const isPart = parsePartName(name) !== undefined;
+  // A table with VHDS has only the limits of its hosts.
+  const keys = isPart ? xds.hostsOfPart(name) : table.discovery === "vhds" ? [] : (ir.virtualHostsOf.get(key) ?? []);
+  const hosts = [...keys].flatMap((each) => ir.virtualHosts.get(each) ?? []);
+  const limits = isPart ? [...keys].flatMap(xds.limitsOfHost) : xds.limitsIn(key);
+  return {
+    filters: [...hosts.flatMap(filtersOf), ...limits.map(({ origin }) => origin)],
+    routes: hosts.flatMap(routesOf),
+    build: (run) => buildDryTable(name, { hosts, limits, modules: xds.modulesIn(key) }, table, run),
+  };
+}
+
+/** The HTTPFilters of a virtual host's routes, of their backends and of its listener, and the routes' overrides. */
+const filtersOf = ({ routes, filters = [] }: VirtualHost): readonly Origin[] =>
+  [...routes.flatMap(filtersOfRoute), ...filters, ...routes.flatMap(({ overrides = [] }) => overrides)].flatMap(
+    ({ origin }) => origin ?? [],
+  );
+
+const routesOf = ({ routes }: VirtualHost): readonly Origin[] => routes.map(({ origin }) => origin);
