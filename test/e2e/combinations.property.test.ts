@@ -1,5 +1,5 @@
 // Features that work alone also work together. Each input is a rule with two or three random features, whose backend
-// stops and starts. FUZZ_SEED and FUZZ_RUNS give other and more inputs, and FUZZ_INPUT=3,7 runs only these.
+// stops and starts, under random settings of the MeshConfig. FUZZ_SEED and FUZZ_RUNS give other and more inputs, and FUZZ_INPUT=3,7 runs only these.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { crc32 } from "node:zlib";
@@ -8,9 +8,10 @@ import { until } from "../lab/testing/until.ts";
 import { freePort } from "../support/free-port.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
 import { type Answer, send } from "../support/http-client.ts";
+import { admit } from "../support/translation.ts";
 import { type CombinationGateway, logins, startCombinationGateway } from "./support/combination-gateway.ts";
 import { type Backend, backendCookie, pageOf, startBackend } from "./support/combination-servers.ts";
-import { type Combination, drawCombination } from "./support/combinations.ts";
+import { type Combination, drawCombination, drawSettings, objectsOf } from "./support/combinations.ts";
 import { allFeatures, diceOf, sessionHeader } from "./support/features.ts";
 import { randomFrom } from "./support/tenant-objects.ts";
 
@@ -146,7 +147,7 @@ async function tryOut(
     !/(?<!503 instead of the )standby|failover\[/.test(statuses) &&
     !JSON.stringify(features).includes('"attempts":0');
   const others = [...weighted.slice(1), ...(has("failover") ? ["standby"] : [])];
-  const outage = { from: others, orStatus: hasStandby ? [] : [503, 507] };
+  const outage = { from: others, orStatus: hasStandby ? [] : [503] };
   const during = [
     { page: "upload-in-outage", body: large },
     ...[0, 1, 2].map((at) => ({ page: `page-of-outage-${at}` })),
@@ -195,6 +196,37 @@ describe("random combinations of features", function () {
     );
   });
 
+  it("fail no upload beside an endpoint that is down, whichever buffers, retries and standbys are set", async () => {
+    const retry = { name: "retry", of: "rule", fields: { retry: { attempts: 2, backoff: "100ms" } } } as const;
+    const standby = {
+      name: "failover",
+      of: "ServicePolicy",
+      fields: { failover: [{ name: "standby", port: 80 }] },
+    } as const;
+    const others = [{ port: await freePort() }];
+    const inputs = [[], [retry], [standby], [retry, standby]].map((features, at) => {
+      const name = `upload-${at}`;
+      const objects = objectsOf({ name, weights: { main: 1 }, features }, gateway.port).map((each) => admit(each));
+      return { combination: { name, objects }, main: gateway.servers.canary, others };
+    });
+    const [clients, routeDefaults] = [{ bufferSize: "1Mi" }, { http: retry.fields }];
+    const body = Buffer.alloc(3_000_000);
+    const failures = new Set<string>();
+    for (const settings of [{ clients }, { routeDefaults }, { clients, routeDefaults }]) {
+      await gateway.configure(settings);
+      await gateway.serve(inputs);
+      for (const { name } of inputs.map(({ combination }) => combination))
+        for (let count = 0; count < 6; count++) {
+          const headers =
+            count % 2 === 0 ? { "content-length": String(body.length) } : { "transfer-encoding": "chunked" };
+          const options = { method: "POST", body, headers, timeoutMs: 60_000 };
+          const answer = await send({ port: gateway.port, host: `${name}.test` }, "/", options).catch(() => undefined);
+          if (answer?.status !== 200) failures.add(`${name} with ${JSON.stringify(settings)}: ${answer?.status}`);
+        }
+    }
+    assert.deepEqual([...failures], []);
+  });
+
   it("answer each request unchanged, from a backend that the rule could choose, or as explain and the status say", async () => {
     const all = await allFeatures();
     const numbers = only === undefined ? Array.from({ length: numRuns }, (_, at) => at) : only.split(",").map(Number);
@@ -206,7 +238,9 @@ describe("random combinations of features", function () {
         const random = randomFrom(Math.imul(seed, 1_000_003) + Math.imul(number, 7_919));
         return { number, main, combination: drawCombination(`input-${number}`, gateway.port, all, diceOf(random)) };
       });
-      await Promise.all(mains.map((main) => main.start()));
+      const round = Math.floor((inputs[0]?.number ?? 0) / perRound);
+      const settings = drawSettings(diceOf(randomFrom(Math.imul(seed, 1_000_003) - round)));
+      await Promise.all([gateway.configure(settings), ...mains.map((main) => main.start())]);
       await gateway.serve(inputs);
       const runs = inputs.map(async ({ number, main, combination }) => {
         try {
@@ -214,7 +248,11 @@ describe("random combinations of features", function () {
         } catch (error) {
           const { weights, features } = combination;
           const [kind = "", ...details] = (error as Error).message.split("\n");
-          const about = [`FUZZ_SEED=${seed} FUZZ_INPUT=${number}`, JSON.stringify({ weights, features }), ...details];
+          const about = [
+            `FUZZ_SEED=${seed} FUZZ_INPUT=${number}`,
+            JSON.stringify({ weights, features, settings }),
+            ...details,
+          ];
           faults.push({
             kind,
             names: `${number} (${features.map((each) => each.name).join(", ")})`,

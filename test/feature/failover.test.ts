@@ -62,11 +62,6 @@ describe("check of standbys and credentials", () => {
     ["no port", standbys({ name: "spare" }), /only an XBackend needs no port/],
     ["another kind", standbys({ ...spare, kind: "Pod" }), /"Pod" is not supported as a backend/],
     ["the target itself", standbys({ name: "app", port: 80 }), /is the target, or an earlier standby/],
-    [
-      "a pause before the standby",
-      [...standbys(spare).slice(1), route("app", { retry: { backoff: "100ms" } })],
-      /warning HTTPRoute spec.rules\[0\].retry.backoff: .*more than 2 MiB can get 507/,
-    ],
     ["a skipped guard", [...standbys(spare), guard("g", [toService("spare")])], /without its HTTPFilter team-a\/g/],
     [
       "a standby's invalid credential",

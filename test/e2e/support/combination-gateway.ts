@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
 import { explain, type RequestExplanation } from "../../../operator/src/inspect/explain/index.ts";
+import { until } from "../../../operator/src/serve/ads/testing/until.ts";
 import { asYaml } from "../../support/backend-objects.ts";
 import { resolverAt, startDnsServer } from "../../support/dns-server.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -51,6 +52,13 @@ const gatewayAt = (port: number): Manifest =>
     },
   });
 
+type Endpoint = { readonly port: number };
+type Input = {
+  readonly combination: Pick<Combination, "name" | "objects">;
+  readonly main: Endpoint;
+  readonly others?: readonly Endpoint[];
+};
+
 export type CombinationGateway = Awaited<ReturnType<typeof startCombinationGateway>>;
 
 export async function startCombinationGateway() {
@@ -75,11 +83,17 @@ export async function startCombinationGateway() {
     port,
     servers,
 
+    /** Replaces the further settings of the class's MeshConfig, and resolves when Envoy has applied them. */
+    async configure(more: object) {
+      await control.apply(allowingClass(extensionFilterNames, { ...settings, ...more }), ++round);
+      await until(control.ads.barrier("team-a/gw"), 120_000);
+    },
+
     /** Replaces the inputs of the last call, and resolves when Envoy serves them. `main` is the endpoint of an input. */
-    async serve(inputs: readonly { readonly combination: Combination; readonly main: { readonly port: number } }[]) {
+    async serve(inputs: readonly Input[]) {
       const removals = written.map(({ kind, key }) => ({ kind, key, object: undefined }));
-      written = inputs.flatMap(({ combination: { name, objects }, main }) => [
-        ...changesOf(service(name, [main])),
+      written = inputs.flatMap(({ combination: { name, objects }, main, others = [] }) => [
+        ...changesOf(service(name, [main, ...others])),
         ...objects.map((each) => toChange(each)),
       ]);
       reconciler.apply([...removals, ...written]);

@@ -45,7 +45,10 @@ function drawFeatures(all: readonly Feature[], dice: Dice): Combination["feature
 }
 
 /** Beside the rule for `/`, a second route has one for `/broken`, whose Service does not exist. */
-function objectsOf({ name, weights, features }: Omit<Combination, "objects">, port: number): readonly Manifest[] {
+export function objectsOf(
+  { name, weights, features }: Omit<Combination, "objects">,
+  port: number,
+): readonly Manifest[] {
   const fieldsOf = (kind: Feature["of"]) => features.filter(({ of }) => of === kind).map(({ fields }) => fields);
   const filters = features
     .filter(({ of }) => of === "HTTPFilter")
@@ -98,4 +101,19 @@ export function drawCombination(name: string, port: number, all: readonly Featur
       return { ...drawn, objects: objects.map((each) => admit(each)) };
   }
   throw new Error(`no valid combination for ${name}`);
+}
+
+/** The settings of a MeshConfig that are meant to help. None of them may fail a request that passes without it. */
+export function drawSettings({ pick }: Dice): object {
+  const retry = pick([
+    { attempts: 2 },
+    { attempts: 3, backoff: "20ms" },
+    { attempts: 5, codes: [502], backoff: "100ms" },
+  ]);
+  const http2 = { streamWindowSize: "4Mi", connectionWindowSize: "16Mi" };
+  return {
+    clients: { bufferSize: pick(["32Ki", "256Ki", "1Mi", "8Mi"]), ...pick([{}, { http2 }]) },
+    routeDefaults: { http: { ...pick([{}, { retry }, { retry }]), ...pick([{}, { timeouts: { request: "5m" } }]) } },
+    ...pick([{}, { backends: { idleTimeout: "2s" } }]),
+  };
 }

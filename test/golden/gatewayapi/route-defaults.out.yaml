@@ -116,6 +116,7 @@ virtualHosts:
           inherited:
             - retry
         extensions: []
+        bufferBytes: 8388608
       - name: shop/app/1/0
         origin:
           kind: HTTPRoute
@@ -139,6 +140,7 @@ virtualHosts:
             attempts: 1
             statusCodes: []
         extensions: []
+        bufferBytes: 8388608
       - name: shop/app/0/0
         origin:
           kind: HTTPRoute
@@ -167,6 +169,7 @@ virtualHosts:
             - timeouts
             - retry
         extensions: []
+        bufferBytes: 8388608
   shop/web|80/calls.example.com:
     proxy: shop/web
     routeTable: shop/web|80
@@ -196,6 +199,7 @@ virtualHosts:
           inherited:
             - retry
         extensions: []
+        bufferBytes: 8388608
 virtualHostsOf:
   shop/web|80:
     - shop/web|80/app.example.com

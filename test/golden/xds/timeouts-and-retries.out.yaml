@@ -38,6 +38,47 @@ route:
             name: team-a/app/3/0
             request_body_buffer_limit: "262144"
           - match:
+              headers:
+                - name: :method
+                  string_match:
+                    prefix: P
+                - name: content-length
+                  range_match:
+                    end: "262145"
+                  invert_match: true
+                  treat_missing_header_as_empty: true
+              path_separated_prefix: /retry
+            route:
+              cluster: team-a/app|80
+              timeout: 0s
+              retry_policy:
+                retry_on: connect-failure,refused-stream,reset-before-request,retriable-status-codes,unavailable
+                num_retries: 3
+                per_try_timeout: 0.500s
+                retry_host_predicate:
+                  - name: envoy.retry_host_predicates.previous_hosts
+                    typed_config:
+                      "@type": type.googleapis.com/envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate
+                host_selection_retry_max_attempts: "1000"
+                retriable_status_codes:
+                  - 500
+                  - 503
+                retry_back_off:
+                  base_interval: 0.001s
+                  max_interval: 0.001s
+              cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+            request_headers_to_add:
+              - header:
+                  key: x-envoy-upstream-stream-duration-ms
+                  value: '%CEL("upgrade" in request.headers ? "" : "500")%'
+              - header:
+                  key: x-envoy-retry-on
+                  value: '%CEL(request.method in ["GET", "HEAD", "OPTIONS", "TRACE"] ? "reset" : "")%'
+            request_headers_to_remove:
+              - x-envoy-expected-rq-timeout-ms
+            name: team-a/app/4/0
+            request_body_buffer_limit: "262144"
+          - match:
               path_separated_prefix: /retry
             route:
               cluster: team-a/app|80

@@ -66,6 +66,8 @@ export type RouteDefaults = Partial<Readonly<Record<string, RuleDefaults>>>;
 export type RuleDefaults = {
   readonly timeouts?: Pick<ForwardAction, "requestTimeoutMs" | "backendTimeoutMs">;
   readonly retry?: RetryPolicy;
+  /** How much Envoy reads from a client at once, if that is not the default. A rule's buffer must grow with it. */
+  readonly connectionBytes?: number;
 };
 
 export type SessionCookies = {

@@ -63,7 +63,7 @@ export type Route = {
   readonly extensions: readonly RouteExtension[];
   /** The route's own configurations of dynamic modules. Never empty. */
   readonly overrides?: readonly ModuleOverride[];
-  /** The size of the buffer that the route's TrafficExtensions ask for. */
+  /** The size of the buffer that the route's TrafficExtensions ask for, or that larger reads from clients need. */
   readonly bufferBytes?: number;
   /** The namespaces of the route's TrafficExtensions. Set only if its requests pass a filter with exceptions. */
   readonly extensionNamespaces?: readonly string[];

@@ -45,7 +45,9 @@ const table: Readonly<Record<string, string>> = {
     response_headers_to_add response_headers_to_remove typed_per_filter_config request_body_buffer_limit metadata tracing`,
   "config.route.v3.RouteMatch":
     "prefix path safe_regex path_separated_prefix headers query_parameters cookies filter_state",
-  "config.route.v3.HeaderMatcher": "name string_match present_match invert_match",
+  "config.route.v3.HeaderMatcher":
+    "name string_match present_match range_match invert_match treat_missing_header_as_empty",
+  "type.v3.Int64Range": "start end",
   "config.route.v3.QueryParameterMatcher": "name string_match",
   "config.route.v3.CookieMatcher": "name string_match",
   "config.route.v3.RouteAction": `cluster weighted_clusters cluster_not_found_response_code path_rewrite prefix_rewrite regex_rewrite

@@ -3,7 +3,7 @@ import { parseQuantity } from "../../core/lib/index.ts";
 import { routeBufferBytes } from "./body.ts";
 import type { FormProblem } from "./typed-form.ts";
 
-const maxBufferBytes = 64 * 1024 * 1024;
+export const maxBufferBytes = 64 * 1024 * 1024;
 
 /** A size in bytes. A Kubernetes quantity may be a string or a number. */
 export const bytesOfSize = (size: string | number): number => parseQuantity(String(size)) ?? 0;

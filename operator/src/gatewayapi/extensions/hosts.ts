@@ -99,7 +99,7 @@ export function createHostExtender(
     const patches = all.patches.filter(({ match, services }) => services ?? matchesHost(match, host.host, port));
     const routes = host.routes.map((route) => {
       const own = extensions.filter((each) => !each.ofService || backendsFor(each, route).length > 0);
-      const bufferBytes = Math.max(0, ...own.map((each) => each.bufferBytes));
+      const bufferBytes = Math.max(route.bufferBytes ?? 0, ...own.map((each) => each.bufferBytes));
       const hasExceptions = [...(host.filters ?? []), ...filtersOfRoute(route)].some(({ except }) => except);
       const extensionNamespaces = [...new Set(own.map(({ origin }) => origin.namespace))];
       const extended = {

@@ -2,6 +2,7 @@
 import type * as api from "@gatewright/crd-types/config/v1";
 import type { ClientSettings, Route, RouteDefaults, RuleDefaults } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
+import { connectionBufferBytes, failoverBufferBytes, maxBufferBytes, routeBufferBytes } from "../../filters/index.ts";
 import { retriedByRule } from "./forward.ts";
 import { createRuleReport } from "./report.ts";
 import { translateRetry, translateTimeouts } from "./timeouts.ts";
@@ -19,15 +20,37 @@ function translateRuleDefaults(stated: api.RuleDefaults): RuleDefaults {
   return { ...(Object.keys(timeouts).length > 0 && { timeouts }), ...(retry && { retry }) };
 }
 
-/** A table of this one setting, by Gateway key, so that edits of other settings do not recompute all routes. */
+/** A table of these few settings, by Gateway key, so that edits of other settings do not recompute all routes. */
 export const createRouteDefaults = (graph: Graph, settings: Table<ClientSettings>): Table<RouteDefaults> =>
-  graph.map("routeDefaults", { from: settings, compute: ({ routeDefaults }) => routeDefaults });
+  graph.map("routeDefaults", {
+    from: settings,
+    compute: ({ routeDefaults, buffers: { connectionBytes = connectionBufferBytes } = {} }) =>
+      connectionBytes <= connectionBufferBytes
+        ? routeDefaults
+        : Object.fromEntries(
+            ["HTTPRoute", "GRPCRoute"].map((kind) => [kind, { ...routeDefaults?.[kind], connectionBytes }]),
+          ),
+  });
 
 /** Gives a route the defaults for which it has nothing of its own. Apply it before `presentingRoute`. */
 export function withDefaults(route: Route, defaults: RouteDefaults | undefined): Route {
-  const { action, origin } = route;
-  const ofKind = defaults?.[origin.kind];
-  if (ofKind === undefined || action.kind !== "forward") return route;
+  const ofKind = defaults?.[route.origin.kind];
+  return ofKind === undefined ? route : withBufferFor(inheriting(route, ofKind), ofKind);
+}
+
+/**
+ * Envoy retries a request only while its body fits into the route's buffer, and it reads a few times before it learns
+ * that an endpoint refuses connections. So the buffer holds as many reads as it does with the default size of a read.
+ */
+function withBufferFor(route: Route, { connectionBytes }: RuleDefaults): Route {
+  if (connectionBytes === undefined || route.action.kind !== "forward") return route;
+  const usual = route.action.backends.some(({ members }) => members) ? failoverBufferBytes : routeBufferBytes;
+  return { ...route, bufferBytes: Math.min((usual / connectionBufferBytes) * connectionBytes, maxBufferBytes) };
+}
+
+function inheriting(route: Route, ofKind: RuleDefaults): Route {
+  const { action } = route;
+  if (action.kind !== "forward") return route;
   // An idle timeout counts too: it marks a rule for streams, and is the only timeout that a GRPCRoute can state.
   const hasTimeouts = (action.requestTimeoutMs ?? action.backendTimeoutMs ?? action.idleTimeoutMs) !== undefined;
   const timeouts = hasTimeouts ? undefined : ofKind.timeouts;

@@ -6,7 +6,6 @@ import {
   membersOf,
   type PathChange,
   type RequestFilter,
-  type RetryPolicy,
   type RouteAction,
   type WeightedBackend,
 } from "../../core/ir/index.ts";
@@ -19,7 +18,7 @@ import { namesOf } from "./clusters-of.ts";
 import { type FilterContext, type Filters, translateFilters } from "./filters.ts";
 import type { FoundBackend } from "./references.ts";
 import { type SessionOwner, shareSessions } from "./session-backends.ts";
-import { delaysFailover, largeUpload, missedStandby } from "./slow-failover.ts";
+import { delaysFailover, missedStandby } from "./slow-failover.ts";
 import type { Unavailable } from "./unavailable.ts";
 import { translateRetry, translateTimeouts } from "./timeouts.ts";
 
@@ -73,7 +72,6 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   const valid = taken.flatMap(({ backend }) => backend ?? []);
   const path = mergePaths(filters, used, context);
   tellSharedSessions(valid, context);
-  tellSlowFailover(valid, retry, context);
   tellDelayedFailover(valid, filters, context);
   if (valid.length === 0) return { action: unavailable, needs: [] };
   const kept =
@@ -112,19 +110,6 @@ function tellSharedSessions(backends: readonly WeightedBackend[], { report }: Ru
   const shared = names.find((name, index) => name !== undefined && names.indexOf(name) < index);
   if (shared !== undefined)
     report.remark("backendRefs", `several backends name their sessions ${shared}, so they end each other's sessions`);
-}
-
-/** Warns if a rule waits before it tries a standby. Envoy goes on reading an upload meanwhile, until its buffer is full. */
-function tellSlowFailover(
-  backends: readonly WeightedBackend[],
-  { attempts = 0, backoffMs = 0 }: Partial<RetryPolicy> = {},
-  { report }: RuleContext,
-): void {
-  if (attempts > 0 && backoffMs > 1 && backends.some(({ members }) => members))
-    report.remark(
-      "retry.backoff",
-      `${largeUpload} can get 507 while Envoy waits to try a standby; without backoff, Envoy tries it at once`,
-    );
 }
 
 /** Warns if the rule's ExternalAuth can make an upload miss a standby. An HTTPFilter gets that warning in its own status. */

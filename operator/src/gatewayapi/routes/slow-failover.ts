@@ -2,7 +2,7 @@
 import type { RequestFilter, WeightedBackend } from "../../core/ir/index.ts";
 import { failoverBufferBytes, needs, traitsOf } from "../../filters/index.ts";
 
-export const largeUpload = `an upload of more than ${failoverBufferBytes / 2 ** 20} MiB`;
+const largeUpload = `an upload of more than ${failoverBufferBytes / 2 ** 20} MiB`;
 
 export const missedStandby = `${largeUpload} can get 503 instead of the standby until the backend's health check has failed; a buffer filter prevents that`;
 

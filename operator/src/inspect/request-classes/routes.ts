@@ -10,7 +10,7 @@ import { isStandIn, type Route as Rule, type RouteTable } from "../../core/ir/in
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import { ignoringParameters, markOf, markPrefix, skippingParameters } from "../../filters/index.ts";
-import { ambiguousPathRoute, dotSegments, dotSegmentsFilter } from "../../xds/index.ts";
+import { ambiguousPathRoute, dotSegments, dotSegmentsFilter, isForUploads } from "../../xds/index.ts";
 import { readRouteTable, readVirtualHost, refOf, sentTo } from "../explain/index.ts";
 import { all, always, any, type Condition, type Described, operandsOf } from "./condition.ts";
 import { exceptionsOf } from "./exceptions.ts";
@@ -136,7 +136,10 @@ function sentRoutes({ configuration, chain, host }: Entrance, tables: DecodedTab
   if (own === undefined) throw new CannotSay("a host that is not sent to Envoy");
   // Routes that match by metadata, or by filter state other than the marks of exceptions, hold a request only for a while.
   const routes = own.routes.filter(
-    ({ match }) => !match?.dynamicMetadata.length && !match?.filterState.some(({ key }) => !key.startsWith(markPrefix)),
+    ({ match }) =>
+      !isForUploads(match) &&
+      !match?.dynamicMetadata.length &&
+      !match?.filterState.some(({ key }) => !key.startsWith(markPrefix)),
   );
   // A host can switch a filter off only for the requests that have a route.
   return dotSegmentsFilter in own.typedPerFilterConfig ? [...routes, dotSegmentsRoute] : [dotSegmentsRoute, ...routes];

@@ -22,6 +22,7 @@ import { buildRedirect, locationEdits } from "./redirect.ts";
 import { sessionRoutes } from "./session.ts";
 import { routerSettings } from "./tries.ts";
 import { upgradeRoutes } from "./upgrades.ts";
+import { uploadRoutes } from "./uploads.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /** The Envoy routes for one route. Those that its CORS policy needs come first. */
@@ -53,7 +54,7 @@ export function buildRoute(route: Route, layout: Layout): readonly RouteInit[] {
     ...upgradeRoutes(built, route, layout, first),
     ...sessionRoutes(built, route, ofShare),
     built,
-  ];
+  ].flatMap((each) => [...uploadRoutes(each, route), each]);
   if (cors === undefined) return served;
   const isLocal = route.action.kind !== "forward" && !isStandIn(route.action);
   const needsOwn = isLocal || needsPreflightRoute(route);

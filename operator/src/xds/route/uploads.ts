@@ -1,0 +1,44 @@
+// Envoy goes on reading a body while it pauses before a retry, and answers 507 once the route's buffer is full. It has
+// no setting that stops it from reading. So a body that may not fit takes a copy of its route, which retries at once.
+import { create } from "@bufbuild/protobuf";
+import {
+  RetryPolicySchema,
+  type RouteMatch,
+} from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import type { Route } from "../../core/ir/index.ts";
+import { routeBufferBytes } from "../../filters/index.ts";
+import { atOnce } from "../retry-policy.ts";
+import type { RouteInit } from "./route-init.ts";
+
+/** Of the methods that are in use, those with a body start with P: POST, PUT and PATCH. */
+const hasBody = {
+  name: ":method",
+  headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: "prefix", value: "P" } } },
+} as const;
+
+const mayNotFit = {
+  name: "content-length",
+  headerMatchSpecifier: { case: "rangeMatch", value: { start: 0n, end: BigInt(routeBufferBytes + 1) } },
+  invertMatch: true,
+  treatMissingHeaderAsEmpty: true,
+} as const;
+
+/** The copy of a route for uploads, if it pauses before retries. A gRPC call never states its length, and keeps the pause. */
+export function uploadRoutes(built: RouteInit, { origin }: Route): readonly RouteInit[] {
+  if (built.action?.case !== "route" || origin.kind === "GRPCRoute") return [];
+  const { retryPolicy } = built.action.value;
+  if (!retryPolicy?.retryOn || retryPolicy.retryBackOff === atOnce.retryBackOff) return [];
+  const { retryBackOff } = create(RetryPolicySchema, atOnce);
+  const immediate = { ...create(RetryPolicySchema, retryPolicy), retryBackOff };
+  return [
+    {
+      ...built,
+      match: { ...built.match, headers: [...(built.match?.headers ?? []), hasBody, mayNotFit] },
+      action: { case: "route", value: { ...built.action.value, retryPolicy: immediate } },
+    },
+  ];
+}
+
+/** Whether a route is such a copy. It differs from the next route only in its pauses. */
+export const isForUploads = (match: RouteMatch | undefined): boolean =>
+  match?.headers.at(-1)?.headerMatchSpecifier.case === "rangeMatch";
