@@ -4,6 +4,7 @@
 import { defaultTag, importModule, namespaceOf } from "./emit-module.ts";
 import type { Field, Model, Ref, Type } from "./model.ts";
 import { kindOfName, kindsOfStruct } from "./reference-kinds.ts";
+import { isKeptRequired } from "./released-fields.ts";
 import { constant, importFrom, interfaceOf, printSource, property, type Statement, unionOf } from "./source.ts";
 import { docsOf, literal, propertyName } from "./text.ts";
 
@@ -74,8 +75,14 @@ export function emitInputs(model: Model, up: string): Inputs {
     const plain = plainName(ref.module, ref);
     const fields = changed.map(({ field, input }) => `${propertyName(field.name)}: ${input.shape}`).join(", ");
     const shape = `{ form: "struct", fields: { ${fields} }${members.length > 0 ? `, members: ${JSON.stringify(members)}` : ""} }`;
-    const properties = changed.map(({ field, input }) => ({
-      ...property(field.name, input.type),
+    const retyped = [
+      ...changed.map(({ field, input }) => ({ field, type: input.type })),
+      ...all
+        .filter(({ name }) => isKeptRequired(ref.module, ref.name, name))
+        .map((field) => ({ field, type: `${plain}[${literal(field.name)}]` })),
+    ];
+    const properties = retyped.map(({ field, type }) => ({
+      ...property(field.name, type),
       hasQuestionToken: field.optional,
       docs: docsOf(summaryOf(field.doc), field.default === undefined ? [] : [defaultTag(field.default)]),
     }));
@@ -83,7 +90,7 @@ export function emitInputs(model: Model, up: string): Inputs {
       ...(statements.get(ref.module) ?? []),
       {
         ...interfaceOf(ref.name, properties, summaryOf(types.get(ref)?.doc)),
-        extends: [`Omit<${plain}, ${unionOf(changed.map(({ field }) => field.name))}>`],
+        extends: [`Omit<${plain}, ${unionOf(retyped.map(({ field }) => field.name))}>`],
       },
       constant(ref.name, shape, "", `shapes.Struct<${ref.name}, ${plain}>`),
     ]);

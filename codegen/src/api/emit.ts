@@ -8,6 +8,7 @@ import { emitModule } from "./emit-module.ts";
 import { emitSchemas } from "./emit-schemas.ts";
 import { emitShapes } from "./emit-shapes.ts";
 import type { CustomResourceDefinition, Model } from "./model.ts";
+import { withReleasedFields } from "./released-fields.ts";
 import { printSource, type Statement } from "./source.ts";
 
 /**
@@ -16,7 +17,7 @@ import { printSource, type Statement } from "./source.ts";
  */
 export const emitApi = (model: Model, overlay?: Model): ReadonlyMap<string, string> => {
   const files = new Map<string, readonly Statement[]>();
-  for (const module of model.modules) files.set(`${module.name}.ts`, emitModule(module));
+  for (const module of model.modules) files.set(`${module.name}.ts`, emitModule(withReleasedFields(module)));
   for (const module of overlay?.modules ?? []) {
     // A module that both models have is written only once. The overlay adds no constants, so they are not repeated.
     if (!files.has(`${module.name}.ts`)) files.set(`${module.name}.ts`, emitModule({ ...module, constants: [] }));

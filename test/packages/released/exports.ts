@@ -50,14 +50,18 @@ export function importPathsOf(checkout: string): ReadonlyMap<string, string> {
   return files;
 }
 
-export function readExports(checkout: string): Exports {
-  const files = importPathsOf(checkout);
+export function openProject(checkout: string): Project {
   const project = new Project({
     tsConfigFilePath: path.join(checkout, "tsconfig.json"),
     skipAddingFilesFromTsConfig: true,
     compilerOptions: { types: ["node"] },
   });
-  for (const file of files.values()) if (file.endsWith(".ts")) project.addSourceFileAtPath(file);
+  for (const file of importPathsOf(checkout).values()) if (file.endsWith(".ts")) project.addSourceFileAtPath(file);
+  return project;
+}
+
+export function readExports(checkout: string, project = openProject(checkout)): Exports {
+  const files = importPathsOf(checkout);
   const program = project.getProgram().compilerObject;
   const checker = program.getTypeChecker();
   const { shapes, read } = createShapeReader(checker);

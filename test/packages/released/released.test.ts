@@ -5,22 +5,52 @@ import path from "node:path";
 import { hashSources, unlessCurrent } from "../../../packaging/src/build-packages.ts";
 import { changedTypes, lostFlags, lostNames } from "./breaks.ts";
 import { type Commands, readCommands } from "./commands.ts";
-import { type Exports, packagesOf, readExports } from "./exports.ts";
+import { type Exports, openProject, packagesOf, readExports } from "./exports.ts";
 import { fixedAt, readRecord, readRecords } from "./records.ts";
+import { addProgram, type Settle } from "./strict-programs.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 const assertNone = (found: readonly string[], advice: string) =>
   assert.ok(found.length === 0, `${advice}\n${found.join("\n")}`);
 
-/** Differences that the types of objects have because their kinds grow. */
-const accepted = [
-  // A table for looking up kinds, of which no program builds a value.
-  /^@gatewright\/crd-types: KindMap\.\w+ is now required$/,
-  // `jwt` can fetch keys itself, and `oidc` has public clients and IDs in Secrets: CHANGELOG.md.
-  /\.(keysFrom|clientSecretFrom|clientID) may now be undefined$/,
-];
+/** A table for looking up kinds, of which no program builds a value. It grows with the kinds. */
+const growingTable = /^@gatewright\/crd-types(\/kinds)?: KindMap(\.\w+ is now required$|, written)/;
 
-type Offer = Exports & { readonly commands: Commands };
+/**
+ * The fields about which two releases disagree, so that no type serves the programs of both: CHANGELOG.md.
+ * Each has the presence that today's type gives it, and the releases that had the other. Add no row: keep a required
+ * field required, in codegen/src/api/released-fields.ts.
+ */
+const disputed = [
+  { field: "keysFrom", beside: "issuer", is: "optional", unlike: ["eefb9af0"] },
+  { field: "clientSecretFrom", beside: "issuer", is: "optional", unlike: ["a24eb1e5"] },
+  { field: "clientID", beside: "clientIDFrom", is: "required", unlike: ["b5248e79"] },
+] as const;
+
+const disputedIn = (release: string) => disputed.filter(({ unlike }) => unlike.some((each) => each === release));
+
+const settleFor =
+  (release: string): Settle =>
+  (owner, member) =>
+    disputedIn(release).find(({ field, beside }) => field === member && beside in owner.members)?.is;
+
+const isDisputed = (release: string, change: string): boolean =>
+  disputedIn(release).some(({ field, is }) =>
+    change.endsWith(`.${field} ${is === "optional" ? "may now be undefined" : "is now required"}`),
+  );
+
+type Offer = Exports & { readonly commands: Commands; readonly errors: Readonly<Record<string, readonly string[]>> };
+
+async function readOffer(): Promise<Offer> {
+  const project = openProject(root);
+  const programs = readRecords().map((record) => {
+    const release = record.commit.slice(0, 8);
+    return { release, compile: addProgram(project, root, release, record, settleFor(release)) };
+  });
+  const exports = readExports(root, project);
+  const errors = Object.fromEntries(programs.map(({ release, compile }) => [release, compile()]));
+  return { commands: await readCommands(root), ...exports, errors };
+}
 
 /** Reads today's sources, unless the last run has read the same ones. */
 async function readToday(): Promise<Offer> {
@@ -28,9 +58,7 @@ async function readToday(): Promise<Offer> {
   const sources = await hashSources([...folders, "package-lock.json", "tsconfig.json", "test/packages/released"]);
   const kept = ".cache/build/interface.json";
   const file = path.join(root, kept);
-  await unlessCurrent("interface", sources, kept, async () =>
-    writeFileSync(file, JSON.stringify({ commands: await readCommands(root), ...readExports(root) })),
-  );
+  await unlessCurrent("interface", sources, kept, async () => writeFileSync(file, JSON.stringify(await readOffer())));
   return JSON.parse(readFileSync(file, "utf8"));
 }
 
@@ -48,9 +76,15 @@ describe("today's packages", function () {
 
     it(`keep the types of ${release}`, () => {
       const changed = changedTypes(record, fixed, today);
-      const broken = changed.filter((change) => !accepted.some((pattern) => pattern.test(change)));
+      const broken = changed.filter((change) => !growingTable.test(change) && !isDisputed(release, change));
       assertNone(broken, "Programs would no longer compile:");
     });
+
+    it(`compile a strict program that reads and writes each type of ${release}`, () =>
+      assertNone(
+        (today.errors[release] ?? ["no program"]).filter((error) => !growingTable.test(error)),
+        "It has errors:",
+      ));
 
     it(`take each command and flag of ${release}`, () =>
       assertNone(lostFlags(record.commands, today.commands), "These are gone:"));

@@ -1,0 +1,38 @@
+// Programs that read a required field stop compiling if it becomes optional. So a field that a release had as required
+// stays so in its TypeScript type, although the CRD no longer demands it. What constructs take leaves it optional.
+import type { Module, Type } from "./model.ts";
+
+/** `variant` names the type for the objects that have the field `instead`. */
+const releasedAsRequired = [
+  { module: "config/v1", type: "OIDC", field: "clientID", instead: "clientIDFrom", variant: "OIDCWithClientIDFrom" },
+] as const;
+
+export const isKeptRequired = (module: string, type: string, field: string): boolean =>
+  releasedAsRequired.some((each) => each.module === module && each.type === type && each.field === field);
+
+export const withReleasedFields = (module: Module): Module => ({
+  ...module,
+  types: module.types.flatMap((type) => formsOf(module.name, type)),
+});
+
+function formsOf(module: string, type: Type): readonly Type[] {
+  const { name, struct } = type;
+  const row = releasedAsRequired.find((each) => each.module === module && each.type === name);
+  if (row === undefined || struct === undefined) return [type];
+  const { field, instead, variant } = row;
+  const caveat = `\n\nAn object that has \`${instead}\` lacks this field at run time. Its type is \`${variant}\`.`;
+  const kept = struct.fields.map((each) =>
+    each.name === field ? { ...each, optional: false, doc: each.doc.trimEnd() + caveat } : each,
+  );
+  const others = struct.fields
+    .filter((each) => each.name !== field)
+    .map((each) => (each.name === instead ? { ...each, optional: false } : each));
+  return [
+    { ...type, struct: { ...struct, fields: kept } },
+    {
+      name: variant,
+      doc: `An \`${name}\` with \`${instead}\` in place of \`${field}\`.`,
+      struct: { ...struct, fields: others },
+    },
+  ];
+}
