@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Chart, Lazy, Testing } from "cdk8s";
-import { Findings, Routing } from "./assertions.ts";
+import { Exposure, Findings, Routing } from "./assertions.ts";
 import * as gw from "./index.ts";
 import { chartIn, login, named, printedBy, serve, strictApp } from "./testing/apps.ts";
 
@@ -55,6 +55,12 @@ describe("late values", () => {
     assert.throws(() => app.synthYaml(), /RE2 rejects it/);
   });
 
+  it("keep Exposure from passing an open route that it had to leave out", () => {
+    const { app, route } = createShop();
+    route({ matches: [gw.Match.prefix("/", { method: "${VERB}" as never })] });
+    assert.throws(() => Exposure.of(app).expectOnlyOpen([]), /may be open/);
+  });
+
   it("are checked with their values and defaults", () => {
     const { app, route, front } = createShop({ values: { DOMAIN: "example.com" } });
     route({ backends: [{ name: front, port: "${PORT:=80}" as never }] }, ["shop.${DOMAIN}"]);
@@ -69,7 +75,7 @@ describe("late values", () => {
 
   it("get no note where the text is valid as it is, and a warning where no value can make it valid", () => {
     const { app, chart, route } = createShop();
-    new gw.ConfigMap(chart, "script", { data: { "run.sh": "echo ${HOME}" } });
+    new gw.ConfigMap(chart, "script", { data: { "run.sh": "echo ${HOME}", tries: "${TRIES:-3}" } });
     route({ filters: [gw.Filter.requestHeaders({ set: { "x-stage": "${STAGE}" } })] });
     assert.equal(printedBy(app), "");
     const wrong = createShop();

@@ -35,18 +35,29 @@ function fill(value: unknown, values: Values): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [fillText(key, values), fill(inner, values)]));
 }
 
-function fillInput({ rendered, options }: Input, values: Values): Input {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only the values of placeholders change.
-  const filled = <Whole>(whole: Whole) => fill(whole, values) as Whole;
-  return { rendered: rendered.map(({ name, object }) => ({ name, object: filled(object) })), options: filled(options) };
-}
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only the values of placeholders change.
+const filled = <Whole>(whole: Whole, values: Values) => fill(whole, values) as Whole;
 
-/** Fills in the values that the app has given, and the defaults of placeholders. Flux parses YAML after it has filled it. */
-export const withValues = (input: Input, given: Readonly<Record<string, Value>> = {}): Input =>
-  fillInput(input, (name, fallback) => {
+const fillInput = ({ rendered, options }: Input, values: Values): Input => ({
+  rendered: rendered.map(({ name, object }) => ({ name, object: filled(object, values) })),
+  options: filled(options, values),
+});
+
+const isOfGatewayApi = ({ object }: Rendered): boolean => /gateway|aether|istio/.test(object.apiVersion);
+
+/** Fills in the values that the app has given, and the defaults of placeholders. */
+export function withValues({ rendered, options }: Input, given: Readonly<Record<string, Value>> = {}): Input {
+  const valuesFor = (each?: Rendered): Values => (name, fallback) => {
     if (Object.hasOwn(given, name) && given[name] !== undefined) return given[name];
-    return fallback !== undefined && /^(\d+|true|false)$/.test(fallback) ? JSON.parse(fallback) : fallback;
-  });
+    if (fallback === undefined || !/^(0|[1-9]\d*|true|false)$/.test(fallback)) return fallback;
+    // Flux parses the YAML after it has filled it. In other kinds, such a text may as well be meant for a shell.
+    return each === undefined || isOfGatewayApi(each) || each.object.kind === "Service" ? JSON.parse(fallback) : undefined;
+  };
+  return {
+    rendered: rendered.map((each) => ({ name: each.name, object: filled(each.object, valuesFor(each)) })),
+    options: filled(options, valuesFor()),
+  };
+}
 
 /** The forms that the API's fields have, the most common first. Each gives different samples for different numbers. */
 const forms: readonly ((number: number) => Value)[] = [
@@ -168,7 +179,7 @@ function withoutLateData({ rendered, options }: Input) {
     namespace: namespaceOf(each),
   }));
   const readers =
-    late.length === 0 ? [] : others.filter(({ object }) => /gateway|aether|istio/.test(object.apiVersion));
+    late.length === 0 ? [] : others.filter(isOfGatewayApi);
   const named = new Set(readers.flatMap(({ object }) => entriesIn(object).map(({ value }) => textAt(value, "name"))));
   return {
     input: { rendered: others, options: { ...options, existing: [...(options.existing ?? []), ...existing] } },

@@ -30,6 +30,9 @@ type Server = "ours" | "other" | { readonly missing: string };
 const ofApiServer =
   /^(schema|cel|cel-not-judged|crd|metadata|builtin|overlay|yaml|unknown-field|unknown-kind|unserved-version|duplicate-object|internal)$/;
 
+/** The Gateway API demands these verdicts of every controller. */
+const ofEveryController = /^(BackendNotFound|RefNotPermitted|NoMatchingParent|NoMatchingListenerHostname|NotAllowedByListeners)$/;
+
 export function createServers(rendered: readonly Rendered[], settings: CheckSettings) {
   const { gatewayClass = "gatewright", controllerName = "gatewright.dev/gateway-controller" } = settings;
   const known = rendered.filter(({ object }) => findKind(object.apiVersion, object.kind) !== undefined);
@@ -75,7 +78,7 @@ export function createServers(rendered: readonly Rendered[], settings: CheckSett
     if (each === undefined || ofApiServer.test(finding.rule)) return [finding];
     const server = serverOf(each);
     if (server === "other") return [];
-    if (server === "ours" || finding.severity !== "error") return [finding];
+    if (server === "ours" || finding.severity !== "error" || ofEveryController.test(finding.rule)) return [finding];
     const [kind, key] = server.missing.split(" ");
     // A Gateway outside of the app is most often ours, unless its route uses a kind of another project.
     if (kind !== "GatewayClass" && !namesOtherKind(valueAt(each.object, finding.field))) return [finding];

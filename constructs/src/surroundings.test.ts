@@ -168,6 +168,12 @@ describe("an app with the routes of another controller", () => {
     assert.match(warned(outside), /Middleware.* add "edge\/old" to the setting `otherGateways`/);
   });
 
+  it("has the errors that hold for every controller, if nothing says who serves them", () => {
+    const { app, route } = migrate({ strict: false }, ofClass("internal"));
+    route.addRule({ matches: [gw.Match.prefix("/a")], backends: [{ name: "front", port: 81 }] });
+    assert.throws(() => printedBy(app), /has no port 81/);
+  });
+
   it("still finds what does not work on either side", () => {
     const { app, shop, site, strip, old } = migrate({ otherClasses: ["traefik"] }, ofClass("traefik"));
     site.addRule({ matches: [gw.Match.prefix("/a")], filters: [strip] });

@@ -392,3 +392,14 @@ export const refusedByTheCompiler: readonly ((shop: Shop) => unknown)[] = [
   // @ts-expect-error only these scopes are there
   ({ chart }) => new gw.HttpFilter(chart, "f", { filter: {}, scope: "gateway" }),
 ];
+
+// The compiler must accept these. Programs read `clientID` as a string, and a login can still lack it.
+export const acceptedByTheCompiler: readonly ((shop: Shop) => unknown)[] = [
+  () => (options: gw.HttpFilterOptions) => options.filter.oidc?.clientID.startsWith("internal-"),
+  ({ chart }) => {
+    const oidc = { issuer: "https://id.example.com", clientIDFrom: gw.Secret.fromName("client") };
+    new gw.HttpFilter(chart, "a", { filter: gw.FilterConfig.oidc(oidc) });
+    new gw.HttpFilter(chart, "b", { filter: { oidc } });
+    new gw.api.HttpFilter(chart, "c", { spec: { oidc } });
+  },
+];
