@@ -47,12 +47,16 @@ const isOfGatewayApi = ({ object }: Rendered): boolean => /gateway|aether|istio/
 
 /** Fills in the values that the app has given, and the defaults of placeholders. */
 export function withValues({ rendered, options }: Input, given: Readonly<Record<string, Value>> = {}): Input {
-  const valuesFor = (each?: Rendered): Values => (name, fallback) => {
-    if (Object.hasOwn(given, name) && given[name] !== undefined) return given[name];
-    if (fallback === undefined || !/^(0|[1-9]\d*|true|false)$/.test(fallback)) return fallback;
-    // Flux parses the YAML after it has filled it. In other kinds, such a text may as well be meant for a shell.
-    return each === undefined || isOfGatewayApi(each) || each.object.kind === "Service" ? JSON.parse(fallback) : undefined;
-  };
+  const valuesFor =
+    (each?: Rendered): Values =>
+    (name, fallback) => {
+      if (Object.hasOwn(given, name) && given[name] !== undefined) return given[name];
+      if (fallback === undefined || !/^(0|[1-9]\d*|true|false)$/.test(fallback)) return fallback;
+      // Flux parses the YAML after it has filled it. In other kinds, such a text may as well be meant for a shell.
+      return each === undefined || isOfGatewayApi(each) || each.object.kind === "Service"
+        ? JSON.parse(fallback)
+        : undefined;
+    };
   return {
     rendered: rendered.map((each) => ({ name: each.name, object: filled(each.object, valuesFor(each)) })),
     options: filled(options, valuesFor()),
@@ -178,8 +182,7 @@ function withoutLateData({ rendered, options }: Input) {
     kind: each.object.kind,
     namespace: namespaceOf(each),
   }));
-  const readers =
-    late.length === 0 ? [] : others.filter(isOfGatewayApi);
+  const readers = late.length === 0 ? [] : others.filter(isOfGatewayApi);
   const named = new Set(readers.flatMap(({ object }) => entriesIn(object).map(({ value }) => textAt(value, "name"))));
   return {
     input: { rendered: others, options: { ...options, existing: [...(options.existing ?? []), ...existing] } },

@@ -31,7 +31,8 @@ const ofApiServer =
   /^(schema|cel|cel-not-judged|crd|metadata|builtin|overlay|yaml|unknown-field|unknown-kind|unserved-version|duplicate-object|internal)$/;
 
 /** The Gateway API demands these verdicts of every controller. */
-const ofEveryController = /^(BackendNotFound|RefNotPermitted|NoMatchingParent|NoMatchingListenerHostname|NotAllowedByListeners)$/;
+const ofEveryController =
+  /^(BackendNotFound|RefNotPermitted|NoMatchingParent|NoMatchingListenerHostname|NotAllowedByListeners)$/;
 
 export function createServers(rendered: readonly Rendered[], settings: CheckSettings) {
   const { gatewayClass = "gatewright", controllerName = "gatewright.dev/gateway-controller" } = settings;

@@ -8,7 +8,8 @@ export function renderValidApp(caller: string, scope: IConstruct): Examination {
   if (!Construct.isConstruct(scope)) throw new TypeError(`${caller}: pass an app, or a construct in one`);
   const cluster = clusterOf(caller, scope);
   if (cluster.objects.length === 0) throw new Error(`${caller}: the app has no objects; create its charts first`);
-  const { problems = [], examination = undefined } = cluster.isChecked ? problemsIn(cluster) : {};
+  if (!cluster.isChecked) return examine(cluster);
+  const { problems, examination } = problemsIn(cluster);
   const errors = problems
     .filter(({ severity }) => severity === "error")
     .map((problem) => `\n  [${problem.construct.node.path}] ${describeProblem(problem)}`);

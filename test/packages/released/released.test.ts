@@ -36,7 +36,9 @@ const settleFor =
 
 const isDisputed = (release: string, change: string): boolean =>
   disputedIn(release).some(({ field, is }) =>
-    change.endsWith(`.${field} ${is === "optional" ? "may now be undefined" : "is now required"}`),
+    (is === "optional" ? ["may now be undefined"] : ["is now required", "no longer takes undefined"]).some((loss) =>
+      change.endsWith(`.${field} ${loss}`),
+    ),
   );
 
 type Offer = Exports & { readonly commands: Commands; readonly errors: Readonly<Record<string, readonly string[]>> };

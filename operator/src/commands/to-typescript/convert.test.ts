@@ -204,16 +204,13 @@ describe("convert()", () => {
   });
 
   it("writes an app that synthesizes despite the errors of its input, and still finds new ones", async () => {
-    const route = ofGatewayApi(
-      "HTTPRoute",
-      "site",
-      "{parentRefs: [{name: web}], rules: [{backendRefs: [{name: a, port: 81}]}]}",
+    const { text = "" } = converted(
+      gateway + service("a") + service("a") + route("{backendRefs: [{name: a, port: 81}]}"),
     );
-    const { text = "" } = converted(gateway + service("a") + service("a") + route);
     assert.equal(text.match(/gw\.acknowledge/g)?.length, 2);
     assert.equal((await appOf(text)).synthYaml().match(/^kind: Service$/gm)?.length, 2);
-    const edited = await appOf(text.replace('name: "site"', 'name: "Site"'));
-    assert.throws(() => edited.synthYaml(), /metadata\.name: Invalid value: "Site"/);
+    const edited = await appOf(text.replace('name: "cart"', 'name: "Cart"'));
+    assert.throws(() => edited.synthYaml(), /metadata\.name: Invalid value: "Cart"/);
   });
 
   it("has no name that says its kind twice, or that is a keyword", async () => {

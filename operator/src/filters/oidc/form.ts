@@ -105,7 +105,8 @@ function methodOf({ clientAuthentication }: OIDC, { needsBasicAuth }: Provider, 
     : ({ usesBasicAuth: false, triesBasicAuth: true } as const);
 }
 
-function clientIdOf({ clientID = "", clientIDFrom }: OIDC, values: ValueReader): string {
+/** The type has `clientID` as required only for the sake of released programs. */
+function clientIdOf({ clientID = "", clientIDFrom }: Partial<OIDC>, values: ValueReader): string {
   if (clientIDFrom === undefined) return clientID;
   const [ref, field] = [{ key: "client-id", ...clientIDFrom }, "spec.oidc.clientIDFrom"];
   const id = values.text(ref, field).trim();
