@@ -129,6 +129,18 @@ describe("the short forms", () => {
     routing.request("http://shop.io/old").expect({ location: "http://shop.io/new" });
   });
 
+  it("label a route as public only for true", () => {
+    const { chart, gateway, front } = createShop();
+    const labelsOf = (isPublic: unknown) =>
+      new gw.TcpRoute(chart, `${typeof isPublic}-${isPublic}`, {
+        parents: [gateway],
+        backends: [front],
+        isPublic: isPublic as boolean,
+      }).toJson().metadata.labels;
+    assert.deepEqual([true, false].map(labelsOf), [{ "gatewright.dev/public": "true" }, undefined]);
+    assert.throws(() => labelsOf("false"), /isPublic must be true or false/);
+  });
+
   it("refuse what would mean something else", () => {
     const { site, front, guard } = createShop();
     assert.throws(() => guard({ except: [gw.Match.prefix("/a", { headers: { a: "b" } })] }), /cannot match headers/);

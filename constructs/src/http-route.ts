@@ -3,7 +3,15 @@ import * as api from "./generated/http-route.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
 import { listOf } from "./options.ts";
 import { placeOf } from "./references.ts";
-import { attachmentOf, attachmentOptions, type RouteOptions, type RuleOptions, ruleOf, rulesOf } from "./route.ts";
+import {
+  attachmentOf,
+  labelIfPublic,
+  routeOptions,
+  type RouteOptions,
+  type RuleOptions,
+  ruleOf,
+  rulesOf,
+} from "./route.ts";
 import { append, type Mutable, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
@@ -24,7 +32,7 @@ export class HttpRoute extends api.HttpRoute {
   readonly #spec: Mutable<api.HttpRouteInput["spec"]>;
 
   constructor(scope: Construct, id: string, props: HttpRouteOptions | api.HttpRouteInput) {
-    requireKnown<HttpRouteOptions>(pathOf(scope, id), props, [...attachmentOptions, "hostnames", "rules"]);
+    requireKnown<HttpRouteOptions>(pathOf(scope, id), props, [...routeOptions, "hostnames", "rules"]);
     const object = objectOf<inputs.HTTPRouteSpec, HttpRouteOptions>(props, ({ hostnames, ...options }) => ({
       ...attachmentOf(placeOf(scope, props.metadata), options),
       ...(hostnames !== undefined && { hostnames: listOf("hostnames", hostnames) }),
@@ -33,6 +41,7 @@ export class HttpRoute extends api.HttpRoute {
     this.#spec = object.spec;
     const rules = "rules" in props ? rulesOf(this.metadata.namespace, props.rules) : undefined;
     if (rules !== undefined) this.#spec.rules = rules;
+    labelIfPublic(this, props);
     validateAtSynth(this);
   }
 

@@ -155,7 +155,7 @@ describe("options that nobody has checked", () => {
   it("are named with their construct, also in the place of a required one", () =>
     assert.throws(() => synth({ HttpRoute: { parent: parents, hostname: "a.example" } }), {
       message:
-        "shop/HttpRoute: unknown options parent, hostname; it takes parents, useDefaultGateways, hostnames, rules, metadata",
+        "shop/HttpRoute: unknown options parent, hostname; it takes parents, useDefaultGateways, isPublic, hostnames, rules, metadata",
     }));
 
   it("cause warnings at synthesis, once each", () => {

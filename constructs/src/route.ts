@@ -1,5 +1,6 @@
 // Shared code of the route constructs.
 import type { CommonRouteSpec, ParentReference } from "@gatewright/crd-types/gateway/v1";
+import type { ApiObject } from "cdk8s";
 import type { ServiceLike } from "./backend.ts";
 import { isLate, listOf, rejectField } from "./options.ts";
 import { isNamedObject } from "./origins.ts";
@@ -19,6 +20,12 @@ export type RouteOptions = CommonOptions & {
    * @default "None"
    */
   readonly useDefaultGateways?: NonNullable<CommonRouteSpec["useDefaultGateways"]>;
+  /**
+   * Declares that strangers may reach the backends, for Gateways with `requireGuards`. It sets the label
+   * `gatewright.dev/public`, and removes no guard.
+   * @default false
+   */
+  readonly isPublic?: boolean;
 };
 
 /** A rule of the API, with `backends` instead of `backendRefs`. */
@@ -43,8 +50,15 @@ type WithService<Backend> = Backend extends { readonly name: string; readonly we
     : never
   : never;
 
-/** The options that `attachmentOf` reads. */
-export const attachmentOptions = ["parents", "useDefaultGateways"] as const;
+/** The options that all routes have. */
+export const routeOptions = ["parents", "useDefaultGateways", "isPublic"] as const;
+
+export function labelIfPublic(route: ApiObject, props: object): void {
+  const isPublic = "isPublic" in props ? (props.isPublic ?? false) : false;
+  // The text "false", as from a variable, must not open a route.
+  if (typeof isPublic !== "boolean") throw new TypeError(`${route.node.path}: isPublic must be true or false`);
+  if (isPublic) route.metadata.addLabel("gatewright.dev/public", "true");
+}
 
 /** Builds the fields that attach a route in `namespace`. */
 export const attachmentOf = (namespace: string | undefined, { parents, useDefaultGateways }: RouteOptions) => ({

@@ -3,7 +3,7 @@ import * as api from "./generated/tls-route.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
 import { listOf } from "./options.ts";
 import { placeOf } from "./references.ts";
-import { attachmentOf, attachmentOptions, type Backends, backendsOf, type RouteOptions } from "./route.ts";
+import { attachmentOf, labelIfPublic, routeOptions, type Backends, backendsOf, type RouteOptions } from "./route.ts";
 import { objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
@@ -17,7 +17,7 @@ export type TlsRouteOptions = RouteOptions & {
 /** Routes TLS connections to backends by SNI. The listener decides between passthrough and terminate. */
 export class TlsRoute extends api.TlsRoute {
   constructor(scope: Construct, id: string, props: TlsRouteOptions | api.TlsRouteInput) {
-    requireKnown<TlsRouteOptions>(pathOf(scope, id), props, [...attachmentOptions, "hostnames", "backends"]);
+    requireKnown<TlsRouteOptions>(pathOf(scope, id), props, [...routeOptions, "hostnames", "backends"]);
     const namespace = placeOf(scope, props.metadata);
     const object = objectOf<inputs.TLSRouteSpec, TlsRouteOptions>(props, ({ hostnames, backends, ...options }) => ({
       ...attachmentOf(namespace, options),
@@ -25,6 +25,7 @@ export class TlsRoute extends api.TlsRoute {
       rules: [{ backendRefs: backendsOf(namespace, backends) }],
     }));
     super(scope, id, object);
+    labelIfPublic(this, props);
     validateAtSynth(this);
   }
 }
