@@ -2,7 +2,7 @@ import type { Freshness } from "../../cluster/source/kubernetes/index.ts";
 import type { Clock, Logger } from "../../core/lib/index.ts";
 
 export type HandOverOptions = {
-  readonly freshness: Freshness;
+  readonly freshness: Pick<Freshness, "view" | "onChange">;
   /** Whether an Envoy that connects again can reach another replica whose view is current. It never rejects. */
   readonly isPeerCurrent: () => Promise<boolean>;
   /** Called with the reason when this replica must turn its Envoys away, and with undefined when it takes them again. */

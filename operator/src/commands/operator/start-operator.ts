@@ -47,6 +47,7 @@ export async function startOperator(
     runtimeOf: (gateway, spec) => workloads.proxies.runtimeOf(gateway, spec),
     tryModule: (...trial) => workloads.tryInPod(...trial),
     isViewCurrent: () => input.source.freshness.view().kind === "current",
+    isViewUntroubled: () => input.source.freshness.isUntroubled(),
     meshEnvoys: () => workloads.nodes?.envoys() ?? [],
   };
   const pipeline = await createPipeline(options, prerequisites, later);

@@ -25,9 +25,9 @@ describe("the freshness of a source", () => {
     server.put("httproutes", route("missed"));
     const views = [1, 2, 3].map(() => {
       cluster.beat();
-      return view().kind;
+      return `${view().kind} ${cluster.source().freshness.isUntroubled()}`;
     });
-    assert.deepEqual(views, ["current", "current", "stale"]);
+    assert.deepEqual(views, ["current true", "current false", "stale false"]);
     assert.partialDeepStrictEqual(view(), { reason: "the API server does not answer" });
     await until(() => hanging.length > 0);
     reconnect();

@@ -12,6 +12,11 @@ export type View =
 
 export type Freshness = {
   readonly view: () => View;
+  /**
+   * Whether the view is current, and nothing is on the way to making it stale. In an outage for all replicas, they turn
+   * stale one after another, and the last must not take the Envoys of the first.
+   */
+  readonly isUntroubled: () => boolean;
   /** Calls the listener when the view has turned stale or current. */
   readonly onChange: (listener: () => void) => void;
 };
@@ -115,6 +120,14 @@ export function createFreshness(
 
   return {
     view: () => view,
+    isUntroubled: () => {
+      // A check or a round that has just begun is no trouble yet.
+      const isFresh = (key: unknown) =>
+        key === check
+          ? check?.beat === beat && check.failure === undefined
+          : typeof key !== "string" && !firstSeen.has(key);
+      return view.kind === "current" && troubles().keys().every(isFresh);
+    },
     onChange: (listener) => void listeners.add(listener),
     start: schedule,
     close: () => {

@@ -48,6 +48,7 @@ export type Later = {
   readonly runtimeOf: RuntimeOf;
   readonly tryModule: TryModule;
   readonly isViewCurrent: () => boolean;
+  readonly isViewUntroubled: () => boolean;
   readonly meshEnvoys: Nodes["envoys"];
 };
 
@@ -90,7 +91,7 @@ export async function createPipeline(
     methods: {
       ...modules.serving.methods,
       ...logs.methods,
-      ...viewMethods(later.isViewCurrent),
+      ...viewMethods(later.isViewUntroubled),
       ...keyMethods(providers.fetchKeys),
       ...(meshNamespace !== undefined && certificateMethods({ api, identity, namespace: meshNamespace, logger })),
     },
