@@ -49,7 +49,7 @@ describe("a filter is one folder", () => {
     });
 });
 
-// docs/adr/0095-a-kind-of-backend-is-one-folder.md
+// operator/src/gatewayapi/backends/kinds/definition.ts
 describe("a kind of backend is one folder", () => {
   it("so only the lists of kinds and the constructs name InferencePool", () => {
     const naming = [base, "charts/src/", "constructs/src/"]

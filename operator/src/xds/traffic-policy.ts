@@ -48,7 +48,7 @@ const noLimits = {
 
 /**
  * Builds a retry budget. It has no `budget_interval`, with which Envoy would compare the retries in progress with all
- * requests of the interval, and hardly ever reach the limit. docs/adr/0060-other-kinds-of-backends.md
+ * requests of the interval, and hardly ever reach the limit. gatewayapi/backends/bypass.ts
  */
 const buildBudget = ({ percent, minRetries }: RetryBudget) => ({
   retryBudget: { budgetPercent: { value: percent }, minRetryConcurrency: minRetries },

@@ -1,5 +1,15 @@
-// The credential is added in the backend's cluster, after all filters of the route: docs/adr/0098. An OAuth token is
-// kept in a separate Envoy cluster, so that it survives changes of the backend's clusters: docs/adr/0098.
+// The credential is added in the backend's cluster, after all filters of the route. An OAuth token is kept in a
+// separate Envoy cluster, so that it survives changes of the backend's clusters.
+//
+// A copy of the cluster has it, since mirrors and the calls of filters use the usual one without passing the guards. In
+// a route, the value would be part of the table and would reach a standby, and `credential_injector` crashes Envoy 1.40
+// there. Routes can read request headers during the response, so the header is hidden from all of them.
+//
+// A new injector accepts requests before it has a token, and only Envoy knows when it has one, or why not. A script's
+// memory is one worker's, so it cannot bridge that time, and scripts that fetched tokens would each fetch their own.
+// Tokens from the operator would expire in its outage. Requests wait for the first token by calling an internal
+// listener, as Lua cannot sleep. After 10 s they get 503 at once, so that they cannot pile up. Envoy never asks again
+// after an unreadable 200, so a script rewrites the token server's answers.
 import { hash } from "node:crypto";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { CredentialInjectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/credential_injector/v3/credential_injector_pb";

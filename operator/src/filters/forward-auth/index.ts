@@ -1,3 +1,7 @@
+// The Gateway API's ExternalAuth does not fit oauth2-proxy, which is called at a fixed path and answers 202. Error
+// pages use a script too, because Envoy's `custom_response` routes the request again, and so runs the listener's guards
+// twice. Both scripts get their settings as data, so that these never become code and all routes share one Lua VM. Each
+// route still carries the script's text.
 import { framingHeaders, listOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import {
@@ -50,8 +54,7 @@ const replay: FilterReplay = (config, request) => {
 };
 
 /**
- * Asks an HTTP server from a script, because Envoy's `ext_authz` accepts only 200 and cannot redirect:
- * docs/adr/0024-edge-settings.md.
+ * Asks an HTTP server from a script, because Envoy's `ext_authz` accepts only 200 and cannot redirect.
  */
 export const forwardAuth: Filter<ForwardAuth> = {
   name: "forwardAuth",

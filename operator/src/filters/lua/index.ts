@@ -1,3 +1,7 @@
+// An HTTPFilter has no `phase` that says whether its script guards. So a failing script refuses the request, which is
+// the lesser harm. It cannot move a request to another route, since no later check could tell which of the route's
+// filters have run. The JSON library is our own: one in C would be native code, and those in Lua limit neither size nor
+// depth.
 import type { LuaScript } from "@gatewright/crd-types/config/v1";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
@@ -19,8 +23,7 @@ const traits = {
 } as const;
 
 /**
- * Runs a user's Lua script, under the same restrictions as an external processor:
- * docs/adr/0055-opaque-servers-and-scripts.md.
+ * Runs a user's Lua script, under the same restrictions as an external processor.
  */
 export const lua: Filter<LuaScript> = {
   name: "lua",

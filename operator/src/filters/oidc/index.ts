@@ -1,4 +1,4 @@
-// Envoy's `oauth2` logs in and keeps the session, and `jwt_authn` verifies its ID token: docs/adr/0051-logins.md.
+// Envoy's `oauth2` logs in and keeps the session, and `jwt_authn` verifies its ID token.
 //
 // The steps around `oauth2` take 13 % of a logged-in request, and none can go:
 // - `header_mutation` in place of the script could only remove all cookies, also the application's.
@@ -9,6 +9,13 @@
 //   would admit all.
 // - A script that expects one `Cookie` header would miss cookies.
 // Look again when `oauth2` can remove its own cookies.
+//
+// `oauth2` alone verifies no token, lets its cookies reach the backend, and runs only on its routes. So a script
+// removes the cookies, and the host gets routes for the callback and the logout, on which the rule's other filters do
+// not run. Each login's session key is an HMAC of its name, issuer, client and cookie domain. With one key for all, an
+// application's cookies would be valid for another. A key from the client secret would end all sessions at its
+// rotation, and a stored one would make a new login wait for the leader. The secrets come by SDS, so a new login takes
+// one round trip longer than other guards.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
   CookieConfig_SameSite,

@@ -1,4 +1,9 @@
-// Another kind of backend can lead to the pods of a guarded Service. It is served only if the same guards target it. docs/adr/0060.
+// Another kind of backend can lead to the pods of a guarded Service. It is served only if the same guards target it.
+//
+// Inheriting the guards, or leaving out the guarded pods, would leave a gap: Envoy applies endpoints and routes at
+// different times, so a pod would get unguarded requests in between. We watch an XBackend's pods ourselves, and so list
+// all pods once one has a selector. A generated Service, as GEP-4894 suggests, would count against tenants' quotas, and
+// would not work without a cluster.
 import type { Pod, Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { BackendKind, Store } from "../../core/store/index.ts";

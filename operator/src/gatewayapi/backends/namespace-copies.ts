@@ -1,5 +1,9 @@
 // Envoy counts failures and open requests for a whole cluster, whichever route has sent them. So another namespace gets
-// a copy of each cluster that acts on such counts: docs/adr/0122-other-namespaces-get-copies-of-clusters.md
+// a copy of each cluster that acts on such counts.
+//
+// Otherwise its route with a timeout of 1 ms could eject the owner's endpoints. Envoy cannot count timeouts apart from
+// failed connections, and rewrites, headers and mirrors cause failures too. With a copy for each route, clusters and
+// health checks would multiply, and a limit would lose its meaning.
 import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
 import { backendOfCluster, forNamespace } from "./cluster-name.ts";
 

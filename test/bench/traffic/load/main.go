@@ -1,7 +1,12 @@
-// The load generator and the backend of the traffic benchmark (docs/adr/0027-measuring-requests.md).
+// The load generator and the backend of the traffic benchmark.
 //
 //	load send < job.json    sends requests and prints a result for each target
 //	load serve ADDRESS      answers them
+//
+// A virtual machine's speed varies by more than the few percent that we want to see. So the client alternates between
+// two Envoys in short turns over open connections, and the result is the median of the ratios. wrk2, h2load, Fortio and
+// Nighthawk measure one target in a run, so each turn would need new connections. Latency counts from when a request
+// was due, so that a stall shows.
 package main
 
 import (

@@ -1,3 +1,6 @@
+// Other code reads a kind's definition and never compares its name, or else a forgotten branch would treat a new kind
+// as a Service. The names of kinds and their selectors are in `core/store`, because `cluster/source` may not import
+// translation. Policies are translated before backends, so they get their facts as `PolicyTargets`.
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { BackendObjectReference, SecretObjectReference } from "@gatewright/crd-types/gateway/v1";
 import type { Cluster } from "../../../core/ir/index.ts";
@@ -14,8 +17,8 @@ import type { Bypasses } from "../bypass.ts";
 import type { Purpose } from "../purposes.ts";
 
 /**
- * What a folder of `kinds` exports: docs/adr/0095. Every member is required, so that the compiler names what a new kind
- * lacks. The functions are methods, so that kinds with different objects fit into one list.
+ * What a folder of `kinds` exports. Every member is required, so that the compiler names what a new kind lacks. The
+ * functions are methods, so that kinds with different objects fit into one list.
  */
 export type BackendDefinition<Stored> = {
   /** Presents the object as a Service, as far as it has such fields. Policies and filters look up its ports there. */
