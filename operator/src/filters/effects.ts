@@ -12,9 +12,10 @@ import {
   RBACPerRouteSchema,
   RBACSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
-import type { AddressList, AddressRange, ClientSettings, ClientValidation, RequestFilter } from "../core/ir/index.ts";
+import type { AddressList, AddressRange, ClientSettings, ClientValidation, RequestFilter, RouteMatch } from "../core/ir/index.ts";
 import { CannotSay } from "../core/replay/index.ts";
 import { all, always, type Condition, type Described, never, not, operandsOf } from "./access/condition.ts";
+import { holdsFor } from "./access/coverage.ts";
 import { conditionOfMatch, preflight } from "./access/matchers.ts";
 import { type Circumstances, type Client, decidesByAddress, isWide, passing } from "./access/rbac.ts";
 import { isOf, restrictsAccess, vouchesForHeaders } from "./kit/index.ts";
@@ -135,3 +136,20 @@ export const effectOfClientValidation = ({ accept }: ClientValidation): Effect =
 /** Whether a stranger may be among the trusted proxies, and so can state any address for itself. */
 export const trustsEveryone = ({ trustedProxies }: ClientSettings = {}): boolean =>
   trustedProxies?.kind === "addresses" && hasWide(trustedProxies.ranges);
+
+const known = new WeakMap<RequestFilter, Map<string, readonly Case[]>>();
+
+/**
+ * The weakest effect of a filter on the requests of a match. It leaves out those that the filter's author has excepted:
+ * by `except`, or as CORS preflights.
+ */
+export function effectFor(filter: RequestFilter, match: RouteMatch, circumstances: Circumstances): Effect {
+  const [variants, id] = [known.get(filter) ?? new Map<string, readonly Case[]>(), Object.values(circumstances).join()];
+  const cases = variants.get(id) ?? effectsOf(filter, circumstances).cases;
+  known.set(filter, variants.set(id, cases));
+  for (const { shown, effect } of cases) {
+    const isMet = shown !== preflight && holdsFor(shown, match);
+    if (isMet === true || (isMet === undefined && effect !== "guards" && effect !== "refuses")) return effect;
+  }
+  return "unknown";
+}

@@ -109,3 +109,5 @@ export { listed } from "./messages.ts";
 export { entryText } from "./entry-text.ts";
 export { databaseField, databaseSecretProblems, databasesNamedBy } from "./databases.ts";
 export type { EnrolledPort, Enrolment } from "./enrolment.ts";
+export { publicLabel, type RuleAccess } from "./routes/index.ts";
+export { standInUid } from "./route-objects.ts";

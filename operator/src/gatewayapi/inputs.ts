@@ -101,6 +101,8 @@ export type InEffect = {
   readonly clients: Table<ClientSettings, GatewayKey>;
   /** The extensions that each listener ran after the last round, by the listener's key. */
   readonly extensions?: Table<readonly TrafficExtension[]>;
+  /** The Gateways whose own MeshConfig requires guards. */
+  readonly guardedGateways?: Table<true>;
   /** The last usable certificate of each Secret that is in use, by Secret key. */
   readonly certificates?: Table<UsableCertificate>;
 };

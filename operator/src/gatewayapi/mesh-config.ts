@@ -13,7 +13,7 @@ import { unreadProblem } from "./unread.ts";
 /**
  * Why a MeshConfig as a whole has no effect; undefined if it has one. Outside of the root namespace, a MeshConfig may
  * configure only the Gateways that name it: how their proxies are deployed, who their clients are, the
- * defaults of their routes, and what they report.
+ * defaults of their routes, whether these need guards, and what they report.
  */
 export function meshConfigProblem(mesh: MeshConfig, rootNamespace: string): Problem | undefined {
   const unread = unreadProblem(mesh, MeshConfigReasonInvalid);
@@ -21,7 +21,7 @@ export function meshConfigProblem(mesh: MeshConfig, rootNamespace: string): Prob
   const beyond = classFieldsOf(mesh);
   if (beyond.length === 0) return undefined;
   const names = listed(beyond);
-  const message = `a MeshConfig outside of namespace ${rootNamespace} can only have spec.proxy, spec.clients, spec.paths, spec.routeDefaults and spec.telemetry, not ${names}`;
+  const message = `a MeshConfig outside of namespace ${rootNamespace} can only have spec.proxy, spec.clients, spec.paths, spec.routeDefaults, spec.requireGuards and spec.telemetry, not ${names}`;
   return { reason: MeshConfigReasonInvalid, message };
 }
 
@@ -38,7 +38,7 @@ export const classFieldsOf = ({ spec = {} }: MeshConfig): readonly string[] => [
  */
 export const classFieldsOfProxy = ["serviceAccount", "volumes", "volumeMounts", "initContainers", "sidecars"] as const;
 
-const gatewayFields = new Set(["proxy", "clients", "paths", "routeDefaults", "telemetry"]);
+const gatewayFields = new Set(["proxy", "clients", "paths", "routeDefaults", "requireGuards", "telemetry"]);
 
 /**
  * The settings of an access log that only a class may have: a file as its path, and format commands that read more than

@@ -5,6 +5,12 @@ const otherKinds = ["GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
 
 export type RouteKindName = "HTTPRoute" | (typeof otherKinds)[number];
 
+/**
+ * The `uid` of a Gateway or HTTPFilter that a command makes up because its files lack the real one. That one may have
+ * guards, so its stand-in closes no rule. No object in a cluster can have this `uid`.
+ */
+export const standInUid = "stand-in";
+
 /** A route of any kind. */
 export type RouteObject = {
   readonly [K in RouteKindName]: { readonly kind: K; readonly object: StoredKinds[K] };

@@ -49,6 +49,7 @@ import {
   backendKeysOf,
   createFailover,
   createLiveTables,
+  createRequiredGuards,
   createRouteClusters,
   createRouteDefaults,
   createRouteTables,
@@ -56,15 +57,17 @@ import {
   createVirtualHosts,
   type Failover,
   indexStandbys,
+  type RequiredGuards,
   type RouteTables,
   serversAskedBy,
   withForwarded,
 } from "./routes/index.ts";
-import type { FilterView, GatewaySide, RulesView, TelemetryView } from "./views.ts";
+import type { FilterView, GatewaySide, GuardRequirement, RulesView, TelemetryView } from "./views.ts";
 
 export type RouteSide = RouteTables & {
   readonly extensions: Extensions;
   readonly failover: Failover;
+  readonly guards?: RequiredGuards;
   readonly enrolledPods: EnrolledPods;
   readonly receivers: Receivers;
   /** Keyed by Service key. */
@@ -89,6 +92,8 @@ export type RouteSources = {
   readonly mesh: Table<MeshView>;
   readonly enrolments?: Enrolments;
   readonly routeObjects: RouteObjects;
+  /** Keyed by Gateway key. */
+  readonly guardRequirements?: Table<GuardRequirement>;
   /** Keyed by HTTPFilter key. */
   readonly filters: Table<FilterView>;
   /** The keys of the backends that each HTTPFilter calls. */
@@ -194,6 +199,8 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     gatewaySide.podsOf,
     receivers.clusters,
   );
+  const { guardRequirements = graph.source<GuardRequirement>("noGuardRequirements") } = gatewaySide;
+  const guards = createRequiredGuards(graph, store, { ...gatewaySide, guardRequirements, rules });
   // Hosts come last: they join the rules of all routes with the listeners that these are attached to.
   const live = createLiveTables(graph, listenerGroups, [indexCapturedTables(graph, attachments), receivers.rules]);
   const virtualHosts = createVirtualHosts(
@@ -209,6 +216,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
       serviceFilters,
       routeDefaults,
       receivedRules: receivers.rules,
+      guards,
     },
     live,
     rules,
@@ -224,6 +232,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     backendsOfRoute,
     extensions,
     failover,
+    guards,
     enrolledPods,
     receivers,
     tlsPolicies: backendTls.policies,

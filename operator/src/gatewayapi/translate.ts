@@ -22,7 +22,7 @@ import type { Inputs } from "./inputs.ts";
 import type { BackendTlsView } from "./policies/index.ts";
 import { createCapturedListeners, type XMeshView, type MeshView } from "./mesh/index.ts";
 import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/index.ts";
-import { createSplitTables } from "./routes/index.ts";
+import { createSplitTables, type RequiredGuards } from "./routes/index.ts";
 import { withRouteAttributes } from "./observability/index.ts";
 import { createStatuses } from "./status/index.ts";
 import { createGatewaySide } from "./translate-gateways.ts";
@@ -86,6 +86,8 @@ export type Translation = {
   readonly meshNodes: Table<MeshNode>;
   /** Keyed by name; only ours. */
   readonly xmeshes: Table<XMeshView>;
+  /** Which rules have guards, and which are closed for lack of one. */
+  readonly guards?: RequiredGuards;
   /** The TLS Secrets in use, by key. This and the next are optional for programs that build a `Translation`. */
   readonly certificates?: Table<CertificateView>;
   /** The CA certificates of each object in use, by a key such as `ConfigMap infra/ca`. */
@@ -111,6 +113,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const { classFilters, clientSettings, clientCertificates, backendLimits, xmeshes } = side;
   const routes = createRouteSide(graph, inputs, side);
   const { rules, filters, virtualHosts, clusters, endpoints } = routes;
+  const guards = routes.guards && { guards: routes.guards };
   // Listeners come after rules, because their filter chains contain the backends of TCP, TLS and UDP routes.
   const listeners = createListeners(graph, inputs, {
     gateways,
@@ -119,6 +122,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     clientCertificates,
     attachments,
     rules,
+    ...guards,
     telemetry,
   });
   const ofServices = createCapturedListeners(graph, inputs, {
@@ -179,6 +183,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
         telemetry,
         attachments,
         rules,
+        ...guards,
         virtualHosts,
         filters,
         filterTargets: side.filterTargets,
@@ -214,6 +219,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     enrolments,
     meshNodes: createMeshNodes(graph, inputs, enrolments, routes.enrolledPods),
     xmeshes,
+    ...guards,
     certificates: side.certificates,
     authorityDates: side.authorityDates,
     deadlines: side.deadlines,

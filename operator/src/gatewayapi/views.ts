@@ -457,3 +457,6 @@ export type TelemetryView = Telemetry & {
   /** The keys of the collectors' backends. */
   readonly backends: readonly string[];
 };
+
+/** Why a Gateway requires guards. `className` is set if its class does, and `isOwn` is true if its own MeshConfig does. */
+export type GuardRequirement = { readonly className?: string; readonly isOwn: boolean };

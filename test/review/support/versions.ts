@@ -1,3 +1,4 @@
+import { check } from "../../../operator/src/inspect/check/index.ts";
 import {
   type Allowed,
   diff,
@@ -24,3 +25,6 @@ export const diffOf = (before: string, after: string, maxClasses = 100) => diff(
 
 export const exposureOf = (text: string, allowed?: readonly Allowed[], maxLines = 1_000) =>
   exposure(translateVersion(sourceOf("all.yaml", text), options), maxLines, allowed);
+
+export const findingsOf = (text: string) =>
+  check([{ name: "all.yaml", bytes: Buffer.from(text) }], { ...options, channel: "experimental", nowMs: 0 }).findings;

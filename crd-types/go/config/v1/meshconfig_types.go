@@ -8,8 +8,8 @@ import (
 
 // MeshConfig has the settings of a GatewayClass or of a Gateway. The `parametersRef` of a class refers to a MeshConfig
 // in the operator's namespace. The `infrastructure.parametersRef` of a Gateway refers to one in the Gateway's
-// namespace, which can only have the fields `proxy`, `clients`, `paths`, `routeDefaults` and `telemetry`. These
-// override those of the class. All defaults are safe.
+// namespace, which can only have the fields `proxy`, `clients`, `paths`, `routeDefaults`, `telemetry` and
+// `requireGuards`. These override those of the class, except that `requireGuards` cannot be lifted. All defaults are safe.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -110,6 +110,12 @@ type MeshConfigSpec struct {
 	//
 	// +optional
 	RouteDefaults *RouteDefaults `json:"routeDefaults,omitempty"`
+
+	// RequireGuards closes each rule that forwards without a guard that refuses strangers, unless its route has the label
+	// `gatewright.dev/public: "true"`. It applies if the class or the Gateway sets it, and not in the mesh. Default: false.
+	//
+	// +optional
+	RequireGuards *bool `json:"requireGuards,omitempty"`
 
 	// Backends says which backends routes may have, and how Envoys connect to them.
 	//

@@ -4,10 +4,14 @@ import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { anyHost, compareSpecificity, isHttp } from "../attach/index.ts";
 import { presenting } from "../backends/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
+import type { RequiredGuards } from "../routes/index.ts";
 import type { GatewaySide, ListenerView, RulesView } from "../views.ts";
 import { downstreamTlsOf } from "./listener-view.ts";
 
-type Sources = Pick<GatewaySide, "attachments" | "clientCertificates"> & { readonly rules: Table<RulesView> };
+type Sources = Pick<GatewaySide, "attachments" | "clientCertificates"> & {
+  readonly rules: Table<RulesView>;
+  readonly guards?: Pick<RequiredGuards, "closedAt">;
+};
 
 /** The filter chains of a listener that proxies connections. */
 export type ConnectionChains = {
@@ -27,9 +31,12 @@ type Candidate = {
 
 const nowhere: TcpProxy = { backends: [], failingWeight: 0 };
 
+/** A route that lacks a required guard keeps its hosts, so that no other route gets its connections. */
+const closed = { tcp: nowhere, reencrypted: nowhere, udp: {} };
+
 export function createConnectionChains(
   graph: Graph,
-  { attachments, clientCertificates, rules }: Sources,
+  { attachments, clientCertificates, rules, guards }: Sources,
 ): ConnectionChains {
   const routesOf = graph.index("connectionRoutes", attachments, ({ parents }, key) => {
     const { kind } = parseRouteKey(key);
@@ -55,6 +62,7 @@ export function createConnectionChains(
               tcp,
               reencrypted,
               ...(udp && { udp }),
+              ...(guards?.closedAt(routeKey, routeTable, host).length ? closed : {}),
             };
             const rival = winners.get(host);
             if (rival === undefined || compareCandidates(candidate, rival) < 0) winners.set(host, candidate);

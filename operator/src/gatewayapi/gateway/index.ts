@@ -33,3 +33,4 @@ export { isServing } from "./listener-view.ts";
 export { clientCertificateOf } from "./client-certificate.ts";
 export { indexDefaultGateways } from "./default-gateways.ts";
 export type { CertificateView } from "./certificate.ts";
+export { createGuardRequirements } from "./guard-requirements.ts";

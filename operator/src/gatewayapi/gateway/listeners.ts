@@ -14,6 +14,7 @@ import {
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { isHttp } from "../attach/index.ts";
+import type { RequiredGuards } from "../routes/index.ts";
 import type { AttachmentView, GatewayView, ListenerGroup, ListenerView, RulesView } from "../views.ts";
 import { transportOf } from "./conflicts.ts";
 import { createConnectionChains } from "./connection-chains.ts";
@@ -29,6 +30,7 @@ export type ListenerSources = {
   readonly clientCertificates: Table<string>;
   readonly attachments: Table<AttachmentView>;
   readonly rules: Table<RulesView>;
+  readonly guards?: Pick<RequiredGuards, "closedAt">;
   /** Keyed by Gateway key. */
   readonly telemetry: Table<Telemetry>;
 };

@@ -18,6 +18,7 @@ export type GatewayParameters =
       readonly clients?: ClientPolicy;
       readonly paths?: PathPolicy;
       readonly routeDefaults?: RouteDefaults;
+      readonly requireGuards?: boolean;
       /** The MeshConfig, with only the telemetry that a Gateway may choose. */
       readonly telemetry?: MeshConfig;
       readonly surplus?: Surplus;
@@ -69,7 +70,7 @@ function resolveParameters(
   const problem = meshConfigProblem(mesh, rootNamespace);
   if (problem !== undefined)
     return invalid(`MeshConfig ${key}: ${describeProblem(problem)}`, { kind: "MeshConfig", key, trouble: "invalid" });
-  const { clients, paths, routeDefaults } = mesh.spec ?? {};
+  const { clients, paths, routeDefaults, requireGuards } = mesh.spec ?? {};
   const deployment = deploymentOf(mesh);
   const ofClass = classes.get(spec.gatewayClassName)?.mesh;
   const merged = mergeDeployments(deploymentOf(ofClass), deployment);
@@ -90,6 +91,7 @@ function resolveParameters(
     ...(clients && { clients }),
     ...(paths && { paths }),
     ...(routeDefaults && { routeDefaults }),
+    ...(requireGuards !== undefined && { requireGuards }),
     ...(mesh.spec?.telemetry && { telemetry: gatewaysTelemetry(mesh) }),
     ...(fields.length > 0 && { surplus: { key, fields } }),
   };
@@ -100,10 +102,17 @@ export function ignoredParameters(
   parameters: GatewayParameters | undefined,
   { mesh }: ClassView,
 ): readonly Problem[] | undefined {
-  const surplus = parameters?.kind === "valid" ? parameters.surplus : undefined;
-  if (surplus === undefined || (mesh !== undefined && keyOf(mesh) === surplus.key)) return undefined;
-  const message = `ignores ${listed(surplus.fields)} of MeshConfig ${surplus.key}: only a GatewayClass can set that`;
-  return [{ reason: "no-effect", field: "spec.infrastructure.parametersRef", message }];
+  const { surplus, requireGuards } = parameters?.kind === "valid" ? parameters : {};
+  const messages = [
+    surplus !== undefined &&
+      (mesh === undefined || keyOf(mesh) !== surplus.key) &&
+      `ignores ${listed(surplus.fields)} of MeshConfig ${surplus.key}: only a GatewayClass can set that`,
+    requireGuards === false &&
+      mesh?.spec?.requireGuards === true &&
+      "ignores spec.requireGuards of its MeshConfig: the GatewayClass requires guards, and a Gateway cannot lift that",
+  ].filter((message) => message !== false);
+  if (messages.length === 0) return undefined;
+  return messages.map((message) => ({ reason: "no-effect", field: "spec.infrastructure.parametersRef", message }));
 }
 
 /**

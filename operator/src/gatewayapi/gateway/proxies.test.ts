@@ -121,7 +121,7 @@ describe("createProxies()", () => {
     );
     assert.equal(
       accepted(),
-      `${prefix}MeshConfig infra/own: a MeshConfig outside of namespace gatewright-system can only have spec.proxy, spec.clients, spec.paths, spec.routeDefaults and spec.telemetry, not spec.modules, spec.telemetry.accessLog.path`,
+      `${prefix}MeshConfig infra/own: a MeshConfig outside of namespace gatewright-system can only have spec.proxy, spec.clients, spec.paths, spec.routeDefaults, spec.requireGuards and spec.telemetry, not spec.modules, spec.telemetry.accessLog.path`,
     );
     assert.equal(proxy(), undefined);
     remove("MeshConfig infra/own");

@@ -24,3 +24,5 @@ export { misordersAt, misordersOf, overtakingIn, swapsOf, withMisorders } from "
 export { delaysFailover, missedStandby } from "./slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./defaults.ts";
 export { createSplitTables, type SplitView } from "./split-tables.ts";
+export { createRequiredGuards, type RequiredGuards } from "./required-guards.ts";
+export { publicLabel, type RuleAccess } from "./route-access.ts";

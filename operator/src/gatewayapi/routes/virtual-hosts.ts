@@ -27,6 +27,7 @@ import { withOwnPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "./parent-filters.ts";
 import { type Contender, inOrder, takesAll } from "./precedence.ts";
 import type { ReceivedRule } from "./received-rule.ts";
+import { closedRoutes, type RequiredGuards } from "./required-guards.ts";
 import { afterAllPasses } from "./host-passes.ts";
 
 /**
@@ -50,6 +51,7 @@ export function createVirtualHosts(
     readonly routeDefaults?: Table<RouteDefaults>;
     /** Keyed by the key of a route table. */
     readonly receivedRules?: Table<ReceivedRule>;
+    readonly guards?: Pick<RequiredGuards, "closedAt">;
   },
   live: Table<unknown>,
   rules: Table<RulesView>,
@@ -78,9 +80,11 @@ export function createVirtualHosts(
     const { kind, key } = parseRouteKey(routeKey);
     const httpKind = kind === "GRPCRoute" ? kind : "HTTPRoute";
     const owners = parentFiltersOf(routeTable, gatewaySide.serviceFilters);
-    return view.rules.flatMap((stated) => {
+    const closed = gatewaySide.guards?.closedAt(routeKey, routeTable, host);
+    return view.rules.flatMap((stated, index) => {
       const rule = withParentFilters(stated, owners, httpKind);
       const place = { statedHost, createdAt, key };
+      if (closed?.includes(index)) return closedRoutes(rule, httpKind).map((ranked) => ({ ...ranked, ...place }));
       // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
       if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...place }));
       const filters = classFilters.get(gatewayOf(parseRouteTableKey(routeTable).proxy));

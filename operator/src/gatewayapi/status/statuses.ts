@@ -27,6 +27,7 @@ import {
   dependsOnClass,
   type Failover,
   remarksAt,
+  type RequiredGuards,
   rulesWhere,
   type SplitView,
 } from "../routes/index.ts";
@@ -97,6 +98,7 @@ export type StatusSources = PolicySources &
     readonly clientSettings?: Table<ClientSettings>;
     readonly servicePolicies: ServicePolicies;
     readonly failover?: Failover;
+    readonly guards?: RequiredGuards;
     readonly enrolments?: Enrolments;
     readonly enrolledPods?: EnrolledPods;
     readonly backendTraffic: BackendTrafficPolicies;
@@ -187,7 +189,7 @@ function createRouteConditions(
   graph: Graph,
   withClosedRules: ReturnType<typeof createClosedRules>,
   { refusedClusters, unservedRules }: Inputs,
-  { attachments, rules, backendLimits, classFilters, clientSettings, listenerGroups }: StatusSources,
+  { attachments, rules, backendLimits, classFilters, clientSettings, listenerGroups, guards }: StatusSources,
 ): Table<readonly ParentConditions[]> {
   const remarkable = createRemarkableFilters(graph, listenerGroups);
   return graph.map("routeConditions", {
@@ -204,7 +206,8 @@ function createRouteConditions(
         const allowed = named && needsLeave ? rulesWhere(classFilters.get(gateway), named) : named;
         const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway);
         const served = allowed && withClosedRules(key, gateway, allowed);
-        return served && unserved ? withUnservedRules(served, unserved) : served;
+        const built = served && unserved ? withUnservedRules(served, unserved) : served;
+        return built && guards ? guards.withClosures(key, parent, built) : built;
       };
       return parentConditions(attachment, rulesAt);
     },

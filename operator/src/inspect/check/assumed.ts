@@ -1,5 +1,6 @@
 import { GroupName, type Listener } from "@gatewright/crd-types/gateway/v1";
 import { type Change, objectKey, type StoredKind } from "../../core/store/index.ts";
+import { standInUid } from "../../gatewayapi/index.ts";
 
 /**
  * Placeholders for objects that the files lack, so that the rest can be checked: GatewayClasses, the mesh, and Gateways that
@@ -125,7 +126,7 @@ const holder = { namespace: "gatewright-assumed", name: "gateway" } as const;
 function parentOf(kindAndKey: string, listeners: readonly Listener[], className: string): Change {
   const [kind = "", key = ""] = kindAndKey.split(" ");
   const [namespace = "", name = ""] = key.split("/");
-  const metadata = { namespace, name, generation: 1 };
+  const metadata = { namespace, name, generation: 1, uid: standInUid };
   if (kind === "ListenerSet") {
     const spec = { parentRef: { ...holder }, listeners: [...listeners] };
     return { kind, key, object: { apiVersion, kind, metadata, spec } };

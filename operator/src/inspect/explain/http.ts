@@ -146,7 +146,7 @@ function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule:
   const ref = refOf(rule.origin);
   tellWinner(scene, route.name, ref);
   tellIgnoredParameters(draft, rule, routing.request);
-  const problems = problemsOfRule(context, ref, proxy);
+  const problems = problemsOfRule(context, ref, proxy, scene.position.routeTable);
   requireRead(context, problems);
   const filters = traceFilters(context, filtersOfRoute(rule), ref);
   const all = followRoute(routing, route, filters.isSecret);

@@ -21,8 +21,8 @@ export function routeKeyOf({ kind, key }: Ref): string {
   return known === undefined ? "" : routeKey(known, key);
 }
 
-/** Why a rule, or a whole route, is not served as written. */
-export function problemsOfRule(context: Context, rule: Ref, gateway: string): readonly Problem[] {
+/** Why a rule, or a whole route, is not served as written. Without a `routeTable`, any listener counts. */
+export function problemsOfRule(context: Context, rule: Ref, gateway: string, routeTable?: string): readonly Problem[] {
   const rules = context.rules.get(routeKeyOf(rule));
   if (rules === undefined) return [];
   const { accepted, problems = [] } = rules;
@@ -40,7 +40,10 @@ export function problemsOfRule(context: Context, rule: Ref, gateway: string): re
   const atHosts = hosts.filter(({ proxy }) => gatewayOf(proxy) === gateway).flatMap(misordersAt);
   const overtaken = atHosts.find(({ origin }) => isSame(refOf(origin), rule) && origin.field === rule.field)?.problem;
   const ofOrder = [...misordersOf(rules, settings), ...(overtaken ? [overtaken] : [])];
-  return [...problems, ...disallowancesOf(rules, settings), ...ofOrder, ...unsendable].filter(({ field = "" }) =>
+  const closures = (context.attachments.get(routeKeyOf(rule))?.parents ?? [])
+    .flatMap((parent) => (parent.gateway === gateway && context.guards?.closuresAt(routeKeyOf(rule), parent)) || [])
+    .filter(({ routeTables }) => routeTable === undefined || routeTables.includes(routeTable));
+  return [...closures, ...problems, ...disallowancesOf(rules, settings), ...ofOrder, ...unsendable].filter(({ field = "" }) =>
     field.startsWith(rule.field ?? ""),
   );
 }

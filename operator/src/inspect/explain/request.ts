@@ -301,7 +301,7 @@ function tellProxy(
   }
   const summary = `${isImplicit ? "The default route of " : ""}${nameOf(context, ref)}`;
   Object.assign(draft, { route: ref.key, summary }, sourceOf(context, ref));
-  const problems = isImplicit ? [] : problemsOfRule(context, ref, proxy);
+  const problems = isImplicit ? [] : problemsOfRule(context, ref, proxy, position.routeTable);
   requireRead(context, problems);
   const total = clusters.reduce((sum, { weight }) => sum + weight, 0);
   for (const { name, weight } of clusters) {

@@ -14,7 +14,7 @@ export type InEffectMemory = InEffect & {
    * settle again after it.
    */
   readonly follow: (
-    translation: Pick<Translation, "classes" | "xmeshes" | "gateways" | "certificates" | "ir">,
+    translation: Pick<Translation, "classes" | "xmeshes" | "gateways" | "guards" | "certificates" | "ir">,
   ) => () => void;
 };
 
@@ -27,7 +27,9 @@ export function createInEffect(graph: Graph): InEffectMemory {
   const extensions = graph.source<Of<"extensions">>("extensions in effect", deepEqual);
   const gatewayClasses = graph.source<Of<"gatewayClasses">>("classes of Gateways in effect", deepEqual);
   const certificates = graph.source<Of<"certificates">>("certificates in effect");
+  const guardedGateways = graph.source<true>("requirements of guards in effect");
   return {
+    guardedGateways,
     certificates,
     gatewayClasses,
     extensions,
@@ -47,13 +49,19 @@ export function createInEffect(graph: Graph): InEffectMemory {
         proxies: translation.ir.proxies.watch(),
         listeners: translation.ir.listeners.watch(),
         certificates: translation.certificates?.watch(),
+        requirements: translation.guards?.requirements.watch(),
       };
       function noteCertificate(key: string): void {
         const view = translation.certificates?.get(key);
         if (view?.kind !== "usable") certificates.set(key, undefined);
         else if (view.fault === undefined) certificates.set(key, view);
       }
+      function noteRequirements(): void {
+        for (const key of changed.requirements?.take() ?? [])
+          guardedGateways.set(key, translation.guards?.requirements.get(key)?.isOwn ? true : undefined);
+      }
       return () => {
+        noteRequirements();
         for (const name of changed.classes.take()) {
           const view = translation.classes.get(name);
           if (view === undefined) classes.set(name, undefined);

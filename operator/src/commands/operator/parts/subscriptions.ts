@@ -1,6 +1,7 @@
 import type { Metrics } from "../../../core/telemetry/index.ts";
 import { logDiscardedExtensions } from "../discarded-extensions.ts";
 import { tellLeavingPorts } from "../leaving-events.ts";
+import { createLostGuards } from "../lost-guards.ts";
 import { defineMetrics } from "../metrics.ts";
 import type { OperatorOptions } from "../options.ts";
 import type { Assembly } from "./assembly.ts";
@@ -13,6 +14,9 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
   reconciler.onRound(endpointEvents.update);
   election.onChange(endpointEvents.update);
   reconciler.onRound(tellLeavingPorts(reconciler, events));
+  const lostGuards = createLostGuards(reconciler, events);
+  reconciler.onRound(lostGuards.update);
+  metrics.define(lostGuards.metric);
 
   const translated = Promise.withResolvers<void>();
   reconciler.onRound(logDiscardedExtensions(reconciler.translation.extensionPlans, options.logger));

@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { filterRef, typedFilter } from "../../../../test/e2e/support/filters.ts";
+import { gatewayClass, joinDocuments, service } from "../../../../test/e2e/support/manifests.ts";
+import { createWorld } from "../../../../test/support/translation.ts";
+import { createTranslation } from "../../gatewayapi/index.ts";
+import { checkExtension } from "../../xds/index.ts";
+import { createLostGuards } from "./lost-guards.ts";
+
+const apiVersion = "gateway.networking.k8s.io/v1";
+const gateway = JSON.stringify({
+  apiVersion,
+  kind: "Gateway",
+  metadata: { name: "gw", namespace: "team-a" },
+  spec: { gatewayClassName: "gatewright", listeners: [{ name: "web", port: 80, protocol: "HTTP" }] },
+});
+const rbac = { policies: [{ name: "office", principals: [{ cidr: "192.0.2.0/24" }] }] };
+const guard = (name: string, more: object = {}) => typedFilter(name, { rbac, ...more });
+const rule = (...filters: readonly string[]) => ({ filters: filters.map(filterRef), backendRefs: [{ name: "app", port: 80 }] });
+const route = (rules: readonly object[] = [rule()], labels: object = {}) =>
+  JSON.stringify({
+    apiVersion,
+    kind: "HTTPRoute",
+    metadata: { name: "shop", namespace: "team-a", labels },
+    spec: { parentRefs: [{ name: "gw" }], rules },
+  });
+
+/** Applies each edit, or deletes the object that it names. Gives the number of events and of samples after each. */
+function follow(...edits: readonly string[]) {
+  const world = createWorld((graph, inputs) => createTranslation(graph, { ...inputs, checkExtension }));
+  const notes: string[] = [];
+  const { update, metric } = createLostGuards(
+    { store: world.inputs.store, translation: world },
+    { tell: (_, { note }) => void notes.push(note) },
+  );
+  world.apply(joinDocuments(gatewayClass, gateway, service("app", [])));
+  const counts = edits.map((edit) => {
+    (edit.startsWith("HTTP") ? world.remove : world.apply)(edit);
+    update();
+    return `${notes.length} ${metric.read().length}`;
+  });
+  return { counts, notes };
+}
+
+describe("createLostGuards()", () => {
+  for (const [kind, name] of Object.entries({ HTTPRoute: "shop", Gateway: "gw", Service: "app" }))
+    it(`tells of the deleted guard of a ${kind} until there is one again`, () => {
+      const own = guard("a", { targetRefs: [{ kind, name }] });
+      const { counts, notes } = follow(route(), own, "HTTPFilter team-a/a", own);
+      assert.deepEqual(counts, ["0 0", "0 0", "1 1", "1 0"]);
+      assert.match(notes.join(), /spec\.rules\[0\] at listener web of Gateway team-a\/gw is now open to strangers/);
+    });
+
+  it("tells of a removed label until the route is declared public", () => {
+    const own = guard("a", { targetSelectors: [{ kind: "HTTPRoute", matchLabels: { access: "office" } }] });
+    const labelled = (labels: object) => route([rule()], labels);
+    const { counts } = follow(own, labelled({ access: "office" }), route(), labelled({ "gatewright.dev/public": "true" }));
+    assert.deepEqual(counts, ["0 0", "0 0", "1 1", "1 0"]);
+  });
+
+  it("tells of a rule that forwards again without its missing guard, until the route is deleted", () => {
+    const { counts } = follow(guard("a"), route([rule("a")]), "HTTPFilter team-a/a", route(), "HTTPRoute team-a/shop");
+    assert.deepEqual(counts, ["0 0", "0 0", "0 0", "1 1", "1 0"]);
+  });
+
+  it("is silent while a guard remains, and when rules are added, moved or removed", () => {
+    const lists = [[rule("a", "b")], [rule("b")], [rule(), rule("b")], [rule("b"), rule()], [rule()]];
+    const { notes } = follow(guard("a"), guard("b"), ...lists.map((rules) => route(rules)));
+    assert.deepEqual(notes, []);
+  });
+});

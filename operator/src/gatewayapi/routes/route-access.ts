@@ -1,0 +1,148 @@
+// Whether strangers reach the backends of a route's rules. The verdicts on single filters are those of `exposure`.
+import {
+  type AddressList,
+  backendsOf,
+  type ClientSettings,
+  type RequestFilter,
+  type Route,
+  sequenceOf,
+  waysOf,
+} from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { objectKey, type Store } from "../../core/store/index.ts";
+import {
+  effectFor,
+  effectOfAddressList,
+  effectOfClientValidation,
+  shortNameOf,
+  trustsEveryone,
+} from "../../filters/index.ts";
+import { isHttp } from "../attach/index.ts";
+import { type RouteObjects, standInUid } from "../route-objects.ts";
+import type { ListenerGroup, ListenerView, ParentView, RulesView } from "../views.ts";
+
+/** The label by which a route's author declares that strangers may reach its backends. */
+export const publicLabel = "gatewright.dev/public";
+
+/** A rule at one listener. */
+export type RuleAccess = {
+  readonly rule: number;
+  readonly listener: string;
+  readonly routeTable: string;
+} & (
+  | /** `declared`: the route is labelled as public, or solves a challenge. `no-backend`: the rule forwards nothing. */
+  { readonly kind: "guarded" | "declared" | "no-backend" }
+  /** `remarks` say why the filters on its way do not count. */
+  | { readonly kind: "unguarded"; readonly remarks: readonly string[] }
+);
+
+/** Judges the rules of a route at each listener of a parent that serves it. */
+export type AccessReader = (routeKey: string, parent: ParentView) => readonly RuleAccess[];
+
+/** What a listener contributes to the guards of its routes. */
+export type ListenerGuards = {
+  readonly filters: readonly RequestFilter[];
+  /** Whether it refuses the connections of strangers, by their certificates or addresses. */
+  readonly guardsConnections: boolean;
+};
+
+/** The listeners that have filters or check connections, by `parentKey` and then by name. */
+export const createListenerGuards = (
+  graph: Graph,
+  groups: Table<ListenerGroup>,
+): Table<ReadonlyMap<string, ListenerGuards>> =>
+  graph.join("listenerGuards", {
+    keysOf: [graph.index("parentsWithGuards", groups, ({ listeners }, key) => (listeners.some(hasAny) ? [key] : []))],
+    compute: (key) =>
+      new Map(
+        groups
+          .get(key)
+          ?.listeners.filter(hasAny)
+          .map((each) => [each.name, { filters: each.filters ?? [], guardsConnections: guardsConnections(each) }]),
+      ),
+  });
+
+const hasAny = (listener: ListenerView): boolean => listener.filters !== undefined || guardsConnections(listener);
+
+const guardsConnections = ({ clients, passthrough, protocol, addressLists }: ListenerView): boolean =>
+  (clients !== undefined && !passthrough && effectOfClientValidation(clients) === "guards") ||
+  (!isHttp(protocol) && admitsFew(addressLists));
+
+const admitsFew = (lists: readonly AddressList[] = []): boolean => lists.some((list) => effectOfAddressList(list) === "guards");
+
+export type AccessSources = {
+  readonly routeObjects: RouteObjects;
+  readonly rules: Table<RulesView>;
+  readonly listenerGuards: Table<ReadonlyMap<string, ListenerGuards>>;
+  readonly clientSettings: Table<ClientSettings>;
+};
+
+export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
+  /** True if the filter refuses the strangers among a route's requests. Otherwise, what its author should know. */
+  function judge(filter: RequestFilter, { match }: Route, gateway: string): true | string | undefined {
+    const { kind, namespace = "", name = "" } = filter.origin ?? {};
+    const key = objectKey(namespace, name);
+    const object = kind === "HTTPFilter" ? objects.HTTPFilter.get(key) : undefined;
+    if (object?.metadata.uid === standInUid) return true;
+    const effect = effectFor(filter, match, {
+      isSecret: object?.spec.valuesFrom !== undefined,
+      trustsEveryone: trustsEveryone(sources.clientSettings.get(gateway)),
+    });
+    if (effect === "guards" || effect === "refuses") return true;
+    if (effect === "changes") return undefined;
+    const title = kind === undefined ? shortNameOf(filter.filter) : `${kind} ${key}`;
+    return `${title} ${effect === "unknown" ? "may let" : "lets"} strangers pass`;
+  }
+
+  function ofRule(routes: readonly Route[], listener: ListenerGuards | undefined, gateway: string) {
+    if (listener?.guardsConnections) return { kind: "guarded" } as const;
+    const open = routes
+      .flatMap((route) =>
+        waysOf({ filters: listener?.filters ?? [] }, route).map((way) =>
+          sequenceOf(way).map((filter) => judge(filter, route, gateway)),
+        ),
+      )
+      .filter((verdicts) => !verdicts.includes(true));
+    const remarks = [...new Set(open.flat().filter((each) => typeof each === "string"))];
+    return open.length === 0 ? ({ kind: "guarded" } as const) : ({ kind: "unguarded", remarks } as const);
+  }
+
+  return (routeKey, { parent, gateway, listeners }) => {
+    const view = sources.rules.get(routeKey);
+    if (view === undefined) return [];
+    const labels = sources.routeObjects.get(routeKey)?.object.metadata.labels ?? {};
+    const isPublic = labels[publicLabel] === "true";
+    const guards = sources.listenerGuards.get(parent);
+    return listeners.flatMap(({ listener, routeTable, hosts }): readonly RuleAccess[] => {
+      if (hosts.length === 0) return [];
+      const own = guards?.get(listener);
+      if (view.tcp ?? view.udp) return [{ rule: 0, listener, routeTable, ...ofConnections(view, own, isPublic) }];
+      return view.rules.map(({ routes }, rule): RuleAccess => {
+        const place = { rule, listener, routeTable };
+        const forwarding = routes.map(({ route }) => route).filter((route) => backendsOf(route).length > 0);
+        if (forwarding.length === 0) return { ...place, kind: "no-backend" };
+        if (isPublic || (labels[solverLabel] === "true" && forwarding.every(solvesChallenge)))
+          return { ...place, kind: "declared" };
+        return { ...place, ...ofRule(forwarding, own, gateway) };
+      });
+    });
+  };
+}
+
+function ofConnections({ tcp, reencrypted, udp }: RulesView, listener: ListenerGuards | undefined, isPublic: boolean) {
+  const forwards = udp?.cluster !== undefined || [tcp, reencrypted].some((each) => each?.backends.length);
+  if (!forwards) return { kind: "no-backend" } as const;
+  if (isPublic) return { kind: "declared" } as const;
+  const isGuarded = listener?.guardsConnections === true || admitsFew((udp ?? tcp)?.addressLists);
+  return isGuarded ? ({ kind: "guarded" } as const) : ({ kind: "unguarded", remarks: [] } as const);
+}
+
+/** cert-manager puts this label on the routes that it creates for HTTP-01 challenges. */
+const solverLabel = "acme.cert-manager.io/http01-solver";
+
+/** The solver's label opens only the path of challenges, so that it is no second way to declare a route public. */
+const solvesChallenge = ({ match: { path }, action }: Route): boolean =>
+  path.kind !== "regex" &&
+  `${path.value}/`.startsWith("/.well-known/acme-challenge/") &&
+  action.kind === "forward" &&
+  action.rewrite?.path === undefined;
