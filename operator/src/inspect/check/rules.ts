@@ -36,6 +36,8 @@ export const rules = {
   "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
   "plain-http": "A module or a key set seems to come over plain HTTP from a server that insecureHosts lacks.",
   login: "A login cannot work: browsers would drop its cookies, its route also demands a JWT, or its issuer is wrong.",
+  "plain-password": "A password is asked for over plain HTTP, before a redirect to HTTPS.",
+  "open-over-http": "A rule has a guard over HTTPS, and none over plain HTTP at the same Gateway.",
   certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",
   overlap: "Several listeners match the same hosts.",
   "server-refuses": "The cluster rejects an object that this check accepts.",

@@ -8,6 +8,7 @@ import { tellHostnames } from "./hostnames.ts";
 import { tellLimitsByAddress } from "./limits.ts";
 import { tellLogins } from "./logins.ts";
 import { tellMatches } from "./matches.ts";
+import { tellOpenOverHttp, tellPlainPasswords } from "./plain-listeners.ts";
 import { tellMisreadExceptions, tellRuleMistakes } from "./rule-mistakes.ts";
 import type { Translated } from "./translate.ts";
 
@@ -21,6 +22,8 @@ export function tellTranslated(translated: Translated, options: ConditionOptions
   tellMisreadExceptions(translated, options);
   tellMatches(translated, reporter);
   tellLogins(translated, assumed, reporter);
+  tellPlainPasswords(translated, reporter);
+  tellOpenOverHttp(translated, reporter);
   tellConnections(translated, reporter);
   tellUncopiedHeaders(translated, reporter);
   tellFilterOrder(translated, options);
