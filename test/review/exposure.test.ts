@@ -8,7 +8,7 @@ import {
   listServed,
 } from "../../operator/src/inspect/review/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
-import { manifest } from "../explain/support/tables.ts";
+import { classWith, manifest } from "../explain/support/tables.ts";
 import {
   allowing,
   basicAuth,
@@ -111,6 +111,25 @@ describe("exposure", () => {
         filter("b", { ...rbac(near, { action: "DENY" }), targetSelectors: [{ kind: "UDPRoute" }] }),
       "tcp://*:5432: guarded",
       "udp://*:53: open",
+    ],
+    "an exception for all that a rule matches": [
+      gateway +
+        filter("guard", { ...basicAuth, except: [{ path: { value: "/hooks" } }] }) +
+        route("shop/shop", [rule("/hooks", "app", ["guard"])]),
+      "/hooks: open",
+    ],
+    "an extension of one Service": [
+      gateway +
+        classWith("gatewright", { trafficExtensions: { luaNamespaces: ["shop"] } }) +
+        route("shop/shop", [rule("/"), rule("/admin", "admin")]) +
+        manifest("TrafficExtension", "shop/check", {
+          targetRefs: [{ group: "", kind: "Service", name: "admin" }],
+          atGateways: true,
+          phase: "AUTHZ",
+          lua: { inlineCode: "function envoy_on_request(handle) end" },
+        }),
+      "/: open",
+      "/admin: cannot-say",
     ],
     "a rate limit": [guardedBy({ localRateLimit: { requests: 5, per: "1s" } }), "/: open"],
     "a policy that only audits": [guardedBy(rbac(near, { mode: "AUDIT" })), "/: open"],

@@ -1,5 +1,5 @@
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
-import { decode, parseText } from "../../cluster/source/index.ts";
+import { decode, parseDocument, splitDocuments } from "../../cluster/source/index.ts";
 import { printable, printableJson } from "../../core/lib/index.ts";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
 import {
@@ -119,11 +119,14 @@ async function readAllowedFile(path: string, io: Io): Promise<readonly Allowed[]
   const [input] = await readInputs([path], io);
   if (input === undefined || input.isFound || !("bytes" in input)) throw new ReviewError(`${path} is not a file`);
   const text = decode(input.bytes);
-  const parsed = typeof text === "string" ? parseText(text) : { kind: "problem" as const, ...text };
-  if (parsed.kind !== "value") throw new ReviewError(`${path}:${parsed.line}: ${parsed.message}`);
-  const list = readAllowed(parsed.value);
-  if (list.kind === "invalid") throw new ReviewError(`${path}: ${list.message}`);
-  return list.entries;
+  if (typeof text !== "string") throw new ReviewError(`${path}:${text.line}: ${text.message}`);
+  return splitDocuments(text).flatMap((document) => {
+    const parsed = parseDocument(document);
+    if (parsed.kind !== "value") throw new ReviewError(`${path}:${document.linesBefore + parsed.line}: ${parsed.message}`);
+    const list = readAllowed(parsed.value);
+    if (list.kind === "invalid") throw new ReviewError(`${path}: ${list.message}`);
+    return list.entries;
+  });
 }
 
 /** Also reads the Secrets and ConfigMaps that only `applied` refers to. */

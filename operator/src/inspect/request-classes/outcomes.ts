@@ -5,6 +5,7 @@ import {
   filtersOnWay,
   type ForwardAction,
   isGuardedLater,
+  isGuardExtension,
   isStandIn,
   type RequestFilter,
   type Route,
@@ -13,7 +14,7 @@ import {
   wayOf,
 } from "../../core/ir/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { effectOfClientValidation, gateName, hasSettings, trustsEveryone } from "../../filters/index.ts";
+import { effectOfClientValidation, extensionMark, gateName, hasSettings, isOf, trustsEveryone } from "../../filters/index.ts";
 import { listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { connectionWinner, labelOf, problemsOfRule, refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
@@ -72,28 +73,38 @@ function clientCertificates(chain: FilterChain | undefined): readonly Filter[] {
   return [{ name, type: name, ref: undefined, id: fingerprint(clients), isGuard: true, cases }];
 }
 
-function program({ store }: Configuration, { origin, stage, network }: TrafficExtension): Filter {
-  const ref = refOf(origin);
+function program({ store }: Configuration, extension: TrafficExtension): Filter {
+  const ref = refOf(extension.origin);
   // The spec stands for the code, since modules are not fetched.
   const spec = { ...store.objects.TrafficExtension.get(ref.key)?.spec, targetRefs: undefined };
-  const isGuard = network?.isGuard ?? stage !== "last";
   return {
     name: `${ref.kind} ${ref.key}`,
     type: "program",
     ref,
     id: fingerprint(spec),
-    isGuard,
+    isGuard: isGuardExtension(extension),
     cases: only("unknown"),
   };
+}
+
+/** The filters of the chain that every request passes. A Service's extension runs only where a route has its mark. */
+function commonFilters(entrance: Entrance): readonly Filter[] {
+  const { listener } = entrance;
+  const extensions = listener?.extensions?.filter(({ ofService }) => ofService === undefined);
+  return filtersOfChain(listener && extensions ? { ...entrance, listener: { ...listener, extensions } } : entrance);
 }
 
 const describeAll = (
   { configuration, listener }: Entrance,
   filters: readonly RequestFilter[] = [],
 ): readonly Filter[] =>
-  filters
-    .filter(({ filter }) => filter !== gateName)
-    .map((filter) => describeFilter(configuration, filter, trustsEveryone(listener?.clients)));
+  filters.flatMap((filter) => {
+    if (isOf(extensionMark, filter)) {
+      const marked = listener?.extensions?.find(({ ofService }) => ofService?.key === filter.config.key);
+      return marked ? program(configuration, marked) : [];
+    }
+    return filter.filter === gateName ? [] : describeFilter(configuration, filter, trustsEveryone(listener?.clients));
+  });
 
 const answer = (status: number, text = String(status), id = String(status)) => ({ status, end: setting(text, id) });
 
@@ -104,7 +115,7 @@ export const ownAnswer = (entrance: Entrance, status: number): readonly Plan[] =
   {
     weight: 1,
     ...answer(status),
-    filters: [...filtersOfChain(entrance), ...describeAll(entrance, entrance.host?.filters)],
+    filters: [...commonFilters(entrance), ...describeAll(entrance, entrance.host?.filters)],
     settings: {},
   },
 ];
@@ -126,7 +137,7 @@ export function plansOf(
   const { action, match, overrides = [] } = route;
   const ofRule = sequenceOf(wayOf(entrance.host ?? {}, route));
   const first = [
-    ...filtersOfChain(entrance),
+    ...commonFilters(entrance),
     ...overrides.map(({ origin, extension, config, filterName }): Filter => {
       const ref = refOf(origin);
       const name = `${ref.kind} ${ref.key} (settings of a module)`;

@@ -63,11 +63,14 @@ export function listServed(configuration: Configuration): readonly Served[] {
   const { usual = [], unusual = [] } = Object.groupBy(deriveServed(configuration).classes, (of) =>
     of.kind === "class" && of.isUnusual ? "unusual" : "usual",
   );
-  const served = usual.flatMap(servedBy);
+  // A line that excepts all of its own requests has only odd spellings of a path, for which an exception does not hold.
+  const { served = [], odd = [] } = Object.groupBy(usual.flatMap(servedBy), ({ line }) =>
+    line.except.includes("") ? "odd" : "served",
+  );
   // Unusual requests get a line only where they alone get through.
   const wayOf = ({ site, line }: Served) => `${site} ${line.rule} ${line.access}`;
   const ways = new Set(served.map(wayOf));
-  const leaks = unusual.flatMap(servedBy).filter((each) => isUnguarded(each) && !ways.has(wayOf(each)));
+  const leaks = [...odd, ...unusual.flatMap(servedBy)].filter((each) => isUnguarded(each) && !ways.has(wayOf(each)));
   const all = new Map([...served, ...leaks].map((each) => [JSON.stringify({ ...each.line, except: [] }), each]));
   return [...all.values()].toSorted(
     (left, right) =>
