@@ -70,7 +70,8 @@ export {
 } from "./extensions/index.ts";
 export { meshSettingsOf } from "./mesh/index.ts";
 export { validateMeshConfig } from "./mesh-config.ts";
-export { addressRequest, assumedAddresses, authorityDataOf } from "./gateway/index.ts";
+export { addressRequest, assumedAddresses, authorityDataOf, parseTlsSecret } from "./gateway/index.ts";
+export type { UsableCertificate } from "./inputs.ts";
 export { problemsIn } from "./conditions.ts";
 export { describeProblem, type Problem, type Subject } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";

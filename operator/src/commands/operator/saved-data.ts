@@ -32,15 +32,16 @@ const retryMs = 5_000;
 
 /**
  * Saves data in ConfigMaps, so that it outlasts all replicas. The leader writes them one at a time, and all replicas
- * read them.
+ * read them. Certificates go into Secrets, whose values are in Base64.
  */
 export function createSavedData(
-  what: "guards" | "keys" | "modules" | "settings",
+  what: "guards" | "certificates" | "keys" | "modules" | "settings",
   options: SavedDataOptions,
   onWritten?: () => void,
 ): SavedData {
   const { api, namespace, controllerName, isLeader, logger, clock } = options;
   const prefix = `gatewright-${what}-${hash("sha256", controllerName).slice(0, 8)}${what === "keys" ? "-" : ""}`;
+  const [savedKind, plural] = what === "certificates" ? ["Secret", "secrets"] : ["ConfigMap", "configmaps"];
   const keyPrefix = objectKey(namespace, prefix);
   const stored = new Map<string, Data>();
   const due = new Map<string, Data | undefined>();
@@ -66,7 +67,7 @@ export function createSavedData(
       await send(prefix + id, data);
       note(id, data);
     } catch (error) {
-      logger.warn({ configMap: keyPrefix + id, err: error }, `${what} cannot be saved`);
+      logger.warn({ [savedKind === "Secret" ? "secret" : "configMap"]: keyPrefix + id, err: error }, `${what} cannot be saved`);
       if (!due.has(id)) due.set(id, data);
       await new Promise<void>((resolve) => clock.after(retryMs, resolve));
     }
@@ -76,7 +77,7 @@ export function createSavedData(
   }
 
   async function send(name: string, data: Data | undefined): Promise<void> {
-    const path = `${resourcePath({ group: "", version: "v1", plural: "configmaps", namespace })}/${name}`;
+    const path = `${resourcePath({ group: "", version: "v1", plural, namespace })}/${name}`;
     const labels = { "app.kubernetes.io/managed-by": "gatewright" };
     const metadata = { name, namespace, labels, annotations: { [controllerAnnotation]: controllerName } };
     const answer = await api.request(
@@ -87,7 +88,7 @@ export function createSavedData(
             path,
             query: { fieldManager: "gatewright", force: "true" },
             contentType: "application/apply-patch+yaml",
-            body: { apiVersion: "v1", kind: "ConfigMap", metadata, data },
+            body: { apiVersion: "v1", kind: savedKind, metadata, data },
           },
     );
     if (!isSuccess(answer) && !(data === undefined && answer.status === 404)) throw new Error(apiFailure(answer));
@@ -100,7 +101,7 @@ export function createSavedData(
     flush,
     observe: (changes) =>
       changes.flatMap(({ kind, key, object }) => {
-        if (kind !== "ConfigMap" || !key.startsWith(keyPrefix)) return [];
+        if ((kind !== "ConfigMap" && kind !== "Secret") || kind !== savedKind || !key.startsWith(keyPrefix)) return [];
         const id = key.slice(keyPrefix.length);
         note(id, object && (object.data ?? {}));
         return [id];

@@ -32,5 +32,5 @@ export { createAttachedFilters } from "./attached-filters.ts";
 export { isServing } from "./listener-view.ts";
 export { clientCertificateOf } from "./client-certificate.ts";
 export { indexDefaultGateways } from "./default-gateways.ts";
-export type { CertificateView } from "./certificate.ts";
+export { type CertificateView, parseTlsSecret } from "./certificate.ts";
 export { createGuardRequirements } from "./guard-requirements.ts";

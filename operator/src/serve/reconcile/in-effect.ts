@@ -1,5 +1,5 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
-import type { InEffect, Translation } from "../../gatewayapi/index.ts";
+import type { InEffect, Translation, UsableCertificate } from "../../gatewayapi/index.ts";
 import { deepEqual, type Graph } from "../../core/lib/index.ts";
 
 /** An object whose `parametersRef` names the settings of Gateways or of the mesh. */
@@ -9,6 +9,7 @@ export type SettingsOwner = { readonly kind: "GatewayClass" | "XMesh"; readonly 
 export type InEffectMemory = InEffect & {
   /** Sets the last valid parameters of a class or an XMesh, from before the start. */
   readonly recall: (owner: SettingsOwner, config: MeshConfig) => void;
+  readonly recallCertificate: (key: string, certificate: UsableCertificate) => void;
   /**
    * Returns a function that records the valid parameters; call it after each update of the graph. The graph need not
    * settle again after it.
@@ -40,6 +41,9 @@ export function createInEffect(graph: Graph): InEffectMemory {
     recall: ({ kind, name }, mesh) => {
       if (kind === "XMesh") meshes.set(name, mesh);
       else classes.set(name, { mesh });
+    },
+    recallCertificate: (key, certificate) => {
+      if (certificates.get(key) === undefined) certificates.set(key, certificate);
     },
     follow: (translation) => {
       const changed = {

@@ -16,7 +16,7 @@ import type { DatabaseStore, ModuleStore } from "../../modules/index.ts";
 import type { ProviderStore } from "../../providers/index.ts";
 import type { Change, OptionalField, Store, StoredKind } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
-import type { SettingsOwner } from "./in-effect.ts";
+import type { InEffectMemory, SettingsOwner } from "./in-effect.ts";
 import type { Publisher } from "./publisher.ts";
 import type { SharedRejection } from "./rejections.ts";
 import type { Round } from "./round.ts";
@@ -102,6 +102,11 @@ export type Reconciler = {
    * Call it before `synced`.
    */
   readonly recall: (owner: SettingsOwner, config: MeshConfig) => void;
+  /**
+   * Sets the last usable certificate of the Secret with this key, unless this replica knows one itself. It is optional
+   * because programs of earlier releases build a reconciler without it.
+   */
+  readonly recallCertificate?: InEffectMemory["recallCertificate"];
   /** Resolves when everything so far is translated and published. */
   readonly settled: () => Promise<void>;
   /** Calls `listener` after each round. Returns a function that unsubscribes. */

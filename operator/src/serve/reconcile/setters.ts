@@ -18,6 +18,7 @@ type Setters = Pick<
   | "adopt"
   | "inherit"
   | "recall"
+  | "recallCertificate"
 >;
 
 /** The methods of a reconciler that write a source. Each write waits for the next round, so that a round sees one state. */
@@ -72,5 +73,6 @@ export function createSetters(
     adopt: (replica, theirs) => enqueue(() => rejections.adopt(replica, theirs)),
     inherit: (replica) => enqueue(() => rejections.inherit(replica)),
     recall: (owner, config) => enqueue(() => inEffect.recall(owner, config)),
+    recallCertificate: (key, certificate) => enqueue(() => inEffect.recallCertificate(key, certificate)),
   };
 }

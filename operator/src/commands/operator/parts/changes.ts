@@ -17,6 +17,7 @@ export function distributeChanges(
     savedKeys.observe(changes);
     finalizers.observe(changes);
     parts.savedSettings.observe(changes);
+    parts.savedCertificates.observe(changes);
     reconciler.apply(parts.references.keep(keepClasses(changes)));
     authority.observe(changes);
     parts.meshAuthority?.observe(changes);

@@ -14,6 +14,7 @@ export async function shutDown(parts: Assembly): Promise<void> {
   savedKeys.close();
   records.close();
   parts.savedSettings.close();
+  parts.savedCertificates.close();
   endpointEvents.close();
   parts.health.close();
   nodes?.close();

@@ -35,6 +35,7 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
     records.update();
     savedKeys.update();
     parts.savedSettings.update();
+    parts.savedCertificates.update();
     parts.references.update();
     authority.update();
     admission.update();
