@@ -36,9 +36,15 @@ describe("requireGuards, with real traffic", function () {
   before(async () => {
     backend = await startEchoBackend("app");
     Object.assign(ports, { first: await freePort(), second: await freePort(), tcp: await freePort() });
-    const listeners = Object.entries(ports).map(([name, port]) => ({ name, port, protocol: name === "tcp" ? "TCP" : "HTTP" }));
+    const listeners = Object.entries(ports).map(([name, port]) => ({
+      name,
+      port,
+      protocol: name === "tcp" ? "TCP" : "HTTP",
+    }));
     const infrastructure = { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } };
-    const own = manifestText(api, "Gateway", "gw", { spec: { gatewayClassName: "gatewright", infrastructure, listeners } });
+    const own = manifestText(api, "Gateway", "gw", {
+      spec: { gatewayClassName: "gatewright", infrastructure, listeners },
+    });
     gateway = await startStandalone({
       files: {
         "base.yaml": joinDocuments(gatewayClass, own, service("app", [backend])),
@@ -69,7 +75,9 @@ describe("requireGuards, with real traffic", function () {
       await answers(ports.first, status);
     }
     await gateway.remove("settings.yaml");
-    await gateway.statusWhen("Gateway", "team-a", "gw", ({ status }) => hasCondition(status.conditions, "Accepted", "False"));
+    await gateway.statusWhen("Gateway", "team-a", "gw", ({ status }) =>
+      hasCondition(status.conditions, "Accepted", "False"),
+    );
     await gateway.write("guard.yaml", guard({ targetRefs: [{ kind: "Gateway", name: "gw", sectionName: "second" }] }));
     await answers(ports.second, 403);
     await answers(ports.first, 500);
@@ -97,6 +105,14 @@ describe("requireGuards, with real traffic", function () {
     await answers(ports.first, 403);
     await answers(ports.tcp, 200);
     await gateway.write("tcp.yaml", route("TCPRoute"));
-    await until("connections are closed", () => send(target, "/").then(() => undefined, () => true), 30_000);
+    await until(
+      "connections are closed",
+      () =>
+        send(target, "/").then(
+          () => undefined,
+          () => true,
+        ),
+      30_000,
+    );
   });
 });

@@ -86,7 +86,12 @@ describe("the commands diff and exposure", () => {
     ],
     ["exposure @new.yaml", 0, /open +http:\/\/shop.io\/api +shop\/app:80/],
     ["exposure @new.yaml --allow @open.yaml", 0, /open: 2, guarded: 1/],
-    ["exposure @new.yaml --allow -", 0, /open: 2/, "---\n# the shop\n- http://shop.io/api\n---\n- http://shop.io/login\n"],
+    [
+      "exposure @new.yaml --allow -",
+      0,
+      /open: 2/,
+      "---\n# the shop\n- http://shop.io/api\n---\n- http://shop.io/login\n",
+    ],
     ["exposure @new.yaml --allow @some.yaml", 1, /not allowed to be open:\n {2}http:\/\/shop.io\/login.*new.yaml:\d+/],
     [
       "exposure @old.yaml - --allow @open.yaml",

@@ -26,6 +26,9 @@ describe("check() of a plain listener beside one for HTTPS", () => {
   for (const [title, [text, ...expected]] of Object.entries(cases))
     it(`${expected.length > 0 ? "warns of" : "accepts"} ${title}`, () => {
       const found = findingsOf(gateway + text).map(({ rule: id }) => id);
-      assert.deepEqual(found.filter((id) => id === "plain-password" || id === "open-over-http"), expected);
+      assert.deepEqual(
+        found.filter((id) => id === "plain-password" || id === "open-over-http"),
+        expected,
+      );
     });
 });

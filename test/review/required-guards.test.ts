@@ -51,13 +51,17 @@ describe("requireGuards", () => {
     "a token": guardedBy({ jwt }),
     "a list of addresses": guardedBy(rbac(near)),
     "a policy that opens only other paths": guardedBy(openBelow("/docs"), "/admin"),
-    "a policy that opens only other methods": guardedBy(rbac(near, { permissions: [{ method: "GET" }] }), { method: "PUT" }),
+    "a policy that opens only other methods": guardedBy(rbac(near, { permissions: [{ method: "GET" }] }), {
+      method: "PUT",
+    }),
     "a guard that targets the route": gateway + open + targeting("HTTPRoute", "shop"),
     "a guard of the Service": gateway + open + targeting("Service", "app"),
     "client certificates": asking({}) + open,
     "a TCPRoute with a list": tcp + listFor("TCPRoute", "10.0.0.0/8"),
     "a UDPRoute with a list": udp + listFor("UDPRoute", "10.0.0.0/8"),
-    "a redirect": gateway + route("shop/shop", [rule("/", "", [{ type: "RequestRedirect", requestRedirect: { scheme: "https" } }])]),
+    "a redirect":
+      gateway +
+      route("shop/shop", [rule("/", "", [{ type: "RequestRedirect", requestRedirect: { scheme: "https" } }])]),
   };
   const unguarded: Record<string, string> = {
     "no filter": gateway + open,
@@ -69,16 +73,23 @@ describe("requireGuards", () => {
     "a header that anyone can send": guardedBy(rbac({ permissions: [{ header: { name: "x-a", value: "1" } }] })),
     "a policy that opens some of the rule's paths": guardedBy(openBelow("/admin/docs"), "/admin"),
     "a policy that opens the paths of a pattern": guardedBy(openBelow("/docs"), "~/(docs|admin)"),
-    "an address that anyone can state": guardedBy(rbac(near)).replace(gateway, own({ clients: { trustedProxies: { addresses: ["0.0.0.0/0"] } } })),
+    "an address that anyone can state": guardedBy(rbac(near)).replace(
+      gateway,
+      own({ clients: { trustedProxies: { addresses: ["0.0.0.0/0"] } } }),
+    ),
     "a script": gateway + open + script(""),
-    "a guard of one of two Services": gateway + route("shop/shop", [rule("/", "", [], both)]) + targeting("Service", "app"),
+    "a guard of one of two Services":
+      gateway + route("shop/shop", [rule("/", "", [], both)]) + targeting("Service", "app"),
     "optional client certificates": asking({ mode: "AllowInsecureFallback" }) + open,
     "a TCPRoute": tcp,
     "a UDPRoute with a list for everyone": udp + listFor("UDPRoute", "0.0.0.0/0"),
   };
   const hasWayIn = (text: string) => exposureOf(text).lines.some(({ access }) => /open|cannot-say/.test(access));
 
-  for (const [isClosed, cases] of [[false, guarded], [true, unguarded]] as const)
+  for (const [isClosed, cases] of [
+    [false, guarded],
+    [true, unguarded],
+  ] as const)
     for (const [title, text] of Object.entries(cases))
       it(`${isClosed ? "closes" : "serves"} a rule with ${title}, and exposure agrees`, () => {
         assert.equal(closuresOf(requiring + text).length, isClosed ? 1 : 0);
@@ -111,7 +122,10 @@ describe("requireGuards", () => {
     });
 
   it("applies for a Gateway that asks for it, which cannot lift the setting of its class", () => {
-    assert.match(closuresOf(own({ requireGuards: true }) + open)[0]?.message ?? "", /Gateway edge\/web has requireGuards/);
+    assert.match(
+      closuresOf(own({ requireGuards: true }) + open)[0]?.message ?? "",
+      /Gateway edge\/web has requireGuards/,
+    );
     const lifting = requiring + own({ requireGuards: false }) + open;
     assert.match(closuresOf(lifting)[0]?.message ?? "", /GatewayClass gatewright has requireGuards/);
     assert.ok(findingsOf(lifting).some(({ message }) => message.includes("a Gateway cannot lift that")));

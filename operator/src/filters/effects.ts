@@ -12,7 +12,14 @@ import {
   RBACPerRouteSchema,
   RBACSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
-import type { AddressList, AddressRange, ClientSettings, ClientValidation, RequestFilter, RouteMatch } from "../core/ir/index.ts";
+import type {
+  AddressList,
+  AddressRange,
+  ClientSettings,
+  ClientValidation,
+  RequestFilter,
+  RouteMatch,
+} from "../core/ir/index.ts";
 import { CannotSay } from "../core/replay/index.ts";
 import { all, always, type Condition, type Described, never, not, operandsOf } from "./access/condition.ts";
 import { holdsFor } from "./access/coverage.ts";

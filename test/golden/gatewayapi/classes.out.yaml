@@ -286,4 +286,4 @@ statuses:
   MeshConfig team-a/mine:
     conditions:
       - "Accepted=False Invalid: a MeshConfig outside of namespace gatewright-system can only have spec.proxy, spec.clients, spec.paths,
-        spec.routeDefaults and spec.telemetry, not spec.telemetry.accessLog.path"
+        spec.routeDefaults, spec.requireGuards and spec.telemetry, not spec.telemetry.accessLog.path"

@@ -122,7 +122,8 @@ async function readAllowedFile(path: string, io: Io): Promise<readonly Allowed[]
   if (typeof text !== "string") throw new ReviewError(`${path}:${text.line}: ${text.message}`);
   return splitDocuments(text).flatMap((document) => {
     const parsed = parseDocument(document);
-    if (parsed.kind !== "value") throw new ReviewError(`${path}:${document.linesBefore + parsed.line}: ${parsed.message}`);
+    if (parsed.kind !== "value")
+      throw new ReviewError(`${path}:${document.linesBefore + parsed.line}: ${parsed.message}`);
     const list = readAllowed(parsed.value);
     if (list.kind === "invalid") throw new ReviewError(`${path}: ${list.message}`);
     return list.entries;

@@ -15,7 +15,10 @@ const gateway = JSON.stringify({
 });
 const rbac = { policies: [{ name: "office", principals: [{ cidr: "192.0.2.0/24" }] }] };
 const guard = (name: string, more: object = {}) => typedFilter(name, { rbac, ...more });
-const rule = (...filters: readonly string[]) => ({ filters: filters.map(filterRef), backendRefs: [{ name: "app", port: 80 }] });
+const rule = (...filters: readonly string[]) => ({
+  filters: filters.map(filterRef),
+  backendRefs: [{ name: "app", port: 80 }],
+});
 const route = (rules: readonly object[] = [rule()], labels: object = {}) =>
   JSON.stringify({
     apiVersion,
@@ -53,7 +56,12 @@ describe("createLostGuards()", () => {
   it("tells of a removed label until the route is declared public", () => {
     const own = guard("a", { targetSelectors: [{ kind: "HTTPRoute", matchLabels: { access: "office" } }] });
     const labelled = (labels: object) => route([rule()], labels);
-    const { counts } = follow(own, labelled({ access: "office" }), route(), labelled({ "gatewright.dev/public": "true" }));
+    const { counts } = follow(
+      own,
+      labelled({ access: "office" }),
+      route(),
+      labelled({ "gatewright.dev/public": "true" }),
+    );
     assert.deepEqual(counts, ["0 0", "0 0", "1 1", "1 0"]);
   });
 

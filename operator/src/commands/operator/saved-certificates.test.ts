@@ -25,7 +25,11 @@ const [first, second] = [makeCertificate({ dnsNames: ["a.test"] }), makeCertific
 function secret(certificate: string, privateKey: string, uid = "1"): Change {
   const data = { "tls.crt": btoa(certificate), "tls.key": btoa(privateKey) };
   const metadata = { name: "tls", namespace: "infra", uid };
-  return { kind: "Secret", key: "infra/tls", object: { apiVersion: "v1", kind: "Secret", type: "kubernetes.io/tls", metadata, data } };
+  return {
+    kind: "Secret",
+    key: "infra/tls",
+    object: { apiVersion: "v1", kind: "Secret", type: "kubernetes.io/tls", metadata, data },
+  };
 }
 
 /** A cluster whose newest replica leads. */
@@ -56,9 +60,21 @@ function openCluster() {
   }
   return {
     start: async () => {
-      const reconciler = createReconciler({ logger: silentLogger, settings: { controllerName, rootNamespace }, checkExtension });
+      const reconciler = createReconciler({
+        logger: silentLogger,
+        settings: { controllerName, rootNamespace },
+        checkExtension,
+      });
       const isLeader = () => replicas.at(-1)?.reconciler === reconciler;
-      const saved = createSavedCertificates({ api, clock, namespace: rootNamespace, controllerName, logger: silentLogger, isLeader, reconciler });
+      const saved = createSavedCertificates({
+        api,
+        clock,
+        namespace: rootNamespace,
+        controllerName,
+        logger: silentLogger,
+        isLeader,
+        reconciler,
+      });
       const take = (changes: readonly Change[]) => {
         saved.observe(changes);
         reconciler.apply(changes);

@@ -26,7 +26,9 @@ const originEntry = "secret.key";
 const idOf = (key: string): string => `-${hash("sha256", key).slice(0, 16)}`;
 
 function originOf(data: Data | undefined): { readonly key: string; readonly uid: string } {
-  const [key = "", uid = ""] = Buffer.from(data?.[originEntry] ?? "", "base64").toString().split(" ");
+  const [key = "", uid = ""] = Buffer.from(data?.[originEntry] ?? "", "base64")
+    .toString()
+    .split(" ");
   return { key, uid };
 }
 
@@ -43,7 +45,11 @@ export function createSavedCertificates(options: SavedCertificatesOptions): Save
     const view = translation.certificates?.get(key);
     if (view?.kind === "usable" && view.fault !== undefined) {
       const { certificateChain, privateKey } = view.certificate;
-      const texts = { "tls.crt": certificateChain, "tls.key": privateKey.reveal(), [originEntry]: `${key} ${view.uid}` };
+      const texts = {
+        "tls.crt": certificateChain,
+        "tls.key": privateKey.reveal(),
+        [originEntry]: `${key} ${view.uid}`,
+      };
       kept.set(id, key);
       due.set(id, Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, btoa(text)])));
       return;

@@ -67,7 +67,10 @@ export function createSavedData(
       await send(prefix + id, data);
       note(id, data);
     } catch (error) {
-      logger.warn({ [savedKind === "Secret" ? "secret" : "configMap"]: keyPrefix + id, err: error }, `${what} cannot be saved`);
+      logger.warn(
+        { [savedKind === "Secret" ? "secret" : "configMap"]: keyPrefix + id, err: error },
+        `${what} cannot be saved`,
+      );
       if (!due.has(id)) due.set(id, data);
       await new Promise<void>((resolve) => clock.after(retryMs, resolve));
     }

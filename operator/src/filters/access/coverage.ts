@@ -32,7 +32,9 @@ function testHoldsFor({ on, by, value }: Test, { path, method }: RouteMatch): bo
     regex: () => [{ start: literalPrefix(path.value) || "/" }],
   }[path.kind]();
   if (matched.every((own) => wanted.some((other) => includes(other, own)))) return true;
-  return matched.some((own) => wanted.some((other) => includes(other, own) || includes(own, other))) ? undefined : false;
+  return matched.some((own) => wanted.some((other) => includes(other, own) || includes(own, other)))
+    ? undefined
+    : false;
 }
 
 const includes = (outer: Texts, { exact, start }: Texts): boolean =>

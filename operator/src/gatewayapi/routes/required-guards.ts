@@ -5,7 +5,14 @@ import { listed } from "../messages.ts";
 import { describeProblems, type Problem } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { GatewaySide, GuardRequirement, ParentView, RankedRoute, RulesView, RuleView } from "../views.ts";
-import { type AccessReader, type AccessSources, createAccessReader, createListenerGuards, publicLabel, type RuleAccess } from "./route-access.ts";
+import {
+  type AccessReader,
+  type AccessSources,
+  createAccessReader,
+  createListenerGuards,
+  publicLabel,
+  type RuleAccess,
+} from "./route-access.ts";
 import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
 
 /** A rule that is closed at the listeners with these route tables. */
@@ -64,7 +71,9 @@ export function createRequiredGuards(
       (attachments.get(route)?.parents ?? []).flatMap((parent) => {
         if (requirements.get(parent.gateway) === undefined) return [];
         const listeners = parent.listeners.filter((each) => each.routeTable === table && each.hosts.includes(host));
-        return accessAt(route, { ...parent, listeners }).flatMap(({ kind, rule }) => (kind === "unguarded" ? rule : []));
+        return accessAt(route, { ...parent, listeners }).flatMap(({ kind, rule }) =>
+          kind === "unguarded" ? rule : [],
+        );
       }),
     withClosures: (route, parent, view) => {
       const all = enforcedAt(route, parent);

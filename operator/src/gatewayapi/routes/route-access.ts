@@ -68,7 +68,8 @@ const guardsConnections = ({ clients, passthrough, protocol, addressLists }: Lis
   (clients !== undefined && !passthrough && effectOfClientValidation(clients) === "guards") ||
   (!isHttp(protocol) && admitsFew(addressLists));
 
-const admitsFew = (lists: readonly AddressList[] = []): boolean => lists.some((list) => effectOfAddressList(list) === "guards");
+const admitsFew = (lists: readonly AddressList[] = []): boolean =>
+  lists.some((list) => effectOfAddressList(list) === "guards");
 
 export type AccessSources = {
   readonly routeObjects: RouteObjects;

@@ -58,7 +58,8 @@ function tellRoutes(translated: Translated, options: ConditionOptions): void {
       tellParent(kind, key, parent, route.spec.parentRefs ?? [], { ...options, store });
       for (const problem of view === undefined ? [] : disallowancesOf(view, classFilters.get(parent.gateway)))
         reporter.tellProblem(kind, key, problem);
-      for (const problem of translated.guards?.closuresAt(routeKey, parent) ?? []) reporter.tellProblem(kind, key, problem);
+      for (const problem of translated.guards?.closuresAt(routeKey, parent) ?? [])
+        reporter.tellProblem(kind, key, problem);
     }
     for (const problem of problemsOf(view)) reporter.tellProblem(kind, key, problem);
     const atParents = (attachments.get(routeKey)?.parents ?? []).flatMap((parent) => {

@@ -19,7 +19,9 @@ const isPlain = (routeTable: string): boolean => parseRouteTableKey(routeTable).
 /** The routes of a host up to the first that takes all requests. */
 function reachableRoutes(host: VirtualHost | undefined): readonly Route[] {
   const routes = host?.routes ?? [];
-  const last = routes.findIndex(({ match }) => matchesByPathAlone(match) && match.path.kind === "prefix" && match.path.value === "/");
+  const last = routes.findIndex(
+    ({ match }) => matchesByPathAlone(match) && match.path.kind === "prefix" && match.path.value === "/",
+  );
   return last === -1 ? routes : routes.slice(0, last + 1);
 }
 
@@ -28,7 +30,9 @@ export function tellPlainPasswords({ ir: { virtualHosts } }: Translated, reporte
   const places = new Map<string, Set<string>>();
   for (const host of [...virtualHosts.keys()].flatMap((key) => virtualHosts.get(key) ?? [])) {
     if (!isPlain(host.routeTable)) continue;
-    const redirects = reachableRoutes(host).filter(({ action }) => action.kind === "redirect" && action.scheme === "https");
+    const redirects = reachableRoutes(host).filter(
+      ({ action }) => action.kind === "redirect" && action.scheme === "https",
+    );
     for (const route of redirects)
       for (const { filter, origin, except = [] } of waysOf(host, route).flatMap(sequenceOf)) {
         const isSkipped = except.some((entry) => Object.keys(entry).length === 0);

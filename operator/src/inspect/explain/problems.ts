@@ -43,8 +43,8 @@ export function problemsOfRule(context: Context, rule: Ref, gateway: string, rou
   const closures = (context.attachments.get(routeKeyOf(rule))?.parents ?? [])
     .flatMap((parent) => (parent.gateway === gateway && context.guards?.closuresAt(routeKeyOf(rule), parent)) || [])
     .filter(({ routeTables }) => routeTable === undefined || routeTables.includes(routeTable));
-  return [...closures, ...problems, ...disallowancesOf(rules, settings), ...ofOrder, ...unsendable].filter(({ field = "" }) =>
-    field.startsWith(rule.field ?? ""),
+  return [...closures, ...problems, ...disallowancesOf(rules, settings), ...ofOrder, ...unsendable].filter(
+    ({ field = "" }) => field.startsWith(rule.field ?? ""),
   );
 }
 

@@ -14,7 +14,14 @@ import {
   wayOf,
 } from "../../core/ir/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { effectOfClientValidation, extensionMark, gateName, hasSettings, isOf, trustsEveryone } from "../../filters/index.ts";
+import {
+  effectOfClientValidation,
+  extensionMark,
+  gateName,
+  hasSettings,
+  isOf,
+  trustsEveryone,
+} from "../../filters/index.ts";
 import { listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { connectionWinner, labelOf, problemsOfRule, refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
