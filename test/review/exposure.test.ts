@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { redactServed } from "../../operator/src/inspect/dashboard/exposure.ts";
+import { deriveServed, testsIn } from "../../operator/src/inspect/request-classes/index.ts";
 import {
   type Allowed,
   type Exposure,
@@ -245,6 +246,15 @@ describe("exposure", () => {
       [["another namespace"], ["another namespace"]],
     );
     assert.doesNotMatch(JSON.stringify(visible), /edge|blog|login/);
+  });
+
+  it("compares a rule only with those that can take its requests", () => {
+    const rules = (index: number) => [rule({ headers: [{ name: "x-tenant", value: `t${index}` }] })];
+    const text = gateway + Array.from({ length: 20 }, (_, index) => route(`shop/r${index}`, rules(index))).join("");
+    const { classes } = deriveServed(versionsOf(text, text)[0].configuration);
+    const sizes = classes.flatMap(({ handlings, when }) => (handlings[1]?.rule ? testsIn(when).length : []));
+    assert.equal(sizes.length, 20);
+    assert.equal(new Set(sizes).size, 1);
   });
 
   it("points out a Service whose pods another Service guards", () => {

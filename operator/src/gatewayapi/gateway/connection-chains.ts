@@ -44,6 +44,9 @@ export function createConnectionChains(
     return parents.flatMap(({ listeners }) => listeners.map(({ routeTable }) => routeTable));
   });
 
+  const closing = (route: string, table: string, host: string) =>
+    guards?.closedAt(route, table, host).length ? closed : undefined;
+
   /** The route that serves each host of a listener: the most specific hostname wins, then the oldest route. */
   function winnersOf(routeTable: string): ReadonlyMap<string, Candidate> {
     const winners = new Map<string, Candidate>();
@@ -62,7 +65,7 @@ export function createConnectionChains(
               tcp,
               reencrypted,
               ...(udp && { udp }),
-              ...(guards?.closedAt(routeKey, routeTable, host).length ? closed : {}),
+              ...closing(routeKey, routeTable, host),
             };
             const rival = winners.get(host);
             if (rival === undefined || compareCandidates(candidate, rival) < 0) winners.set(host, candidate);

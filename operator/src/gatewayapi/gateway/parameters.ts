@@ -18,7 +18,7 @@ export type GatewayParameters =
       readonly clients?: ClientPolicy;
       readonly paths?: PathPolicy;
       readonly routeDefaults?: RouteDefaults;
-      readonly requireGuards?: boolean;
+      readonly requireGuards?: boolean | undefined;
       /** The MeshConfig, with only the telemetry that a Gateway may choose. */
       readonly telemetry?: MeshConfig;
       readonly surplus?: Surplus;
@@ -91,7 +91,7 @@ function resolveParameters(
     ...(clients && { clients }),
     ...(paths && { paths }),
     ...(routeDefaults && { routeDefaults }),
-    ...(requireGuards !== undefined && { requireGuards }),
+    requireGuards,
     ...(mesh.spec?.telemetry && { telemetry: gatewaysTelemetry(mesh) }),
     ...(fields.length > 0 && { surplus: { key, fields } }),
   };

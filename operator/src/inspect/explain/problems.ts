@@ -6,7 +6,7 @@ import {
   routeKey,
   type RouteKindName,
 } from "../../gatewayapi/index.ts";
-import { gatewayOf } from "../../core/ir/index.ts";
+import { gatewayOf, type VirtualHost } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
 import type { Step } from "./explanation.ts";
@@ -19,6 +19,15 @@ export const routeKinds: readonly RouteKindName[] = ["HTTPRoute", "GRPCRoute", "
 export function routeKeyOf({ kind, key }: Ref): string {
   const known = routeKinds.find((each) => each === kind);
   return known === undefined ? "" : routeKey(known, key);
+}
+
+const misorders = new WeakMap<VirtualHost, ReturnType<typeof misordersAt>>();
+
+/** Each rule of a host asks for these. */
+function knownMisordersAt(host: VirtualHost): ReturnType<typeof misordersAt> {
+  const found = misorders.get(host) ?? misordersAt(host);
+  misorders.set(host, found);
+  return found;
 }
 
 /** Why a rule, or a whole route, is not served as written. Without a `routeTable`, any listener counts. */
@@ -37,7 +46,7 @@ export function problemsOfRule(context: Context, rule: Ref, gateway: string, rou
   const hosts = rules.rules.some(({ order }) => order)
     ? [...virtualHosts.keys()].flatMap((key) => virtualHosts.get(key) ?? [])
     : [];
-  const atHosts = hosts.filter(({ proxy }) => gatewayOf(proxy) === gateway).flatMap(misordersAt);
+  const atHosts = hosts.filter(({ proxy }) => gatewayOf(proxy) === gateway).flatMap(knownMisordersAt);
   const overtaken = atHosts.find(({ origin }) => isSame(refOf(origin), rule) && origin.field === rule.field)?.problem;
   const ofOrder = [...misordersOf(rules, settings), ...(overtaken ? [overtaken] : [])];
   const closures = (context.attachments.get(routeKeyOf(rule))?.parents ?? [])

@@ -142,9 +142,11 @@ function createDivision(location: Location) {
         if (later === undefined || indexes[0].hasEarlier(later.key, at) || indexes[1].hasEarlier(earlier.key, to))
           continue;
         const start = later.start.length > earlier.start.length ? later.start : earlier.start;
+        // A request that repeats a header can match rules for several values. That matters only to a comparison.
+        const beside = location.entrances[0].listener === undefined ? later : undefined;
         const rivals = () =>
           mapPair([at, to], (end, side) =>
-            indexes[side].near(start).flatMap((index) => (index < end ? (siblings[side][index] ?? []) : [])),
+            indexes[side].near(start, beside).flatMap((index) => (index < end ? (siblings[side][index] ?? []) : [])),
           ).flat();
         for (const before of earlier.outcomes)
           for (const after of later.outcomes)
