@@ -40,6 +40,13 @@ function mayHold(condition: Condition, space: Space | undefined): boolean {
   }
 }
 
+/**
+ * Whether a class has no request as its author has written it. It then has only the odd spellings of a path, for which a
+ * filter's exception does not hold.
+ */
+export const hasOnlyOddPaths = ({ shown, space, handlings }: RequestClass): boolean =>
+  handlings[1].shares.some(({ filters }) => filters.some(({ cases }) => cases.length > 1)) && !mayHold(shown, space);
+
 const isPath = (part: Condition): part is Test => part.kind === "test" && part.on === "path";
 
 const narrowness = ({ by, value }: Test): number =>

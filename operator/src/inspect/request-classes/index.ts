@@ -3,7 +3,7 @@ export { partsOf } from "./backends.ts";
 export { always, type Condition, holds, type Sample, testsIn } from "./condition.ts";
 export type { Configuration } from "./configuration.ts";
 export { deriveChanges, deriveServed, type RequestClass, type Undecided } from "./derive.ts";
-export { describeRequests } from "./describe.ts";
+export { describeRequests, hasOnlyOddPaths } from "./describe.ts";
 export { whyRerouted } from "./doubts.ts";
 export { chooseExample, formatExample } from "./example.ts";
 export { describeFilter } from "./filters.ts";

@@ -1,7 +1,7 @@
 import { compareText } from "../../core/lib/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
 import { namespaceOf, type Ref } from "../overview/index.ts";
-import { type Configuration, deriveServed, type RequestClass, type Undecided } from "../request-classes/index.ts";
+import { type Configuration, deriveServed, hasOnlyOddPaths, type RequestClass, type Undecided } from "../request-classes/index.ts";
 import { type Allowed, allows } from "./allowed.ts";
 import { nameOf } from "./assumptions.ts";
 import { forbiddenKinds, isDetached, notesOn, unreadParts, unseenObjects } from "./gaps.ts";
@@ -61,16 +61,13 @@ const isUnguarded = ({ line }: Served): boolean => line.access === "open" || lin
 /** What the Gateways of a configuration serve, sorted by Gateway, host and URL. */
 export function listServed(configuration: Configuration): readonly Served[] {
   const { usual = [], unusual = [] } = Object.groupBy(deriveServed(configuration).classes, (of) =>
-    of.kind === "class" && of.isUnusual ? "unusual" : "usual",
+    of.kind === "class" && (of.isUnusual || hasOnlyOddPaths(of)) ? "unusual" : "usual",
   );
-  // A line that excepts all of its own requests has only odd spellings of a path, for which an exception does not hold.
-  const { served = [], odd = [] } = Object.groupBy(usual.flatMap(servedBy), ({ line }) =>
-    line.except.includes("") ? "odd" : "served",
-  );
+  const served = usual.flatMap(servedBy);
   // Unusual requests get a line only where they alone get through.
   const wayOf = ({ site, line }: Served) => `${site} ${line.rule} ${line.access}`;
   const ways = new Set(served.map(wayOf));
-  const leaks = [...odd, ...unusual.flatMap(servedBy)].filter((each) => isUnguarded(each) && !ways.has(wayOf(each)));
+  const leaks = unusual.flatMap(servedBy).filter((each) => isUnguarded(each) && !ways.has(wayOf(each)));
   const all = new Map([...served, ...leaks].map((each) => [JSON.stringify({ ...each.line, except: [] }), each]));
   return [...all.values()].toSorted(
     (left, right) =>
