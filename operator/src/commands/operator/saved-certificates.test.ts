@@ -6,7 +6,7 @@ import { checkExtension, controllerName, placed, rootNamespace } from "../../../
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { createFakeApiServer, createManualTime } from "../../cluster/kubernetes/testing/index.ts";
 import { readClusterObject } from "../../cluster/source/kubernetes/index.ts";
-import { fieldsOf, silentLogger } from "../../core/lib/index.ts";
+import { silentLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
 import { createSavedCertificates } from "./saved-certificates.ts";
@@ -47,7 +47,8 @@ function openCluster() {
     request: async ({ path, body }) => {
       await Promise.resolve();
       const key = `${rootNamespace}/${path.split("/").at(-1)}`;
-      const reading = body === undefined ? undefined : readClusterObject("Secret", fieldsOf(body));
+      const reading =
+        body === undefined ? undefined : readClusterObject("Secret", body as Parameters<typeof readClusterObject>[1]);
       store(reading?.kind === "change" ? reading.change : { kind: "Secret", key, object: undefined });
       return { status: 200, body: {} };
     },

@@ -1,7 +1,13 @@
 import { compareText } from "../../core/lib/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
 import { namespaceOf, type Ref } from "../overview/index.ts";
-import { type Configuration, deriveServed, hasOnlyOddPaths, type RequestClass, type Undecided } from "../request-classes/index.ts";
+import {
+  type Configuration,
+  deriveServed,
+  hasOnlyOddPaths,
+  type RequestClass,
+  type Undecided,
+} from "../request-classes/index.ts";
 import { type Allowed, allows } from "./allowed.ts";
 import { nameOf } from "./assumptions.ts";
 import { forbiddenKinds, isDetached, notesOn, unreadParts, unseenObjects } from "./gaps.ts";
