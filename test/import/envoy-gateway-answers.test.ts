@@ -100,18 +100,19 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
     assert.match(imported(route("a"), own).report, /^tls validation\S+group: decide, .*certificates\.k8s\.io$/m);
   });
 
-  it("names each header whose value has a command of Envoy", () => {
+  it("converts the commands of Envoy in the headers of a rule, and names those of a backendRef", () => {
     const modifier = (type: string, name: string, value: string) => ({
       type: `${type}HeaderModifier`,
       [`${type.toLowerCase()}HeaderModifier`]: { set: [{ name, value }] },
     });
     const filters = [
-      modifier("Request", "x-client", "%TLS_JA3_FINGERPRINT%"),
+      modifier("Request", "x-client", "%REQ(host)%"),
       modifier("Response", "x-share", "5% or 6%"),
     ];
     const backendRefs = [{ name: "app", port: 80, filters: [modifier("Response", "x-host", "at %REQ(host)%")] }];
-    const { report } = imported(route("a", { filters, backendRefs }));
-    assert.deepEqual(report.match(/(?<=decide, the header )\S+/g), ["x-client", "x-host"]);
+    const { report, filters: made } = imported(route("a", { filters, backendRefs }));
+    assert.deepEqual(report.match(/(?<=decide, the header )\S+/g), ["x-host"]);
+    assert.deepEqual(find(made, "headerMutation"), [{ request: { set: [{ name: "x-client", value: "%REQ(host)%" }] } }]);
   });
 
   it("names a route whose Service gets the settings of another route's policy", () => {

@@ -148,9 +148,22 @@ describe("the import from Envoy Gateway on a real Envoy", function () {
   const team = (value: string) => ({ headers: [{ name: "x-team", values: [value] }] });
   const routes = [
     route("drafts", "/docs/drafts"),
-    ...["ordered", "closed", "limited", "pages"].map((name) => route(name)),
+    ...["ordered", "closed", "limited", "pages", "shared"].map((name) => route(name)),
   ];
+  const withFilter = (name: string, filter: object) => {
+    const { spec, ...others } = route(name);
+    return { ...others, spec: { ...spec, rules: spec.rules.map((rule) => ({ ...rule, filters: [filter] })) } };
+  };
+  const set = [{ name: "x-method", value: "%REQ(:METHOD)%" }];
+  const commands = withFilter("commands", { type: "ResponseHeaderModifier", responseHeaderModifier: { set } });
   const policies = [
+    policy("BackendTrafficPolicy", "shared", {
+      rateLimit: {
+        local: {
+          rules: [{ clientSelectors: [{ methods: [{ value: "POST" }, { value: "PUT" }] }], limit: { requests: 1, unit: "Hour" } }],
+        },
+      },
+    }),
     policy("SecurityPolicy", "ordered", {
       authorization: {
         defaultAction: "Allow",
@@ -189,7 +202,7 @@ describe("the import from Envoy Gateway on a real Envoy", function () {
   before(async () => {
     [backend, port] = [await startEchoBackend("app"), await freePort()];
     const space = createWorkspace();
-    space.write("in.yaml", `${example.replace("8080", String(port))}---\n${toYaml([...routes, ...policies])}`);
+    space.write("in.yaml", `${example.replace("8080", String(port))}---\n${toYaml([...routes, commands, ...policies])}`);
     space.write("decisions.txt", decision);
     await space.run("--in-place");
     const files = {
@@ -246,6 +259,14 @@ describe("the import from Envoy Gateway on a real Envoy", function () {
     ];
     assert.deepEqual(await statuses(as("ann"), as("ann"), as("bob"), as(), as()), [200, 429, 200, 200, 200]);
   });
+
+  it("counts the methods of one rule together", async () => {
+    const by = (method: string): Parameters<typeof ask> => ["/shared", { method, headers: login }];
+    assert.deepEqual(await statuses(by("POST"), by("PUT"), by("GET")), [200, 429, 200]);
+  });
+
+  it("runs the commands in the headers of a rule", async () =>
+    assert.equal((await ask("/commands", { headers: login })).headers["x-method"], "GET"));
 
   it("replaces the responses in a range of statuses", async () => {
     assert.equal((await ask("/pages?status=502", { headers: login })).body, "later");

@@ -282,8 +282,8 @@ notes:
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "Backend any type: blocked, Gatewright does not forward to the host that a client names"
   - "HTTPRoute mixed rules[].backendRefs[].name: blocked, Backend shop/any is not converted"
-  - "HTTPRoute mixed rules: differs, it names objects of Envoy Gateway, so the new Gateway serves the copy mixed-gatewright: edit that too
-    when you edit this route"
+  - "HTTPRoute mixed rules: differs, it uses objects or header commands of Envoy Gateway, so the new Gateway serves the copy
+    mixed-gatewright: edit that too when you edit this route"
   - "Backend nas endpoints[].ip.address: same, a Service"
   - "Backend nas endpoints[].ip.port: same, a Service"
   - "Backend nas tls.insecureSkipVerify: same, unverifiedTLS of a ServicePolicy"

@@ -19,6 +19,7 @@ import {
 } from "./conversion.ts";
 import { compact, type Field, merged, specOf, unlessEmpty } from "./field.ts";
 import { writeFilter } from "./filter-writer.ts";
+import { mutationFor } from "./header-commands.ts";
 import { wholePathRewrite } from "./path-rewrite.ts";
 import { convertFeatures, type Converters } from "./policies.ts";
 import { isHttpKind, isOfEnvoyGateway, type Route } from "./topology.ts";
@@ -93,6 +94,8 @@ function convertRule(conversion: Conversion, rule: Field): Fields {
           ? [{ ...fieldsOf(filter.value), [name]: { ...fieldsOf(filter.at(name).value), backendRef } }]
           : [];
       }
+      const mutation = mutationFor(filter);
+      if (mutation !== undefined) return [writeFilter(conversion, mutation, namespace)];
       if (!isOfEnvoyGateway(ref)) return [fieldsOf(filter.value)];
       const object = lookup(ref.at("kind").text ?? "", keyOf({ namespace, name: ref.at("name").text ?? "" }));
       if (object?.kind !== "HTTPRouteFilter") {
@@ -141,22 +144,6 @@ function convertRule(conversion: Conversion, rule: Field): Fields {
   };
 }
 
-/** Envoy Gateway runs Envoy's commands, such as `%REQ(host)%`, in the values of a route's header modifiers. */
-export function noteHeaderCommands({ notes }: Conversion, { rules }: Route): void {
-  const headers = rules
-    .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
-    .flatMap((holder) => holder.at("filters").items)
-    .flatMap((filter) => [filter.at("requestHeaderModifier"), filter.at("responseHeaderModifier")])
-    .flatMap((modifier) => [...modifier.at("set").items, ...modifier.at("add").items]);
-  for (const header of headers.filter((each) =>
-    /%(?:%|[A-Z]\w*(?:\(.*\))?(?::\d+)?%)/.test(each.at("value").text ?? ""),
-  ))
-    notes.confirm(
-      header.at("value").subject,
-      `the header ${header.at("name").text} gets this value as text: write a headerMutation if it needs Envoy's commands`,
-    );
-}
-
 const renamed = (conversion: Conversion, ref: Field): Fields => ({
   ...fieldsOf(ref.value),
   name: newName(conversion, ref.at("name").text ?? ""),
@@ -180,12 +167,12 @@ export function copyRoute(conversion: Conversion, { source, name, parentRefs, ru
       : parentRefs.map((ref) => renamed(conversion, ref)),
     rules: rules.map((rule) => convertRule(conversion, rule)),
   };
-  const message = `it names objects of Envoy Gateway, so the new Gateway serves the copy ${name}: edit that too when you edit this route`;
+  const message = `it uses objects or header commands of Envoy Gateway, so the new Gateway serves the copy ${name}: edit that too when you edit this route`;
   if (addObject(conversion, source, manifest(source.kind, metadataInPlaceOf(conversion, source, name), spec)))
     conversion.notes.add(
       { source, topic: "rules" },
       "differs",
-      name === source.name ? "it is rewritten, since it names objects of Envoy Gateway" : message,
+      name === source.name ? "it is rewritten, since it uses objects or header commands of Envoy Gateway" : message,
     );
 }
 

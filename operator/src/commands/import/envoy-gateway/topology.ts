@@ -6,6 +6,7 @@ import { sourceAnnotation } from "../convert/output.ts";
 import { dig, keyOf, type SourceObject, textsOf } from "../input/objects.ts";
 import { type Conversion, newName } from "./conversion.ts";
 import { type Field, specOf } from "./field.ts";
+import { mutationFor } from "./header-commands.ts";
 
 export const envoyGatewayGroup = "gateway.envoyproxy.io";
 
@@ -24,7 +25,7 @@ export type Route = {
   readonly parentRefs: readonly Field[];
   readonly listeners: readonly Listener[];
   readonly rules: readonly Field[];
-  /** Whether it names an object of Envoy Gateway. The new Gateway then serves a copy. */
+  /** Whether it names an object of Envoy Gateway, or has Envoy's commands in a header. The new Gateway then serves a copy. */
   readonly isCopied: boolean;
   /** The name of the route that the new Gateway serves. */
   readonly name: string;
@@ -147,7 +148,8 @@ export function readTopology(conversion: Conversion): Topology {
       return (parent && byParent.get(parent)?.filter((listener) => attaches(ref, listener))) ?? [];
     });
     const rules = specOf(source).at("rules").items;
-    const isCopied = rules
+    const hasCommands = rules.some((rule) => rule.at("filters").items.some(mutationFor));
+    const isCopied = hasCommands || rules
       .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
       .flatMap((holder) => [
         holder,

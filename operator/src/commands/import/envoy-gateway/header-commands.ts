@@ -1,0 +1,36 @@
+// Envoy Gateway runs Envoy's commands, such as `%REQ(host)%`, in the values of a route's header modifiers. Gatewright's
+// modifiers send values as text, so such a modifier of a rule becomes an HTTPFilter with `headerMutation`.
+import { manifest } from "../convert/output.ts";
+import { type Conversion, type Filter, filterOf, rejectionOf } from "./conversion.ts";
+import type { Field } from "./field.ts";
+
+const directions = ["request", "response"] as const;
+
+const headersWithCommands = (filter: Field): readonly Field[] =>
+  directions
+    .map((direction) => filter.at(`${direction}HeaderModifier`))
+    .flatMap((modifier) => [...modifier.at("set").items, ...modifier.at("add").items])
+    .filter((header) => /%(?:%|[A-Z]\w*(?:\(.*\))?(?::\d+)?%)/.test(header.at("value").text ?? ""));
+
+/** The filter that takes the place of a modifier with commands. Undefined if it has none, or cannot be converted. */
+export function mutationFor(filter: Field): Filter | undefined {
+  const direction = directions.find((each) => filter.at(`${each}HeaderModifier`).isSet);
+  // The filters of a backendRef run at another point than its modifiers do.
+  if (direction === undefined || filter.path.includes("backendRefs") || headersWithCommands(filter).length === 0) return undefined;
+  const headerMutation = { [direction]: filter.at(`${direction}HeaderModifier`).value };
+  const mutation = filterOf(filter, `${direction}-headers`, { headerMutation });
+  return rejectionOf(manifest("HTTPFilter", { name: "imported" }, mutation.spec)) === undefined ? mutation : undefined;
+}
+
+/** Asks about the headers whose commands stay text. */
+export function noteHeaderCommands({ notes }: Conversion, rules: readonly Field[]): void {
+  const headers = rules
+    .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
+    .flatMap((holder) => holder.at("filters").items)
+    .flatMap((filter) => (mutationFor(filter) ? [] : headersWithCommands(filter)));
+  for (const header of headers)
+    notes.confirm(
+      header.at("value").subject,
+      `the header ${header.at("name").text} gets this value as text: write a headerMutation if it needs Envoy's commands`,
+    );
+}
