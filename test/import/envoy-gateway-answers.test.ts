@@ -105,14 +105,23 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
       type: `${type}HeaderModifier`,
       [`${type.toLowerCase()}HeaderModifier`]: { set: [{ name, value }] },
     });
-    const filters = [
-      modifier("Request", "x-client", "%REQ(host)%"),
-      modifier("Response", "x-share", "5% or 6%"),
-    ];
+    const filters = [modifier("Request", "x-client", "%REQ(host)%"), modifier("Response", "x-share", "5% or 6%")];
     const backendRefs = [{ name: "app", port: 80, filters: [modifier("Response", "x-host", "at %REQ(host)%")] }];
     const { report, filters: made } = imported(route("a", { filters, backendRefs }));
     assert.deepEqual(report.match(/(?<=decide, the header )\S+/g), ["x-host"]);
-    assert.deepEqual(find(made, "headerMutation"), [{ request: { set: [{ name: "x-client", value: "%REQ(host)%" }] } }]);
+    assert.deepEqual(find(made, "headerMutation"), [
+      { request: { set: [{ name: "x-client", value: "%REQ(host)%" }] } },
+    ]);
+  });
+
+  it("blocks a route whose filters would not work together", () => {
+    const path = { type: "ReplaceRegexMatch", replaceRegexMatch: { pattern: "^/a", substitution: "/b" } };
+    const filters = [
+      { type: "URLRewrite", urlRewrite: { path: { type: "ReplaceFullPath", replaceFullPath: "/c" } } },
+      { type: "ExtensionRef", extensionRef: { group, kind: "HTTPRouteFilter", name: "regex" } },
+    ];
+    const regex = manifest(`${group}/v1alpha1`, "HTTPRouteFilter", "regex", { spec: { urlRewrite: { path } } });
+    assert.match(imported(route("a", { filters }), regex).report, /^a filters: blocked, .* would answer 500/m);
   });
 
   it("names a route whose Service gets the settings of another route's policy", () => {

@@ -160,7 +160,12 @@ describe("the import from Envoy Gateway on a real Envoy", function () {
     policy("BackendTrafficPolicy", "shared", {
       rateLimit: {
         local: {
-          rules: [{ clientSelectors: [{ methods: [{ value: "POST" }, { value: "PUT" }] }], limit: { requests: 1, unit: "Hour" } }],
+          rules: [
+            {
+              clientSelectors: [{ methods: [{ value: "POST" }, { value: "PUT" }] }],
+              limit: { requests: 1, unit: "Hour" },
+            },
+          ],
         },
       },
     }),
@@ -202,7 +207,10 @@ describe("the import from Envoy Gateway on a real Envoy", function () {
   before(async () => {
     [backend, port] = [await startEchoBackend("app"), await freePort()];
     const space = createWorkspace();
-    space.write("in.yaml", `${example.replace("8080", String(port))}---\n${toYaml([...routes, commands, ...policies])}`);
+    space.write(
+      "in.yaml",
+      `${example.replace("8080", String(port))}---\n${toYaml([...routes, commands, ...policies])}`,
+    );
     space.write("decisions.txt", decision);
     await space.run("--in-place");
     const files = {

@@ -12,15 +12,32 @@ import type { Route } from "./topology.ts";
 export function noteConflicts(placing: Placing, files: ReadonlyMap<string, string>): void {
   const { routes, options, notes, all } = placing;
   const attached = ({ source, parentRefs }: Route) => {
-    const parents = parentRefs.map((ref) => ({ ...fieldsOf(ref.value), name: newName(placing, ref.at("name").text ?? "") }));
-    return { apiVersion: "gateway.networking.k8s.io/v1", ...source.value, kind: source.kind, spec: { ...fieldsOf(specOf(source).value), parentRefs: parents } };
+    const parents = parentRefs.map((ref) => ({
+      ...fieldsOf(ref.value),
+      name: newName(placing, ref.at("name").text ?? ""),
+    }));
+    return {
+      apiVersion: "gateway.networking.k8s.io/v1",
+      ...source.value,
+      kind: source.kind,
+      spec: { ...fieldsOf(specOf(source).value), parentRefs: parents },
+    };
   };
   const values = [
     ...routes.filter(({ isCopied }) => !isCopied).map(attached),
     ...["Namespace", "ReferenceGrant"].flatMap(all).map(({ value }) => value),
   ];
-  const inputs = [...[...files].map(([name, text]) => ({ name, bytes: Buffer.from(text) })), { name: "routes", values }];
-  const { findings } = check(inputs, { ...options, channel: "experimental", isComplete: false, gatewayClass: importedClass, nowMs: 0 });
+  const inputs = [
+    ...[...files].map(([name, text]) => ({ name, bytes: Buffer.from(text) })),
+    { name: "routes", values },
+  ];
+  const { findings } = check(inputs, {
+    ...options,
+    channel: "experimental",
+    isComplete: false,
+    gatewayClass: importedClass,
+    nowMs: 0,
+  });
   const byName = new Map(routes.map(({ source, name }) => [`${source.kind} ${keyOf({ ...source, name })}`, source]));
   for (const finding of findings) {
     const source = byName.get(`${finding.kind} ${keyOf(finding)}`);

@@ -16,7 +16,8 @@ const headersWithCommands = (filter: Field): readonly Field[] =>
 export function mutationFor(filter: Field): Filter | undefined {
   const direction = directions.find((each) => filter.at(`${each}HeaderModifier`).isSet);
   // The filters of a backendRef run at another point than its modifiers do.
-  if (direction === undefined || filter.path.includes("backendRefs") || headersWithCommands(filter).length === 0) return undefined;
+  if (direction === undefined || filter.path.includes("backendRefs") || headersWithCommands(filter).length === 0)
+    return undefined;
   const headerMutation = { [direction]: filter.at(`${direction}HeaderModifier`).value };
   const mutation = filterOf(filter, `${direction}-headers`, { headerMutation });
   return rejectionOf(manifest("HTTPFilter", { name: "imported" }, mutation.spec)) === undefined ? mutation : undefined;

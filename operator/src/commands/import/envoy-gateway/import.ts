@@ -6,6 +6,7 @@ import { createLookup, dig, keyOf, type SourceObject } from "../input/objects.ts
 import { createNotes, type Note, type Notes } from "../report/notes.ts";
 import { addServicePolicies, noteTrustBundles } from "./backends.ts";
 import { catalogs, generalDifferences } from "./catalog/index.ts";
+import { noteConflicts } from "./conflicts.ts";
 import { type Conversion, describe, type EnvoyGatewayOptions, newName } from "./conversion.ts";
 import { withDefaults } from "./defaults.ts";
 import { createFilterWriter } from "./filter-writer.ts";
@@ -126,6 +127,7 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   for (const [topic, message] of Object.entries(generalDifferences)) notes.add({ topic }, "differs", message);
   const unchanged = options.isInPlace ? [] : routes.filter(({ isCopied }) => !isCopied);
   const files = new Map(conversion.output.files());
+  noteConflicts(placing, files);
   // Until a route with exceptions is attached, a wider route would get its requests without a guard.
   const mayHaveExceptions = (route: Route) =>
     [security, backend, extensions].some(({ chain }) =>

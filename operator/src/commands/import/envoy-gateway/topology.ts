@@ -149,13 +149,15 @@ export function readTopology(conversion: Conversion): Topology {
     });
     const rules = specOf(source).at("rules").items;
     const hasCommands = rules.some((rule) => rule.at("filters").items.some(mutationFor));
-    const isCopied = hasCommands || rules
-      .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
-      .flatMap((holder) => [
-        holder,
-        ...holder.at("filters").items.flatMap((filter) => namingFields.map((name) => filter.at(name))),
-      ])
-      .some(isOfEnvoyGateway);
+    const isCopied =
+      hasCommands ||
+      rules
+        .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
+        .flatMap((holder) => [
+          holder,
+          ...holder.at("filters").items.flatMap((filter) => namingFields.map((name) => filter.at(name))),
+        ])
+        .some(isOfEnvoyGateway);
     const name = isCopied ? newName(conversion, source.name) : source.name;
     return [{ source, parentRefs, listeners: [...new Set(attached)], rules, isCopied, name }];
   });
