@@ -55,7 +55,8 @@ export {
 export {
   /** @deprecated */ knownFilters,
 } from "./xds-extension.ts";
-import { buildHostForChain as buildHost } from "./earlier-layout.ts";
+import { buildHostForChain as buildHost, earlierLayout } from "./earlier-layout.ts";
+import { limitsOf } from "../xds/filters/index.ts";
 export { /** @deprecated */ type NeutralConfig };
 
 /** @deprecated Has no effect, because the filter chain no longer has an entry for each filter. */
@@ -71,11 +72,13 @@ export function createXdsTables(
   ir: IrWith<EitherFilter>,
   needsHost?: XdsOptions | ((host: string) => boolean),
 ): XdsTables {
-  return createTables(
-    graph,
-    convertIr(graph, ir, currentHostOf),
-    typeof needsHost === "function" ? needsHost : undefined,
-  );
+  const current = convertIr(graph, ir, currentHostOf);
+  const tables = createTables(graph, current, typeof needsHost === "function" ? needsHost : undefined);
+  const forEarlierChain = (table: string) =>
+    [...(current.virtualHostsOf.get(table) ?? [])]
+      .flatMap((key) => current.virtualHosts.get(key) ?? [])
+      .flatMap((host) => limitsOf(host, earlierLayout));
+  return { ...tables, limitsIn: (table, isEarlier) => (isEarlier ? forEarlierChain(table) : tables.limitsIn(table)) };
 }
 
 type AfterHost = Parameters<typeof buildHost> extends [unknown, ...infer Rest] ? Rest : never;

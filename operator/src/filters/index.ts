@@ -18,4 +18,4 @@ export { restoredCookiesFilter } from "./oidc/request.ts";
 export { noteSessionEndpoint, sessionEndpoint } from "./session/index.ts";
 export { buildRespond, refuseAll } from "./respond/index.ts";
 export { type Counting, countingOf, isRefilledByEdits } from "./local-ratelimit/index.ts";
-export { headerModifier, keeping, keptHeaders, notesKey } from "./owned-headers/index.ts";
+export { headerModifier, type Kept, keeping, keptHeaders, notesKey } from "./owned-headers/index.ts";

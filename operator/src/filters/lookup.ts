@@ -9,6 +9,7 @@ import {
   type ClassSettings,
   type Filter,
   type FilterSecret,
+  type FilterWarning,
   type FinalScript,
   type HeaderUse,
   helperReplays,
@@ -17,7 +18,7 @@ import {
   type OtherFilters,
   type OwnPath,
   type Passage,
-  type FilterWarning,
+  type Rate,
   type ServerUrl,
   type StatedForm,
   type TokenCluster,
@@ -113,6 +114,9 @@ export function withoutLateReads<F extends RequestFilter>(filter: F, isHidden: (
 
 export const databasesOf = (filter: RequestFilter): readonly DatabaseKind[] =>
   (isReadable(filter) ? byName.get(filter.filter)?.databasesOf?.(filter.config) : undefined) ?? [];
+
+export const rateOf = (filter: RequestFilter): Rate | undefined =>
+  isReadable(filter) ? byName.get(filter.filter)?.rateOf?.(filter.config) : undefined;
 
 export const canBuild = (name: string): boolean => byName.has(name);
 

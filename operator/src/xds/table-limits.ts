@@ -2,8 +2,8 @@ import { type Ir, parseVirtualHostKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { currentLayout, type Limit, limitsOf } from "./filters/index.ts";
 
-/** The limits of all hosts of a route table, by its key. */
-export type TableLimits = (routeTable: string) => readonly Limit[];
+/** The limits of all hosts of a route table, by its key. Only released programs pass `isEarlier`: see `compat/xds.ts`. */
+export type TableLimits = (routeTable: string, isEarlier?: boolean) => readonly Limit[];
 
 export function createTableLimits(
   graph: Graph,

@@ -126,6 +126,7 @@ statuses:
       - ResolvedRefs=True ResolvedRefs
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned
+      - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter shop/banned targets it"
     listeners:
       - name: dns
         supportedKinds:
@@ -213,6 +214,7 @@ statuses:
           - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
           - "HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"
+          - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"
       - parentRef:
           group: ""
           kind: Service
@@ -223,3 +225,4 @@ statuses:
           - "Accepted=True Accepted: spec.rules[0]: all clients of this Service are refused, because the mesh enforces no address lists"
           - ResolvedRefs=True ResolvedRefs
           - "HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"
+          - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"

@@ -65,6 +65,7 @@ virtualHosts:
           kind: HTTPFilter
           namespace: edge
           name: c-pages
+        isTargeting: true
       - filter: envoy.filters.http.rbac
         config:
           typeUrl: envoy.filters.http.rbac
@@ -73,6 +74,7 @@ virtualHosts:
           kind: HTTPFilter
           namespace: edge
           name: b-guard
+        isTargeting: true
       - filter: envoy.filters.http.header_mutation
         config:
           typeUrl: envoy.filters.http.header_mutation
@@ -81,6 +83,7 @@ virtualHosts:
           kind: HTTPFilter
           namespace: edge
           name: a-change
+        isTargeting: true
   edge/web|80/opaque.io:
     proxy: edge/web
     routeTable: edge/web|80
@@ -136,6 +139,8 @@ statuses:
       - "ResolvedRefs=False ListenersNotResolved: listeners with unresolved references: opaque, outside, db"
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned
+      - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter edge/a-change targets it; HTTPFilter edge/b-guard targets it;
+        HTTPFilter edge/for-rules targets it"
     listeners:
       - name: open
         supportedKinds:
@@ -149,6 +154,7 @@ statuses:
           - Conflicted=False NoConflicts
           - ResolvedRefs=True ResolvedRefs
           - Programmed=True Programmed
+          - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter edge/c-pages targets it"
       - name: opaque
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -162,6 +168,7 @@ statuses:
           - "ResolvedRefs=False InvalidFilter: HTTPFilter edge/not-allowed, which guards the listener, cannot be used; requests are answered
             500"
           - "Programmed=False Invalid: HTTPFilter edge/not-allowed, which guards the listener, cannot be used; requests are answered 500"
+          - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter edge/not-allowed targets it"
       - name: outside
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -175,6 +182,7 @@ statuses:
           - "ResolvedRefs=False InvalidFilter: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests are
             answered 500"
           - "Programmed=False Invalid: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests are answered 500"
+          - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter edge/denied-server targets it"
       - name: db
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -187,6 +195,7 @@ statuses:
             rbac that enforces nothing but principals with cidr applies to TCP, TLS and UDP"
           - "Programmed=False Invalid: all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: only an rbac that
             enforces nothing but principals with cidr applies to TCP, TLS and UDP"
+          - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter edge/for-tcp targets it"
     attachedListenerSets: 0
   GatewayClass gatewright:
     conditions:

@@ -330,6 +330,7 @@ statuses:
           - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
           - "HTTPFilterAffected=True Targeted: HTTPFilter shop/events targets the rule events"
+          - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter shop/events targets the rule events"
   MeshConfig gatewright-system/mesh:
     conditions:
       - Accepted=True Accepted

@@ -87,6 +87,33 @@ type FilterException struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
 	ClientCIDRs []AddressRange `json:"clientCIDRs,omitempty"`
+
+	// Routes are HTTPRoutes or GRPCRoutes, of which one must take the request.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=64
+	Routes []ExceptedRoute `json:"routes,omitempty"`
+}
+
+// ExceptedRoute names an HTTPRoute or a GRPCRoute.
+type ExceptedRoute struct {
+	// Kind is the kind of the route. Default: both kinds.
+	//
+	// +optional
+	// +kubebuilder:validation:Enum=HTTPRoute;GRPCRoute
+	Kind *string `json:"kind,omitempty"`
+
+	// Name is the name of the route.
+	//
+	// +required
+	Name gatewayv1.ObjectName `json:"name"`
+
+	// Namespace is the namespace of the route. Default: that of the HTTPFilter.
+	//
+	// +optional
+	Namespace *gatewayv1.Namespace `json:"namespace,omitempty"`
 }
 
 // ExceptedPath matches paths as a route does.

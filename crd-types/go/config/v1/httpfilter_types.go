@@ -18,6 +18,7 @@ import (
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:storageversion
+// +kubebuilder:metadata:labels="gateway.networking.k8s.io/policy=Inherited"
 // +kubebuilder:resource:shortName=htf,categories=gatewright
 // +kubebuilder:printcolumn:name="Filter",type=string,JSONPath=`.status.filter`
 // +kubebuilder:printcolumn:name="Target-Kind",type=string,JSONPath=`.spec.targetRefs[0].kind`

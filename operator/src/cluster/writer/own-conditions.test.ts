@@ -14,9 +14,12 @@ describe("ownConditions", () => {
       [
         ...new Set(defined),
         "DefaultGateway",
+        "EnvoysBehind",
         "HTTP3",
         "HTTPFilterAffected",
+        "gatewright.dev/HTTPFilterAffected",
         "ModuleCompatible",
+        "RolloutStuck",
         "SplitRouteTable",
       ].toSorted(),
       [...ownConditions].toSorted(),

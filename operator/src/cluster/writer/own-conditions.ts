@@ -13,6 +13,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
   "HTTP3",
   "SplitRouteTable",
   "HTTPFilterAffected",
+  "gatewright.dev/HTTPFilterAffected",
   "InsecureFrontendValidationMode",
   "KeysFresh",
   "ModuleCompatible",

@@ -12,6 +12,17 @@ export type FilterException = {
   readonly isPublicPath?: true;
   readonly methods?: readonly string[];
   readonly clients?: readonly AddressRange[];
-  /** The rules for whose paths the exception does not hold, because they rewrite requests to something that is guarded. */
+  /** The routes that must take the request, each as `exceptedRouteKey` names it. */
+  readonly routes?: readonly string[];
+  /** Set on a listener if the exception has `routes` or `unless`. It then goes by the request's first route. */
+  readonly isByRoute?: true;
+  /** The rules for which the exception does not hold, because they rewrite requests to something that is guarded. */
   readonly unless?: readonly { readonly rule: Origin; readonly path: PathMatch }[];
 };
+
+export const exceptedRouteKey = ({ kind, namespace, name }: Origin): string => `${kind} ${namespace}/${name}`;
+
+/** Whether the `routes` and `unless` of an exception admit the requests of this rule. */
+export const holdsFor = ({ routes, unless = [] }: FilterException, rule: Origin): boolean =>
+  (routes?.includes(exceptedRouteKey(rule)) ?? true) &&
+  !unless.some((each) => exceptedRouteKey(each.rule) === exceptedRouteKey(rule) && each.rule.field === rule.field);

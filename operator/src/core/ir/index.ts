@@ -88,7 +88,7 @@ export {
   requestKey,
   type Toleration,
 } from "./proxy.ts";
-export type { FilterException } from "./filter-exception.ts";
+export { exceptedRouteKey, type FilterException, holdsFor } from "./filter-exception.ts";
 export type { ExtensionConfig } from "./extension-config.ts";
 export type { Route, RouteExtension, RouteTable, VirtualHost } from "./route.ts";
 export type {
@@ -220,3 +220,4 @@ export {
 } from "./mtls.ts";
 export { type DialTarget, type NodeReport, parseNodeReport, reportPath, silentReport } from "./node-report.ts";
 export { isInEveryPart, parsePartName, partKeyOf, partKeys, partName, wholeKey } from "./table-parts.ts";
+export { isAlwaysSkipped, seenFrom } from "./request-filter.ts";

@@ -1,4 +1,4 @@
-import type { FilterException } from "./filter-exception.ts";
+import { type FilterException, holdsFor } from "./filter-exception.ts";
 import type { Origin } from "./origin.ts";
 
 /** Any filter of a listener, a rule or a backend. Its folder in `filters` gives it its traits, and builds it. */
@@ -13,6 +13,8 @@ export type RequestFilter<Config = unknown> = {
   readonly keySources?: readonly KeySource[];
   /** The requests that skip the filter: those that match one of these. Never empty. */
   readonly except?: readonly FilterException[];
+  /** Set by `seenFrom`, if the filter has other exceptions on other routes of its host: all of them. */
+  readonly exceptOnHost?: readonly FilterException[];
   /** Set for a filter that limits requests. Filters with the same `counter` share one count. */
   readonly counter?: string;
   /**
@@ -29,8 +31,10 @@ export type RequestFilter<Config = unknown> = {
    * In a backend's `last` filters, marks those that belong to the Service. The others there belong to the backendRef.
    */
   readonly isOfService?: true;
-  /** Among the filters of a rule, marks those that target the rule or its route. The rule lists the others. */
+  /** Among the filters of a listener or a rule, marks those that target it or its parent. It lists the others. */
   readonly isTargeting?: true;
+  /** Set for the second run of a guard, behind the login that sets a header by which it decides. */
+  readonly isRepeated?: true;
   /** Set for the credential of a backend's standby. */
   readonly isOfStandby?: true;
   /** Set for a filter of a Service that has `valuesFrom` a Secret. */
@@ -90,3 +94,17 @@ export type BackendFilters = {
  * the filters of any rule.
  */
 export const maxWaitingOfService = 16;
+
+/** Whether every request skips the filter. */
+export const isAlwaysSkipped = ({ except, exceptOnHost = except }: RequestFilter): boolean =>
+  exceptOnHost?.some((entry) => Object.keys(entry).length === 0) === true;
+
+/** A filter of a listener, with only the exceptions that hold for the requests of one rule. */
+export function seenFrom(rule: Origin, filter: RequestFilter): RequestFilter {
+  if (!filter.except?.some(({ isByRoute }) => isByRoute)) return filter;
+  const { except: exceptOnHost, ...rest } = filter;
+  const except = exceptOnHost
+    .filter((entry) => holdsFor(entry, rule))
+    .map(({ routes: _routes, unless: _unless, isByRoute: _isByRoute, ...entry }) => entry);
+  return { ...rest, exceptOnHost, ...(except.length > 0 && { except }) };
+}

@@ -1,6 +1,6 @@
 // The filters that a request passes. Only this file knows where hosts, routes and backends store their lists, and in which
 // sequence these run: docs/reference/filter-order.md
-import type { BackendFilters, RequestFilter } from "./request-filter.ts";
+import { type BackendFilters, type RequestFilter, seenFrom } from "./request-filter.ts";
 import type { WeightedBackend } from "./route-action.ts";
 import type { Route, VirtualHost } from "./route.ts";
 
@@ -64,8 +64,8 @@ export const filtersOfBackend = (filters: BackendFilters | undefined): Filters =
 export const backendsOf = ({ action }: Pick<Route, "action">): readonly WeightedBackend[] =>
   action.kind === "forward" ? action.backends : [];
 
-export const wayOf = (host: Listener, route: Rule, backend?: BackendFilters): Way => ({
-  listener: host.filters ?? [],
+export const wayOf = (host: Listener, route: Route, backend?: BackendFilters): Way => ({
+  listener: (host.filters ?? []).map((filter) => seenFrom(route.origin, filter)),
   rule: filtersOfRule(route),
   ...listsOfBackend(backend),
 });

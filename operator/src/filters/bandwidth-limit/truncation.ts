@@ -3,7 +3,7 @@ import {
   BandwidthLimit_EnableMode,
   BandwidthLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/bandwidth_limit/v3/bandwidth_limit_pb";
-import { describeRoute, type ExtensionConfig, type RequestFilter, sequenceOf } from "../../core/ir/index.ts";
+import { describeRoute, type ExtensionConfig, type RequestFilter } from "../../core/ir/index.ts";
 import type { FilterWarning, OtherFilters, Passage } from "../kit/index.ts";
 
 /**
@@ -12,10 +12,10 @@ import type { FilterWarning, OtherFilters, Passage } from "../kit/index.ts";
  */
 export function warnOfTruncation(
   limit: RequestFilter<ExtensionConfig>,
-  { route: { origin }, way }: Passage,
+  { route: { origin }, lists }: Passage,
   { traitsOf, shortNameOf }: OtherFilters,
 ): FilterWarning | undefined {
-  const all = sequenceOf(way);
+  const all = lists.flat();
   const waiting = all.slice(0, all.indexOf(limit)).find((each) => {
     const { changesMessages, changesAnyHeader } = traitsOf(each);
     return changesMessages && changesAnyHeader && (each.servers ?? []).length > 0;

@@ -2,9 +2,9 @@
 import {
   configurationTraits,
   describeRoute,
+  isAlwaysSkipped,
   isGuardedLater,
   type RequestFilter,
-  sequenceOf,
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import type { OtherFilters, Passage, FilterWarning } from "../kit/index.ts";
@@ -46,13 +46,18 @@ function mayHideCredentials(filter: RequestFilter, { traitsOf, headersOf }: Othe
   return (changesAnyHeader ?? removesUnnamed) === true || writes.some((name) => credentials.includes(name));
 }
 
+/** Whether the filter is a login that some requests skip. The cache treats these as if there were no such login. */
+export const isSkippableLogin = (filter: RequestFilter, { traitsOf }: OtherFilters): boolean =>
+  filter.except !== undefined && traitsOf(filter).authenticates === true;
+
 /**
- * Finds the cache that applies to the requests to one backend. `filters` are all that these requests pass, in order. Of
+ * Finds the cache that applies to the requests to one backend. `all` are the filters of these requests, in order. Of
  * several caches, the last one applies.
  */
-export function cachingOf(others: OtherFilters, filters: readonly RequestFilter[]): Caching | undefined {
+export function cachingOf(others: OtherFilters, all: readonly RequestFilter[]): Caching | undefined {
   const { traitsOf, shortNameOf } = others;
-  const filter = filters.findLast(isCache);
+  const filters = all.filter((each) => !isAlwaysSkipped(each));
+  const filter = filters.findLast(isCache) ?? all.findLast(isCache);
   if (filter === undefined) return undefined;
   const login = filters.find((each) => traitsOf(each).authenticates);
   const mayHaveLogin = login !== undefined || filters.some((each) => mayHideCredentials(each, others));
@@ -68,7 +73,7 @@ export function cachingOf(others: OtherFilters, filters: readonly RequestFilter[
  */
 export function whyIdle(
   cache: RequestFilter,
-  { host, route, way }: Passage,
+  { host, route, lists }: Passage,
   others: OtherFilters,
 ): FilterWarning | undefined {
   const { origin, action } = route;
@@ -83,7 +88,11 @@ export function whyIdle(
       : idle("route", "only the backends of HTTPRoutes have responses to store");
   if (action.backends.some(isGuardedLater))
     return idle("mtls", "a stored response would skip the guards that the node of a backend with mtls runs");
-  const { filter, bypass } = cachingOf(others, sequenceOf(way)) ?? {};
+  const { filter, bypass } =
+    cachingOf(
+      others,
+      lists.flat().filter((each) => !isSkippableLogin(each, others)),
+    ) ?? {};
   if (filter !== cache) return undefined;
   if (bypass === undefined)
     return action.backends.some(({ isMerged }) => isMerged) ? idle("sessions", describeBypass("sessions")) : undefined;

@@ -3,6 +3,7 @@ import { hash } from "node:crypto";
 import type { JsonObject } from "@bufbuild/protobuf";
 import {
   filtersOnWay,
+  isAlwaysSkipped,
   isGuardedLater,
   type RequestFilter,
   type Route,
@@ -10,7 +11,7 @@ import {
   type WeightedBackend,
 } from "../../core/ir/index.ts";
 import { markOf, type OtherFilters, routeBufferBytes } from "../kit/index.ts";
-import { cachingOf } from "./caching.ts";
+import { cachingOf, isSkippableLogin } from "./caching.ts";
 import type { CacheLimits } from "./limits.ts";
 
 type CacheContext = JsonObject & {
@@ -32,6 +33,8 @@ type CacheContext = JsonObject & {
   readonly primary?: string;
   /** Whether a filter or extension may have replaced the credentials of a request by other headers. */
   readonly mayHaveLogin: boolean;
+  /** What replaces `bypass` and `mayHaveLogin` for a request that has skipped the logins with these marks. */
+  readonly withoutLogins?: { marks: string[]; bypass?: string; mayHaveLogin: boolean };
   /** In seconds. */
   readonly defaultTtl?: number;
   readonly maxBytes: number;
@@ -59,18 +62,31 @@ export function cacheContextOf(
     config: { defaultTtlMs },
     origin = route.origin,
   } = caching.filter;
-  const bypass = caching.bypass?.reason ?? (backend.isMerged && "sessions");
-  const marks = filters.filter((each) => each.except && each !== caching.filter).map(markOf);
+  const effectsOf = (own = caching) => {
+    const bypass = own.bypass?.reason ?? (backend.isMerged && "sessions");
+    return { ...(bypass && { bypass }), mayHaveLogin: own.mayHaveLogin || host.rerouting !== undefined };
+  };
+  const logins = filters.filter((each) => isSkippableLogin(each, others) && !isAlwaysSkipped(each));
+  const withoutLogins = logins.length > 0 && {
+    marks: logins.map(markOf),
+    ...effectsOf(
+      cachingOf(
+        others,
+        filters.filter((each) => !logins.includes(each)),
+      ),
+    ),
+  };
+  const marks = filters.filter((each) => (each.except ?? each.exceptOnHost) && each !== caching.filter).map(markOf);
   return {
     filter: `${origin.namespace}/${origin.name}`,
     namespace,
     scope: `${host.routeTable} ${namespace}`,
     owner: ownerOf(others, route, backend, filters),
-    ...(bypass && { bypass }),
+    ...effectsOf(),
+    ...(withoutLogins && { withoutLogins }),
     ...(backend.primaryLabel && { primary: backend.primaryLabel }),
     ...(caching.filter.except && { skippedBy: markOf(caching.filter) }),
     ...(marks.length > 0 && { marks }),
-    mayHaveLogin: caching.mayHaveLogin || host.rerouting !== undefined,
     ...(defaultTtlMs !== undefined && { defaultTtl: defaultTtlMs / 1000 }),
     ...limits,
     bufferBytes: routeBufferBytes,

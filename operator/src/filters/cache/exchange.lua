@@ -48,6 +48,16 @@ end
 
 local function has_mark(handle, mark) return mark ~= nil and handle:streamInfo():filterState():get(mark) == "true" end
 
+-- The settings for a request that has skipped all its logins, or nil.
+local function without_logins(handle, context)
+  local settings = context:get("withoutLogins")
+  if not settings then return nil end
+  for _, mark in ipairs(settings.marks) do
+    if not has_mark(handle, mark) then return nil end
+  end
+  return settings
+end
+
 local function begin(handle, context)
   local request = request_of(handle:headers())
   local url = {context:get("scope"), request["x-forwarded-proto"] or "", request[":authority"] or "", request[":path"] or ""}
@@ -58,10 +68,11 @@ local function begin(handle, context)
   for index, mark in ipairs(context:get("marks") or {}) do
     if has_mark(handle, mark) then owner[#owner + 1] = "skipped " .. index end
   end
+  local logins = without_logins(handle, context) or {mayHaveLogin = context:get("mayHaveLogin"), bypass = context:get("bypass")}
   local exchange = {
-    request = request, method = request[":method"], url = table.concat(url, "\n"), owner = table.concat(owner, "\n"),
+    logins = logins, request = request, method = request[":method"], url = table.concat(url, "\n"), owner = table.concat(owner, "\n"),
     directives = directives_of(request["cache-control"] or request.pragma), started = handle:timestamp() / 1000,
-    has_credentials = context:get("mayHaveLogin") or has_credentials(handle, request),
+    has_credentials = logins.mayHaveLogin or has_credentials(handle, request),
     default_ttl = context:get("defaultTtl"), namespace = context:get("namespace"), max_bytes = context:get("maxBytes"),
     max_body_bytes = context:get("maxBodyBytes"), primary = context:get("primary"),
   }
@@ -91,7 +102,7 @@ function envoy_on_request(handle)
     exchange.bypass = "method"
     return
   end
-  local bypass = context:get("bypass") or has_mark(handle, context:get("skippedBy")) and "except" or reason_to_bypass(handle, exchange.request)
+  local bypass = exchange.logins.bypass or has_mark(handle, context:get("skippedBy")) and "except" or reason_to_bypass(handle, exchange.request)
   local entry = not bypass and find(exchange.url, is_for, exchange)
   exchange.bypass = bypass and "bypass; detail=" .. bypass
   exchange.miss = not entry and "miss" or reason_to_validate(entry, exchange.directives, exchange.started)

@@ -31,6 +31,7 @@ import {
   identityTraits,
   keyEntries,
   keysProblem,
+  keyTraits,
   mergeLimitHeaders,
   type NamedFilter,
   serverOf,
@@ -101,7 +102,16 @@ export const globalRateLimit: Filter<GlobalRateLimit> = {
   name: "globalRateLimit",
   refusals: /^(request_rate_limited|rate_limiter_error)$/,
   traits,
-  traitsFor: ({ keys }) => ({ ...traits, ...identityTraits([digestNameOf(keys)]) }),
+  traitsFor: ({ keys }) => ({
+    ...traits,
+    ...identityTraits([digestNameOf(keys)]),
+    ...keyTraits([{ digest: digestNameOf(keys) }, ...(keys?.clientAddress ? (["address"] as const) : [])]),
+  }),
+  rateOf: ({ requests, per = "1s", keys, mode }) => {
+    const perSecond = (requests * 1000) / (parseDurationMs(per) ?? 1000);
+    const own = `${keys?.clientAddress ? "address " : ""}${digestNameOf(keys)}`;
+    return mode === "AUDIT" ? undefined : { perSecond, burst: requests, keys: own };
+  },
   form: typedForm({
     field: "globalRateLimit",
     problem: (spec) => {

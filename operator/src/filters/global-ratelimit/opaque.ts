@@ -17,6 +17,8 @@ import {
   descriptorChecks,
   fixedHeadersOf,
   grpcServiceAt,
+  keyPartOf,
+  keyTraits,
   mergeLimitHeaders,
   rejectFields,
   type Report,
@@ -32,10 +34,11 @@ export const ratelimit = callingFilter({
   does: "asks a rate limit service whether a request may pass",
   schema: RateLimitSchema,
   traits: { ...traits, changesAnyHeader: true, readsLate: true },
-  traitsFor: ({ rateLimits }) =>
-    rateLimits.some(({ actions }) => actions.some(({ actionSpecifier }) => actionSpecifier.case === "metadata"))
-      ? { needs: ["identity"] }
-      : {},
+  traitsFor: ({ rateLimits }) => {
+    const actions = rateLimits.flatMap((each) => each.actions);
+    const readsMetadata = actions.some(({ actionSpecifier }) => actionSpecifier.case === "metadata");
+    return { ...(readsMetadata && { needs: ["identity"] }), ...keyTraits(actions.flatMap(keyPartOf)) };
+  },
   setServer: (config, server) => {
     const grpcService = grpcServiceAt(server, config.rateLimitService?.grpcService);
     config.rateLimitService = create(RateLimitServiceConfigSchema, { grpcService, transportApiVersion: ApiVersion.V3 });

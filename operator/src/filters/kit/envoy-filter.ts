@@ -95,13 +95,14 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
       };
     },
     headersOf: ({ value }) => {
-      const { identityHeaders, changedHeaders = [], queryMutations = [], removesUnnamed } = prepared(value);
+      const { identityHeaders, changedHeaders = [], queryMutations = [], removesUnnamed, schemes } = prepared(value);
       // To tell whether the filter may read a header, we search the encoded configuration for the header's name.
       const text = Buffer.from(value).toString("latin1").toLowerCase();
       return {
         writes: [...(identityHeaders?.sets ?? []), ...changedHeaders].map((header) => header.toLowerCase()),
         ...(queryMutations.some(({ append }) => append !== undefined) && { writesUnnamed: true }),
         ...(removesUnnamed && { removesUnnamed }),
+        ...(schemes && { schemes }),
         reads: (header) => (header === "authorization" && traits.authenticates === true) || text.includes(header),
       };
     },

@@ -50,7 +50,17 @@ export const credentialName = "backendCredential";
  * differs for each list of exceptions, since these depend on the route. A gate has one list on a host, and a
  * credential's mark is read in its cluster, which all routes share.
  */
-export const markOf = ({ filter, origin, except }: RequestFilter): string =>
+export const markOf = ({ filter, origin, except, exceptOnHost = except }: RequestFilter): string =>
   filter === gateName || filter === credentialName
     ? `${markPrefix}${origin?.namespace}/${origin?.name}`
-    : `${markPrefix}${hash("sha256", JSON.stringify([origin, except])).slice(0, 12)}`;
+    : `${markPrefix}${hash("sha256", JSON.stringify([origin, exceptOnHost])).slice(0, 12)}`;
+
+/** The namespace of a route's metadata in which it has its flags. */
+export const flagsNamespace = "gatewright.except";
+
+/**
+ * The flag of an exception that goes by the route, as a key of metadata and of filter state. A route has it if it is among
+ * the exception's `routes`. Without `routes`, a route has it if the exception does not hold for it.
+ */
+export const flagOf = ({ routes, unless }: FilterException): string =>
+  `${markPrefix}route-${hash("sha256", JSON.stringify([routes, unless])).slice(0, 12)}`;

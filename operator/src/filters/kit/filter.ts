@@ -1,7 +1,7 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import type { RequestFilter, Route, Server, VirtualHost, Way, WeightedBackend } from "../../core/ir/index.ts";
+import type { RequestFilter, Route, Server, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
 import type { DatabaseKind, Sensitive } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
@@ -37,6 +37,8 @@ export type Built = {
 
 /** The request headers that a filter changes, and whether it may depend on one. Names are in lower case. */
 export type HeaderUse = {
+  /** For a login: the headers that carry its credentials. */
+  readonly schemes?: readonly { readonly header: string; readonly scheme: string }[];
   readonly writes: readonly string[];
   /** Set if the filter also changes the query, or headers that its server chooses. */
   readonly writesUnnamed?: true;
@@ -87,11 +89,14 @@ export type FinalScript = {
   readonly contextOf: (route: Route, backend: WeightedBackend) => JsonObject | undefined;
 };
 
-/** The way of the requests to one backend of a route. */
+/** `keys` is equal for limits that count by the same keys, and empty for a limit of all requests. */
+export type Rate = { readonly perSecond: number; readonly burst: number; readonly keys: string };
+
+/** The lists of filters that the requests to one backend of a route pass, in order. */
 export type Passage = {
   readonly host: VirtualHost;
   readonly route: Route;
-  readonly way: Way;
+  readonly lists: readonly (readonly RequestFilter[])[];
 };
 
 /** A warning for the status of an HTTPFilter. The status shows only the first warning of each kind. */
@@ -150,6 +155,8 @@ export type Filter<Config = unknown, Settings = unknown> = {
    * or a Service, and lets `check` warn where the order of filters matters.
    */
   headersOf?(config: Config): HeaderUse;
+  /** For an enforced limit: how many requests it allows, if that is known. */
+  rateOf?(config: Config): Rate | undefined;
   /**
    * For a login: the headers that are removed from a request which skips it, since backends trust them. Default: all
    * that it writes.

@@ -7,6 +7,8 @@ import type { NamedFilter } from "./filter.ts";
 import { apiKeyClient, claimsKey } from "./prepared.ts";
 import { buildScript, luaFiles } from "./script.ts";
 import type { Traits } from "./traits.ts";
+import { normalName } from "./spellings.ts";
+import type { RateLimit_Action } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 
 const source = luaFiles("kit/sha256.lua", "kit/limit-key.lua");
 
@@ -48,6 +50,34 @@ export function identityTraits(digestNames: readonly string[]): Traits {
   const hasPart = (part: string) => digestNames.some((name) => new URLSearchParams(name).has(part));
   const needs = [...(hasPart("claim") ? ["claims" as const] : []), ...(hasPart("client") ? ["client" as const] : [])];
   return needs.length === 0 ? {} : { needs };
+}
+
+/** A part of the key by which a limit counts: the client's address, a request header, or a digest with this name. */
+export type KeyPart = "address" | "other" | { readonly header: string } | { readonly digest: string };
+
+/** The traits that say whether a limit counts by the client's address alone, and by which headers. */
+export function keyTraits(parts: readonly KeyPart[]): Traits {
+  const all = parts.flatMap((part): readonly Exclude<KeyPart, { digest: string }>[] =>
+    typeof part === "object" && "digest" in part
+      ? [...new URLSearchParams(part.digest)].map(([kind, header]) =>
+          kind === "header" ? { header } : kind === "network" ? "address" : "other",
+        )
+      : [part],
+  );
+  const comparedHeaders = all.flatMap((part) => (typeof part === "object" ? normalName(part.header) : []));
+  return {
+    ...(all.length > 0 && all.every((part) => part === "address") && { isByAddress: true }),
+    ...(comparedHeaders.length > 0 && { comparedHeaders }),
+  };
+}
+
+/** The part of a key that one of Envoy's actions adds. A constant adds none. */
+export function keyPartOf({ actionSpecifier: action }: RateLimit_Action): KeyPart | [] {
+  if (action.case === "genericKey") return [];
+  if (action.case === "requestHeaders") return { header: action.value.headerName };
+  const { key, path = [] } = (action.case === "metadata" && action.value.metadataKey) || {};
+  if (key === digestNamespace) return { digest: String(path[0]?.segment.value ?? "") };
+  return /^(remoteAddress|remoteAddressMatch|maskedRemoteAddress)$/.test(action.case ?? "") ? "address" : "other";
 }
 
 /** The script that computes the digest with this name. It runs before the limit. */

@@ -32,6 +32,10 @@ export type Traits = {
    */
   readonly provides?: "claims" | "client" | "country";
   readonly needs?: readonly Need[];
+  /** The filter tells clients apart by their address or country alone, so it can run before logins. */
+  readonly isByAddress?: true;
+  /** The request headers by whose values a guard decides or counts, each as `normalName` spells it. */
+  readonly comparedHeaders?: readonly string[];
   /** The filter writes the metadata that its configuration names. */
   readonly writesMetadata?: true;
   /** If no earlier filter provides claims, the filter fails open, as a policy does that denies by a claim. */

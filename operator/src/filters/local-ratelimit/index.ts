@@ -7,7 +7,16 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { ExtensionConfig, RequestFilter } from "../../core/ir/index.ts";
 import { mayAnswer, unpack } from "../../core/replay/index.ts";
-import { buildDigest, envoyFilter, identityTraits, isOf, mergeLimitHeaders, type Traits } from "../kit/index.ts";
+import {
+  buildDigest,
+  envoyFilter,
+  identityTraits,
+  isOf,
+  keyPartOf,
+  keyTraits,
+  mergeLimitHeaders,
+  type Traits,
+} from "../kit/index.ts";
 import { rateLimitChecks } from "./checks.ts";
 import { countingOf, digestOf } from "./counting.ts";
 import { form } from "./form.ts";
@@ -31,7 +40,9 @@ function traitsFor({ typeUrl, value }: ExtensionConfig): Traits {
 
 function decodedTraits(typedConfig: ExtensionConfig): Traits {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
-  return config === undefined ? traits : { ...traits, ...identityTraits(digestsOf(config)) };
+  if (config === undefined) return traits;
+  const parts = config.rateLimits.flatMap(({ actions }) => actions).flatMap(keyPartOf);
+  return { ...traits, ...identityTraits(digestsOf(config)), ...keyTraits(parts) };
 }
 
 const helpersOf = (config: LocalRateLimit) => [
@@ -47,6 +58,11 @@ export const localRatelimit = envoyFilter({
   byDefault: true,
   traits,
   traitsFor,
+  rateOf: (typedConfig) => {
+    const counting = countingOf({ name: "", typedConfig });
+    if (counting?.mode !== "enforce" || counting.exempt.length > 0) return undefined;
+    return { perSecond: counting.perSecond, burst: counting.burst, keys: counting.format };
+  },
   perRoute: LocalRateLimitSchema,
   prepare: (config) => (helpersOf(config).length > 0 ? { before: helpersOf(config) } : {}),
   checks: rateLimitChecks,

@@ -24,6 +24,8 @@ export type Kept = {
   readonly names: readonly string[];
   /** The headers among `names` that the filters in between do not get. */
   readonly hidden?: readonly string[];
+  /** The headers among `names` that are not kept for a request which has all the marks that are listed for them. */
+  readonly yields?: Readonly<Record<string, readonly string[]>>;
   readonly restores?: true;
 };
 
@@ -51,8 +53,12 @@ const linesAt = (headers: Headers, names: unknown) =>
   among(headers.keys(), names).map((name) => [name, headers.get(name)]);
 
 const replay: FilterReplay = (config, request) => {
-  const { key, names, hidden, restores } = contextOf(config);
+  const { key, names: all, yields, hidden, restores } = contextOf(config);
   const { headers, unsettled, filterState } = request;
+  const isYielded = (marks: unknown) =>
+    Array.isArray(marks) && marks.every((mark) => filterState.get(textOf(mark)) === "true");
+  const names = setOf(Object.keys(fieldsOf(all)).filter((name) => !isYielded(fieldsOf(yields)[name])));
+  if (Object.keys(names).length === 0) return {};
   const list = (set: unknown) => Object.keys(fieldsOf(set)).join(", ");
   if (restores) {
     restore(request, names, JSON.parse(filterState.get(textOf(key)) ?? '{"headers":[],"unsettled":[]}'));
@@ -71,8 +77,12 @@ const replay: FilterReplay = (config, request) => {
 export const keptHeaders: Filter<Kept> = {
   name: "keptHeaders",
   traits: { isInstant: true },
-  build: ({ config: { place, names, hidden = [], restores } }) => {
-    const context = { key: `${notesKey}.${place}`, names: setOf(names) };
+  build: ({ config: { place, names, hidden = [], yields, restores } }) => {
+    const context = {
+      key: `${notesKey}.${place}`,
+      names: setOf(names),
+      ...(yields && { yields: Object.fromEntries(Object.entries(yields).map(([name, marks]) => [name, [...marks]])) }),
+    };
     return {
       filters: [
         restores
@@ -87,7 +97,10 @@ export const keptHeaders: Filter<Kept> = {
 /** The pair of filters that goes before and after those that must not change the headers. */
 export const keeping = (kept: Omit<Kept, "restores">): readonly [RequestFilter<Kept>, RequestFilter<Kept>] => [
   { filter: keptHeaders.name, config: kept },
-  { filter: keptHeaders.name, config: { place: kept.place, names: kept.names, restores: true } },
+  {
+    filter: keptHeaders.name,
+    config: { place: kept.place, names: kept.names, ...(kept.yields && { yields: kept.yields }), restores: true },
+  },
 ];
 
 const append = ({ name, value }: Header, appendAction: Action) =>

@@ -2,6 +2,11 @@
 function envoy_on_request(handle)
   local context, headers, lines = handle:filterContext(), handle:headers(), {"\n"}
   local key, names, state = context:get("key"), context:get("names"), handle:streamInfo():filterState()
+  for name, marks in pairs(context:get("yields") or {}) do
+    local is_skipped = true
+    for _, mark in ipairs(marks) do is_skipped = is_skipped and state:get(mark) == "true" end
+    if is_skipped then names[name] = nil end
+  end
   for name, value in pairs(headers) do
     if is_fixed(name, names, {}) then lines[#lines + 1] = name .. " " .. value .. "\n" end
   end

@@ -10,6 +10,7 @@ import { form } from "./form.ts";
 import { coverRbacPaths } from "./paths.ts";
 import { resultsReadBy } from "./places.ts";
 import { replayRbac } from "./replay.ts";
+import { subjectTraitsOf } from "./subjects.ts";
 
 const traits = { isInstant: true, isGuard: true } as const;
 /** The traits of `rbac` with a GeoIP lookup. It is not instant, because the lookup makes the request wait. */
@@ -27,6 +28,7 @@ export const rbac = envoyFilter({
   traitsFor: (config) => ({
     ...(databasesOf(config).length > 0 ? withLookup : traits),
     ...claimTraitsOf(config.value),
+    ...(config.typeUrl.endsWith(RBACPerRouteSchema.typeName) && subjectTraitsOf(config.value)),
   }),
   databasesOf,
   claimKeysOf: ({ value }) => claimKeysIn(value),

@@ -8,7 +8,7 @@ import {
   type WeightedBackend,
   withLists,
 } from "../../core/ir/index.ts";
-import { isOf, keeping, keptHeaders } from "../../filters/index.ts";
+import { isOf, keeping, type Kept, keptHeaders } from "../../filters/index.ts";
 import { markEarly } from "../order/index.ts";
 import { withRuleFilters } from "../routes/index.ts";
 
@@ -24,20 +24,20 @@ export function withEarlyAuthentication(route: Route): Route {
     return mapBackends(route, (backend) => withLists(backend, { serviceChecks: markEarly(checksOf(backend)) }));
   const marked = markEarly(filtersOfRule(route));
   if (!marked.some(({ isEarly }) => isEarly)) return route;
-  const all = enclosed(marked, checks.find((filter) => isOf(keptHeaders, filter))?.config.names);
+  const all = enclosed(marked, checks.find((filter) => isOf(keptHeaders, filter))?.config);
   return withRuleFilters(route, all);
 }
 
 /**
- * Keeps early filters from changing `names`, the headers that the listener's login has set. The filter that usually
+ * Keeps early filters from changing the `kept` headers, those that the listener's login has set. The filter that usually
  * saves these headers runs too late for that, so this wraps the early filters in a second pair that saves and restores
  * them.
  */
-function enclosed(filters: readonly RequestFilter[], names: readonly string[] | undefined): readonly RequestFilter[] {
+function enclosed(filters: readonly RequestFilter[], kept: Kept | undefined): readonly RequestFilter[] {
   const end = filters.findLastIndex(({ isEarly }) => isEarly) + 1;
   const origin = filters[end - 1]?.origin;
-  if (names === undefined || origin === undefined) return filters;
-  const [note, restore] = keeping({ place: "early", names });
+  if (kept === undefined || origin === undefined) return filters;
+  const [note, restore] = keeping({ place: "early", names: kept.names, ...(kept.yields && { yields: kept.yields }) });
   const own = { origin, isEarly: true } as const;
   return [{ ...note, ...own }, ...filters.toSpliced(end, 0, { ...restore, ...own })];
 }

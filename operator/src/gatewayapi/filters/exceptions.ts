@@ -1,10 +1,16 @@
-import type { ExceptedPath, HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import { type FilterException, maxRegexProgramSize, parseRanges, type PathMatch } from "../../core/ir/index.ts";
+import type { ExceptedPath, ExceptedRoute, HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
+import {
+  exceptedRouteKey,
+  type FilterException,
+  maxRegexProgramSize,
+  parseRanges,
+  type PathMatch,
+} from "../../core/ir/index.ts";
 import { isAbsolutePath, normalPath, normalPathRegex, regexProblem } from "../../core/lib/index.ts";
 import { type FormProblem, ignoringParameters, isUnambiguousPath } from "../../filters/index.ts";
 
 /** The requests that skip an HTTPFilter, or the first mistake among them. The paths of `oidc.publicPaths` are such requests too. */
-export function translateExceptions(spec: HTTPFilterSpec): readonly FilterException[] | FormProblem {
+export function translateExceptions(spec: HTTPFilterSpec, namespace = ""): readonly FilterException[] | FormProblem {
   const stated = [
     ...(spec.except ?? []).map((entry, index) => ({
       entry,
@@ -19,7 +25,13 @@ export function translateExceptions(spec: HTTPFilterSpec): readonly FilterExcept
   ];
   const exceptions: FilterException[] = [];
   for (const { entry, field, isPublicPath } of stated) {
-    const { hostnames, methods, clientCIDRs, path: statedPath }: NonNullable<HTTPFilterSpec["except"]>[number] = entry;
+    const {
+      hostnames,
+      methods,
+      clientCIDRs,
+      routes,
+      path: statedPath,
+    }: NonNullable<HTTPFilterSpec["except"]>[number] = entry;
     const path = statedPath && translatePath(statedPath);
     if (typeof path === "string") return { field, message: path };
     exceptions.push({
@@ -28,10 +40,18 @@ export function translateExceptions(spec: HTTPFilterSpec): readonly FilterExcept
       ...(isPublicPath && { isPublicPath }),
       ...(methods && { methods }),
       ...(clientCIDRs && { clients: parseRanges(clientCIDRs) }),
+      ...(routes && {
+        routes: routes.flatMap((route) =>
+          kindsOfExcepted(route).map((kind) => exceptedRouteKey({ namespace, ...route, kind })),
+        ),
+      }),
     });
   }
   return exceptions;
 }
+
+export const kindsOfExcepted = ({ kind }: ExceptedRoute) =>
+  (["HTTPRoute", "GRPCRoute"] as const).filter((each) => (kind ?? each) === each);
 
 /** The match, or what is wrong with it. */
 function translatePath({ type = "PathPrefix", value }: ExceptedPath): PathMatch | string {

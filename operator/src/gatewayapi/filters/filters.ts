@@ -88,7 +88,7 @@ const invalid = (reason: string, ...problems: readonly Omit<Problem, "reason">[]
 });
 
 /** Validates an HTTPFilter by itself, whichever classes allow it. */
-export function translateFilter({ spec }: HTTPFilter, check: ExtensionCheck, values: ValueNotes): FilterView {
+export function translateFilter({ metadata, spec }: HTTPFilter, check: ExtensionCheck, values: ValueNotes): FilterView {
   const form = parseForm(spec, values);
   // An unresolved reference is reported alone, because it would cause misleading follow-up errors.
   const [lost] = values.problems;
@@ -102,7 +102,7 @@ export function translateFilter({ spec }: HTTPFilter, check: ExtensionCheck, val
       })),
     );
   if (form.kind === "problem") return invalid("Invalid", { field: form.field, message: form.message });
-  const except = translateExceptions(spec);
+  const except = translateExceptions(spec, metadata.namespace);
   if ("message" in except) return invalid("Invalid", except);
   if (form.kind === "built-in") return { ...form, ...(except.length > 0 && { except }) };
   const { filter, typedConfig } = form.spec;

@@ -42,3 +42,4 @@ export { withKeyServers } from "./key-servers.ts";
 export { indexUrlBackends, withUrlBackends } from "./url-server.ts";
 export { isMeantAsCredential } from "./guard.ts";
 export { filtersAt } from "./service-filters.ts";
+export { kindsOfExcepted } from "./exceptions.ts";

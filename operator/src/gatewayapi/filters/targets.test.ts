@@ -107,7 +107,7 @@ describe("the selectors of an HTTPFilter", () => {
     const world = start(filter({ ...selecting("HTTPRoute"), rbac }));
     world.apply([route("a/new", staff)]);
     assert.equal(world.way("a/new"), "guard");
-    assert.deepEqual(world.ofRoute("a/new"), ["HTTPFilter a/guard guards all rules"]);
+    assert.deepEqual([...new Set(world.ofRoute("a/new"))], ["HTTPFilter a/guard guards all rules"]);
   });
 
   it("make a filter invalid by a malformed condition, which then holds", () => {

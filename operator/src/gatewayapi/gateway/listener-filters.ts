@@ -254,7 +254,9 @@ function checkAttached(attached: AttachedFilter, context: Context): CheckedAttac
     return { ...attached, problem };
   }
   const filter = usable(target, attached.target, context);
-  return "reason" in filter ? { ...attached, problem: filter } : { ...attached, filter };
+  return "reason" in filter
+    ? { ...attached, problem: filter }
+    : { ...attached, filter: { ...filter, isTargeting: true } };
 }
 
 /**

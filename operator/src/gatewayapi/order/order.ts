@@ -13,8 +13,9 @@ import {
 } from "../../filters/index.ts";
 import type { ClassFilters } from "../views.ts";
 import { givesClaims, settlesClaims } from "./claims.ts";
-import { byRank, byRankOfRule, byRankOfTargets } from "./ranks.ts";
+import { byPhase, byRank, byRankOfRule, byRankOfTargets } from "./ranks.ts";
 import { holdsRequests } from "./swaps.ts";
+import { afterTheirHeaders } from "./identity.ts";
 
 type Filters = readonly RequestFilter[];
 type Test = (filter: RequestFilter) => boolean;
@@ -46,13 +47,24 @@ export function orderFilters(lists: FilterLists, { place, settings, before = [] 
   const { inherited = [], targeting = [] } = lists;
   const { order = [], isAsWritten = false } = settings ?? {};
   const written = place === "listener" ? (lists.written ?? []) : notingLogins(lists.written ?? []);
+  const inPhases = (filters: Filters) => (isAsWritten ? byPhase(filters) : filters);
+  const ofTargets = inPhases((place === "backend" ? byRank : byRankOfTargets)(targeting, order));
+  const unlisted = isAsWritten && place !== "listener" ? notingLogins(ofTargets) : ofTargets;
   const ranked = [
-    ...(place === "backend" ? byRank : byRankOfTargets)(targeting, order),
+    ...unlisted,
     ...(isAsWritten || place === "listener" ? written : (place === "rule" ? byRankOfRule : byRank)(written, order)),
   ];
   const stays: Test = (filter) => isAsWritten && written.includes(filter);
-  const first = afterTheirClaims(byRankOfTargets(inherited, order), before);
-  const own = afterTheirClaims(ranked, [...before, ...first], stays);
+  const first = afterTheirClaims(
+    afterTheirHeaders(inPhases(byRankOfTargets(inherited, order)), before, () => true),
+    before,
+  );
+  const earlier = [...before, ...first];
+  const own = afterTheirClaims(
+    afterTheirHeaders(ranked, earlier, (filter) => unlisted.includes(filter)),
+    earlier,
+    stays,
+  );
   const all = byNeeds([...first, ...own], stays);
   // Behind the listener's filters, CORS has an entry of its own at the start of Envoy's chain.
   return place === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);

@@ -47,6 +47,20 @@ function groupOf(filter: RequestFilter): number {
 }
 
 /**
+ * Sorts targeting filters into their four phases: by address, logins, by identity, and changes. Those that concern the
+ * responses of guards, or that select the route again, stay ahead of all.
+ */
+export const byPhase = (ranked: Filters): Filters => ranked.toSorted((left, right) => phaseOf(left) - phaseOf(right));
+
+function phaseOf(filter: RequestFilter): number {
+  const traits = traitsOf(filter);
+  if (groupOf(filter) === 0 || needsOwnRoute(traits)) return 0;
+  if (traits.isByAddress || traits.provides === "country") return 1;
+  if (traits.authenticates) return 2;
+  return traits.changesMessages ? 4 : 3;
+}
+
+/**
  * Sorts the filters of a rule. Error pages come first, the last one outermost. The logins that ask a server follow as
  * they are written, with the rate limits that are written before them, but after the lookup of the country.
  */

@@ -3,8 +3,10 @@
 import {
   backendsOf,
   configurationTraits,
+  exceptedRouteKey,
   type FilterException,
   filtersOfRoute,
+  holdsFor,
   mapRouteFilters,
   matchesByPathAlone,
   type PathChange,
@@ -13,19 +15,21 @@ import {
   type Route,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { deepEqual, namespaceOf } from "../../core/lib/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import {
   headersOf,
   isUnambiguousPath,
   markOf,
   normalName,
   overridingHeadersOf,
+  pathsOf,
   traitsOf,
 } from "../../filters/index.ts";
 import { covers as coversHost, intersectHostnames } from "../attach/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { filtersOfService, writesOf } from "./additions.ts";
 import { withCorsCopies } from "./skipped-settings.ts";
+import { ownsGuarded } from "./skipped-logins.ts";
 
 const hasExceptions = ({ except }: RequestFilter): boolean => except !== undefined;
 
@@ -63,17 +67,37 @@ const inRoute = (route: Route, host: VirtualHost): Route =>
 function fitted<F extends RequestFilter>(filter: F, host: VirtualHost, route?: Route): F {
   if (filter.except === undefined) return filter;
   const except = filter.except.flatMap((entry): readonly FilterException[] => {
-    const onHost = atHost(entry, host);
+    const named = route ? atRoute(entry, route) : amongRoutes(entry, host);
+    const onHost = named && atHost(named, host);
     if (onHost === undefined || (route && !overlap(entry.path, route.match.path))) return [];
     const rules = traitsOf(filter).isGuard ? (route ? [route] : routesReachedBy(entry, host)) : [];
     const unless = rules
-      .filter((each) => leadsToGuarded(entry, filter, each, host))
+      .filter((each) => holdsFor(entry, each.origin) && leadsToGuarded(entry, filter, each, host))
       .map(({ origin, match }) => ({ rule: origin, path: match.path }));
-    return [unless.length === 0 ? onHost : { ...onHost, unless }];
+    const own = unless.length === 0 ? onHost : { ...onHost, unless };
+    return [route === undefined && (own.routes ?? own.unless) ? { ...own, isByRoute: true } : own];
   });
   const copy: F & { except?: readonly FilterException[] } = { ...filter, except };
   if (except.length === 0) delete copy.except;
   return copy;
+}
+
+/** Leaves out the `routes`, which the route decides. Undefined if they do not name it. */
+const atRoute = ({ routes, ...rest }: FilterException, { origin }: Route): FilterException | undefined =>
+  routes === undefined || routes.includes(exceptedRouteKey(origin)) ? rest : undefined;
+
+/** Narrows `routes` to those of the host, and leaves them out if they take all its requests. Undefined if it has none. */
+function amongRoutes(entry: FilterException, host: VirtualHost): FilterException | undefined {
+  const { routes: stated, ...rest } = entry;
+  if (stated === undefined) return entry;
+  const named = host.routes.filter(({ origin }) => holdsFor(entry, origin));
+  // A route's own login answers its callback in a route of its own.
+  const logins = named.flatMap(filtersOfRoute).filter((filter) => pathsOf(filter).length > 0);
+  const routes = [...new Set([...named, ...logins].flatMap(({ origin }) => (origin ? exceptedRouteKey(origin) : [])))];
+  if (routes.length === 0) return undefined;
+  const end = host.routes.findIndex(({ match }) => matchesByPathAlone(match) && covers(match.path, everyPath));
+  const takeAll = end >= 0 && host.routes.slice(0, end + 1).every(({ origin }) => holdsFor({ routes }, origin));
+  return takeAll ? rest : { ...rest, routes };
 }
 
 /** Leaves out the hostnames that the virtual host already decides. Undefined if the entry matches none of its requests. */
@@ -101,9 +125,7 @@ function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Ro
   const change = action.rewrite?.path;
   const guardsService = action.backends.flatMap(filtersOfService).some((each) => deepEqual(each.origin, filter.origin));
   // Whoever owns the filter or the backends may say which of their paths are open.
-  const isOwnerIn = (namespace: string) =>
-    namespace === filter.origin?.namespace ||
-    action.backends.every(({ cluster }) => namespaceOf(backendOfCluster(cluster)?.key ?? "/") === namespace);
+  const isOwnerIn = (namespace: string) => ownsGuarded(namespace, filter, route);
   const isOwner = isOwnerIn(origin.namespace);
 
   const overriding = overridingHeadersOf([entry]);
@@ -154,9 +176,9 @@ const backendNameOf = (cluster: string): string => backendOfCluster(cluster)?.ke
 const isAmong = (cluster: string, route: Route): boolean =>
   backendsOf(route).some((backend) => backendNameOf(backend.cluster) === backendNameOf(cluster));
 
-/** Whether `other` takes all the hosts, methods and clients that `entry` takes. */
+/** Whether `other` takes all the hosts, methods, clients and routes that `entry` takes. */
 const isAsWide = (other: FilterException, entry: FilterException): boolean =>
-  (["hostnames", "methods", "clients"] as const).every(
+  (["hostnames", "methods", "clients", "routes"] as const).every(
     (field) => other[field] === undefined || deepEqual(other[field], entry[field]),
   );
 
@@ -175,7 +197,7 @@ const everyPath: PathMatch = { kind: "prefix", value: "/" };
 const withoutSlash = (prefix: string): string => (prefix === "/" ? "" : prefix);
 
 /** Whether `outer` is sure to match all paths that `inner` matches. */
-function covers(outer: PathMatch, inner: PathMatch): boolean {
+export function covers(outer: PathMatch, inner: PathMatch): boolean {
   if (outer.kind !== "prefix") return deepEqual(outer, inner);
   if (outer.value === "/") return true;
   return inner.kind !== "regex" && `${inner.value}/`.startsWith(`${outer.value}/`);

@@ -23,6 +23,7 @@ import { translatePathChange } from "./path-change.ts";
 import { translateRedirect } from "./redirect.ts";
 import type { FoundFilter, FoundSetting, References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
+import { mostSpecificOf } from "./specific-settings.ts";
 
 type FoundAnswer = FoundSetting & { readonly form: "answer" };
 
@@ -99,7 +100,9 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
   const collected: Collected = { mirrors: [], requests: [], needs: [], blocked: false };
   const seen = new Set<FilterType>();
   const entries: WrittenFilter[] = [];
-  for (const each of context.targeting ?? []) attach(each, collected, context);
+  const { kept, gates } = mostSpecificOf(context.targeting ?? [], filters, context.references, context.skips);
+  for (const gate of gates) addGate(collected, gate, "", report);
+  for (const each of kept) attach(each, collected, context);
   const targeting = [...collected.requests];
   for (const [index, filter] of filters.entries()) {
     const at = `${field}[${index}]`;
@@ -264,8 +267,9 @@ function add(
   if (level === "backend" && (needsOwnRoute(traits) || traits.replacesResponses))
     report.refuse(field, `${extension.filter} is supported on rules, not on backends`);
   if (need !== undefined) collected.needs.push({ ...need, at: report.place(field), ...(costs && { costs }) });
-  const twin = collected.requests.find(({ filter }) => filter === extension.filter);
-  const why = twin && whyOnlyOne(traits);
+  const twin = collected.requests.findLast(({ filter }) => filter === extension.filter);
+  const isFallback = traits.isCors && extension.except && twin?.isTargeting;
+  const why = twin && !isFallback ? whyOnlyOne(traits) : undefined;
   if (why !== undefined)
     report.refuse(
       field,
@@ -290,9 +294,7 @@ function applySetting(
 ): void {
   const { gate, origin } = target;
   if (skips?.some((each) => each.origin?.name === origin.name)) return;
-  if (gate) collected.gates = [...(collected.gates ?? []), gate];
-  if (gate && collected.gates?.length === maxExceptedSettings + 1)
-    report.refuse(at, `at most ${maxExceptedSettings} settings of a rule can have exceptions`, "IncompatibleFilters");
+  if (gate) addGate(collected, gate, at, report);
   const name = target.form === "answer" ? target.filter : target.form;
   if (level === "backend") report.refuse(at, `${name} is supported on rules, not on backends`);
   else if (target.form === "pathRewrite") setPath(collected, target.path, at, report);
@@ -300,6 +302,12 @@ function applySetting(
   else if (target.form === "answer") setAnswer(collected, target, at, report);
   else if (collected.idleTimeoutMs === undefined) collected.idleTimeoutMs = target.timeoutMs;
   else report.refuse(at, "idleTimeout cannot be repeated", "IncompatibleFilters");
+}
+
+function addGate(collected: Collected, gate: RequestFilter, at: string, report: RuleReport): void {
+  collected.gates = [...(collected.gates ?? []), gate];
+  if (collected.gates.length === maxExceptedSettings + 1)
+    report.refuse(at, `at most ${maxExceptedSettings} settings of a rule can have exceptions`, "IncompatibleFilters");
 }
 
 function setAnswer(collected: Collected, answer: FoundAnswer, at: string, report: RuleReport): void {

@@ -9,10 +9,11 @@ import {
   type RequestFilter,
   type Route,
   type VirtualHost,
+  wayOf,
   withLists,
 } from "../../core/ir/index.ts";
 import { headersOf, restrictsAccess, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
-import { foreignTo } from "./additions.ts";
+import { foreignTo, loginsIn } from "./additions.ts";
 import { certificateHeader, reachesOthers } from "./certificate-header.ts";
 import { foreignClaimsOf } from "./claims.ts";
 import { forwardingHeaders, reachesGuardsOfOthers } from "./forwarding-headers.ts";
@@ -61,7 +62,7 @@ export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: bool
   const routes = host.routes.map((route) =>
     ofSet.length > 0 && conflictsOf(ofSet, route).length > 0
       ? { ...route, action: unavailableTo(route.origin.kind === "GRPCRoute" ? "GRPCRoute" : "HTTPRoute") }
-      : withOwnedHeaders(inRoute(route, filters), ownedOn(route)),
+      : withOwnedHeaders(inRoute(route, filters), ownedOn(route), loginsIn(wayOf(host, route).listener)),
   );
   const blind = (filter: RequestFilter) =>
     ofSet.includes(filter) ? blinded(filter, routes.flatMap(backendsOf), filter.origin?.namespace ?? "") : filter;

@@ -26,3 +26,4 @@ export { createRouteDefaults, translateRouteDefaults } from "./defaults.ts";
 export { createSplitTables, type SplitView } from "./split-tables.ts";
 export { createRequiredGuards, type RequiredGuards } from "./required-guards.ts";
 export { publicLabel, type RuleAccess } from "./route-access.ts";
+export { covers as coversPaths } from "./exceptions.ts";

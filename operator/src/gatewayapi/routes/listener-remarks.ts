@@ -78,7 +78,7 @@ function remarksByFilters(
     const { route } = first;
     const backends = backendsOf(route);
     const messages = [
-      ...backends.flatMap((backend) => futileChanges(route, backend, named)),
+      ...backends.flatMap((backend) => futileChanges(route, backend, named, route.origin.namespace)),
       ...conflictsOf(ofSet, route).map((why) => `requests are answered 500: on the listener, ${why}`),
       ...ofSet
         .filter((each) => blinded(each, backends, each.origin?.namespace ?? "") !== each)

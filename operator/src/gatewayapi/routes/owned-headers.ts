@@ -26,18 +26,23 @@ import { certificateHeader } from "./certificate-header.ts";
 import { forwardingHeaders } from "./forwarding-headers.ts";
 import { hasPicker } from "./pickers.ts";
 import { withRuleFilters } from "./running-order.ts";
+import { keptAmong } from "./skipped-logins.ts";
 
 /**
  * Keeps a route from changing the headers of its Services' filters and of the listener's logins. `ofListener` names the
- * latter.
+ * latter, and `logins` are those logins.
  */
-export function withOwnedHeaders(stated: Route, ofListener: readonly string[]): Route {
+export function withOwnedHeaders(
+  stated: Route,
+  ofListener: readonly string[],
+  logins: readonly RequestFilter[] = [],
+): Route {
   if (ofListener.length === 0 && backendsOf(stated).every(({ filters }) => filters === undefined)) return stated;
-  const route = withEarlyModifiers(withTrueAuthorization(stated, ofListener), ofListener);
+  const route = withEarlyModifiers(withTrueAuthorization(stated, ofListener, logins), ofListener);
   const { action } = route;
   if (action.kind !== "forward") return route;
   const withoutHeaders = [...additionsOf(action.backends.flatMap(filtersOfService)).named.keys()].toSorted();
-  const backends = action.backends.map((backend) => enclosing(route, backend, ofListener));
+  const backends = action.backends.map((backend) => enclosing(route, backend, ofListener, logins));
   const mirrors = action.mirrors.map((each) => (withoutHeaders.length > 0 ? { ...each, withoutHeaders } : each));
   return { ...route, action: { ...action, backends, mirrors } };
 }
@@ -52,15 +57,21 @@ const clientHeaders = [...forwardingHeaders, certificateHeader];
  * Encloses the filters of the route's author in two others: one saves the protected headers, and one restores them
  * before the Service's last filters run.
  */
-function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly string[]): WeightedBackend {
+function enclosing(
+  route: Route,
+  backend: WeightedBackend,
+  ofListener: readonly string[],
+  logins: readonly RequestFilter[],
+): WeightedBackend {
   const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
   const { namespace } = route.origin;
   const hasLateGuard = foreignTo(namespace, serviceChanges).some((filter) => restrictsAccess(traitsOf(filter)));
   const ofGuards = [...additionsOf(serviceChecks).named.keys(), ...(hasLateGuard ? clientHeaders : [])];
-  const names = [...new Set([...ofListener, ...ofGuards])].toSorted();
-  if (names.length === 0 || filtersOfAuthor(route, backend).length === 0) return backend;
+  const ofAuthor = filtersOfAuthor(route, backend);
+  const kept = keptAmong([...new Set([...ofListener, ...ofGuards])], [...logins, ...serviceChecks], ofAuthor, route);
+  if (kept.names.length === 0 || ofAuthor.length === 0) return backend;
   const hidden = [...additionsOf(foreignTo(namespace, serviceChecks)).named.keys()].toSorted();
-  const [note, restore] = keeping({ place: "route", names, ...(hidden.length > 0 && { hidden }) });
+  const [note, restore] = keeping({ place: "route", ...kept, ...(hidden.length > 0 && { hidden }) });
   return withLists(backend, { serviceChecks: [...serviceChecks, note], backendRef: [...backendRef, restore] });
 }
 
@@ -68,12 +79,14 @@ function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly 
  * Makes sure that a login server gets the headers of the listener's login unchanged by the route's earlier filters. With
  * a ReferenceGrant, a route may call another team's authorization server, which may rely on those headers.
  */
-function withTrueAuthorization(route: Route, names: readonly string[]): Route {
+function withTrueAuthorization(route: Route, names: readonly string[], logins: readonly RequestFilter[]): Route {
   if (names.length === 0) return route;
   const ofRule = filtersOfRule(route);
   const ofRef = ({ filters }: WeightedBackend) => listsOfBackend(filters).backendRef;
   if (![...ofRule.slice(1), ...backendsOf(route).flatMap(ofRef)].some(isLoginServer)) return route;
-  const [note, restore] = keeping({ place: "authorization", names: names.toSorted() });
+  const kept = keptAmong(names, logins, [...ofRule, ...backendsOf(route).flatMap(ofRef)], route);
+  if (kept.names.length === 0) return route;
+  const [note, restore] = keeping({ place: "authorization", ...kept });
   return mapBackends(withRuleFilters(route, [note, ...beforeServers(restore, ofRule, 1)]), (backend) =>
     withLists(backend, { backendRef: beforeServers(restore, ofRef(backend), 0) }),
   );

@@ -27,6 +27,7 @@ import {
 import { futileForwarding } from "./forwarding-headers.ts";
 import type { References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
+import { takesOver } from "./skipped-logins.ts";
 
 type Treatment = Pick<Route, "action" | "filters" | "extensions" | "requestHeaders">;
 
@@ -41,7 +42,7 @@ export function withPrivateServices<T extends Treatment>(rule: T, context: Conte
   const refusals = action.backends.flatMap((backend) => refusalOf(rule, backend, namespace) ?? []);
   for (const message of new Set(refusals)) report.refuse("", message, "IncompatibleFilters");
   const remarks = action.backends.flatMap((backend) => [
-    ...futileChanges(rule, backend, additionsOf(listsOfBackend(backend.filters).serviceChecks).named),
+    ...futileChanges(rule, backend, additionsOf(listsOfBackend(backend.filters).serviceChecks).named, namespace),
     ...overtakenChanges(rule, backend),
     ...futileReads(rule, backend, additionsOf(foreignTo(namespace, listsOfBackend(backend.filters).serviceChecks))),
   ]);
@@ -102,12 +103,19 @@ function refusalOf(rule: Treatment, backend: WeightedBackend, namespace: string)
 }
 
 /** Describes a route's changes of headers that have no effect, because they are undone. */
-export function futileChanges(rule: Treatment, backend: WeightedBackend, owned: Additions["named"]): readonly string[] {
+export function futileChanges(
+  rule: Treatment,
+  backend: WeightedBackend,
+  owned: Additions["named"],
+  namespace: string,
+): readonly string[] {
   if (owned.size === 0) return [];
   const changes = [
     ...namesIn(rule.requestHeaders, backend.requestHeaders).map((name) => [name, "RequestHeaderModifier"] as const),
     ...filtersOfAuthor(rule, backend).flatMap((filter) =>
-      writesOf(filter).map((name) => [name, titleOf(filter)] as const),
+      writesOf(filter)
+        .filter((name) => !takesOver(owned.get(name) ?? filter, filter, { action: rule.action, namespace }))
+        .map((name) => [name, titleOf(filter)] as const),
     ),
   ];
   return changes.flatMap(([name, title]) => {

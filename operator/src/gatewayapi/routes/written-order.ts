@@ -89,7 +89,7 @@ export function overtakingIn(route: Route) {
   const filters = filtersOfRule(route);
   if (!filters.some(({ isEarly }) => isEarly)) return [];
   const written = filters
-    .filter((each) => !isOf(keptHeaders, each) && !isSession(each) && !each.isTargeting)
+    .filter((each) => !isOf(keptHeaders, each) && !isSession(each) && !each.isTargeting && !each.isRepeated)
     .map((each) => writtenAs(each, ""));
   return written.flatMap((second, end) =>
     written.slice(0, second.filter?.isEarly ? end : 0).flatMap((first) => {

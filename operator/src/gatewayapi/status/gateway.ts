@@ -43,6 +43,7 @@ export function gatewayStatus(
     programmedCondition(view, around, outcome),
     ...(outcome.condition === undefined ? [] : [outcome.condition]),
     ...envoyConditions(around.state),
+    ...(around.affected?.() ?? []),
   ];
   const listeners = reportListeners(view.listeners, view.generation, around);
   const status = {

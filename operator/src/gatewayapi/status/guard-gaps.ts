@@ -26,7 +26,10 @@ type Sources = {
 };
 
 /** Says why a guard is not in effect: at any Gateway or, if `gateway` is given, at that one. A gap is a warning unless it only waits for Envoys. */
-export type GapsOf = (guard: HTTPFilter, gateway?: string) => readonly Problem[];
+export type GapsOf = (guard: HTTPFilter, gateway?: string) => readonly Gap[];
+
+/** `isPartial` is set if the guard is in effect on other targets. */
+export type Gap = Problem & { readonly isPartial?: true };
 
 export function createGuardGaps(graph: Graph, inputs: Inputs, sources: Sources, { sending }: Ancestors): GapsOf {
   const usersOf = createUsers(graph, inputs, sources);
@@ -93,7 +96,10 @@ export function createGuardGaps(graph: Graph, inputs: Inputs, sources: Sources, 
     ];
     if (places.length === 0)
       return [gapAt(usersOf.filter(keyOf(guard)), "no served route or listener refers to it") ?? []].flat();
-    if (only === undefined) return places.flatMap(({ gateways, idle }) => gapAt(gateways, idle) ?? []);
+    if (only === undefined) {
+      const gaps = places.flatMap(({ gateways, idle }) => gapAt(gateways, idle) ?? []);
+      return gaps.length === places.length ? gaps : gaps.map((gap) => ({ ...gap, isPartial: true }));
+    }
     const isThere = places.some(({ gateways }) => gateways.includes(only));
     return [gapAt(isThere ? [only] : [], "no request passes it here") ?? []].flat();
   };

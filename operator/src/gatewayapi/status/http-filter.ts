@@ -46,7 +46,7 @@ import type { Reach } from "./parent-targets.ts";
 import type { Inputs } from "../inputs.ts";
 import { appliedBy, captureFailed } from "../envoys.ts";
 import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
-import type { GapsOf } from "./guard-gaps.ts";
+import type { Gap, GapsOf } from "./guard-gaps.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { RoutePlace, RouteReach } from "./route-targets.ts";
 import type { MeshGapsOf } from "./mesh-gaps.ts";
@@ -99,7 +99,7 @@ export function createFilterStatus(
 
   const lostPathsAt = createLostPaths(graph, virtualHosts);
   const lostExceptionsOf = createLostExceptions(graph, virtualHosts);
-  const orderGapsAt = createOrderGaps(graph, virtualHosts);
+  const orderGapsAt = createOrderGaps(graph, virtualHosts, classFilters);
 
   /** Reports a filter that no class allows. While there is no GatewayClass at all, it reports nothing. */
   function notAllowedAnywhere(key: string, view: FilterView & { kind: "valid" }): Problem | undefined {
@@ -180,6 +180,7 @@ export function createFilterStatus(
           ...meshGapsOf(filter, backends),
           ...lostPathsAt(key),
           ...lostExceptionsOf(key),
+          ...routes.missingExceptedOf(filter),
           ...ofOrder,
           ...refillWarnings(view),
           ...formWarnings(filter.spec),
@@ -197,7 +198,7 @@ export function createFilterStatus(
     return databases ? databaseConditions(databases, [...(inEffect.get("any") ?? [])], classes, inputs.databases) : [];
   }
 
-  const gapsIn = ({ status }: DesiredCondition, filter: HTTPFilter, gateway?: string): readonly Problem[] =>
+  const gapsIn = ({ status }: DesiredCondition, filter: HTTPFilter, gateway?: string): readonly Gap[] =>
     status === "True" && isMeantToGuard(filter.spec) ? gapsOf(filter, gateway) : [];
 
   return (key, filter) => {
@@ -253,10 +254,11 @@ export function createFilterStatus(
   };
 }
 
-function withGaps(condition: DesiredCondition, gaps: readonly Problem[]): DesiredCondition {
+function withGaps(condition: DesiredCondition, gaps: readonly Gap[]): DesiredCondition {
   if (gaps.length === 0) return condition;
   const why = listed([...new Set(gaps.map(({ message }) => message))], "; ");
-  return { ...condition, message: cutMessage([condition.message || [], `not in effect: ${why}`].flat().join("; ")) };
+  const state = gaps.some(({ isPartial }) => isPartial) ? "in effect on some of its targets" : "not in effect";
+  return { ...condition, message: cutMessage([condition.message || [], `${state}: ${why}`].flat().join("; ")) };
 }
 
 const refilled =

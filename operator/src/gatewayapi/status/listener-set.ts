@@ -17,7 +17,7 @@ export const listenerSetStatus = (
   view: ListenerSetView,
   around: ListenerSurroundings,
 ): Pick<DesiredStatus, "status" | "problems"> => {
-  const conditions = [view.accepted, programmedCondition(view, around)];
+  const conditions = [view.accepted, programmedCondition(view, around), ...(around.affected?.() ?? [])];
   const { entries, problems } = reportListeners(view.listeners, view.generation, around);
   return {
     status: { conditions: observedAt(view.generation, conditions), listeners: entries },

@@ -29,6 +29,8 @@ export type ListenerSurroundings = {
   readonly split: (listener: ListenerView) => SplitView | undefined;
   /** The error of a connected Envoy that cannot load the module for split route tables. */
   readonly fallbackError: () => string | undefined;
+  /** The condition that names the HTTPFilters which target the Gateway or ListenerSet, or else this listener of it. */
+  readonly affected?: (listener?: string) => readonly DesiredCondition[];
 };
 
 /** The API's limit for `status.listeners`. */
@@ -55,6 +57,7 @@ export function reportListeners(
       programmedCondition(listener, around),
       ...http3Condition(around.http3(listener)),
       ...splitCondition(around.split(listener), around),
+      ...(around.affected?.(listener.name) ?? []),
     ],
   }));
   return {

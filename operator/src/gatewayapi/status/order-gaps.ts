@@ -23,21 +23,19 @@ import {
   claimKeysOf,
   claimsKey,
   countsByIdentity,
-  databasesOf,
   decidesByClaims,
-  headersOf,
   isRateLimit,
   needs,
   type FilterWarning,
   remarkOn,
-  restrictsAccess,
   traitsOf,
 } from "../../filters/index.ts";
-import { lacksClaims, settlesClaims } from "../order/index.ts";
+import { forgeableHeader, isRepeatable, lacksClaims, settlesClaims } from "../order/index.ts";
 import type { Problem } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
 import { delaysFailover, misordersAt, missedStandby, overtakingIn, withMisorders } from "../routes/index.ts";
-import type { RulesView } from "../views.ts";
+import type { ClassFilters, RulesView } from "../views.ts";
+import { behindLogins, besideEarlierGuards } from "./futile-guards.ts";
 
 /**
  * A problem that the HTTPFilter with the key `filter` has because of its place in the order. Its status names only the
@@ -52,11 +50,18 @@ const routeKeyOf = (origin: Origin): string =>
 const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
 
 /** Returns the problems that an HTTPFilter has because of its places in the order. */
-export function createOrderGaps(graph: Graph, hosts: Table<VirtualHost>): (filter: string) => readonly Problem[] {
+export function createOrderGaps(
+  graph: Graph,
+  hosts: Table<VirtualHost>,
+  classFilters: Table<ClassFilters>,
+): (filter: string) => readonly Problem[] {
   const having = graph.index("hostsWithOrderGaps", hosts, (host) => gapsOf(host).map(({ filter }) => filter));
   return (key) => {
     const all = [...(having.get(key) ?? [])].toSorted().flatMap((host) => hosts.get(host) ?? []);
-    const own = all.flatMap(gapsOf).filter(({ filter }) => filter === key);
+    const isAsWritten = ({ proxy }: VirtualHost) => classFilters.get(gatewayOf(proxy))?.isAsWritten;
+    const own = all.flatMap((host) =>
+      gapsOf(host).filter(({ filter, kind }) => filter === key && !(kind === "behind-login" && isAsWritten(host))),
+    );
     return [...Map.groupBy(own, ({ kind }) => kind).values()].flatMap(([first]) => first?.problem ?? []);
   };
 }
@@ -106,7 +111,7 @@ function gapsOnWay(way: Way, route: Route, host: VirtualHost): readonly Gap[] {
   return owners.flatMap((owner) =>
     way[owner].flatMap((filter, index, list) => {
       const { origin } = filter;
-      if (origin === undefined) return [];
+      if (origin === undefined || filter.isRepeated) return [];
       if (lacksClaims(filter))
         // If the route is in another namespace than the guard, this is only a warning: another team's route must not
         // make a working guard look broken. The listener's filters are reported by `gapsOf`.
@@ -115,11 +120,14 @@ function gapsOnWay(way: Way, route: Route, host: VirtualHost): readonly Gap[] {
           : unknownClaims(filter, nameOf(route.origin), route.origin.namespace !== origin.namespace, sequenceOf(way));
       const earlier = filtersBefore(way, owner);
       const later = filtersAfter(way, owner);
+      const isTargeting = (each: RequestFilter) => owner === "serviceChecks" || each.isTargeting === true;
       const position = { earlier, list, index, later, isOfListener: owner === "listener" };
-      const own = remarkOn(filter, { host, route, way });
+      const own = remarkOn(filter, { host, route, lists: owners.map((each) => way[each]) });
       return [
         ...missingInput(filter, position, route),
         ...missedCounts(filter, position, route),
+        ...besideEarlierGuards(filter, [...earlier, ...list.slice(0, index)], route),
+        ...(isTargeting(filter) ? behindLogins(filter, list.slice(0, index).filter(isTargeting), route) : []),
         ...(own ? [own] : []),
       ].map(
         ([kind, message]): Gap => ({
@@ -184,16 +192,19 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
       `no ${missing} runs before it for ${nameOf(origin)}, so all those requests count together${hint}`,
     ];
   }
-  const decidesItself = traits.isInstant ?? databasesOf(filter).length > 0;
-  if (!restrictsAccess(traits) || !decidesItself || traits.authenticates) return;
-  const setBy = (filters: readonly RequestFilter[]) =>
-    filters.filter(authenticates).flatMap((login) => headersOf(login)?.writes ?? []);
   // A rule's status already reports a wrong order among the filters that it lists.
-  const late = setBy([...(isOfListener || filter.isTargeting ? list.slice(index + 1) : []), ...later]);
-  const early = late.length === 0 ? [] : setBy([...earlier, ...list.slice(0, index)]);
-  const header = late.find((name) => !early.includes(name) && headersOf(filter)?.reads(name));
-  if (header !== undefined)
-    yield ["header", `it sees ${header} as the client sent it: for ${nameOf(origin)}, a login sets it only later`];
+  const logins = [...(isOfListener || filter.isTargeting ? list.slice(index + 1) : []), ...later];
+  const [header] = logins.flatMap(
+    (login) => forgeableHeader(filter, login, [...earlier, ...list.slice(0, index)]) ?? [],
+  );
+  if (header === undefined) return;
+  const effect = isRepeatable(filter)
+    ? "so it runs again behind that login, and requests must pass both times"
+    : "so a client can choose its count";
+  yield [
+    "header",
+    `it sees ${header} as the client sent it: for ${nameOf(origin)}, a login sets it only later, ${effect}; attach both at the same place, with the login first`,
+  ];
 }
 
 function* missedCounts(filter: RequestFilter, position: Position, { action, origin }: Route): Warnings {

@@ -7,13 +7,19 @@ import {
 import { configurationTraits } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
-import { isTrue } from "../conditions.ts";
-import { carriesConnections, connectionRoleOf, notInMesh, routeTargetsOf, unfitTargets } from "../filters/index.ts";
+import {
+  carriesConnections,
+  connectionRoleOf,
+  kindsOfExcepted,
+  notInMesh,
+  routeTargetsOf,
+  unfitTargets,
+} from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import type { AttachmentView, DesiredCondition, RulesView } from "../views.ts";
+import type { AttachmentView, RulesView } from "../views.ts";
 import { isServed } from "./backend-tls.ts";
 
 /** A Gateway, or a Service in the mesh, at which the target `field` of an HTTPFilter has a route. */
@@ -31,6 +37,8 @@ export type RouteReach = {
   readonly placesOf: (filter: string) => readonly RoutePlace[];
   /** The problems of the routes and rules in `targetRefs` that the filter does not reach. */
   readonly lostOf: (filter: HTTPFilter) => readonly Problem[];
+  /** The routes in `except` that do not exist. */
+  readonly missingExceptedOf: (filter: HTTPFilter) => readonly Problem[];
   /** The problems of the routes for connections on which the filter cannot be enforced. A warning means that it can at some parents. */
   readonly unfitOf: (filter: HTTPFilter) => readonly Problem[];
 };
@@ -106,24 +114,29 @@ export function createRouteReach(graph: Graph, { store, settings }: Inputs, sour
     }));
   }
 
+  const missingExceptedOf = ({ metadata, spec }: HTTPFilter): readonly Problem[] =>
+    (spec.except ?? []).flatMap(({ routes = [] }, entry) =>
+      routes.flatMap((route, index): Problem | [] => {
+        const [key, kinds] = [
+          objectKey(route.namespace ?? metadata.namespace ?? "", route.name),
+          kindsOfExcepted(route),
+        ];
+        if (kinds.some((kind) => store.objects[kind].get(key))) return [];
+        return {
+          reason: HTTPFilterReasonTargetNotFound,
+          field: `spec.except[${entry}].routes[${index}]`,
+          subject: { kind: route.kind ?? "HTTPRoute", key, trouble: "missing" },
+          message: `${kinds.join(" or ")} ${key} does not exist`,
+        };
+      }),
+    );
+
   return {
     placesOf,
     unfitOf,
+    missingExceptedOf,
     lostOf: (filter) => routeTargetsOf(filter).flatMap(lost),
   };
 }
 
 const idOf = (place: RoutePlace): string => Object.values(place).join(" ");
-
-/** The condition by which a route names the HTTPFilters that target it, as https://gateway-api.sigs.k8s.io/geps/gep-713/ suggests. */
-export function affectedCondition({ targetedBy = [] }: Pick<RulesView, "targetedBy">): readonly DesiredCondition[] {
-  // Guards come first, since only the first few are named.
-  const sentences = targetedBy
-    .toSorted((left, right) => Number(right.isGuard) - Number(left.isGuard))
-    .map(
-      ({ filter, rule, isGuard }) =>
-        `HTTPFilter ${filter} ${isGuard ? "guards" : "targets"} ${rule === undefined ? "all rules" : `the rule ${rule}`}`,
-    );
-  if (sentences.length === 0) return [];
-  return [isTrue("HTTPFilterAffected", "Targeted", listed([...new Set(sentences)], "; "))];
-}

@@ -11,7 +11,7 @@ import { isFalse, isTrue } from "../conditions.ts";
 import type { UnservedRule } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import type { AttachmentView, DesiredCondition, ParentView, RulesView } from "../views.ts";
-import { affectedCondition } from "./route-targets.ts";
+import { affectedConditions } from "./affected.ts";
 
 /** The conditions of a route for one of its parents. */
 export type ParentConditions = ParentView & { readonly conditions: readonly DesiredCondition[] };
@@ -27,7 +27,7 @@ export function parentConditions(
   return parents.slice(0, maxParents).map((parent) => {
     const rules = rulesAt(parent.gateway, parent);
     const own = conditionsOf(parent.accepted, rules);
-    return { ...parent, conditions: rules?.targetedBy ? [...own, ...affectedCondition(rules)] : own };
+    return { ...parent, conditions: rules?.targetedBy ? [...own, ...affectedConditions(rules)] : own };
   });
 }
 

@@ -77,6 +77,7 @@ import { createSkips } from "./skipped-guards.ts";
 import type { ReportedBackendKind } from "../backend-objects.ts";
 import { asService, type BackendReports } from "../backends/index.ts";
 import { backendStatus, backendTrafficStatus } from "./backends.ts";
+import { createAffectedParents } from "./affected.ts";
 
 export type StatusSources = PolicySources &
   FilterSources & {
@@ -243,10 +244,11 @@ function createRouteStatuses(
 function createListenerSurroundings(
   graph: Graph,
   { store, placements, proxyStates, refusedListeners }: Inputs,
-  { overlapsOf, http3, splitViews }: Pick<StatusSources, "overlapsOf" | "http3" | "splitViews">,
+  { overlapsOf, http3, splitViews, filterTargets }: StatusSources,
   routes: Table<readonly ParentConditions[]>,
 ): (gateway: string, parent: ParentKey) => ListenerSurroundings {
   const { Gateway } = store.objects;
+  const affected = createAffectedParents(graph, store.objects.HTTPFilter, filterTargets?.selectingParent);
   const bucketOf = (parent: string, listener: string) => `${parent} ${listener}`;
   const attached = graph.index("attachedRoutes", routes, (parents) =>
     parents
@@ -270,6 +272,7 @@ function createListenerSurroundings(
       split: ({ routeTable = "" }) => splitViews?.get(routeTable),
       fallbackError: () => refusedListeners.get(preferredListenersKey(configuration))?.message,
       overlaps: (listener) => overlapsOf(gateway, parent, listener),
+      affected: (listener) => affected(parent, listener),
     };
   };
 }

@@ -1,4 +1,4 @@
-import { namespaceOf } from "../../core/lib/index.ts";
+import { namespaceOf, parseIpRange } from "../../core/lib/index.ts";
 import { answeringFilters } from "../../filters/index.ts";
 import { covers, parseRouteKey, type RankedRoute } from "../../gatewayapi/index.ts";
 import type { ConditionOptions } from "./conditions.ts";
@@ -52,12 +52,24 @@ export function tellRuleMistakes(translated: Translated, { assumed, isComplete, 
 /** Finds the exceptions of an HTTPFilter that match every request, or not those that they were meant for. */
 function exceptionMistakes(translated: Translated, key: string): readonly Mistake[] {
   const except = translated.store.objects.HTTPFilter.get(key)?.spec.except ?? [];
-  return except.flatMap(({ path, hostnames, methods, clientCIDRs }, index): readonly Mistake[] => {
+  return except.flatMap(({ path, hostnames, methods, clientCIDRs, routes }, index): readonly Mistake[] => {
     const field = `spec.except[${index}]`;
     const { type = "PathPrefix", value = "" } = path ?? {};
     const isRegex = type === "RegularExpression";
     const takesAllPaths = isRegex ? /^\^?\/?\.\*\$?$/.test(value) : type === "PathPrefix" && value === "/";
-    if (takesAllPaths && (hostnames ?? methods ?? clientCIDRs) === undefined) {
+    const family = clientCIDRs && wholeFamilyIn(clientCIDRs);
+    if (family && (path === undefined || takesAllPaths) && (hostnames ?? methods ?? routes) === undefined) {
+      const message = `it matches every ${family} address, so all these clients skip the filter`;
+      return [
+        {
+          field: `${field}.clientCIDRs`,
+          rule: "no-effect",
+          message,
+          hint: "list only the ranges of the clients that may skip it",
+        },
+      ];
+    }
+    if (takesAllPaths && (hostnames ?? methods ?? clientCIDRs ?? routes) === undefined) {
       const message = "it matches every path, so requests skip the filter";
       return [{ field: `${field}.path`, rule: "no-effect", message, hint: "the type Exact matches / alone" }];
     }
@@ -68,6 +80,17 @@ function exceptionMistakes(translated: Translated, key: string): readonly Mistak
       return [{ field: `${field}.hostnames[${at}]`, rule: "no-effect", message }];
     });
   });
+}
+
+/** The family of which these ranges together have every address. */
+function wholeFamilyIn(cidrs: readonly string[]): string | undefined {
+  const ranges = cidrs.map(parseIpRange).toSorted((left, right) => Number(left.first - right.first));
+  const isWhole = (bits: 32 | 128) =>
+    ranges
+      .filter((range) => range.bits === bits)
+      .reduce((next, { first, last }) => (first <= next && last >= next ? last + 1n : next), 0n) ===
+    1n << BigInt(bits);
+  return isWhole(32) ? "IPv4" : isWhole(128) ? "IPv6" : undefined;
 }
 
 /** The hostnames of a filter's targets. They are known only if it targets nothing but routes that state theirs. */

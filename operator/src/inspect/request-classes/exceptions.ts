@@ -6,16 +6,18 @@ import {
   type Matcher_MatcherList_Predicate as Predicate,
   Matcher_MatcherList_PredicateSchema as PredicateSchema,
 } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
-import type { FilterException, RequestFilter } from "../../core/ir/index.ts";
+import { type FilterException, type RequestFilter, seenFrom } from "../../core/ir/index.ts";
 import { CannotSay, unpack } from "../../core/replay/index.ts";
 import { matchesExceptions } from "../../xds/index.ts";
 import { all, always, any, type Condition, type Described, not, test } from "./condition.ts";
 import { conditionOfPath } from "./matchers.ts";
 import { hostTest } from "./space.ts";
 
-/** One for each entry of the filter's `except`. */
+const noRule = { kind: "", namespace: "", name: "" };
+
+/** One for each entry of the filter's `except`. A listener's filter with entries for some routes must come from `wayOf`. */
 export const exceptionsOf = (filter: RequestFilter): readonly Described[] =>
-  (filter.except ?? []).map((entry) => ({
+  (seenFrom(noRule, filter).except ?? []).map((entry) => ({
     when:
       Object.keys(entry).length === 0
         ? always

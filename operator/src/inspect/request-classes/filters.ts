@@ -34,7 +34,9 @@ export function describeFilter(configuration: Configuration, filter: RequestFilt
 
 /** The members of a filter that say where it comes from, or that are compared in another form. */
 const beside = Object.fromEntries(
-  "origin counter isOfService isTargeting hasSecrets servers config except".split(" ").map((name) => [name, undefined]),
+  "origin counter isOfService isTargeting isRepeated hasSecrets servers config except exceptOnHost"
+    .split(" ")
+    .map((name) => [name, undefined]),
 );
 
 function describe(configuration: Configuration, filter: RequestFilter, trustsEveryone: boolean): Filter {

@@ -6,7 +6,7 @@ import {
   RouteSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
-import { isStandIn, type Route as Rule, type RouteTable } from "../../core/ir/index.ts";
+import { isStandIn, type Route as Rule, type RouteTable, wayOf } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import { ignoringParameters, markOf, markPrefix, skippingParameters } from "../../filters/index.ts";
@@ -86,8 +86,10 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
 }
 
 /** The requests that skip the settings which this copy of a rule lacks. */
-function skippingOf({ host }: Entrance, { skips = [] }: Rule): Described {
-  const gates = skips.flatMap((gate) => host?.filters?.find((each) => markOf(each) === markOf(gate)) ?? []);
+function skippingOf({ host }: Entrance, route: Rule): Described {
+  const { skips = [] } = route;
+  const { listener: ofListener } = wayOf(host ?? {}, route);
+  const gates = skips.flatMap((gate) => ofListener.find((each) => markOf(each) === markOf(gate)) ?? []);
   const inForm = (form: keyof Described) => all(gates.map((gate) => any(exceptionsOf(gate).map((each) => each[form]))));
   return { when: inForm("when"), shown: inForm("shown") };
 }

@@ -158,7 +158,7 @@ function policiesBeforeRewrite({
     if (action.kind !== "forward" || !action.rewrite?.path) return [];
     if (key !== later.rule?.ref.key || field !== later.rule.ref.field) return [];
     const way = action.backends.flatMap((backend) => filtersOnWay(host, route, backend));
-    return way.filter((filter) => filter.isOfService || host.filters?.includes(filter));
+    return way.filter((filter) => filter.isOfService || filter.exceptOnHost || host.filters?.includes(filter));
   });
   const names = outer
     .map((filter) => describeFilter(configuration, filter))

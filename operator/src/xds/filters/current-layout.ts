@@ -52,7 +52,7 @@ export function currentLayout(host: VirtualHost): Layout {
     reroutes || steps.some(({ forUpgrades, exception }) => forUpgrades ?? exception);
   const place = (steps: readonly FilterStep[]) => (needsSlots(steps) ? inSlots(steps) : inLists(steps));
   const { filters: ofHost = [] } = host;
-  const stepsOfShare = sharesOf(host);
+  const stepsOfShare = sharesOf(host, reroutes);
   const hostExcess = ofHost.length > alwaysFit ? excessOf(stepsOfListener(ofHost), false) : undefined;
   const ofListener = (steps: readonly FilterStep[], marks: readonly FilterStep[]) =>
     inListsOfListener(reroutes ? choosingRoute(steps, marks) : [...steps, ...marks]);
@@ -105,7 +105,7 @@ const isByShare = (route: Route): boolean => backendFiltersOf(route).some((filte
 /**
  * Returns a function that gives the steps for one backend of a route: all that follow the listener's.
  */
-function sharesOf(host: VirtualHost) {
+function sharesOf(host: VirtualHost, reroutes: boolean) {
   const removalOf = foreignCookies(host);
   return (route: Route, first: readonly NamedFilter[], backend?: BackendFilters): readonly FilterStep[] => {
     const way = wayOf(host, route, backend);
@@ -120,7 +120,7 @@ function sharesOf(host: VirtualHost) {
         const own = stepsIn(owner).map((step) => (route.action.kind === "forward" ? step : asWithoutBackend(step)));
         return [{ filters: first }, ...own];
       }),
-      ...rechecksOf(host, all),
+      ...rechecksOf(host, all, reroutes),
       ...lockingSteps(all.filter((each) => needsLocks(route, each))),
     ];
   };
@@ -130,11 +130,15 @@ function sharesOf(host: VirtualHost) {
 const concerns = ({ skips = [] }: Route, filter: RequestFilter): boolean =>
   filter.filter !== gateName || skips.some((gate) => markOf(gate) === markOf(filter));
 
-/** Checks the exceptions of guards again, where a later filter or an extension may have changed the path or the method. */
-function rechecksOf({ rerouting }: VirtualHost, filters: readonly RequestFilter[]): readonly FilterStep[] {
-  if (!filters.some(({ except }) => except)) return [];
+/** Checks the exceptions of guards again, where a later filter or an extension may have changed the path, the method or the route. */
+function rechecksOf(
+  { rerouting }: VirtualHost,
+  filters: readonly RequestFilter[],
+  reroutes: boolean,
+): readonly FilterStep[] {
+  if (!filters.some(({ except, exceptOnHost }) => except ?? exceptOnHost)) return [];
   const end = rerouting === "early" ? filters.length : filters.findLastIndex((filter) => !keepsPath(filter));
-  return filters.slice(0, Math.max(end, 0)).flatMap(recheckOf);
+  return filters.filter(({ exceptOnHost }, at) => at < end || (reroutes && exceptOnHost)).flatMap(recheckOf);
 }
 
 const asWithoutBackend = (step: FilterStep): FilterStep => ({ ...step, filters: step.withoutBackend ?? step.filters });

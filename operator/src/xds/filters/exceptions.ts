@@ -1,10 +1,17 @@
 // Lets requests skip the steps of a filter. Envoy's matchers decide once, at the filter's first step, and leave a mark
 // that its other steps follow: docs/adr/0120-exceptions.md
-import type { FilterException, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
+import {
+  type FilterException,
+  isAlwaysSkipped,
+  type PathMatch,
+  type RequestFilter,
+  type Route,
+} from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import {
   buildRespond,
   cookiePrefixOf,
+  flagOf,
   formatFilterState,
   gateName,
   identityHeadersOf,
@@ -33,7 +40,7 @@ export function withExceptions(filter: RequestFilter, steps: readonly FilterStep
   if (filter.except === undefined) return steps;
   const [mark, instead] = [markOf(filter), whenSkipped(filter)];
   const early = steps[0]?.early && { early: steps[0].early };
-  if (filter.except.some((entry) => Object.keys(entry).length === 0)) {
+  if (isAlwaysSkipped(filter)) {
     // A filter that works outside of its steps, such as the cache, learns only from the mark that it is skipped.
     const needsMark = traitsOf(filter).runsInCluster ?? isIdle(steps);
     return [{ filters: [...(needsMark ? [marking(mark)] : []), ...instead], ...early }];
@@ -53,21 +60,24 @@ export function withExceptions(filter: RequestFilter, steps: readonly FilterStep
 const isIdle = (steps: readonly FilterStep[]): boolean => steps.every(({ filters }) => filters.length === 0);
 
 /**
- * A step that refuses a request which has skipped a guard, and whose path, method or host has since changed so that it
- * is no longer excepted. None if the guard's exceptions depend on none of them.
+ * A step that refuses a request which has skipped a guard, and whose path, method, host or route has since changed so
+ * that it is no longer excepted. None if the guard's exceptions depend on none of them.
  */
 export function recheckOf(guard: RequestFilter): readonly FilterStep[] {
-  if (!exceptionsToCheck(guard).some((entry) => locks.some(({ dependsOn }) => dependsOn(entry)))) return [];
-  const predicate = allOf([stateIsTrue(markOf(guard)), not(matchesExceptions(guard))]);
+  const entries = exceptionsToCheck(guard);
+  const mayBeLeft =
+    entries && (guard.exceptOnHost ?? entries.find((entry) => locks.some(({ dependsOn }) => dependsOn(entry))));
+  if (!mayBeLeft) return [];
+  const predicate = allOf([stateIsTrue(markOf(guard)), ...(guard.except ? [not(matchesExceptions(guard))] : [])]);
   const instead = [buildRespond({ status: 403 })];
   return [{ filters: [doNothing()], exception: { mark: `${markOf(guard)}/left`, predicate, instead } }];
 }
 
-/** The exceptions of a filter that keeps requests out. None if all requests skip it. */
-function exceptionsToCheck(filter: RequestFilter): readonly FilterException[] {
+/** The exceptions of a filter that keeps requests out. Undefined for other filters, and if all requests skip it. */
+function exceptionsToCheck(filter: RequestFilter): readonly FilterException[] | undefined {
   const { except = [] } = filter;
   const isClosing = traitsOf(filter).isGuard ?? (filter.filter === gateName && filter.config !== "cors");
-  return isClosing && except.every((entry) => Object.keys(entry).length > 0) ? except : [];
+  return isClosing && except.every((entry) => Object.keys(entry).length > 0) ? except : undefined;
 }
 
 /** The name of the filters that check what extensions have changed, and the start of the names of their marks. */
@@ -113,7 +123,7 @@ export const needsLocks = (
 export const lockingSteps = (guards: readonly RequestFilter[]): readonly FilterStep[] =>
   locks.flatMap(({ mark, key, format, dependsOn }) => {
     const skipping = guards.flatMap((guard) => {
-      const entries = exceptionsToCheck(guard);
+      const entries = exceptionsToCheck(guard) ?? [];
       if (!entries.some(dependsOn)) return [];
       const others = entries.filter((entry) => !dependsOn(entry));
       return allOf([stateIsTrue(markOf(guard)), ...others.map((entry) => not(matchesEntry(entry)))]);
@@ -130,8 +140,11 @@ export function matchesExceptions(filter: RequestFilter): Predicate {
   return allOf([anyOf((filter.except ?? []).map(matchesEntry)), ...own]);
 }
 
-function matchesEntry({ hostnames, methods, path, clients, unless }: FilterException): Predicate {
+function matchesEntry(entry: FilterException): Predicate {
+  const { hostnames, methods, path, clients, routes, isByRoute } = entry;
+  const unless = isByRoute ? undefined : entry.unless;
   return allOf([
+    ...(isByRoute ? [routes ? stateIsTrue(flagOf(entry)) : not(stateIsTrue(flagOf(entry)))] : []),
     ...(methods ? [headerMatches(":method", methods.map(escapeRegex).join("|"))] : []),
     ...(hostnames ? [anyOf(hostnames.map(hostIs))] : []),
     ...(clients ? [clientIsIn(clients)] : []),

@@ -9,6 +9,7 @@ export { backstopFilter } from "./backstop.ts";
 export { currentLayout, filteredMark } from "./current-layout.ts";
 export { hasLimits, type Layout, limitsOf } from "./layout.ts";
 export { entriesWithLimits, sharedEntries, withoutUnusedSlots } from "./sections.ts";
+export { routeFlagsOf } from "./route-flags.ts";
 export { shareFilters } from "./sharing.ts";
 export { backendFiltersOf, filtersOfBackends } from "./steps.ts";
 export { maxPageBytes } from "../../filters/index.ts";

@@ -20,6 +20,7 @@ import {
   type NamedFilter,
   traitsOf,
 } from "../../filters/index.ts";
+import { readingFlags } from "./route-flags.ts";
 
 /** The steps for the filters of a rule, a backendRef or a Service. CORS is left out, since the chain has an entry for it. */
 export const stepsOf = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
@@ -35,11 +36,12 @@ export function stepsOfListener(
 ): readonly FilterStep[] {
   const skippable = skippableCorsOf(filters);
   const ofCors = skippable ? withExceptions(skippable, [corsStep(skippableCors)]) : [corsStep(corsFilter)];
-  return withoutRepeatedLogins(filters).flatMap((filter, index, all) => {
+  const steps = withoutRepeatedLogins(filters).flatMap((filter, index, all) => {
     if (hasOwnEntry(filter)) return ofCors;
     const isBeforeCors = filter.filter === gateName && all.slice(index).some(hasOwnEntry);
     return [...adapt(stepsOfFilter(filter), filter), ...(isBeforeCors ? [followMarks] : [])];
   });
+  return [...readingFlags(filters), ...steps];
 }
 
 /** The CORS filter whose policy a listener has, if it has exceptions. Of several, the last one applies. */

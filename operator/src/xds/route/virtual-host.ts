@@ -1,7 +1,7 @@
-import { create } from "@bufbuild/protobuf";
+import { create, type JsonObject } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
-import { currentLayout, type Layout, shareFilters, withoutUnusedSlots } from "../filters/index.ts";
+import { currentLayout, type Layout, routeFlagsOf, shareFilters, withoutUnusedSlots } from "../filters/index.ts";
 import { admitting } from "../mesh/index.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
@@ -15,6 +15,7 @@ import { createParameterRoutes } from "./parameter-routes.ts";
 import { pinnedFirst } from "./pin.ts";
 import { buildFailing, buildRoute, codeViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
+import { keepCorsWhole } from "./whole-cors.ts";
 
 /** Builds one host with all its routes. `tableName` is the name of its route table in Envoy. */
 export function buildVirtualHost(host: VirtualHost, tableName: string, routeAttributes: readonly string[] = []): Build {
@@ -28,19 +29,25 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
   // VHDS identifies and removes hosts by their resource names.
   const name = virtualHostName(tableName, host.host);
   const about = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
+  const flagsOf = routeFlagsOf(host.filters);
   const { routes, problems } = buildRoutes(host.routes, about, (route) => ({
-    routes: withAttributes(buildChecked(host, name, route, layout), route, routeAttributes),
+    routes: withAttributes(
+      withMetadata(withFinalScripts(buildRoute(route, layout), route, host, layout), {
+        ...(host.rerouting && reroutingMetadata(host, name, route)),
+        ...flagsOf(route),
+      }),
+      route,
+      routeAttributes,
+    ),
     details: codeViolations(route, layout),
   }));
-  return { message: assemble(name, host, routes, layout), problems };
+  const message = assemble(name, host, routes, layout);
+  keepCorsWhole(message);
+  return { message, problems };
 }
 
-function buildChecked(host: VirtualHost, name: string, route: Route, layout: Layout): readonly RouteInit[] {
-  const built = withFinalScripts(buildRoute(route, layout), route, host, layout);
-  if (host.rerouting === undefined) return built;
-  const filterMetadata = reroutingMetadata(host, name, route);
-  return filterMetadata ? built.map((each) => ({ ...each, metadata: { filterMetadata } })) : built;
-}
+const withMetadata = (built: readonly RouteInit[], filterMetadata: Record<string, JsonObject>): readonly RouteInit[] =>
+  Object.keys(filterMetadata).length === 0 ? built : built.map((each) => ({ ...each, metadata: { filterMetadata } }));
 
 /**
  * Adds an attribute for each of `names` to the spans of a route's requests. Its value is the path of the route's match.

@@ -93,6 +93,16 @@ describe("createStatusFiles()", () => {
     assert.match(await readFile(path("team-a/web"), "utf8"), /2026-02-02/);
   });
 
+  it("removes a list that an object no longer has", async () => {
+    const files = open();
+    const [key, earlier] = wanted("team-a/web", "True");
+    files.write([[key, earlier]]);
+    await files.flushed();
+    files.write([[key, { ...earlier, status: { conditions: [] } }]]);
+    await files.flushed();
+    assert.deepEqual((await read("team-a/web")).status, { conditions: [] });
+  });
+
   it("removes the files of deleted objects, also of those deleted while it was not running", async () => {
     const files = open();
     files.write([wanted("team-a/web", "True"), wanted("team-a/old", "True"), wanted("team-a/stay", "True")]);

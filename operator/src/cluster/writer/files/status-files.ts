@@ -134,7 +134,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
     const aside = present || settingAside === undefined ? undefined : await readOwn(path + asideSuffix);
     const previous = present ?? aside;
     const now = formatTime(options.now());
-    const status = mergeStatus(previous?.status, wanted.status, controllerName, now);
+    const status = mergeStatus(previous && stillWanted(previous.status, wanted), wanted.status, controllerName, now);
     const stands = previous?.generation === wanted.generation && sameStatus(previous.status, status);
     if (!stands) await replace(path, fileOf(wanted, status));
     if (aside) await (stands ? rename(path + asideSuffix, path) : rm(path + asideSuffix, { force: true }));
@@ -220,6 +220,13 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
     },
   };
 }
+
+/**
+ * Leaves out the fields that an object no longer has, such as the ancestors of a filter that has lost its targets. In a
+ * cluster, translation sees the stored status and asks for an empty list. It never sees a file.
+ */
+const stillWanted = (stored: Status, { status }: DesiredStatus): Status =>
+  Object.fromEntries(Object.entries(stored).filter(([field]) => field in status));
 
 async function identityOf(folder: string): Promise<string | undefined> {
   try {

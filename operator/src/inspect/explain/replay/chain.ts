@@ -36,6 +36,7 @@ import type { LocalResponse } from "../explanation.ts";
 import { CannotSay, type Event, type FilterReplay, holds, type Request, unpack } from "../../../core/replay/index.ts";
 import { actionOf, runMarking } from "./matching.ts";
 import { readFilter, type Sent } from "./sent.ts";
+import type { JsonObject } from "@bufbuild/protobuf";
 
 /** A weighted cluster, route, virtual host or route table. */
 export type Level = { readonly typedPerFilterConfig: Readonly<Record<string, Any>> };
@@ -49,6 +50,8 @@ export type ChainRun = {
   readonly isSecret: (filter: Any) => boolean;
   /** Whether the route forwards the request. The CORS filter ignores routes that redirect or respond. */
   readonly isForwarded: boolean;
+  /** The flags by which the route tells the listener's filters of their exceptions. */
+  readonly flags?: JsonObject | undefined;
   /** Selects the route again, which changes `levels` and `isForwarded`. */
   readonly reselect?: () => void;
 };

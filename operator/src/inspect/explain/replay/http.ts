@@ -25,6 +25,7 @@ import {
 import { prepareRequest } from "./prepare.ts";
 import { findMismatch, type Mismatch } from "./route-match.ts";
 import { readRouteTable, readVirtualHost, type Sent } from "./sent.ts";
+import { flagsNamespace } from "../../../filters/index.ts";
 
 /** The state of a request once Envoy has chosen its virtual host. */
 export type Arrival = {
@@ -86,6 +87,7 @@ export function selectRoute(arrival: Arrival, isSecret: IsSecret): Routing {
   const onRoute = (route: Route | undefined) => ({
     levels: host === undefined ? [] : [route ?? [], host, table].flat(),
     isForwarded: route?.action.case === "route",
+    flags: route?.metadata?.filterMetadata[flagsNamespace],
   });
   const reselect = (): void => void Object.assign(run, onRoute(matching()));
   const run: ChainRun = { sent, request, events, isSecret, reselect, ...onRoute(initial) };

@@ -8,8 +8,14 @@ import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/e
 import type { Matcher } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
 import { type Event, holds, matchesPredicate, type Request, selectAction, unpack } from "../../../core/replay/index.ts";
 import { decisionKey } from "../../../filters/index.ts";
+import type { JsonObject } from "@bufbuild/protobuf";
 
-type Run = { readonly request: Request; readonly events: Event[]; readonly reselect?: () => void };
+type Run = {
+  readonly request: Request;
+  readonly events: Event[];
+  readonly reselect?: () => void;
+  readonly flags?: JsonObject | undefined;
+};
 
 /** The action that a matcher selects. A client whose address is not known is taken for one that no exception lists. */
 export const actionOf = (matcher: Matcher | undefined, { request, events }: Run): Any | undefined =>
@@ -42,7 +48,8 @@ export function runMarking(name: string, filter: Any, run: Run): void {
     for (const { key, value } of unpack(ConfigSchema, filter).onRequestHeaders) {
       const format = value.value?.format;
       const text = format?.case === "textFormatSource" ? String(format.value.specifier.value) : "";
-      const read = (_: string, source: string) => filterState.get(source) ?? "-";
+      const read = (_: string, source: string) =>
+        filterState.get(source) ?? (run.flags?.[source.replace(/^ROUTE:.*:/, "")] === "true" ? "true" : "-");
       filterState.set(key.value ?? "", text.replaceAll(/%\w+\((.*?)(?::PLAIN)?\)%/g, read));
     }
   if (!isDecision && unpack(ConfigSchema, filter).clearRouteCache) run.reselect?.();

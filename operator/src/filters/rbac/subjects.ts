@@ -1,0 +1,66 @@
+// Finds out by what an `rbac` filter decides, since that gives it its place among the other filters.
+import { fromBinary, isMessage } from "@bufbuild/protobuf";
+import { AnySchema, anyUnpack } from "@bufbuild/protobuf/wkt";
+import { PermissionSchema, PrincipalSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import { HeaderMatcherSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
+import { normalName, type Traits } from "../kit/index.ts";
+import { resultsReadBy } from "./places.ts";
+
+/** A part of a request that a policy looks at. `presence` and `value` are those of a header. */
+type Subject =
+  { readonly kind: "address" | "other" } | { readonly kind: "presence" | "value"; readonly header: string };
+
+const addresses = new Set(["remoteIp", "sourceIp", "directRemoteIp"]);
+
+/** The kinds of principals and permissions that say nothing of who the client is, or that have parts of their own. */
+const neutral =
+  /^(any|(and|or)(Ids|Rules)|not(Id|Rule)|header|urlPath|uriTemplate|destination\w+|requestedServerName)$/;
+
+function subjectsOf(message: unknown): readonly Subject[] {
+  if (typeof message !== "object" || message === null) return [];
+  if (isMessage(message, HeaderMatcherSchema)) {
+    const asksForPresence = (message.headerMatchSpecifier.case ?? "presentMatch") === "presentMatch";
+    return [{ kind: asksForPresence ? "presence" : "value", header: normalName(message.name) }];
+  }
+  if (isMessage(message, AnySchema)) {
+    const input = anyUnpack(message, HttpRequestHeaderMatchInputSchema);
+    if (input) return [{ kind: "value", header: normalName(input.headerName) }];
+    if (message.typeUrl.endsWith("SourceIPInput")) return [{ kind: "address" }];
+    return message.typeUrl.includes(".ssl.") ? [{ kind: "other" }] : [];
+  }
+  const { case: part = "any" } = isMessage(message, PrincipalSchema)
+    ? message.identifier
+    : isMessage(message, PermissionSchema)
+      ? message.rule
+      : {};
+  if (!neutral.test(part)) return [{ kind: addresses.has(part) ? "address" : "other" }];
+  return Object.values(message).flatMap(subjectsOf);
+}
+
+/** Caches the traits of each configuration, because translation asks for them often. */
+const known = new WeakMap<Uint8Array, Traits>();
+
+export function subjectTraitsOf(bytes: Uint8Array): Traits {
+  const traits = known.get(bytes) ?? decodedTraits(bytes);
+  known.set(bytes, traits);
+  return traits;
+}
+
+function decodedTraits(bytes: Uint8Array): Traits {
+  const { rules, matcher, shadowRules, shadowMatcher } = fromBinary(RBACPerRouteSchema, bytes).rbac ?? {};
+  const places = Object.values(resultsReadBy(bytes));
+  const ofClient = (parts: unknown) =>
+    subjectsOf(parts).flatMap((each): Subject | [] => {
+      if (!("header" in each)) return each;
+      return places.includes(each.header) ? { kind: "address" } : each.header.startsWith(":") ? [] : each;
+    });
+  const all = ofClient([rules, matcher, shadowRules, shadowMatcher]);
+  const hasCondition = Object.values(rules?.policies ?? {}).some((each) => each.condition ?? each.checkedCondition);
+  const compared = ofClient([rules, matcher]).flatMap((each) => (each.kind === "value" ? each.header : []));
+  return {
+    ...(all.length > 0 && all.every(({ kind }) => kind === "address") && !hasCondition && { isByAddress: true }),
+    ...(compared.length > 0 && { comparedHeaders: [...new Set(compared)] }),
+  };
+}

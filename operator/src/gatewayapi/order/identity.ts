@@ -1,0 +1,49 @@
+// Nothing that a client sends may stand for a header that a login sets: docs/reference/filter-laws.md
+import type { RequestFilter } from "../../core/ir/index.ts";
+import { identityHeadersOf, normalName, traitsOf } from "../../filters/index.ts";
+
+type Filters = readonly RequestFilter[];
+
+/** A login may replace these headers, but a guard before it means the client's own. */
+const credentials = new Set(["authorization", "cookie"]);
+
+const namesOf = (login: RequestFilter): readonly string[] => identityHeadersOf(login).map(normalName);
+
+/**
+ * A header by which `guard` decides, and which `login` sets although none of the `earlier` filters has. If the guard
+ * runs before that login, it gets the client's own copy.
+ */
+export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earlier: Filters): string | undefined {
+  const { comparedHeaders } = traitsOf(guard);
+  return (
+    comparedHeaders &&
+    namesOf(login).find(
+      (name) =>
+        comparedHeaders.includes(name) &&
+        !credentials.has(name) &&
+        !earlier.some((each) => namesOf(each).includes(name)),
+    )
+  );
+}
+
+/** Moves each guard that `moves` behind the filters of its list that set a header by which it decides. */
+export function afterTheirHeaders(
+  filters: Filters,
+  before: Filters,
+  moves: (filter: RequestFilter) => boolean,
+): Filters {
+  return filters.filter(moves).reduce((list, guard) => {
+    const at = list.indexOf(guard);
+    const end = list.findLastIndex(
+      (login, index) => index > at && forgeableHeader(guard, login, [...before, ...list.slice(0, index)]),
+    );
+    return end === -1 ? list : list.toSpliced(at, 1).toSpliced(end, 0, guard);
+  }, filters);
+}
+
+/** Whether a second run of the guard has no other effect than its verdict. A limit would count twice. */
+export const isRepeatable = (guard: RequestFilter): boolean => traitsOf(guard).limit === undefined;
+
+/** The guards among `earlier` that have decided by the client's own copy of a header which `login`, the next filter, sets. */
+export const misledBefore = (login: RequestFilter, earlier: Filters): Filters =>
+  earlier.filter((guard) => isRepeatable(guard) && forgeableHeader(guard, login, earlier));

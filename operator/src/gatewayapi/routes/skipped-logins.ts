@@ -1,0 +1,40 @@
+// A login owns the headers that it sets. For a request that skips it, a later login may name its own user there:
+// docs/reference/filter-laws.md
+import { backendsOf, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { namespaceOf } from "../../core/lib/index.ts";
+import { markOf, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
+import { backendOfCluster } from "../backends/index.ts";
+import { writesOf } from "./additions.ts";
+
+type Filters = readonly RequestFilter[];
+type Rule = Pick<Route, "action"> & { readonly namespace: string };
+
+const isLogin = (filter: RequestFilter): boolean => vouchesForHeaders(traitsOf(filter));
+
+/** Whether a namespace may speak for what a filter guards on a rule: it has the filter, or all the rule's backends. */
+export const ownsGuarded = (namespace: string, filter: RequestFilter, rule: Pick<Route, "action">): boolean =>
+  namespace === filter.origin?.namespace ||
+  backendsOf(rule).every(({ cluster }) => namespaceOf(backendOfCluster(cluster)?.key ?? "/") === namespace);
+
+/** Whether a rule's filter `later` may set the headers of `owner`, for the requests that skip `owner`. */
+export const takesOver = (owner: RequestFilter, later: RequestFilter, rule: Rule): boolean =>
+  owner.except !== undefined && isLogin(owner) && isLogin(later) && ownsGuarded(rule.namespace, owner, rule);
+
+/**
+ * Of the headers `names`, those that must be kept while the `later` filters run. `yields` has the marks of the `owners`
+ * that a request must have skipped, before a later login may set a header.
+ */
+export function keptAmong(names: readonly string[], owners: Filters, later: Filters, { action, origin }: Route) {
+  const rule = { action, namespace: origin.namespace };
+  const yielded = names.flatMap((name) => {
+    const writers = (filters: Filters) => filters.filter((filter) => writesOf(filter).includes(name));
+    const own = owners.some(({ except }) => except) ? writers(owners) : [];
+    const isTaken = own.length > 0 && writers(later).some((login) => own.every((each) => takesOver(each, login, rule)));
+    return isTaken ? [[name, own.filter((each) => !isAlwaysSkipped(each)).map(markOf)] as const] : [];
+  });
+  const { always = [], marked = [] } = Object.groupBy(yielded, ([, marks]) => (marks.length > 0 ? "marked" : "always"));
+  return {
+    names: names.filter((name) => !always.some(([other]) => other === name)).toSorted(),
+    ...(marked.length > 0 && { yields: Object.fromEntries(marked) }),
+  };
+}

@@ -1,0 +1,45 @@
+// The condition by which an object names the HTTPFilters that target it: https://gateway-api.sigs.k8s.io/geps/gep-713/
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import { isTrue } from "../conditions.ts";
+import { type FilterTargets, parentTargetsOf } from "../filters/index.ts";
+import type { ParentKey } from "../listener-parents.ts";
+import { listed } from "../messages.ts";
+import type { DesiredCondition, RulesView } from "../views.ts";
+
+const affected = "gatewright.dev/HTTPFilterAffected";
+
+const conditionOf = (type: string, sentences: readonly string[]): readonly DesiredCondition[] =>
+  sentences.length === 0 ? [] : [isTrue(type, "Targeted", listed([...new Set(sentences)], "; "))];
+
+/** A route also has the condition without its domain, as it was released. */
+export function affectedConditions({ targetedBy = [] }: Pick<RulesView, "targetedBy">): readonly DesiredCondition[] {
+  // Guards come first, since only the first few are named.
+  const sentences = targetedBy
+    .toSorted((left, right) => Number(right.isGuard) - Number(left.isGuard))
+    .map(
+      ({ filter, rule, isGuard }) =>
+        `HTTPFilter ${filter} ${isGuard ? "guards" : "targets"} ${rule === undefined ? "all rules" : `the rule ${rule}`}`,
+    );
+  return ["HTTPFilterAffected", affected].flatMap((type) => conditionOf(type, sentences));
+}
+
+/** Returns a function that gives the condition of a Gateway or ListenerSet, or of one of its listeners. */
+export function createAffectedParents(
+  graph: Graph,
+  filters: Table<HTTPFilter>,
+  selecting: FilterTargets["selectingParent"] | undefined,
+): (parent: ParentKey, listener?: string) => readonly DesiredCondition[] {
+  const placeOf = (parent: string, listener = "") => `${parent}|${listener}`;
+  const naming = graph.index("filtersAffectingParent", filters, (filter) =>
+    parentTargetsOf(filter).map(({ parent, listener }) => placeOf(parent, listener)),
+  );
+  return (parent, listener) => {
+    const selected = listener === undefined ? (selecting?.get(parent) ?? []).map(({ filter }) => filter) : [];
+    const all = [...(naming.get(placeOf(parent, listener)) ?? []), ...selected].toSorted(compareText);
+    return conditionOf(
+      affected,
+      all.map((filter) => `HTTPFilter ${filter} targets it`),
+    );
+  };
+}

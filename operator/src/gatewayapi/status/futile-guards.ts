@@ -1,0 +1,68 @@
+// Guards add up, and run in an order that their authors may not expect. These warnings say where the result is surely not
+// what an author meant, and how to get that: docs/reference/filter-laws.md
+import { describeRoute, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { objectKey } from "../../core/lib/index.ts";
+import { type FilterWarning, headersOf, isRateLimit, rateOf, restrictsAccess, traitsOf } from "../../filters/index.ts";
+import { coversPaths } from "../routes/index.ts";
+
+type Filters = readonly RequestFilter[];
+
+const titleOf = ({ origin }: RequestFilter): string => `HTTPFilter ${origin?.namespace}/${origin?.name}`;
+const nameOf = ({ origin }: Route): string => describeRoute(origin.kind, objectKey(origin.namespace, origin.name));
+
+/** Whether an exception may be meant for all of the rule's requests. */
+const isLeft = ({ except = [] }: RequestFilter, { match }: Route): boolean =>
+  except.some(({ path, methods, clients }) => !methods && !clients && (!path || coversPaths(path, match.path)));
+
+const wayOut = (other: RequestFilter, { origin }: Route): string =>
+  `to replace ${titleOf(other)} there, add {routes: [{name: ${origin.name}, namespace: ${origin.namespace}}]} to its except`;
+
+/** Warns a guard that was probably meant to replace one of the `earlier` ones. */
+export function* besideEarlierGuards(filter: RequestFilter, earlier: Filters, route: Route): Generator<FilterWarning> {
+  const { authenticates, limit } = traitsOf(filter);
+  if ((authenticates ?? limit) === undefined || isLeft(filter, route)) return;
+  const others = earlier.filter((each) => each.origin && titleOf(each) !== titleOf(filter) && !isLeft(each, route));
+  for (const other of others) {
+    const header = sharedHeaderOf(filter, other);
+    if (header !== undefined)
+      yield [
+        "two-logins",
+        `it adds to ${titleOf(other)} for ${nameOf(route)}, and both read the one header ${header}, so only credentials that both accept can pass; ${wayOut(other, route)}`,
+      ];
+    if (isLooser(filter, other))
+      yield [
+        "looser-limit",
+        `it has no effect for ${nameOf(route)}: limits add up, and ${titleOf(other)} allows fewer requests; ${wayOut(other, route)}`,
+      ];
+  }
+}
+
+/** The header in which one login wants a password, and the other its own credentials. */
+function sharedHeaderOf(one: RequestFilter, other: RequestFilter): string | undefined {
+  const [own = [], others = []] = [one, other].map((login) => headersOf(login)?.schemes);
+  const all = [...own, ...others];
+  const header = all.find(({ scheme }) => scheme === "Basic")?.header;
+  return own.length > 0 && others.length > 0 && all.every((each) => each.header === header) ? header : undefined;
+}
+
+/** Whether a limit can refuse no request that the `other` one has let through. */
+function isLooser(limit: RequestFilter, other: RequestFilter): boolean {
+  const [own, outer] = [limit, other].map(rateOf);
+  if (own === undefined || outer === undefined || traitsOf(limit).limit !== traitsOf(other).limit) return false;
+  return [own.keys, ""].includes(outer.keys) && own.perSecond > outer.perSecond && own.burst >= outer.burst;
+}
+
+/** Warns a filter that decides by the client's address, if the fixed order puts it behind a login that has the same target. */
+export function* behindLogins(filter: RequestFilter, ofItsList: Filters, route: Route): Generator<FilterWarning> {
+  const traits = traitsOf(filter);
+  if (!traits.isByAddress || !(isRateLimit(traits) || restrictsAccess(traits)) || isAlwaysSkipped(filter)) return;
+  const login = ofItsList.find((each) => traitsOf(each).authenticates && !isAlwaysSkipped(each));
+  if (login === undefined) return;
+  const effect = traits.limit
+    ? "it does not count failed logins"
+    : "the clients that it refuses can still try passwords";
+  yield [
+    "behind-login",
+    `it runs after ${titleOf(login)} for ${nameOf(route)}, so ${effect}; with extensionFilters.ordering: AsWritten in the MeshConfig of the class, it runs first`,
+  ];
+}

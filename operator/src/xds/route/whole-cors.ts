@@ -1,0 +1,31 @@
+// Envoy fills each field that a CORS policy leaves empty from the policies above it: a weighted backend's from its route's,
+// and a route's from its host's. A policy must apply whole, so no policy may stand above another.
+import type { Any } from "@bufbuild/protobuf/wkt";
+import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { corsFilter, skippableCors, switchedOn } from "../filters/index.ts";
+
+type Level = { typedPerFilterConfig: Record<string, Any> };
+
+/** Moves each policy that has another below it down to the levels that have none of their own. Changes `host`. */
+export function keepCorsWhole(host: VirtualHost): void {
+  for (const name of [corsFilter, skippableCors]) {
+    const policyOf = ({ typedPerFilterConfig: { [name]: config } }: Level) =>
+      config?.typeUrl === switchedOn.typeUrl ? undefined : config;
+    const moveDown = (level: Level, below: readonly Level[]) => {
+      const policy = policyOf(level);
+      if (policy === undefined) return;
+      // The level still enables the filter, for the requests that get to it from another route.
+      level.typedPerFilterConfig = { ...level.typedPerFilterConfig, [name]: switchedOn };
+      for (const each of below)
+        if (!policyOf(each)) each.typedPerFilterConfig = { ...each.typedPerFilterConfig, [name]: policy };
+    };
+    if (policyOf(host) && host.routes.some((route) => [route, ...sharesOf(route)].some(policyOf)))
+      moveDown(host, host.routes);
+    for (const route of host.routes) if (sharesOf(route).some(policyOf)) moveDown(route, sharesOf(route));
+  }
+}
+
+function sharesOf({ action }: VirtualHost["routes"][number]): readonly Level[] {
+  const to = action.case === "route" ? action.value.clusterSpecifier : undefined;
+  return to?.case === "weightedClusters" ? to.value.clusters : [];
+}
