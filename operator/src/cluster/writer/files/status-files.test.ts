@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import fs, { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { mock } from "node:test";
 import { parse } from "yaml";
 import type { DesiredStatus } from "../../../gatewayapi/index.ts";
 import { type Logger, silentLogger } from "../../../core/lib/index.ts";
@@ -52,6 +54,21 @@ describe("createStatusFiles()", () => {
   });
 
   afterEach(() => rm(base, { recursive: true, force: true }));
+
+  it("writes a status that arrives while it looks at the folder", async () => {
+    const files = open();
+    const realStat = fs.stat;
+    const looking = mock.method(fs, "stat", (folder: string) => {
+      looking.mock.restore();
+      syncBuiltinESMExports();
+      files.write([wanted("team-a/web", "True", 2)]);
+      return realStat(folder, { bigint: true });
+    });
+    syncBuiltinESMExports();
+    files.write([wanted("team-a/web", "False", 1)]);
+    await files.close();
+    assert.equal((await read("team-a/web")).metadata.generation, 2);
+  });
 
   it("writes one file per object, in the format of the API server", async () => {
     const files = open();

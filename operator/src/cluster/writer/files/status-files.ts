@@ -72,6 +72,8 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
       const batch = pending;
       pending = new Map();
       const failed = await writeAll(batch);
+      // Nothing is awaited after the loop, because a status that arrived meanwhile would not wake us.
+      home = await identityOf(directory);
       if (failed.size === 0) continue;
       // Newer statuses replace the failed ones.
       pending = new Map([...failed, ...pending]);
@@ -81,7 +83,6 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
     }
     if (told !== "") logger.info({ directory }, "statuses can be written again");
     told = "";
-    home = await identityOf(directory);
     nextCheck?.();
     if (home !== undefined && !isClosed) nextCheck = clock.after(options.checkMs ?? 2_000, wake);
   }
