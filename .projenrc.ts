@@ -395,6 +395,7 @@ new JsonFile(project, "package.json", {
       "test:hydra": "mocha test/providers/hydra.ts",
       "test:keycloak": "mocha test/providers/keycloak.ts",
       "test:node": "npm run --silent generate && node --conditions=source test/node/main.ts",
+      simulate: "node test/support/generated.ts && node --conditions=source test/simulation/main.ts",
       "test:unit": "mocha 'operator/src/**/*.test.ts' 'codegen/src/**/*.test.ts' 'crd-types/src/**/*.test.ts'",
       golden: "npm run --silent generate && UPDATE_GOLDEN=1 mocha 'test/golden/*.test.ts'",
       charts: "npm run --silent generate && node --conditions=source charts/src/main.ts",

@@ -42,6 +42,7 @@ export const lintSettings = {
         "test/conformance/**",
         "test/node/**",
         "test/runner/main.ts",
+        "test/simulation/main.ts",
         "image/src/main.ts",
         "codegen/src/cli.ts",
         "codegen/src/main.ts",

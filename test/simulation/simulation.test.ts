@@ -1,0 +1,16 @@
+// The simulation replaces the timers of its process, so it runs in one of its own: docs/contributing/simulation.md.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import path from "node:path";
+
+const simulate = () =>
+  new Promise<string>((resolve, reject) => {
+    const command = ["--conditions=source", path.join(import.meta.dirname, "main.ts")];
+    execFile(process.execPath, command, (error, out, err) => (error ? reject(new Error(out + err)) : resolve(out)));
+  });
+
+describe("two replicas of the operator, with random edits and faults in simulated time", () => {
+  it("open no guarded route, catch up within a minute, and report an Envoy that cannot", async () => {
+    assert.match(await simulate(), /^200 runs, 0 failed; in [1-9]\d*, an Envoy was behind/);
+  }).timeout(30 * 60_000);
+});

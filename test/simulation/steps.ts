@@ -1,0 +1,106 @@
+// Carries out the steps of a plan.
+import type { Cluster } from "./cluster.ts";
+import { certificates, endpoints, type Entry, guard, noise, route, service } from "./objects.ts";
+import type { Edit, Fault } from "./plan.ts";
+import { keyOf, type Storage } from "./storage.ts";
+import { after, type Host, now } from "./time.ts";
+
+/** The app whose route is stored without a guard. All others have theirs at every revision. */
+export const openApp = "open";
+
+/** Does what a careful person does: a guard is stored before its route, and deleted after it. */
+export function edit(storage: Storage, step: Edit): void {
+  const put = (...entries: readonly Entry[]) => entries.forEach(([plural, object]) => storage.put(plural, object));
+  const remove = ([plural, { metadata }]: Entry) => storage.delete(plural, keyOf(metadata));
+  const has = ([plural, { metadata }]: Entry) => storage.all(plural).has(keyOf(metadata));
+  const guardsOf = (app: string) =>
+    [...storage.all("httpfilters").keys()].filter((key) => key.startsWith(`shop/${app}-`));
+  const removeAll = (keys: readonly string[]) => keys.forEach((key) => storage.delete("httpfilters", key));
+  switch (step.kind) {
+    case "create or delete a guarded app": {
+      const { app, by } = step;
+      if (!has(route(app)))
+        return put(guard(`${app}-guard`, app, by), service(app, { app }), endpoints(app, 1), route(app, { app }));
+      remove(route(app));
+      removeAll(guardsOf(app));
+      return put(service(app));
+    }
+    case "replace a guard": {
+      const before = guardsOf(step.app);
+      if (!has(route(step.app))) return;
+      put(guard(`${step.app}-${storage.revision}`, step.app, step.by));
+      return removeAll(before);
+    }
+    case "create or delete an open app": {
+      const labels = { app: openApp };
+      if (has(route(openApp))) return remove(route(openApp));
+      return put(service(openApp, labels), endpoints(openApp, 1), route(openApp, labels));
+    }
+    case "add or remove the open app's guard": {
+      const late = guard(`${openApp}-guard`, openApp, step.by);
+      return has(late) ? remove(late) : put(late);
+    }
+    case "move a pod":
+      return put(endpoints(step.app, step.pod));
+    case "store certificates that expire":
+      return put(...certificates(10 * Math.ceil(now() / 10_000) + step.inSeconds));
+  }
+}
+
+/** The hosts that a fault has hit, and how long it lasts. */
+export type Trouble = { readonly hosts: readonly Host[]; readonly seconds: number };
+
+/** `firstRevision` is the oldest snapshot of etcd. */
+export function inject(cluster: Cluster, step: Fault, firstRevision: number): Trouble {
+  const { api, network, storage, replicas, envoys } = cluster;
+  const seconds = "seconds" in step ? step.seconds : 0;
+  const durationMs = 1_000 * seconds;
+  const replica = replicas["replica" in step ? step.replica : 0] as Host;
+  const envoy = envoys["envoy" in step ? step.envoy : 0]?.host as Host;
+  const watches = [...api.watches].filter(
+    ({ client, plural }) => client === replica && "plural" in step && [plural, "*"].includes(step.plural),
+  );
+  const hit = (...hosts: readonly Host[]) => ({ hosts, seconds });
+  switch (step.kind) {
+    case "delay watches":
+      for (const { down } of watches) down.stall(durationMs);
+      return hit(replica);
+    case "silence watches":
+      for (const { down } of watches) down.stall(Infinity);
+      return hit(replica);
+    case "break watches":
+      for (const watch of watches) api.breakWatch(watch, durationMs);
+      return hit(replica);
+    case "restart the API server":
+      api.stop(durationMs);
+      return hit(api.host);
+    case "restore etcd": {
+      api.stop(durationMs);
+      const saved = storage.log.findLast(({ atMs }) => atMs < now() - 1_000 * step.backSeconds);
+      storage.restore(Math.max(firstRevision, saved?.revision ?? 0));
+      // With these, the revision overtakes the one that the replicas know.
+      for (let count = 0; count < step.writes; count++) storage.put(...noise(storage.revision));
+      return hit(api.host);
+    }
+    case "cut a replica off":
+      network.cut(replica, step.from === "everything" ? "*" : api.host, durationMs);
+      return hit(replica);
+    case "cut an Envoy off":
+      network.cut(envoy, "*", durationMs);
+      return hit(envoy);
+    case "pause a replica":
+      replica.pausedUntilMs = Math.max(replica.pausedUntilMs ?? 0, now() + durationMs);
+      return hit(replica);
+    case "kill the leader": {
+      const leader = cluster.leader();
+      if (leader === undefined || leader.isDead) return hit();
+      leader.isDead = true;
+      after(durationMs, () => (replicas[replicas.indexOf(leader)] = cluster.startReplica()));
+      return hit(leader);
+    }
+    case "replace an Envoy":
+      envoy.isDead = true;
+      envoys[step.envoy] = cluster.startEnvoy();
+      return hit(envoy);
+  }
+}

@@ -1,0 +1,27 @@
+// Must be loaded before the operator. The simulation runs the whole operator, and replaces only its clocks and sockets.
+import { registerHooks } from "node:module";
+import { simulateTime } from "./time.ts";
+
+/** For each module of the operator that opens sockets, the functions that `ports.ts` has in their place. */
+const replaced = {
+  "cluster/kubernetes/connect.ts": "connectToCluster",
+  "commands/operator/peer-view.ts": "askPeer",
+  "core/telemetry/endpoints.ts": "serveHealth, serveMetrics",
+  "serve/ads/grpc/server.ts": "createGrpcServer",
+};
+
+const ports = import.meta.resolve("./ports.ts");
+const sources = new Map(
+  Object.entries(replaced).map(([file, names]) => {
+    const url = import.meta.resolve(`../../operator/src/${file}`);
+    return [url, `export * from "${url}?real"; export { ${names} } from "${ports}";`];
+  }),
+);
+
+registerHooks({
+  load: (url, context, next) => {
+    const source = sources.get(url);
+    return source === undefined ? next(url, context) : { format: "module", source, shortCircuit: true };
+  },
+});
+simulateTime();
