@@ -10,6 +10,7 @@ export function doctorCommand(io: Io, finish: Finish): Command {
     .option("--context <name>", "the kubeconfig's context (default: its current one)")
     .option("-n, --namespace <name>", "the operator's namespace", rootNamespace)
     .option("--mesh", "also check for the mesh if it is not installed", false)
+    .option("--production", "also check replicas, requireGuards, alerts and pruning", false)
     .option("--skip-providers", "send no requests to the identity providers of logins", false)
     .option("--strict", "warnings fail too", false)
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"))

@@ -11,6 +11,7 @@ export type DoctorCommandOptions = {
   readonly namespace: string;
   readonly mesh: boolean;
   readonly skipProviders?: boolean;
+  readonly production?: boolean;
   readonly strict: boolean;
   readonly output: "text" | "json";
 };
@@ -35,7 +36,7 @@ export async function runDoctor(options: DoctorCommandOptions, io: Io): Promise<
 }
 
 async function diagnose(
-  { namespace, mesh, skipProviders = false, ...where }: DoctorCommandOptions,
+  { namespace, mesh, skipProviders = false, production = false, ...where }: DoctorCommandOptions,
   io: Io,
 ): Promise<Diagnosis> {
   if (!/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(namespace))
@@ -48,6 +49,7 @@ async function diagnose(
       namespace,
       mesh,
       skipsProviders: skipProviders,
+      isProduction: production,
       controllerName,
       kubernetesVersion: reached.version,
       nowMs: Date.now(),

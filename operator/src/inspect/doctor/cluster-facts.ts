@@ -17,6 +17,8 @@ export type DoctorOptions = {
   readonly nowMs: number;
   /** Set if no request may go to the identity providers of logins. */
   readonly skipsProviders?: boolean;
+  /** Set if the cluster should follow the checklist for production. */
+  readonly isProduction?: boolean;
 };
 
 export type Installation = {

@@ -16,6 +16,7 @@ import { checkNotes } from "./notes.ts";
 import { checkOperatorRights } from "./operator-rights.ts";
 import { checkOperator } from "./operator.ts";
 import { checkOwnCrds } from "./own-crds.ts";
+import { checkProduction } from "./production.ts";
 import { checkRouteTables } from "./route-tables.ts";
 import { checkSignatures } from "./signatures.ts";
 import { checkWebhook } from "./webhook.ts";
@@ -42,4 +43,5 @@ export const checks: Readonly<Record<string, Check>> = {
   "mesh-nodes": checkMeshNodes,
   "node-identity": checkNodeIdentity,
   mtls: checkMtls,
+  production: checkProduction,
 };

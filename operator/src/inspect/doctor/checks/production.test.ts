@@ -1,0 +1,83 @@
+import assert from "node:assert/strict";
+import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
+import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
+import { clusterFacts } from "../cluster-facts.ts";
+import { createReader } from "../reader.ts";
+import { checkProduction } from "./production.ts";
+
+const controllerName = "gatewright.dev/gateway-controller";
+const list = (...items: readonly object[]) => ({ items });
+const envoysOf = (name: string, replicas: number) => ({
+  metadata: { ownerReferences: [{ kind: "Gateway", name }] },
+  spec: { replicas },
+});
+const gateways = (metadata: object, spec = {}) => ({
+  "v1/gateways": list({
+    metadata: { namespace: "shop", name: "web", ...metadata },
+    spec: { gatewayClassName: "ours", ...spec },
+  }),
+});
+
+/** A cluster that follows the checklist, by the ends of its paths. */
+const ready = {
+  "system/deployments/gatewright": { spec: { replicas: 2, template: {} } },
+  "system/prometheusrules": list({ spec: { groups: [{ rules: [{ alert: "GatewrightEnvoyBehind" }] }] } }),
+  "system/meshconfigs/default": { spec: { requireGuards: true } },
+  gatewayclasses: list({ metadata: { name: "ours" }, spec: { controllerName, parametersRef: { name: "default" } } }),
+  "shop/deployments": list(envoysOf("other", 1), envoysOf("web", 2)),
+  ...gateways({}),
+};
+
+async function diagnose(changes: Readonly<Record<string, object | undefined>>, isProduction = true) {
+  const api: ApiServer = {
+    ...createFakeApiServer(),
+    request: async ({ path }) => {
+      const [, body] = Object.entries({ ...ready, ...changes }).find(([end]) => path.endsWith(`/${end}`)) ?? [];
+      return { status: body === undefined ? 404 : 200, body };
+    },
+  };
+  const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName, nowMs: 0 };
+  const results = await checkProduction(clusterFacts(createReader(api), { ...options, isProduction }));
+  return results.map(({ verdict, message }) => `${verdict} ${message}`).join("\n");
+}
+
+describe("the doctor's checklist for production", () => {
+  const argo = { "argocd.argoproj.io/tracking-id": "shop" };
+  const flux = { "kustomize.toolkit.fluxcd.io/name": "shop" };
+  const unguarded = { "system/meshconfigs/default": { spec: {} } };
+
+  for (const [title, changes, expected] of [
+    ["passes a cluster that follows it", {}, /^ok .*$/],
+    ["warns without an installation", { "system/deployments/gatewright": undefined }, /^warning there is no .*$/],
+    ["names a single operator", { "system/deployments/gatewright": { spec: { template: {} } } }, /^warning the op.*$/],
+    ["names a single Envoy", { "shop/deployments": list(envoysOf("web", 1)) }, /^warning .*web has fewer than two.*$/],
+    ["misses the alerts among others", { "system/prometheusrules": list({ spec: {} }) }, /^warning .*alerts$/],
+    ["names a Gateway that requires no guards", unguarded, /^warning Gateway shop\/web does not require guards.*$/],
+    [
+      "accepts requireGuards of the Gateway's own MeshConfig",
+      {
+        ...unguarded,
+        ...gateways({}, { infrastructure: { parametersRef: { name: "own" } } }),
+        "shop/meshconfigs/own": { spec: { requireGuards: true } },
+      },
+      /^ok .*$/,
+    ],
+    ["names a Gateway that Argo CD may prune", gateways({ annotations: argo }), /^warning Argo CD may prune .*$/],
+    ["names a Gateway that Flux may prune", gateways({ labels: flux }), /^warning Flux may prune .*$/],
+    [
+      "accepts a Gateway that both tools must keep",
+      gateways({
+        labels: flux,
+        annotations: {
+          ...argo,
+          "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+          "kustomize.toolkit.fluxcd.io/prune": "disabled",
+        },
+      }),
+      /^ok .*$/,
+    ],
+  ] as const)
+    it(title, async () => assert.match(await diagnose(changes), expected));
+
+  it("says nothing unless the user asks", async () => assert.equal(await diagnose(unguarded, false), ""));
+});

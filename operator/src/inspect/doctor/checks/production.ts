@@ -1,0 +1,92 @@
+// The points of docs/guides/production.md that a cluster's objects show.
+import { kinds } from "@gatewright/crd-types";
+import type { Deployment } from "@gatewright/crd-types/apps/v1";
+import type { MeshConfig } from "@gatewright/crd-types/config/v1";
+import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
+import type { Check, ClusterFacts } from "../cluster-facts.ts";
+import { pathOf } from "../reader.ts";
+import { orOk, type Result, warning } from "../result.ts";
+
+const prometheusRule = { group: "monitoring.coreos.com", version: "v1", plural: "prometheusrules" };
+const ours = { query: { labelSelector: "app.kubernetes.io/managed-by=gatewright" } };
+
+/** A test cluster rightly lacks all of this, so the check runs only if the user asks for it. */
+export const checkProduction: Check = async (cluster) => {
+  if (cluster.isProduction !== true) return [];
+  const [installation, served] = [await cluster.installation(), await cluster.served()];
+  if (installation === undefined || served === undefined)
+    return [warning("there is no installation to check", "install Gatewright, or name its namespace with --namespace")];
+  const problems: Result[] = [];
+  if ((installation.deployment.spec?.replicas ?? 1) < 2)
+    problems.push(warning("the operator has fewer than two replicas", "install it with the value replicas: 2"));
+  if (!(await hasAlerts(cluster)))
+    problems.push(
+      warning(
+        `namespace ${cluster.namespace} has no PrometheusRule with Gatewright's alerts`,
+        "install with the value monitoring: true, unless you alert in another way",
+      ),
+    );
+  for (const gateway of served.gateways) {
+    const ofClass = served.classes.find(({ metadata }) => metadata.name === gateway.spec.gatewayClassName);
+    problems.push(...(await problemsOf(gateway, ofClass, cluster)));
+  }
+  return orOk(problems, "replicas, requireGuards, alerts and pruning are as the checklist asks");
+};
+
+async function hasAlerts({ reader, namespace }: ClusterFacts): Promise<boolean> {
+  type Rules = { spec?: { groups?: readonly { rules?: readonly { alert?: string }[] }[] } };
+  const groups = (await reader.list<Rules>(pathOf(prometheusRule, namespace))).flatMap(
+    ({ spec }) => spec?.groups ?? [],
+  );
+  return groups.some(({ rules = [] }) => rules.some(({ alert = "" }) => alert.startsWith("Gatewright")));
+}
+
+async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, cluster: ClusterFacts) {
+  const { reader } = cluster;
+  const { namespace = "", name } = gateway.metadata;
+  const title = `Gateway ${namespace}/${name}`;
+  const problems: Result[] = [];
+
+  // A DaemonSet has as many Envoys as it has nodes.
+  const envoys = (await reader.list<Deployment>(pathOf(kinds.Deployment, namespace), ours)).find(({ metadata }) =>
+    metadata.ownerReferences?.some((owner) => owner.kind === "Gateway" && owner.name === name),
+  );
+  if (envoys !== undefined && (envoys.spec?.replicas ?? 1) < 2)
+    problems.push(
+      warning(
+        `${title} has fewer than two Envoys, so the loss of one pod or node stops it`,
+        "set spec.proxy.replicas, or the minimum of spec.proxy.autoscaling, to 2 or more in its MeshConfig",
+      ),
+    );
+
+  const requiresGuards = async (place: string, reference?: { readonly name: string }) =>
+    reference !== undefined &&
+    (await reader.get<MeshConfig>(pathOf(kinds.MeshConfig, place, reference.name)))?.spec?.requireGuards === true;
+  if (
+    !(await requiresGuards(cluster.namespace, ofClass?.spec.parametersRef)) &&
+    !(await requiresGuards(namespace, gateway.spec.infrastructure?.parametersRef))
+  )
+    problems.push(
+      warning(
+        `${title} does not require guards, so a route that loses its guard is open`,
+        "label the public routes gatewright.dev/public=true, and then set spec.requireGuards: true in the MeshConfig",
+      ),
+    );
+
+  const pruner = prunerOf(gateway);
+  if (pruner !== undefined)
+    problems.push(
+      warning(`${pruner.tool} may prune ${title}, which then loses its address`, `annotate it with ${pruner.remedy}`),
+    );
+  return problems;
+}
+
+/** The GitOps tool that manages a Gateway, unless it is told to keep it. */
+function prunerOf({ metadata: { labels = {}, annotations = {} } }: Gateway) {
+  const [syncOptions, prune] = ["argocd.argoproj.io/sync-options", "kustomize.toolkit.fluxcd.io/prune"];
+  if ("argocd.argoproj.io/tracking-id" in annotations && !(annotations[syncOptions] ?? "").includes("Prune=false"))
+    return { tool: "Argo CD", remedy: `${syncOptions}: Prune=false,Delete=false` };
+  if ("kustomize.toolkit.fluxcd.io/name" in labels && (annotations[prune] ?? labels[prune]) !== "disabled")
+    return { tool: "Flux", remedy: `${prune}: disabled` };
+  return undefined;
+}
