@@ -1,5 +1,11 @@
 // Turns an input into the values of the API: constructs into references, Durations and Sizes into text or numbers. The
 // generated shapes say where those can be. A value without any is returned as it is, not copied.
+//
+// The shapes are generated from the Go types, so a new reference, duration or size needs no wrapper. References are
+// known by Kubernetes' conventions for names and by a short table, since upstream types can get no markers. Without
+// shapes, nothing would say which kinds a field takes. The types of crd-types stay narrow, because the operator and
+// released programs expect strings. The compiler knows only the kinds of our constructs; others are checked at run
+// time. What we know of a factory's reference is kept beside it, so a copy counts as written by hand.
 import { Duration, Size } from "cdk8s";
 import { Construct } from "constructs";
 import { duration } from "./duration.ts";

@@ -1,3 +1,11 @@
+// A start serves Envoys first. Translation begins once all kinds but routes and endpoints are listed; a Gateway or
+// guard that came later would make it translate each route again. This relies on its result not depending on the order
+// of arrival. Statuses wait until the replica is ready, and the election waits for them, so that no leader writes
+// incomplete ones. Only the leader loads cdk8s.
+//
+// A V8 snapshot needs one CommonJS file for each build of Node, and Node 24 cannot take one with `node:tls`. A thread
+// for parsing spends as much on copying. A larger young generation, or a compile cache of all functions, each trade
+// about 10 MiB for 5 %.
 import type { KubernetesSource } from "../../cluster/source/kubernetes/index.ts";
 import { systemClock } from "../../core/lib/index.ts";
 import type { Metrics } from "../../core/telemetry/index.ts";
