@@ -59,8 +59,9 @@ function filterOf(pasted: ReturnType<typeof parsePasted>, options: Options = {})
   const type = pasted.config["@type"];
   if (typeof type !== "string")
     throw new TypeError('FilterConfig.of: the YAML has no "@type"; add it, or pass the schema first');
+  const inner = type.endsWith(".TypedStruct") ? (pasted.config["type_url"] ?? pasted.config["typeUrl"]) : type;
   return toPlain("FilterConfig.of", inputs.HTTPFilterSpec, {
-    filter: name ?? pasted.name ?? nameOf(type.replace(typePrefix, "")),
+    filter: name ?? pasted.name ?? nameOf((typeof inner === "string" ? inner : type).replace(typePrefix, "")),
     typedConfig: { ...pasted.config, "@type": type },
     ...(valuesFrom && { valuesFrom }),
     ...(backendRef && { backendRef }),

@@ -16,6 +16,7 @@ export const customResponse = envoyFilter({
   nested: [
     "envoy.type.matcher.v3.HttpRequestHeaderMatchInput",
     "envoy.type.matcher.v3.HttpResponseHeaderMatchInput",
+    "envoy.type.matcher.v3.HttpResponseLocalReplyMatchInput",
     "envoy.type.matcher.v3.HttpResponseStatusCodeClassMatchInput",
     "envoy.type.matcher.v3.HttpResponseStatusCodeMatchInput",
     "envoy.extensions.http.custom_response.local_response_policy.v3.LocalResponsePolicy",

@@ -15,6 +15,7 @@ export * from "./prepared.ts";
 export * from "./provider-calls.ts";
 export * from "./spellings.ts";
 export * from "./typed-form.ts";
+export * from "./typed-struct.ts";
 export * from "./filter-state.ts";
 export * from "./filter.ts";
 export * from "./identity-headers.ts";

@@ -1,6 +1,6 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { restrictsAccess, type Traits, traitsOfName, typedForms } from "../../filters/index.ts";
+import { restrictsAccess, type Traits, traitsOfName, typedForms, unwrapped } from "../../filters/index.ts";
 import { filterNameOf } from "./form.ts";
 
 const knownFields = Object.keys(schemas.HTTPFilter.properties?.["spec"]?.properties ?? {});
@@ -18,7 +18,7 @@ const packageOfType = /envoy\.extensions\.filters\.http\.(\w+)\./i;
  * configuration counts too, because the name may be misspelled.
  */
 export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
-  const type: unknown = spec.typedConfig?.["@type"];
+  const type: unknown = unwrapped(spec.typedConfig)?.["@type"];
   const filter = filterNameOf(spec) ?? "";
   const configured = packageOfType.exec(typeof type === "string" ? type : "")?.[1] ?? "";
   return [

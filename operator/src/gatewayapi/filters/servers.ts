@@ -1,7 +1,7 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { type Cluster, hostOf, type Server } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { knownFilters, type ServerRef, typedForms } from "../../filters/index.ts";
+import { knownFilters, type ServerRef, typedForms, unwrapped } from "../../filters/index.ts";
 import { backendKeyOf, type BackendReader, formatBackendKey, resolverFor } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
 import type { GrantFrom, Grants } from "../refs/index.ts";
@@ -11,7 +11,7 @@ import type { RateLimitService } from "./rate-limit-service.ts";
 /** The servers that an HTTPFilter refers to, with the paths of their fields. */
 function serverRefsOf({ spec }: HTTPFilter): readonly ServerRef[] {
   const { filter = "", typedConfig = {}, backendRef: ref } = spec;
-  const transport = knownFilters.get(filter)?.server?.transportOf(typedConfig);
+  const transport = knownFilters.get(filter)?.server?.transportOf(unwrapped(typedConfig));
   if (ref && transport) return [{ field: "spec.backendRef", ref, transport }];
   return typedForms(spec).flatMap(({ field, servers }) =>
     servers.map((server) => ({ ...server, field: `spec.${field}${server.field && "."}${server.field}` })),

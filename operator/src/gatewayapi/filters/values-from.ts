@@ -1,5 +1,5 @@
 import type { ValueFrom } from "@gatewright/crd-types/config/v1";
-import type { ValueReader } from "../../filters/index.ts";
+import { leadsToBytes, type ValueReader } from "../../filters/index.ts";
 
 type Tree = { [key: string]: unknown };
 
@@ -12,7 +12,10 @@ export function withValues(
   const copy: Tree = structuredClone(config);
   for (const [index, source] of valuesFrom.entries()) {
     const at = `spec.valuesFrom[${index}]`;
-    const message = fill(copy, stepsOf(source.field), values.text(source, at));
+    const [steps, text] = [stepsOf(source.field), values.text(source, at)];
+    // JSON has bytes in base64. An entry that is in base64 already stays as it is.
+    const isRaw = /[^\w\s+/=-]/.test(text) && leadsToBytes(copy, steps);
+    const message = fill(copy, steps, isRaw ? values.text(source, at, "base64") : text);
     if (message !== undefined) return { field: `${at}.field`, message: `${source.field} ${message}` };
   }
   return { config: copy };

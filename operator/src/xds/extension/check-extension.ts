@@ -55,7 +55,10 @@ function readConfig({ name, perRoute }: KnownFilter, typedConfig: unknown): Retu
   const type = readType(typedConfig, []);
   if (type.kind === "invalid") return invalid(type.finding);
   if (type.desc.typeName !== perRoute.typeName) {
-    const message = `${type.desc.typeName} is not what ${name} takes for a route: that is ${typeUrl(perRoute)}`;
+    // People paste the message for a filter chain, which that for a route often has as a field.
+    const inner = perRoute.fields.find((field) => field.message?.typeName === type.desc.typeName);
+    const hint = inner === undefined ? "" : `; name that type, and put these fields below ${inner.jsonName}`;
+    const message = `${type.desc.typeName} is not what ${name} takes for a route: that is ${typeUrl(perRoute)}${hint}`;
     return invalid({ reason: "WrongType", place: fieldAt([], "@type"), message });
   }
   return readJson(perRoute, typedConfig);

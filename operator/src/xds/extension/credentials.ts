@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
 import { textOf } from "../../core/lib/index.ts";
 import { typeUrl } from "../../core/proto/index.ts";
-import { knownFilters } from "../../filters/index.ts";
+import { isTypedStruct, knownFilters, typeKeyOf } from "../../filters/index.ts";
 
 const redactions = new Map([...knownFilters.values()].map(({ perRoute, redact }) => [typeUrl(perRoute), redact]));
 
@@ -12,7 +12,10 @@ const isObject = (json: JsonValue | undefined): json is JsonObject =>
 export function withoutCredentials(json: JsonValue): JsonValue {
   if (Array.isArray(json)) return json.map(withoutCredentials);
   if (!isObject(json)) return json;
+  const { value } = json;
+  const hideWrapped = isTypedStruct(json) ? redactions.get(textOf(json[typeKeyOf(json)])) : undefined;
+  if (hideWrapped !== undefined && isObject(value)) return { ...json, value: hideWrapped(value) };
   const hide = redactions.get(textOf(json["@type"]));
   if (hide !== undefined) return hide(json);
-  return Object.fromEntries(Object.entries(json).map(([name, value]) => [name, withoutCredentials(value)]));
+  return Object.fromEntries(Object.entries(json).map(([name, each]) => [name, withoutCredentials(each)]));
 }

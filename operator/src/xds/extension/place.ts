@@ -1,4 +1,5 @@
 import type { DescField } from "@bufbuild/protobuf";
+import { isTypedStruct, typeKeyOf } from "../../filters/index.ts";
 import { formatPath, type Segment } from "../validate/index.ts";
 import { isPlainObject } from "./json.ts";
 
@@ -27,6 +28,12 @@ export function spellPlace(place: Place, root: string, json: unknown): string {
       spelled.push(segment);
       here = Array.isArray(here) ? here[segment.index] : undefined;
       continue;
+    }
+    if (isTypedStruct(here)) {
+      const isType = segment.kind === "field" && segment.name === "@type";
+      spelled.push({ kind: "field", name: isType ? typeKeyOf(here) : "value" });
+      if (isType) break;
+      here = here["value"];
     }
     const object = isPlainObject(here) ? here : {};
     if (segment.kind === "key") {

@@ -2,6 +2,7 @@ import { type DescField, type DescMessage, fromJson, type JsonValue, type Messag
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { protoRegistry, typeNameOf, typeUrl } from "../../core/proto/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
+import { isTypedStruct, typeKeyOf, unwrapped } from "../../filters/index.ts";
 import { isJson, isPlainObject, sortKeys } from "./json.ts";
 import { hasOwnForm, isLeaf, keyProblem, leafProblem } from "./leaf.ts";
 import { fieldAt, indexAt, keyAt, type Place, spellings } from "./place.ts";
@@ -17,15 +18,26 @@ export type Read =
 /** Parses proto-JSON strictly and reports all problems, not only the first. The caller must check the size first. */
 export function readJson(desc: DescMessage, json: unknown): Read {
   const findings: Finding[] = [];
-  readMessage(desc, json, [], findings, isPlainObject(json) && Object.hasOwn(json, "@type"));
+  readMessage(desc, unwrapped(json), [], findings, isPlainObject(json) && Object.hasOwn(json, "@type"));
   if (findings.length > 0 || !isJson(json)) return { kind: "invalid", findings };
   try {
-    return { kind: "message", message: fromJson(desc, sortKeys(withoutType(json)), { registry: protoRegistry() }) };
+    return {
+      kind: "message",
+      message: fromJson(desc, sortKeys(withoutType(withoutWrappers(json))), { registry: protoRegistry() }),
+    };
   } catch (error) {
     // An error that the walk above does not detect.
     const message = messageOf(error);
     return { kind: "invalid", findings: [{ reason: "InvalidValue", place: [], message }] };
   }
+}
+
+function withoutWrappers(json: JsonValue): JsonValue {
+  if (Array.isArray(json)) return json.map(withoutWrappers);
+  if (!isPlainObject(json)) return json;
+  const inner = Object.fromEntries(Object.entries(json).map(([key, value]) => [key, withoutWrappers(value)]));
+  const own = isTypedStruct(inner) ? unwrapped(inner) : undefined;
+  return own !== undefined && isJson(own) ? own : inner;
 }
 
 function withoutType(json: JsonValue): JsonValue {
@@ -94,10 +106,10 @@ function readAny(value: unknown, place: Place, findings: Finding[]): void {
   const type = readType(value, place);
   if (type.kind === "invalid") findings.push(type.finding);
   // A type with a special JSON form has it under `value`; the library reads that.
-  else if (!hasOwnForm(type.desc)) readMessage(type.desc, value, place, findings, true);
+  else if (!hasOwnForm(type.desc)) readMessage(type.desc, unwrapped(value), place, findings, true);
 }
 
-/** The message type that `@type` names. */
+/** The message type that `@type` names, or for a TypedStruct its `type_url`. */
 export function readType(
   json: { readonly [key: string]: unknown },
   place: Place,
@@ -105,7 +117,9 @@ export function readType(
   const at = fieldAt(place, "@type");
   const invalid = (reason: ExtensionProblemReason, message: string) =>
     ({ kind: "invalid", finding: { reason, place: at, message } }) as const;
-  const url = json["@type"];
+  const stray = isTypedStruct(json) ? wrapperProblem(json) : undefined;
+  if (stray !== undefined) return { kind: "invalid", finding: { reason: "InvalidValue", place, message: stray } };
+  const url = unwrapped(json)["@type"];
   if (url === undefined)
     return invalid("MissingField", `is missing: it names the type, as ${typeUrl({ typeName: "…" })}`);
   if (typeof url !== "string") return invalid("InvalidValue", "must be a string");
@@ -113,6 +127,15 @@ export function readType(
   if (desc === undefined) return invalid("UnknownType", `${url} is no type of Envoy's API`);
   if (url !== typeUrl(desc)) return invalid("UnknownType", `must be written as ${typeUrl(desc)}`);
   return { kind: "type", desc };
+}
+
+function wrapperProblem(struct: { readonly [key: string]: unknown }): string | undefined {
+  const stray = Object.keys(struct).find((key) => !["@type", typeKeyOf(struct), "value"].includes(key));
+  if (stray !== undefined) return `is a TypedStruct, which has only type_url and value; put ${stray} below value`;
+  const value = struct["value"] ?? {};
+  return isPlainObject(value) && !("@type" in value)
+    ? undefined
+    : "is a TypedStruct, whose value must be an object without @type";
 }
 
 function unknownField(desc: DescMessage, key: string): string {

@@ -1,0 +1,48 @@
+// Istio's users wrap a filter's configuration in a TypedStruct, which names its type in `type_url` and has its fields
+// below `value`. Envoy takes it for the message itself, and so do we, before any check.
+// https://github.com/cncf/xds/blob/main/xds/type/v3/typed_struct.proto
+import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
+import { protoRegistry, typeNameOf } from "../../core/proto/index.ts";
+
+type Fields = { readonly [key: string]: unknown };
+
+const isFields = (value: unknown): value is Fields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+const wrappers: readonly unknown[] = ["udpa.type.v1", "xds.type.v3"].map(
+  (api) => `type.googleapis.com/${api}.TypedStruct`,
+);
+
+export const isTypedStruct = (json: unknown): json is Fields => isFields(json) && wrappers.includes(json["@type"]);
+
+/** The key under which a TypedStruct names its type. */
+export const typeKeyOf = (struct: Fields): string =>
+  "typeUrl" in struct && !("type_url" in struct) ? "typeUrl" : "type_url";
+
+/** The message in a TypedStruct, with its `@type`. Any other value stays as it is. */
+export function unwrapped<T>(json: T): T | Fields {
+  if (!isTypedStruct(json)) return json;
+  const { value } = json;
+  return { ...(isFields(value) && value), "@type": json[typeKeyOf(json)] };
+}
+
+/** Whether these steps through a configuration lead to a field of bytes. The field itself need not be set. */
+export function leadsToBytes(config: unknown, steps: readonly (string | number)[]): boolean {
+  let desc: DescMessage | undefined;
+  let [here, isBytes, isEntry] = [config, false, false];
+  for (const step of steps) {
+    const type = isFields(here) ? unwrapped(here)["@type"] : undefined;
+    if (typeof type === "string") desc = protoRegistry().getMessage(typeNameOf(type));
+    if (isEntry || isTypedStruct(here)) isEntry = false;
+    else {
+      const field = desc?.fields.find(({ name, jsonName }) => name === step || jsonName === step);
+      if (field === undefined) return false;
+      desc = field.message;
+      isBytes = field.scalar === ScalarType.BYTES || desc?.typeName === "google.protobuf.BytesValue";
+      // The next step is then an index or a key.
+      isEntry = field.fieldKind === "list" || field.fieldKind === "map";
+    }
+    here = typeof here === "object" && here !== null ? Reflect.get(here, step) : undefined;
+  }
+  return isBytes;
+}
