@@ -39,6 +39,7 @@ export const longFiles: readonly string[] = [
   "test/e2e/mesh-backends.test.ts",
   "test/e2e/cases-gateways.test.ts",
   "test/e2e/signature-tenants.test.ts",
+  "test/e2e/certificate-verdicts.property.test.ts",
   "test/e2e/rejected-objects.property.test.ts",
   "codegen/src/api/upstream-crds.test.ts",
   "test/e2e/cases-scale.test.ts",

@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject, type X509Certificate } from "node:crypto";
 import type { Secret } from "@gatewright/crd-types/core/v1";
 import { ed25519Mark } from "../../core/ir/index.ts";
-import { parsePem, Sensitive } from "../../core/lib/index.ts";
+import { derElements, parsePem, Sensitive } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
 import type { UsableCertificate } from "../inputs.ts";
@@ -64,7 +64,15 @@ function readKey(text: string | undefined): Key {
   if (key === undefined) return unusable(`${keyField} cannot be read`);
   if (!namesItsCurve(key, key.export({ type: "pkcs8", format: "der" })))
     return unusable(`${keyField} has explicit curve parameters instead of a named curve`);
+  if (hasMorePrimes(key)) return unusable(`${keyField} is an RSA key with more than two primes`);
   return { kind: "key", key };
+}
+
+/** Such a key has the version 1 in PKCS #1, and Envoy reads only the version 0. */
+function hasMorePrimes(key: KeyObject): boolean {
+  if (key.asymmetricKeyType !== "rsa") return false;
+  const [version] = derElements(derElements(key.export({ type: "pkcs1", format: "der" }))[0]?.content);
+  return version?.content[0] !== 0;
 }
 
 const minRsaBits = 2048;

@@ -139,9 +139,22 @@ function isWellFormed({ tag, content }: DerElement, depth = 0): boolean {
   return depth < maxDepth && parts.length > 0 && parts.every((part) => isWellFormed(part, depth + 1));
 }
 
-/** Whether an element is a valid UTF8String, PrintableString, TeletexString or IA5String. */
-const isText = ({ tag, content }: DerElement): boolean =>
-  tag === 0x0c ? isUtf8(content) : [0x13, 0x14, 0x16].includes(tag);
+/** The bytes of a character in a BMPString and in a UniversalString, by their tags. */
+const characterBytes = new Map([
+  [0x1e, 2],
+  [0x1c, 4],
+]);
+
+/** Whether an element is a valid string, in one of the types that a name may have. */
+function isText({ tag, content }: DerElement): boolean {
+  const size = characterBytes.get(tag);
+  // These are NumericString, PrintableString, TeletexString and IA5String, whose bytes BoringSSL does not check.
+  if (size === undefined) return tag === 0x0c ? isUtf8(content) : [0x12, 0x13, 0x14, 0x16].includes(tag);
+  if (content.length % size !== 0) return false;
+  return Array.from({ length: content.length / size }, (_, at) => content.readUIntBE(at * size, size)).every(
+    (code) => code <= 0x10_ff_ff && !/[\p{Cs}\p{Noncharacter_Code_Point}]/u.test(String.fromCodePoint(code)),
+  );
+}
 
 function isName(name: DerElement | undefined): boolean {
   const sets = partsOf(name);
