@@ -92,6 +92,22 @@ export function withSettings({ body }: Encoded, cluster: Cluster, settings: Back
   return encodedBody(typeUrl(ClusterSchema), Buffer.concat([body, encode(ClusterSchema, options)]));
 }
 
+/**
+ * A copy of a cluster for a Gateway's TCP connections. If a pod vanishes without closing them, keepalive notices only
+ * while they are idle, and Linux would repeat a write for a quarter of an hour. Envoy has no setting that closes the
+ * connections of a removed endpoint. The mesh gets no such limit, since it also ends a connection whose reader stalls.
+ */
+export function withWriteTimeout(encoded: Encoded, { protocol, keepaliveMs }: Cluster): Encoded {
+  // Only Linux has this option, and in standalone mode Envoy runs on the same system as we do.
+  if (protocol !== "tcp" || keepaliveMs === 0 || process.platform !== "linux") return encoded;
+  const value = { case: "intValue", value: BigInt(writeTimeoutMs) } as const;
+  const socketOptions = [{ description: "TCP_USER_TIMEOUT", level: 6n, name: 18n, value }];
+  const options = encode(ClusterSchema, create(ClusterSchema, { upstreamBindConfig: { socketOptions } }));
+  return encodedBody(typeUrl(ClusterSchema), Buffer.concat([encoded.body, options]));
+}
+
+const writeTimeoutMs = 30_000;
+
 const sharedParts = new Map<string, Uint8Array>();
 
 /**

@@ -1,4 +1,5 @@
 import {
+  configurationTraits,
   type GatewayKey,
   gatewayOf,
   type Ir,
@@ -13,7 +14,7 @@ import {
   virtualHostName,
 } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { type BackendSettings, buildCluster, withSettings } from "./cluster.ts";
+import { type BackendSettings, buildCluster, withSettings, withWriteTimeout } from "./cluster.ts";
 import { buildEndpoints } from "./endpoints.ts";
 import { chainKey, createFilterChains } from "./filter-chains.ts";
 import { createFilterSecrets, createTokenClusters } from "./filter-resources.ts";
@@ -110,11 +111,12 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
   });
   function clusterFor(name: string, use: string): Encoded | undefined {
     const encoded = clusters.get(name)?.encoded;
-    const settings = backendSettings.get(gatewayOf(parseUseKey(use).proxy));
+    const { proxy } = parseUseKey(use);
+    const settings = backendSettings.get(gatewayOf(proxy));
     const cluster = ir.clusters.get(name);
-    return encoded === undefined || cluster === undefined || settings === undefined
-      ? encoded
-      : withSettings(encoded, cluster, settings);
+    if (encoded === undefined || cluster === undefined) return encoded;
+    const own = settings === undefined ? encoded : withSettings(encoded, cluster, settings);
+    return configurationTraits(proxy).parentKind === "Service" ? own : withWriteTimeout(own, cluster);
   }
   const tokenClusters = createTokenClusters(graph, ir);
   const endpoints = builds("endpoint", [ir.clusters], (name) =>
