@@ -338,6 +338,25 @@ describe("an Envoy that gets modules from the mirror", function () {
     assert.equal(operator.log().match(/it is left out until it changes/g)?.length, 1);
   });
 
+  it("says what happens to requests while the operator fetches a new plugin", async () => {
+    await operator.close();
+    operator = await startModuleOperator(folder, { allowsLoopback: true });
+    const host = `127.0.0.1:${(backend.address() as AddressInfo).port}`;
+    await operator.apply(
+      ...classWithModules({ fetch: { insecureHosts: [host] } }),
+      service("app", [backend.address() as AddressInfo]),
+    );
+    await start();
+    await answers(200);
+    const wasm = { url: `http://${host}/held` };
+    await operator.apply(extension("hello", { wasm }));
+    await reports(/Pending.*meanwhile traffic passes without it$/m);
+    assert.equal((await send(target, "/")).status, 200);
+    await operator.apply(extension("hello", { phase: "AUTHZ", wasm }));
+    await answers(403);
+    await reports(/Pending.*meanwhile traffic is denied$/m);
+  });
+
   it("denies requests after two seconds without the file of a new guard, and never says Programmed", async () => {
     operator.freeze();
     await start();

@@ -9,12 +9,18 @@ import type { DesiredCondition } from "../views.ts";
 import { specWarnings } from "./validate.ts";
 import type { ExtensionPlan } from "./plans.ts";
 import { fallbackOf, rejectionOf, servingModule } from "./running.ts";
-import { configurationOf, configurationTraits } from "../../core/ir/index.ts";
+import { configurationOf, configurationTraits, type ExtensionCode } from "../../core/ir/index.ts";
 import { absentEnvoys, captureFailed, programmedOnNodes } from "../envoys.ts";
 
 const effects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests are answered 500" };
 
-type MatchedSite = { readonly name: string; readonly gateway: string; readonly hasListener: boolean };
+type MatchedSite = {
+  readonly name: string;
+  readonly gateway: string;
+  readonly hasListener: boolean;
+  /** What the site's listeners run under the extension's name. A listener without it counts as `allow`. */
+  readonly codes: () => readonly ExtensionCode["kind"][];
+};
 
 /**
  * The conditions of a TrafficExtension. `sites` are the sites at which the extension matches a port; `missed` has the
@@ -116,7 +122,7 @@ function obstacleOf(
   const pending = states.find((state) => state.kind === "pending");
   if (pending !== undefined) {
     const isSlow = inputs.slowModules?.get(keyOf(object));
-    const meanwhile = isSlow ? `; meanwhile ${pending.previous ? kept : fallback}` : "";
+    const meanwhile = isSlow ? `; meanwhile ${pending.previous ? kept : effectsAt(sites)}` : "";
     return { reason: "Pending", message: progressOf(pending) + meanwhile };
   }
   const [first] = states.flatMap((state) => (state.kind === "ready" && state.first) || []);
@@ -126,6 +132,16 @@ function obstacleOf(
       message: `it runs on ${listed(first.envoys)} first; the other Envoys get it after ${first.durationMs / 1000} s without a failure`,
     };
   return inputs.unappliedExtensions?.get(keyOf(object)) && { reason: "Pending", message: "Envoy is loading it" };
+}
+
+/** What happens during a first download. Only a guard, or a new listener, gets the fail strategy for that time. */
+function effectsAt(sites: readonly MatchedSite[]): string {
+  const said = sites
+    .flatMap(({ codes }) => codes())
+    .map((kind) =>
+      kind === "allow" || kind === "deny" || kind === "error" ? effects[kind] : "the previous code keeps running",
+    );
+  return [...new Set(said)].toSorted().join(", and at other listeners ");
 }
 
 function progressOf({ isOnTrial, awaits }: ModuleState & { readonly kind: "pending" }): string {

@@ -8,6 +8,7 @@ import type { ClassView, DesiredCondition, DesiredStatus } from "../views.ts";
 import { extensionConditions } from "./conditions.ts";
 import type { Extensions } from "./extensions.ts";
 import { missedTargets, noTarget } from "./missed-targets.ts";
+import { isGuard } from "./phase.ts";
 import { matchedPorts, portsForServices, selectedServices, type Selecting } from "./selection.ts";
 import { siteOf } from "./sites.ts";
 import { skippingGateways } from "./skipping-gateways.ts";
@@ -105,9 +106,20 @@ export function createExtensionStatuses(
       if (object === undefined || byClass === undefined) return undefined;
       const matched = [...(sitesOf.get(key) ?? [])].toSorted().flatMap((name) => {
         const site = sites.get(name);
-        return site !== undefined && matchedPorts(object, site).length + portsForServices(object, site).length > 0
-          ? [{ name, gateway: gatewayOf(site.proxy), hasListener: acting.get(`${key} ${name}`) !== undefined }]
-          : [];
+        if (site === undefined) return [];
+        const ports = [...matchedPorts(object, site), ...portsForServices(object, site)];
+        if (ports.length === 0) return [];
+        const acted = acting.get(`${key} ${name}`);
+        const codes = () => {
+          const own = [...(acted ?? [])].flatMap((listener) => listeners.get(listener)?.extensions ?? []);
+          const served = new Set([...(acted ?? [])].map((listener) => siteOf(listener).port));
+          const isMissing = !isGuard(object.spec) && ports.some((port) => !served.has(port));
+          return [
+            ...own.flatMap(({ origin, code }) => (objectKey(origin.namespace, origin.name) === key ? [code.kind] : [])),
+            ...(isMissing || acted === undefined ? (["allow"] as const) : []),
+          ];
+        };
+        return [{ name, gateway: gatewayOf(site.proxy), hasListener: acted !== undefined, codes }];
       });
       return extensionConditions(object, [...byClass.values()], { sites: matched, missed }, inputs);
     }),
