@@ -218,6 +218,8 @@ describe("cache, by RFC 9111", function () {
       ["beside unknown directives", targeted('a, b="c, private";d=1,max-age=3600')],
       ["by the last of its two max-age", targeted("max-age=0, max-age=3600")],
       ["by Cache-Control if it is empty", { ...targeted(""), ...fresh }],
+      ["by Cache-Control if a key has capitals", { ...targeted("Max-Age=0"), ...fresh }],
+      ["beside a list, a parameter and bytes", targeted("a=(b c);d, e=:YQ==:, private=?0, max-age=3600;f=1")],
     ]);
     asksAgain([
       ...["private", "Private", "no-store", "no-cache", "max-age=0", 'max-age="3600"'].map(
@@ -225,7 +227,9 @@ describe("cache, by RFC 9111", function () {
       ),
       ["by Expires beside it", { ...targeted("public"), expires: inHours(5) }],
       ["a response that is too old by Age", { ...targeted("max-age=3600"), age: "7200" }],
-      ["by a value that is no dictionary", { ...targeted("max-age=3600, &"), ...control("no-store") }],
+      ...["max-age=3600, &", "Max-Age=3600", "max-age=3600 a", "max-age =3600", "max-age=3600;A", "max-age=3600,"].map(
+        (value): Case => [`by ${value}, which is no dictionary`, { ...targeted(value), ...control("private") }],
+      ),
     ]);
   });
 

@@ -253,6 +253,21 @@ describeWithHttp3("credentials", function (protocol) {
     assert.deepEqual([valid[0].echo?.headers["x-token"], valid[2].echo?.path], [undefined, "/?a=b"]);
   });
 
+  filtered("logged-out", { jwt: { providers: [{ ...provider, tokenFrom }], optional: true } });
+  it("an empty cookie, as a logout leaves it, is no token", async () => {
+    const token = { "x-token": `Token ${tokenOf({})}` };
+    for (const [cookie, rest] of [
+      ["id=", undefined],
+      ['id=""', undefined],
+      ["a=; id=; b=c", "a=; b=c"],
+    ] as const) {
+      assert.deepEqual(await seen(["cookie"], "elsewhere", "/", { headers: { ...token, cookie } }), [rest]);
+      assert.equal((await ask("elsewhere", "/", { headers: { cookie } })).status, 401);
+      assert.equal((await ask("logged-out", "/", { headers: { cookie } })).status, 200);
+    }
+    assert.equal((await ask("logged-out", "/", { headers: { cookie: "id=; id=forged" } })).status, 401);
+  });
+
   describe("claims", () => {
     const cases = [
       ["blocked", "true", [true, "true", [true]], [false, 1]],

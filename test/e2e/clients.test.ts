@@ -23,6 +23,7 @@ const policies = {
   addresses: `{trustedProxies: {addresses: [127.0.0.3, 198.51.100.0/24, "198.51.100.7/24", "2001:db8::/32"]}}`,
   hops: `{trustedProxies: {hops: 2}, bufferSize: 64Mi}`,
   header: `{trustedProxies: {addresses: [127.0.0.3], header: CF-Connecting-IP}}`,
+  cloudfront: `{trustedProxies: {addresses: [127.0.0.3], header: CloudFront-Viewer-Address}}`,
   strict: `{trustedProxies: {addresses: [127.0.0.3], header: X-Real-IP, requireHeader: true}}`,
   brief: `{maxConnectionAge: 700ms, tcpMaxConnectionAge: 200ms, bufferSize: 1Mi,
     http2: {streamWindowSize: 1.5Mi, connectionWindowSize: 8Mi, maxConcurrentStreams: 7}}`,
@@ -260,6 +261,22 @@ describe("Clients, with real traffic", function () {
     send(at("header", from), path, {
       headers: { "cf-connecting-ip": client, cf_connecting_ip: "203.0.113.9", "x-forwarded-for": "203.0.113.9" },
     });
+
+  it("are identified without the port that CloudFront appends, also to IPv6", async () => {
+    for (const [named, client] of [
+      ["2001:db8::1:46532", "2001:db8::1"],
+      ["2001:db8::1:4653", "2001:db8::1"],
+      ["2001:db8:0:1:2:3:4:5:443", "2001:db8:0:1:2:3:4:5"],
+      ["[2001:db8::1]:443", "2001:db8::1"],
+      ["192.0.2.1:1, 192.0.2.77:46532", "192.0.2.77"],
+      ["192.0.2.77", "192.0.2.77"],
+    ] as const) {
+      const answer = await send(at("cloudfront", "127.0.0.3"), "/", {
+        headers: { "cloudfront-viewer-address": named },
+      });
+      assert.equal(String(answer.echo?.headers["x-forwarded-for"]).split(",")[0], client, named);
+    }
+  });
 
   it("are identified by the header that a trusted proxy sets, for guards, backends and logs", async () => {
     const own = ["203.0.113.9", "203.0.113.9:80", "::ffff:203.0.113.9", "192.0.2.1, 203.0.113.9", ["x", "203.0.113.9"]];

@@ -334,7 +334,7 @@ spec:
     const tables = await tablesOf(joinDocuments(gatewayClass, httpGateway(port), routes));
     const origin = `http://redirect.example.com:${port}`;
     for (const [path, location] of [
-      ["/query?b=c", `${origin}/Corp%20ID/%C3%BC?to=a%20b%2F&c=%REQ(host)%`],
+      ["/query?b=c", `${origin}/Corp%20ID/%C3%BC?to=a%20b%2F&c=%25REQ(host)%25`],
       ["/fragment?b=c", "https://redirect.example.com/ui/?b=c#/admin?tab=1"],
       ["/both/a?b=c", `${origin}/new/a?v=2#top`],
       ["/bare?b=c", `${origin}/new`],

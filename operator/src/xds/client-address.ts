@@ -50,6 +50,9 @@ export const bareAddress: Init<typeof HeaderMutationSchema> = {
 /** Matches the last value of a list, as its only group. */
 export const lastOfList = String.raw`([^, \t]+)[, \t]*$`;
 
+/** Like `lastOfList`, for values that always end in a port. CloudFront writes even IPv6 so, and without brackets. */
+export const lastBeforePort = String.raw`([^, \t]+?)(?::\d+)?[, \t]*$`;
+
 /** The value of `X-Forwarded-For` if a required header is missing. It is no address, so `refuseUnreadable` refuses the request. */
 export const missingAddress = "missing";
 
@@ -60,7 +63,10 @@ export const missingAddress = "missing";
  */
 export function copyAddress(name: string, isRequired: boolean): Init<typeof HeaderMutationSchema> {
   const named = `request.headers["${name}"]`;
-  const last = `(${named}.contains(",") ? re.extract(${named}, r"${lastOfList}", r"\\1") : ${named})`;
+  const last =
+    name.toLowerCase() === "cloudfront-viewer-address"
+      ? `re.extract(${named}, r"${lastBeforePort}", r"\\1")`
+      : `(${named}.contains(",") ? re.extract(${named}, r"${lastOfList}", r"\\1") : ${named})`;
   const hasValue = `(${named}.contains(",") ? ${named}.matches(r"${lastOfList}") : ${named} != "")`;
   const value = `%CEL("${name}" in request.headers && ${hasValue} ? ${last} : "${isRequired ? missingAddress : ""}")%`;
   return { action: { case: "append", value: { header: { key: header, value }, appendAction: Append.ADD_IF_ABSENT } } };

@@ -1,5 +1,5 @@
 export { firstOfList } from "./forwarding.ts";
-export { decoratedAddress, lastOfList, missingAddress, unreadableAddress } from "./client-address.ts";
+export { decoratedAddress, lastBeforePort, lastOfList, missingAddress, unreadableAddress } from "./client-address.ts";
 export { escapedDotsFilter, methodCaseFilter } from "./ambiguous-requests.ts";
 export { type AdsIdentity, adsIdentityFiles } from "./ads-identity.ts";
 export { type BootstrapOptions, buildBootstrap, type SocketLocation } from "./bootstrap.ts";

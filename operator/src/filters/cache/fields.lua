@@ -29,15 +29,17 @@ local function directives_of(text)
   return found
 end
 
--- Like directives_of, for a dictionary of RFC 8941. The last of two counts. The result is nil if it is empty or invalid.
+-- Like directives_of, for a dictionary of RFC 8941, whose keys are in lower case. The last of two counts. The result is
+-- nil if it is empty or invalid.
 local function dictionary_of(text)
   if not text then return nil end
-  local found = {}
-  for member in (text:lower():gsub("\\.", "_"):gsub('"[^"]*"', "_") .. ","):gmatch("([^,]*),") do
-    local name, rest = member:match("^%s*([%l*][%w_.*-]*)(.*)$")
-    local argument = name and (rest:match("^=([^%s;]+)") or (rest:find("^;") or rest:find("^%s*$")) and "")
-    if not argument then return nil end
-    found[name] = argument
+  local found, key, item = {}, "[%l*][%l%d_.*-]*", "[^%s;=()\"][^%s;()\"]*"
+  for member in (text:gsub("\\.", "_"):gsub('"[^"]*"', "_"):gsub("=%b()", "=_") .. ","):gmatch("([^,]*),") do
+    member = member:gsub("; *" .. key .. "=" .. item, ""):gsub("; *" .. key, "")
+    local name, argument = member:match("^%s*(" .. key .. ")=(" .. item .. ")%s*$")
+    name = name or member:match("^%s*(" .. key .. ")%s*$")
+    if not name then return nil end
+    found[name] = argument ~= "?0" and (argument or "") or nil
   end
   return found
 end

@@ -49,6 +49,8 @@ local function entry_of(lines, age, exchange, now)
   -- It replaces Cache-Control and Expires: https://www.rfc-editor.org/rfc/rfc9213#section-2.2
   local targeted = dictionary_of(fields["cdn-cache-control"])
   local directives, date = targeted or directives_of(fields["cache-control"]), time_of(fields.date) or now
+  -- An invalid one is ignored. But its author may have meant to forbid storing, and no cache has to store.
+  local meant = targeted or directives_of(fields["cdn-cache-control"])
   local lifetime = lifetime_of(fields[":status"], directives, not targeted and fields.expires, date, exchange.default_ttl)
   local entry = {
     lines = lines, status = fields[":status"], etag = fields.etag, modified = fields["last-modified"], date = date,
@@ -62,8 +64,8 @@ local function entry_of(lines, age, exchange, now)
   local can_validate = entry.status == "200" and (entry.etag or entry.modified)
   return entry, statuses[entry.status] == nil and "status"
     or exchange.is_standby and "standby"
-    or (directives["no-store"] or exchange.directives["no-store"]) and "no-store"
-    or directives.private and "private"
+    or (directives["no-store"] or meant["no-store"] or exchange.directives["no-store"]) and "no-store"
+    or (directives.private or meant.private) and "private"
     or fields["set-cookie"] and "set-cookie"
     or entry.varying["*"] ~= nil and "vary"
     or exchange.has_credentials and not entry.is_public and "credentials"

@@ -9,7 +9,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { claimPaths } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { type AuthScheme, type Prepared, tokenCache } from "../kit/index.ts";
+import { type AuthScheme, buildScript, luaFiles, type Prepared, tokenCache } from "../kit/index.ts";
 import { coverJwtPaths } from "./paths.ts";
 
 export function prepareJwt(config: JwtAuthentication): Prepared {
@@ -24,13 +24,20 @@ export function prepareJwt(config: JwtAuthentication): Prepared {
     if (provider.jwksSourceSpecifier.case === "localJwks")
       provider.jwtCacheConfig ??= create(JwtCacheConfigSchema, tokenCache);
   }
+  const cookies = providers.flatMap(({ fromCookies }) => fromCookies);
   return {
     typedConfig: packAny(JwtAuthenticationSchema, coverJwtPaths(config)),
+    leaders: cookies.length === 0 ? [] : [withoutEmptyCookies(cookies)],
     identityHeaders: { sets, reads },
     hiddenParameters: providers.flatMap(hiddenTokens),
     schemes: providers.flatMap(schemesOf),
   };
 }
+
+const emptyCookiesSource = luaFiles("jwt-authn/empty-cookies.lua");
+
+const withoutEmptyCookies = (names: readonly string[]) =>
+  buildScript("empty_cookies", emptyCookiesSource, { names: Object.fromEntries(names.map((name) => [name, true])) });
 
 /**
  * Expands an entry of `claimToHeaders` into one for each reading of the claim's name: a dot may mean nesting, or be

@@ -125,6 +125,7 @@ function withHelpers(name: string, prepared: Prepared): readonly NamedFilter[] {
 /** The replays of the scripts that support other filters. */
 export const helperReplays: Filter["replays"] = {
   auth_scheme: replayAuthScheme,
+  empty_cookies: passes,
   geoip: replayLookup,
   limit_headers: passes,
   limit_key: passes,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { HTTPPathModifier, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
 import { translatePathChange } from "./path-change.ts";
+import { translateRedirect } from "./redirect.ts";
 import { createRuleReport } from "./report.ts";
 import { describeProblem } from "../problem.ts";
 
@@ -14,6 +15,19 @@ function translate(modifier: HTTPPathModifier, matches = prefixMatch) {
 
 const prefix = (replacePrefixMatch: string): HTTPPathModifier => ({ type: "ReplacePrefixMatch", replacePrefixMatch });
 const full = (replaceFullPath: string): HTTPPathModifier => ({ type: "ReplaceFullPath", replaceFullPath });
+
+describe("translateRedirect()", () => {
+  it("encodes every character that a URL cannot have, and keeps escapes", () => {
+    const [text, encoded] = [String.raw`"<>\^{|}%zz%2f%`, "%22%3C%3E%5C%5E%7B%7C%7D%25zz%2f%25"];
+    const { path, query, fragment } = translateRedirect(
+      { path: full(`/${text}?a[]=${text}#${text}#?`) },
+      [],
+      "redirect",
+      createRuleReport(0),
+    );
+    assert.deepEqual([path, query, fragment], [{ kind: "fullPath", value: `/${encoded}` }, `a[]=${encoded}`, `${encoded}%23?`]);
+  });
+});
 
 describe("translatePathChange()", () => {
   for (const [stated, value] of [

@@ -50,7 +50,7 @@ function translateTarget(
   const stated = modifier[name];
   const [, own = "", query, fragment] = /^([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/s.exec(stated ?? "") ?? [];
   const path = translatePathChange(
-    stated === undefined ? modifier : { ...modifier, [name]: own },
+    stated === undefined ? modifier : { ...modifier, [name]: encodedForLocation(own) },
     matches,
     field,
     report,
@@ -59,10 +59,17 @@ function translateTarget(
     report.refuse(`${field}.${name}`, `${JSON.stringify(stated)} has a control character`);
   return {
     ...(path && { path }),
-    ...(query !== undefined && { query: encodedForUrl(query) }),
-    ...(fragment !== undefined && { fragment: encodedForUrl(fragment) }),
+    ...(query !== undefined && { query: encodedForLocation(query) }),
+    ...(fragment !== undefined && { fragment: encodedForLocation(fragment) }),
   };
 }
+
+/**
+ * Also encodes the ASCII characters that no part of a URL may have, and a `%` that starts no escape. Clients differ in
+ * what they make of them. https://www.rfc-editor.org/rfc/rfc3986#appendix-A
+ */
+const encodedForLocation = (text: string): string =>
+  encodedForUrl(text.replaceAll(/["#<>\\^`{|}]|%(?![\da-f]{2})/gi, encodeURIComponent));
 
 const isPort = (port: number): boolean => Number.isInteger(port) && port >= 1 && port <= 65_535;
 

@@ -11,6 +11,7 @@ import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/ht
 import {
   decoratedAddress,
   firstOfList,
+  lastBeforePort,
   lastOfList,
   missingAddress,
   parentDecision,
@@ -92,8 +93,9 @@ const earlyFormatterOf =
   (format) => {
     const list = headerOf(request, /request\.headers\["([\w-]+)"\]/.exec(format)?.[1] ?? "");
     if (format.includes(decoratedAddress)) return list.replace(new RegExp(decoratedAddress), "$1$2$3$4$5");
-    if (format.includes(lastOfList))
-      return new RegExp(lastOfList).exec(list)?.[1] ?? (format.includes(`: "${missingAddress}"`) ? missingAddress : "");
+    const last = [lastBeforePort, lastOfList].find((each) => format.includes(each));
+    if (last !== undefined)
+      return new RegExp(last).exec(list)?.[1] ?? (format.includes(`: "${missingAddress}"`) ? missingAddress : "");
     return format.includes(firstOfList)
       ? (new RegExp(firstOfList).exec(list)?.[1] ?? "")
       : formatterOf(request)(format);
