@@ -48,6 +48,7 @@ new JsonFile(project, "tsconfig.json", {
       "projenrc/*.ts",
       "*/bundle.ts",
       "crd-types/trim.ts",
+      "constructs/defer-libraries.ts",
       "*/src/**/*.ts",
       "constructs/examples/*.ts",
       "examples/**/*.ts",
@@ -213,6 +214,7 @@ const packages: readonly Package[] = [
     dir: "constructs",
     description: "cdk8s constructs for the kinds of the Gateway API, of Kubernetes and of Gatewright",
     format: "commonjs",
+    build: `${compile} && node defer-libraries.ts && ${commonjs}`,
     fields: {
       ...typesOf({
         api: "dist/api",

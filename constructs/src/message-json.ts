@@ -1,7 +1,8 @@
 // The configuration of an Envoy filter as JSON, from either form in which an app may write it.
-import { create, type DescMessage, fromJson, type JsonValue, toJson } from "@bufbuild/protobuf";
+import type { DescMessage, JsonValue } from "@bufbuild/protobuf";
 import { Duration } from "cdk8s";
 import { millisecondsOf } from "./duration.ts";
+import { create, fromJson, toJson } from "./libraries.ts";
 import { isInit, unknownFields } from "./message-fields.ts";
 
 /**

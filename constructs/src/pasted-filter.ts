@@ -1,5 +1,5 @@
 // Reads a filter as Envoy's documentation writes it.
-import { parse } from "yaml";
+import { parse } from "./libraries.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 type Pasted = { readonly name: string | undefined; readonly config: Fields };

@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { Construct } from "constructs";
-import { parseAllDocuments } from "yaml";
 import { isFields, listAt, textAt } from "./json.ts";
+import { parseAllDocuments } from "./libraries.ts";
 import type { Manifest } from "./origins.ts";
 import { inNamespace, type Rendered, render } from "./rendered.ts";
 import { type Cluster, clustersOf } from "./settings.ts";

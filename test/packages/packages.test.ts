@@ -359,9 +359,10 @@ describe("packages that are installed from tarballs", function () {
         app.node.setContext("gatewright.dev/check", settings);
         new gw.Gateway(new Chart(app, "edge"), "web", { listeners: { http: gw.Listener.http() } });
         app.synthYaml();
-        console.log(Object.keys(require.cache).some((file) => file.endsWith("check/dist/engine.js")));
+        const files = Object.keys(require.cache).join();
+        console.log(["check/dist/engine.js", "@bufbuild/protobuf"].filter((name) => files.includes(name))[0]);
       }`;
-    assert.equal(run(process.execPath, ["--eval", script]), "false\ntrue\n");
+    assert.equal(run(process.execPath, ["--eval", script]), "undefined\ncheck/dist/engine.js\n");
   });
 
   it("run the example of a shop", () => {
