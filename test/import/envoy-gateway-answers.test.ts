@@ -26,7 +26,7 @@ function imported(...documents: readonly object[]) {
   const { manifests, notes } = importDocuments([gateway, ...documents], true);
   const lines = notes.map(({ source, topic, verdict, message }) => `${source?.name} ${topic}: ${verdict}, ${message}`);
   const filters = manifests.filter((each) => textAt(each, "kind") === "HTTPFilter");
-  const states = objectStates(entriesOf(notes)).map(({ object, state }) => `${object}: ${state}`);
+  const states = objectStates(entriesOf(notes)).map(({ object, state, differs }) => `${object}: ${differs ? "differs" : state}`);
   return { manifests, filters, states, report: lines.join("\n") };
 }
 
@@ -112,6 +112,12 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
     assert.deepEqual(find(made, "headerMutation"), [
       { request: { set: [{ name: "x-client", value: "%REQ(host)%" }] } },
     ]);
+  });
+
+  it("serves a rule with its own CORS filter beside a policy with cors", () => {
+    const filters = [{ type: "CORS", cors: { allowOrigins: ["https://app.example"] } }];
+    const cors = { allowOrigins: ["https://*.example"] };
+    assert.doesNotMatch(imported(route("a", { filters }), policy("SecurityPolicy", "a", { cors })).report, /blocked/);
   });
 
   it("blocks a route whose filters would not work together", () => {

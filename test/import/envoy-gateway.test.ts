@@ -40,6 +40,11 @@ describe("gatewright import from Envoy Gateway", function () {
     assert.equal((await gatewright(["check", space.path("out")])).code, 0);
   });
 
+  it("does not count a policy as ready that an answer has changed", async () => {
+    space.write("decisions.txt", decision.replace("except", "both"));
+    assert.match((await space.run()).out, /^2 of 3 objects are ready, 1 differs\n/);
+  });
+
   it("prints the same manifests whatever the order of the input", async () => {
     const reversed = example.split("---\n").toReversed().join("---\n");
     const { out } = await gatewright(["import", "-"], example);

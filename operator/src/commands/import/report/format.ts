@@ -1,6 +1,6 @@
 import { printable } from "../../../core/lib/index.ts";
 import type { Proof } from "../prove/proof.ts";
-import type { Entry, ObjectState, Report } from "./report.ts";
+import type { Entry, HostState, Report } from "./report.ts";
 
 export type ReportFormat = "text" | "json" | "markdown";
 
@@ -11,11 +11,13 @@ type Section = {
   readonly rows: readonly (readonly string[])[];
 };
 
+type Row = { readonly host: string; readonly state: HostState | "differs" };
+
 export function formatReport(report: Report, format: ReportFormat, isVerbose: boolean): string {
   if (format === "json") return `${JSON.stringify(report, undefined, 2)}\n`;
   const notes = report.notes.filter(({ difference }) => isVerbose || difference !== "large-headers");
   const { objects } = report;
-  const states = objects?.map(({ object, state }) => ({ host: object, state })) ?? report.hosts;
+  const states = objects?.map(({ object, state, differs }): Row => ({ host: object, state: differs ? "differs" : state })) ?? report.hosts;
   const unit = objects ? "object" : "host";
   const known = new Set(states.map(({ host }) => host));
   const unitsOf = ({ object = "", hosts }: Entry) => (objects ? [object] : hosts);
@@ -61,10 +63,10 @@ const openQuestion = ({ verdict, question }: Entry): readonly string[] =>
 
 function stateSection(
   unit: string,
-  hosts: readonly { readonly host: string; readonly state: ObjectState }[],
+  hosts: readonly Row[],
   notes: readonly Entry[],
 ): Section {
-  const count = (wanted: ObjectState) => hosts.filter(({ state }) => state === wanted).length;
+  const count = (wanted: Row["state"]) => hosts.filter(({ state }) => state === wanted).length;
   const [ready, differing, open, blocked] = [count("ready"), count("differs"), count("decide"), count("blocked")];
   const byHost = Map.groupBy(
     notes.flatMap((note) => note.hosts.map((host) => ({ host, note }))),

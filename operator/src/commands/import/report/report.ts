@@ -4,7 +4,8 @@ import type { Proof } from "../prove/proof.ts";
 import { type Note, verdicts } from "./notes.ts";
 
 export type HostState = "ready" | "decide" | "blocked";
-export type ObjectState = HostState | "differs";
+/** `differs` is set if nothing is left to decide, but an answer has left something out. The report does not count it as ready. */
+export type ObjectState = { readonly object: string; readonly state: HostState; readonly differs?: true };
 
 export type Entry = Omit<Note, "source" | "hosts" | "path"> &
   Partial<Place> & { readonly object?: string; readonly hosts: readonly string[] };
@@ -15,7 +16,7 @@ export type FileChange = { readonly file: string; readonly change: "written" | "
 export type Report = {
   readonly hosts: readonly { readonly host: string; readonly state: HostState }[];
   /** An import from Envoy Gateway has these in place of hosts. */
-  readonly objects?: readonly { readonly object: string; readonly state: ObjectState }[];
+  readonly objects?: readonly ObjectState[];
   readonly notes: readonly Entry[];
   readonly unreadable: readonly Unreadable[];
   readonly files: readonly FileChange[];
@@ -80,7 +81,8 @@ export function objectStates(notes: readonly Entry[]): NonNullable<Report["objec
   const differing = new Set(asHosts.flatMap(({ hosts, answer = "" }) => (departures.has(answer) ? hosts : [])));
   return hostStates(objects, asHosts, closed).map(({ host, state }) => ({
     object: host,
-    state: state === "ready" && differing.has(host) ? "differs" : state,
+    state,
+    ...(state === "ready" && differing.has(host) && { differs: true }),
   }));
 }
 
