@@ -26,7 +26,9 @@ function imported(...documents: readonly object[]) {
   const { manifests, notes } = importDocuments([gateway, ...documents], true);
   const lines = notes.map(({ source, topic, verdict, message }) => `${source?.name} ${topic}: ${verdict}, ${message}`);
   const filters = manifests.filter((each) => textAt(each, "kind") === "HTTPFilter");
-  const states = objectStates(entriesOf(notes)).map(({ object, state, differs }) => `${object}: ${differs ? "differs" : state}`);
+  const states = objectStates(entriesOf(notes)).map(
+    ({ object, state, differs }) => `${object}: ${differs ? "differs" : state}`,
+  );
   return { manifests, filters, states, report: lines.join("\n") };
 }
 

@@ -20,6 +20,12 @@ const withoutEffect = [
   /^(?:listener|rule|HTTPFilter\.rbac\.policies)\.name$/,
 ];
 
+/** Whether this is an `rbac` that only writes to the log, or that allows every request. */
+function refusesNobody({ rbac }: Fields): boolean {
+  const text = JSON.stringify(rbac ?? "DENY");
+  return text.includes("AUDIT") || !/DENY|permissions|principals/.test(text);
+}
+
 const object = (kind: keyof typeof schemas, name: string, content: Fields, namespace = "shop") => {
   const group = /^(HTTPFilter|MeshConfig|ServicePolicy)$/.test(kind)
     ? "config.aether.io/v1"
@@ -165,8 +171,7 @@ describe("diff, for an edit of a single field", function () {
     for (const { of, fields, field, value } of [...names.slice(0, numRuns / 3), ...others]) {
       if (tried.size >= numRuns) break;
       if (tried.has(field) || withoutEffect.some((pattern) => pattern.test(field.replace(/-$/, "")))) continue;
-      // A policy in the mode AUDIT only writes to the log.
-      if ([fields, value].every((each) => JSON.stringify(each).includes('"AUDIT"'))) continue;
+      if (refusesNobody(fields) && refusesNobody(fieldsOf(value))) continue;
       const bare = [sourceOf(configuration(of, fields)), sourceOf(configuration(of, fieldsOf(value)))] as const;
       if (bare.some(({ manifests }) => manifests?.findings.some(({ severity }) => severity === "error"))) continue;
       tried.add(field);

@@ -17,7 +17,9 @@ export function formatReport(report: Report, format: ReportFormat, isVerbose: bo
   if (format === "json") return `${JSON.stringify(report, undefined, 2)}\n`;
   const notes = report.notes.filter(({ difference }) => isVerbose || difference !== "large-headers");
   const { objects } = report;
-  const states = objects?.map(({ object, state, differs }): Row => ({ host: object, state: differs ? "differs" : state })) ?? report.hosts;
+  const states =
+    objects?.map(({ object, state, differs }): Row => ({ host: object, state: differs ? "differs" : state })) ??
+    report.hosts;
   const unit = objects ? "object" : "host";
   const known = new Set(states.map(({ host }) => host));
   const unitsOf = ({ object = "", hosts }: Entry) => (objects ? [object] : hosts);
@@ -61,11 +63,7 @@ const openQuestion = ({ verdict, question }: Entry): readonly string[] =>
     ? []
     : [`${question.id}: ${Object.keys(question.choices).join(" | ")}`];
 
-function stateSection(
-  unit: string,
-  hosts: readonly Row[],
-  notes: readonly Entry[],
-): Section {
+function stateSection(unit: string, hosts: readonly Row[], notes: readonly Entry[]): Section {
   const count = (wanted: Row["state"]) => hosts.filter(({ state }) => state === wanted).length;
   const [ready, differing, open, blocked] = [count("ready"), count("differs"), count("decide"), count("blocked")];
   const byHost = Map.groupBy(
