@@ -3,6 +3,7 @@
 
 /** Whole files. The longest come first, and the runner starts them in this order. */
 export const longFiles: readonly string[] = [
+  "test/simulation/simulation.test.ts",
   "test/packages/packages.test.ts",
   "test/e2e/module-delivery.test.ts",
   "test/dashboard/page.test.ts",
