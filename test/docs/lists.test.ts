@@ -30,7 +30,9 @@ function listed(page: string, heading: string): string[] {
     read(`docs/reference/${page}`),
     new RegExp(String.raw`^\| ${heading} \|.*\n((?:\|.*\n)+)`, "gm"),
   );
-  return tables.flatMap((table) => found(table, /^\|(.*?)\|/gm)).flatMap((cell) => found(cell, /`((?:[\w.]+\/)?\w+)`/g));
+  return tables
+    .flatMap((table) => found(table, /^\|(.*?)\|/gm))
+    .flatMap((cell) => found(cell, /`((?:[\w.]+\/)?\w+)`/g));
 }
 
 function assertLists(page: string, heading: string, names: Iterable<string>): void {

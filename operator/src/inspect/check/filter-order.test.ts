@@ -210,10 +210,8 @@ describe("check: filters that are to run as written", () => {
       /move HTTPFilter whole before HTTPFilter office/,
     );
     assert.equal(findings({ ordering, targeting: "login" }, "whole", "office"), "");
-    assert.match(
-      statusOf("HTTPFilter a/users", { ordering, targeting: "users" }, "token"),
-      /sees x-user as the client sent it/,
-    );
+    // The guard waits for the rule's login, so there is nothing to warn of.
+    assert.equal(findings({ ordering, targeting: "users" }, "token"), "");
     assert.equal(findings({ ordering, targeting: "pages", hasExtension: true }, "token"), "");
   });
 
