@@ -4,6 +4,7 @@ import { mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createManualClock } from "../../operator/src/serve/ads/testing/manual-clock.ts";
+import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually } from "../support/http-client.ts";
@@ -63,11 +64,14 @@ describe("bugs reported for other implementations: idleness", function () {
     it("sends what is refused at most three times a type in a minute", async () => {
       const clock = createManualClock();
       control = await startControlPlane(folder, { checkExtension: blindCheck, clock }, { clock });
-      await control.apply(joinDocuments(base(), good("1")));
+      // The route comes first, so that the filter is the only suspect, and no dry runs are sent.
+      await control.apply(joinDocuments(base(), good("1"), poisonedRoute));
       await serves("good", "1");
-      const before = sent();
-      await control.apply(joinDocuments(halfRuleFilter, poisonedRoute));
       await eventually({ port, host: "poisoned.example.com" }, "/fine", ({ status }) => status === 200);
+      await until(control.ads.barrier("team-a/gw"), 60_000);
+      const before = sent();
+      await control.apply(halfRuleFilter);
+      await until(() => control.ads.counters.types.virtualHost.refused > 0, 60_000);
       for (let second = 0; second < 60; second++) {
         clock.advance(1_000);
         await control.reconciler.settled();

@@ -85,7 +85,12 @@ describe("pasted filters", function () {
     ["other-type", "local_ratelimit", script, /typedConfig\.type_url: .*Lua is not what/],
     ["beside", "local_ratelimit", { ...wrapped(limit, twice), stage: 1 }, /put stage below value/],
     ["nested", "custom_response", ownErrors(script), /typedConfig\.type_url: .*Lua may not be used here/],
-    ["of-chain", "buffer", wrapped(ofFilter("buffer.v3.Buffer"), {}), /BufferPerRoute; .* put these fields below buffer/],
+    [
+      "of-chain",
+      "buffer",
+      wrapped(ofFilter("buffer.v3.Buffer"), {}),
+      /BufferPerRoute; .* put these fields below buffer/,
+    ],
     ["forbidden", "fault", wrapped(ofFilter("fault.v3.HTTPFault"), {}), /no GatewayClass allows/],
   ] as const) {
     pasted(name, kind, config);

@@ -25,7 +25,10 @@ describe("translateRedirect()", () => {
       "redirect",
       createRuleReport(0),
     );
-    assert.deepEqual([path, query, fragment], [{ kind: "fullPath", value: `/${encoded}` }, `a[]=${encoded}`, `${encoded}%23?`]);
+    assert.deepEqual(
+      [path, query, fragment],
+      [{ kind: "fullPath", value: `/${encoded}` }, `a[]=${encoded}`, `${encoded}%23?`],
+    );
   });
 });
 
