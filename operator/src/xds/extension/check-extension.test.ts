@@ -119,9 +119,9 @@ describe("checkExtension()", () => {
       ],
       ["another filter's type", { "@type": url("rbac.v3.RBACPerRoute") }, "WrongType typedConfig.@type"],
       [
-        "a wrapped configuration",
+        "a TypedStruct without a type",
         { "@type": "type.googleapis.com/xds.type.v3.TypedStruct" },
-        "WrongType typedConfig.@type",
+        "MissingField typedConfig.type_url",
       ],
     ];
     for (const [title, config, problem] of cases) {
@@ -137,7 +137,7 @@ describe("checkExtension()", () => {
         const result = checkExtension({ filter, typedConfig: { "@type": url(type) } }, everything);
         assert.ok(result.kind === "invalid");
         assert.equal(result.problems[0]?.reason, "WrongType");
-        assert.match(result.problems[0].message, new RegExp(`${url(type)}PerRoute$`));
+        assert.match(result.problems[0].message, new RegExp(`${url(type)}PerRoute($|; .* below \\w+$)`));
       });
     }
   });
