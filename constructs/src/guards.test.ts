@@ -132,7 +132,7 @@ describe("the short forms", () => {
   it("label a route as public only for true", () => {
     const { chart, gateway, front } = createShop();
     const labelsOf = (isPublic: unknown) =>
-      new gw.TcpRoute(chart, `${typeof isPublic}-${isPublic}`, {
+      new gw.TcpRoute(chart, `${typeof isPublic}-${String(isPublic)}`, {
         parents: [gateway],
         backends: [front],
         isPublic: isPublic as boolean,

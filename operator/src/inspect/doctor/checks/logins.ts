@@ -73,7 +73,8 @@ async function tryLogin(
   filter: HTTPFilter,
   login: Pick<Login, "policies" | "callbacks"> & { readonly oidc: OIDC },
 ): Promise<readonly Result[]> {
-  const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef }: Partial<OIDC> = login.oidc;
+  const stated: Partial<OIDC> = login.oidc;
+  const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = stated;
   const { namespace: own = "", generation } = filter.metadata;
   const accepted = filter.status?.conditions?.find(({ type }) => type === "Accepted");
   const isAccepted = accepted?.status === "True" && accepted.observedGeneration === generation;
