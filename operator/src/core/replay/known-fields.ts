@@ -63,7 +63,8 @@ const table: Readonly<Record<string, string>> = {
   "config.cluster.v3.Cluster": `name alt_stat_name type cluster_type eds_cluster_config load_assignment connect_timeout lb_policy
     load_balancing_policy common_lb_config transport_socket per_connection_buffer_limit_bytes circuit_breakers ignore_health_on_host_removal
     typed_extension_protocol_options wait_for_warm_on_init health_checks outlier_detection round_robin_lb_config least_request_lb_config
-    upstream_connection_options connection_pool_per_downstream_connection transport_socket_matches`,
+    upstream_connection_options connection_pool_per_downstream_connection transport_socket_matches upstream_bind_config`,
+  "config.core.v3.BindConfig": "socket_options",
   "config.endpoint.v3.ClusterLoadAssignment": "cluster_name endpoints policy",
   "config.endpoint.v3.ClusterLoadAssignment.Policy": "overprovisioning_factor",
   "config.endpoint.v3.LocalityLbEndpoints": "locality lb_endpoints",
