@@ -3,19 +3,19 @@ version: 2
 updates:
   - package-ecosystem: github-actions
     directory: /
-    schedule: {interval: weekly}
-    cooldown: {default-days: 7}
+    schedule: { interval: weekly }
+    cooldown: { default-days: 7 }
     groups:
-      actions: {patterns: ["*"]}
+      actions: { patterns: ["*"] }
   - package-ecosystem: npm
     directories: [/, /site]
-    schedule: {interval: weekly}
-    cooldown: {default-days: 7}
+    schedule: { interval: weekly }
+    cooldown: { default-days: 7 }
     groups:
-      packages: {update-types: [minor, patch]}
+      packages: { update-types: [minor, patch] }
   - package-ecosystem: gomod
     directories: [/codegen/go, /crd-types/go]
-    schedule: {interval: monthly}
-    cooldown: {default-days: 7}
+    schedule: { interval: monthly }
+    cooldown: { default-days: 7 }
     groups:
-      modules: {update-types: [patch]}
+      modules: { update-types: [patch] }
