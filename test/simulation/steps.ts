@@ -1,4 +1,5 @@
 // Carries out the steps of a plan.
+import type { SimulatedApiServer } from "./api-server.ts";
 import type { Cluster } from "./cluster.ts";
 import { certificates, endpoints, type Entry, guard, noise, route, service } from "./objects.ts";
 import type { Edit, Fault } from "./plan.ts";
@@ -57,31 +58,20 @@ export function inject(cluster: Cluster, step: Fault, firstRevision: number): Tr
   const durationMs = 1_000 * seconds;
   const replica = replicas["replica" in step ? step.replica : 0] as Host;
   const envoy = envoys["envoy" in step ? step.envoy : 0]?.host as Host;
-  const watches = [...api.watches].filter(
-    ({ client, plural }) => client === replica && "plural" in step && [plural, "*"].includes(step.plural),
-  );
   const hit = (...hosts: readonly Host[]) => ({ hosts, seconds });
   switch (step.kind) {
     case "delay watches":
-      for (const { down } of watches) down.stall(durationMs);
-      return hit(replica);
     case "silence watches":
-      for (const { down } of watches) down.stall(Infinity);
-      return hit(replica);
     case "break watches":
-      for (const watch of watches) api.breakWatch(watch, durationMs);
+      disturbWatches(api, replica, step, durationMs);
       return hit(replica);
     case "restart the API server":
       api.stop(durationMs);
       return hit(api.host);
-    case "restore etcd": {
+    case "restore etcd":
       api.stop(durationMs);
-      const saved = storage.log.findLast(({ atMs }) => atMs < now() - 1_000 * step.backSeconds);
-      storage.restore(Math.max(firstRevision, saved?.revision ?? 0));
-      // With these, the revision overtakes the one that the replicas know.
-      for (let count = 0; count < step.writes; count++) storage.put(...noise(storage.revision));
+      restore(storage, step, firstRevision);
       return hit(api.host);
-    }
     case "cut a replica off":
       network.cut(replica, step.from === "everything" ? "*" : api.host, durationMs);
       return hit(replica);
@@ -103,4 +93,24 @@ export function inject(cluster: Cluster, step: Fault, firstRevision: number): Tr
       envoys[step.envoy] = cluster.startEnvoy();
       return hit(envoy);
   }
+}
+
+function disturbWatches(
+  api: SimulatedApiServer,
+  client: Host,
+  step: Fault & { plural: string },
+  durationMs: number,
+): void {
+  for (const watch of api.watches) {
+    if (watch.client !== client || ![watch.plural, "*"].includes(step.plural)) continue;
+    if (step.kind === "break watches") api.breakWatch(watch, durationMs);
+    else watch.down.stall(step.kind === "silence watches" ? Infinity : durationMs);
+  }
+}
+
+function restore(storage: Storage, step: Fault & { kind: "restore etcd" }, firstRevision: number): void {
+  const saved = storage.log.findLast(({ atMs }) => atMs < now() - 1_000 * step.backSeconds);
+  storage.restore(Math.max(firstRevision, saved?.revision ?? 0));
+  // With these, the revision overtakes the one that the replicas know.
+  for (let count = 0; count < step.writes; count++) storage.put(...noise(storage.revision));
 }
