@@ -55,6 +55,19 @@ describe("late values", () => {
     assert.throws(() => app.synthYaml(), /RE2 rejects it/);
   });
 
+  for (const timeouts of [
+    { request: "${WAIT}", backendRequest: "5s" },
+    { request: "500ms", backendRequest: "${WAIT}" },
+  ])
+    it(`fit the other timeout in ${JSON.stringify(timeouts)}`, () => {
+      const { app, route, front } = createShop();
+      route({ timeouts });
+      assert.deepEqual(Findings.of(app), []);
+      Routing.of(app)
+        .request("http://shop.example.com")
+        .expect({ backends: [front] });
+    });
+
   it("keep Exposure from passing an open route that it had to leave out", () => {
     const { app, route } = createShop();
     route({ matches: [gw.Match.prefix("/", { method: "${VERB}" as never })] });

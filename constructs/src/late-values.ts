@@ -74,6 +74,9 @@ const forms: readonly ((number: number) => Value)[] = [
   (number) => `198.18.${number % 256}.1`,
   (number) => 400 + number,
   () => true,
+  // For a duration that must be longer or shorter than another.
+  (number) => `${number}h`,
+  (number) => `${number}ms`,
 ];
 
 /** The rules that judge the form of a single value. */
