@@ -1,6 +1,6 @@
 // A login owns the headers that it sets. For a request that skips it, a later login may name its own user there:
 // docs/reference/filter-laws.md
-import { backendsOf, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { namespaceOf } from "../../core/lib/index.ts";
 import { markOf, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
@@ -11,10 +11,19 @@ type Rule = Pick<Route, "action"> & { readonly namespace: string };
 
 const isLogin = (filter: RequestFilter): boolean => vouchesForHeaders(traitsOf(filter));
 
-/** Whether a namespace may speak for what a filter guards on a rule: it has the filter, or all the rule's backends. */
+/** The clusters that get a rule's requests: those of its backends, their standbys, and its mirrors. */
+const receiversOf = ({ action }: Pick<Route, "action">): readonly string[] =>
+  action.kind === "forward"
+    ? [
+        ...action.backends.flatMap(({ cluster, members = [] }) => [cluster, ...members]),
+        ...action.mirrors.map(({ cluster }) => cluster),
+      ]
+    : [];
+
+/** Whether a namespace may speak for what a filter guards on a rule: it has the filter, or all that get the requests. */
 export const ownsGuarded = (namespace: string, filter: RequestFilter, rule: Pick<Route, "action">): boolean =>
   namespace === filter.origin?.namespace ||
-  backendsOf(rule).every(({ cluster }) => namespaceOf(backendOfCluster(cluster)?.key ?? "/") === namespace);
+  receiversOf(rule).every((cluster) => namespaceOf(backendOfCluster(cluster)?.key ?? "/") === namespace);
 
 /** Whether a rule's filter `later` may set the headers of `owner`, for the requests that skip `owner`. */
 export const takesOver = (owner: RequestFilter, later: RequestFilter, rule: Rule): boolean =>

@@ -1,0 +1,88 @@
+// A request that skips the Gateway's login gives a route's author no say over other namespaces: docs/reference/filter-laws.md
+import assert from "node:assert/strict";
+import { filterRef } from "../e2e/support/filters.ts";
+import { joinDocuments, service } from "../e2e/support/manifests.ts";
+import { ask, classWith, manifest, tablesOf } from "../explain/support/tables.ts";
+
+const except = [{ path: { value: "/public" } }];
+const login = (forwardUserHeader = "x-user") => ({ basicAuth: { usersFrom: { name: "users" }, forwardUserHeader } });
+const users = { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=" } };
+const app = (namespace: string) => ({ name: "app", namespace, port: 80 });
+const mirror = (namespace: string) => ({ type: "RequestMirror", requestMirror: { backendRef: app(namespace) } });
+const standby = (namespace: string) =>
+  manifest("ServicePolicy", "shop/spare", { targetRefs: [{ name: "web" }], failover: [app(namespace)] });
+const rewrite = { type: "URLRewrite", urlRewrite: { path: { type: "ReplaceFullPath", replaceFullPath: "/admin" } } };
+const everyNamespace = { namespaces: { from: "All" } };
+
+const common = joinDocuments(
+  classWith("own", {
+    extensionFilters: { ordering: "AsWritten" },
+    clients: { forwardClientCertificate: { enabled: true } },
+  }),
+  manifest("Gateway", "edge/gw", {
+    gatewayClassName: "own",
+    allowedListeners: everyNamespace,
+    listeners: [{ name: "web", port: 80, protocol: "HTTP", allowedRoutes: everyNamespace }],
+  }),
+  manifest("HTTPFilter", "edge/login", { ...login(), except, targetRefs: [{ kind: "Gateway", name: "gw" }] }),
+  manifest("HTTPFilter", "shop/login", login()),
+  manifest("Secret", "edge/users", users),
+  manifest("Secret", "shop/users", users),
+  service("web", [{ port: 3000 }], "shop"),
+  service("app", [{ port: 3001 }], "shop"),
+  service("app", [{ port: 3002 }], "bank"),
+  manifest("ReferenceGrant", "bank/shop", {
+    from: [
+      { group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "shop" },
+      ...["HTTPFilter", "ServicePolicy"].map((kind) => ({ group: "config.aether.io", kind, namespace: "shop" })),
+    ],
+    to: [{ group: "", kind: "Service" }],
+  }),
+);
+
+/** What happens to an excepted request, on a route of the namespace `shop` with these filters. */
+async function outcomeOf(filters: readonly (string | object)[], more = "", spec: object = {}, rule: object = {}) {
+  const route = manifest("HTTPRoute", "shop/shop", {
+    parentRefs: [{ name: "gw", namespace: "edge" }],
+    rules: [
+      {
+        matches: except,
+        filters: filters.map((each) => (typeof each === "string" ? filterRef(each) : each)),
+        backendRefs: [{ name: "web", port: 80 }],
+        ...rule,
+      },
+    ],
+    ...spec,
+  });
+  const tables = await tablesOf(joinDocuments(common, route, more));
+  const { steps } = ask(tables, "http://shop.io/public", { headers: [`authorization: Basic ${btoa("ann:secret")}`] });
+  return {
+    steps: steps.map(({ text }) => text).join("\n"),
+    statusOf: (object: string) => JSON.stringify(tables.statuses.get(object)?.status ?? assert.fail(object)),
+  };
+}
+
+describe("a request that skips the Gateway's login", function () {
+  this.timeout(60_000);
+  for (const [namespace, isOwn] of [
+    ["shop", true],
+    ["bank", false],
+  ] as const) {
+    const whose = isOwn ? "the route's namespace" : "another namespace";
+    for (const [what, filters, more] of [
+      ["mirror", [mirror(namespace)], ""],
+      ["standby", [], standby(namespace)],
+    ] as const) {
+      it(`${isOwn ? "takes" : "takes no"} user from the route's login, with a ${what} in ${whose}`, async () => {
+        const { steps, statusOf } = await outcomeOf(["login", ...filters], more);
+        assert.equal(/restores .*x-user/.test(steps), !isOwn);
+        assert.equal(statusOf("HTTPRoute shop/shop").includes("has no effect on x-user"), !isOwn);
+      });
+
+      it(`${isOwn ? "may" : "may not"} be rewritten, with a ${what} in ${whose}`, async () => {
+        const { statusOf } = await outcomeOf([rewrite, ...filters], more);
+        assert.equal(statusOf("HTTPFilter edge/login").includes("an exception does not hold"), !isOwn);
+      });
+    }
+  }
+});
