@@ -86,3 +86,24 @@ describe("a request that skips the Gateway's login", function () {
     }
   }
 });
+
+describe("the server of a route's login, for a request that skips the Gateway's", function () {
+  this.timeout(60_000);
+  const asking = (namespace: string, more: object = {}) =>
+    manifest("HTTPFilter", "shop/ask", { forwardAuth: { backendRef: app(namespace), ...more } });
+
+  it("gets the user of an earlier login only if it is in the route's namespace", async () => {
+    assert.doesNotMatch((await outcomeOf(["login", "ask"], asking("shop"))).steps, /restores .*x-user/);
+    const { steps, statusOf } = await outcomeOf(["login", "ask"], asking("bank"));
+    assert.equal(steps.match(/restores .*x-user/g)?.length, 2);
+    assert.match(statusOf("HTTPRoute shop/shop"), /shop\/login has no effect on x-user/);
+  });
+
+  it("names the user from another namespace too, but gets none from the route", async () => {
+    const setting = { headerMutation: { request: { set: [{ name: "x-user", value: "root" }] } } };
+    const more = asking("bank", { responseHeaders: ["x-user"] }) + manifest("HTTPFilter", "shop/root", setting);
+    const { steps, statusOf } = await outcomeOf(["root", "ask"], more);
+    assert.equal(steps.match(/restores .*x-user/g)?.length, 1);
+    assert.doesNotMatch(statusOf("HTTPRoute shop/shop"), /shop\/ask has no effect/);
+  });
+});

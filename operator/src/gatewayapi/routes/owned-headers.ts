@@ -84,7 +84,7 @@ function withTrueAuthorization(route: Route, names: readonly string[], logins: r
   const ofRule = filtersOfRule(route);
   const ofRef = ({ filters }: WeightedBackend) => listsOfBackend(filters).backendRef;
   if (![...ofRule.slice(1), ...backendsOf(route).flatMap(ofRef)].some(isLoginServer)) return route;
-  const kept = keptAmong(names, logins, [...ofRule, ...backendsOf(route).flatMap(ofRef)], route);
+  const kept = keptAmong(names, logins, [...ofRule, ...backendsOf(route).flatMap(ofRef)], route, true);
   if (kept.names.length === 0) return route;
   const [note, restore] = keeping({ place: "authorization", ...kept });
   return mapBackends(withRuleFilters(route, [note, ...beforeServers(restore, ofRule, 1)]), (backend) =>

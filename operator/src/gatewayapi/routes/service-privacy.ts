@@ -114,7 +114,7 @@ export function futileChanges(
     ...namesIn(rule.requestHeaders, backend.requestHeaders).map((name) => [name, "RequestHeaderModifier"] as const),
     ...filtersOfAuthor(rule, backend).flatMap((filter) =>
       writesOf(filter)
-        .filter((name) => !takesOver(owned.get(name) ?? filter, filter, { action: rule.action, namespace }))
+        .filter((name) => !takesOver(owned.get(name) ?? filter, filter, { ...rule, namespace }))
         .map((name) => [name, titleOf(filter)] as const),
     ),
   ];

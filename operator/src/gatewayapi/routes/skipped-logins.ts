@@ -1,13 +1,13 @@
 // A login owns the headers that it sets. For a request that skips it, a later login may name its own user there:
 // docs/reference/filter-laws.md
-import { isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
-import { namespaceOf } from "../../core/lib/index.ts";
-import { markOf, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
+import { backendsOf, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { deepEqual, namespaceOf } from "../../core/lib/index.ts";
+import { isLoginServer, markOf, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
-import { writesOf } from "./additions.ts";
+import { filtersOfAuthor, writesOf } from "./additions.ts";
 
 type Filters = readonly RequestFilter[];
-type Rule = Pick<Route, "action"> & { readonly namespace: string };
+type Rule = Pick<Route, "action" | "filters" | "extensions"> & { readonly namespace: string };
 
 const isLogin = (filter: RequestFilter): boolean => vouchesForHeaders(traitsOf(filter));
 
@@ -25,20 +25,44 @@ export const ownsGuarded = (namespace: string, filter: RequestFilter, rule: Pick
   namespace === filter.origin?.namespace ||
   receiversOf(rule).every((cluster) => namespaceOf(backendOfCluster(cluster)?.key ?? "/") === namespace);
 
-/** Whether a rule's filter `later` may set the headers of `owner`, for the requests that skip `owner`. */
-export const takesOver = (owner: RequestFilter, later: RequestFilter, rule: Rule): boolean =>
-  owner.except !== undefined && isLogin(owner) && isLogin(later) && ownsGuarded(rule.namespace, owner, rule);
+/** The logins of a rule that ask a server in another namespace, which may rely on the headers of earlier logins. */
+const askingOthers = (rule: Rule): Filters =>
+  backendsOf(rule)
+    .flatMap((backend) => filtersOfAuthor(rule, backend))
+    .filter(isLoginServer)
+    .filter(({ servers = [] }) =>
+      servers.some(({ cluster }) => backendOfCluster(cluster)?.key.startsWith(`${rule.namespace}/`) === false),
+    );
+
+/**
+ * Whether a rule's filter `later` may set the headers of `owner`, for the requests that skip `owner`. Another namespace's
+ * server may name the user itself, but must not get one from the rule. `isForServers` asks about what servers get.
+ */
+export const takesOver = (owner: RequestFilter, later: RequestFilter, rule: Rule, isForServers = false): boolean =>
+  owner.except !== undefined &&
+  isLogin(owner) &&
+  isLogin(later) &&
+  ownsGuarded(rule.namespace, owner, rule) &&
+  (rule.namespace === owner.origin?.namespace ||
+    askingOthers(rule).every((each) => !isForServers && deepEqual(each, later)));
 
 /**
  * Of the headers `names`, those that must be kept while the `later` filters run. `yields` has the marks of the `owners`
  * that a request must have skipped, before a later login may set a header.
  */
-export function keptAmong(names: readonly string[], owners: Filters, later: Filters, { action, origin }: Route) {
-  const rule = { action, namespace: origin.namespace };
+export function keptAmong(
+  names: readonly string[],
+  owners: Filters,
+  later: Filters,
+  route: Route,
+  isForServers = false,
+) {
+  const rule = { ...route, namespace: route.origin.namespace };
   const yielded = names.flatMap((name) => {
     const writers = (filters: Filters) => filters.filter((filter) => writesOf(filter).includes(name));
     const own = owners.some(({ except }) => except) ? writers(owners) : [];
-    const isTaken = own.length > 0 && writers(later).some((login) => own.every((each) => takesOver(each, login, rule)));
+    const isTaken =
+      own.length > 0 && writers(later).some((login) => own.every((each) => takesOver(each, login, rule, isForServers)));
     return isTaken ? [[name, own.filter((each) => !isAlwaysSkipped(each)).map(markOf)] as const] : [];
   });
   const { always = [], marked = [] } = Object.groupBy(yielded, ([, marks]) => (marks.length > 0 ? "marked" : "always"));
