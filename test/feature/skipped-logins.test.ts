@@ -107,3 +107,23 @@ describe("the server of a route's login, for a request that skips the Gateway's"
     assert.doesNotMatch(statusOf("HTTPRoute shop/shop"), /shop\/ask has no effect/);
   });
 });
+
+describe("a request that skips a ListenerSet's login", function () {
+  this.timeout(60_000);
+
+  it("gets no client certificate from a route's login", async () => {
+    const naming = login("x-forwarded-client-cert");
+    const more = joinDocuments(
+      manifest("ListenerSet", "shop/set", {
+        parentRef: { name: "gw", namespace: "edge" },
+        listeners: [{ name: "web", port: 80, protocol: "HTTP", hostname: "shop.io" }],
+      }),
+      manifest("HTTPFilter", "shop/outer", { ...naming, except, targetRefs: [{ kind: "ListenerSet", name: "set" }] }),
+      manifest("HTTPFilter", "shop/inner", naming),
+    );
+    const parentRefs = [{ kind: "ListenerSet", name: "set" }];
+    const { steps } = await outcomeOf(["inner"], more, { parentRefs }, { backendRefs: [app("bank")] });
+    // Once behind the filters of the ListenerSet, and once behind those of the route.
+    assert.equal(steps.match(/restores .*x-forwarded-client-cert/g)?.length, 2);
+  });
+});

@@ -23,10 +23,9 @@ import {
 } from "../../filters/index.ts";
 import { additionsOf, filtersOfAuthor, filtersOfService, foreignTo, loginsIn, namesIn } from "./additions.ts";
 import { certificateHeader } from "./certificate-header.ts";
-import { forwardingHeaders } from "./forwarding-headers.ts";
 import { hasPicker } from "./pickers.ts";
 import { withRuleFilters } from "./running-order.ts";
-import { keptAmong } from "./skipped-logins.ts";
+import { clientHeaders, keptAmong } from "./skipped-logins.ts";
 
 /**
  * Keeps a route from changing the headers of its Services' filters and of the listener's logins. `ofListener` names the
@@ -48,12 +47,6 @@ export function withOwnedHeaders(
 }
 
 /**
- * The headers in which Envoy says who the client is. A Service's script or processor may decide by these, and it runs
- * after the route's filters.
- */
-const clientHeaders = [...forwardingHeaders, certificateHeader];
-
-/**
  * Encloses the filters of the route's author in two others: one saves the protected headers, and one restores them
  * before the Service's last filters run.
  */
@@ -66,6 +59,7 @@ function enclosing(
   const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
   const { namespace } = route.origin;
   const hasLateGuard = foreignTo(namespace, serviceChanges).some((filter) => restrictsAccess(traitsOf(filter)));
+  // A Service's script or processor may decide by Envoy's own headers, and it runs after the route's filters.
   const ofGuards = [...additionsOf(serviceChecks).named.keys(), ...(hasLateGuard ? clientHeaders : [])];
   const ofAuthor = filtersOfAuthor(route, backend);
   const kept = keptAmong([...new Set([...ofListener, ...ofGuards])], [...logins, ...serviceChecks], ofAuthor, route);

@@ -27,7 +27,7 @@ import {
 import { futileForwarding } from "./forwarding-headers.ts";
 import type { References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
-import { takesOver } from "./skipped-logins.ts";
+import { clientHeaders, takesOver } from "./skipped-logins.ts";
 
 type Treatment = Pick<Route, "action" | "filters" | "extensions" | "requestHeaders">;
 
@@ -114,7 +114,10 @@ export function futileChanges(
     ...namesIn(rule.requestHeaders, backend.requestHeaders).map((name) => [name, "RequestHeaderModifier"] as const),
     ...filtersOfAuthor(rule, backend).flatMap((filter) =>
       writesOf(filter)
-        .filter((name) => !takesOver(owned.get(name) ?? filter, filter, { ...rule, namespace }))
+        .filter(
+          (name) =>
+            clientHeaders.includes(name) || !takesOver(owned.get(name) ?? filter, filter, { ...rule, namespace }),
+        )
         .map((name) => [name, titleOf(filter)] as const),
     ),
   ];

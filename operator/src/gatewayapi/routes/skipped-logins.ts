@@ -5,9 +5,14 @@ import { deepEqual, namespaceOf } from "../../core/lib/index.ts";
 import { isLoginServer, markOf, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { filtersOfAuthor, writesOf } from "./additions.ts";
+import { certificateHeader } from "./certificate-header.ts";
+import { forwardingHeaders } from "./forwarding-headers.ts";
 
 type Filters = readonly RequestFilter[];
 type Rule = Pick<Route, "action" | "filters" | "extensions"> & { readonly namespace: string };
+
+/** The headers in which Envoy says who the client is. No login owns them, so none can give them up. */
+export const clientHeaders: readonly string[] = [...forwardingHeaders, certificateHeader];
 
 const isLogin = (filter: RequestFilter): boolean => vouchesForHeaders(traitsOf(filter));
 
@@ -59,6 +64,7 @@ export function keptAmong(
 ) {
   const rule = { ...route, namespace: route.origin.namespace };
   const yielded = names.flatMap((name) => {
+    if (clientHeaders.includes(name)) return [];
     const writers = (filters: Filters) => filters.filter((filter) => writesOf(filter).includes(name));
     const own = owners.some(({ except }) => except) ? writers(owners) : [];
     const isTaken =
