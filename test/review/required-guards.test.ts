@@ -111,6 +111,11 @@ describe("requireGuards", () => {
     "a solver": [labelled(solver, rule(challenge)), false],
     "a solver's label on another path": [labelled(solver, rule("/.well-known")), true],
     "a solver's label on a rewrite": [labelled(solver, rule(challenge, "app", [rewrite])), true],
+    "a solver's label on a processor that may change the path": [
+      labelled(solver, rule(challenge, "app", ["moving"])) +
+        filter("moving", { externalProcessor: { backendRef: { name: "app", port: 80 }, allowPathChange: true } }),
+      true,
+    ],
     "a solver's path without its label": [labelled({}, rule(challenge)), true],
     "a filter that the files lack": [gateway + route("shop/shop", [rule("/", "app", ["elsewhere"])]), false],
     "a Gateway that the files lack": [open, false],

@@ -3,6 +3,7 @@ import {
   type AddressList,
   backendsOf,
   type ClientSettings,
+  filtersOfRoute,
   type RequestFilter,
   type Route,
   sequenceOf,
@@ -15,6 +16,7 @@ import {
   effectOfAddressList,
   effectOfClientValidation,
   shortNameOf,
+  traitsOf,
   trustsEveryone,
 } from "../../filters/index.ts";
 import { isHttp } from "../attach/index.ts";
@@ -142,8 +144,13 @@ function ofConnections({ tcp, reencrypted, udp }: RulesView, listener: ListenerG
 const solverLabel = "acme.cert-manager.io/http01-solver";
 
 /** The solver's label opens only the path of challenges, so that it is no second way to declare a route public. */
-const solvesChallenge = ({ match: { path }, action }: Route): boolean =>
-  path.kind !== "regex" &&
-  `${path.value}/`.startsWith("/.well-known/acme-challenge/") &&
-  action.kind === "forward" &&
-  action.rewrite?.path === undefined;
+function solvesChallenge(route: Route): boolean {
+  const { match, action } = route;
+  return (
+    match.path.kind !== "regex" &&
+    `${match.path.value}/`.startsWith("/.well-known/acme-challenge/") &&
+    action.kind === "forward" &&
+    action.rewrite?.path === undefined &&
+    !filtersOfRoute(route).some((filter) => traitsOf(filter).rewritesPath)
+  );
+}
