@@ -78,7 +78,8 @@ const lax = { sameSite: CookieConfig_SameSite.LAX };
 
 /**
  * The token endpoint, as `oauth2` calls it. An added query parameter carries settings to the internal listener, which
- * removes it before it calls the provider.
+ * removes it before it calls the provider. An Envoy without that listener passes the parameter on, which is harmless:
+ * providers must ignore unknown parameters (RFC 6749, section 3.2).
  */
 function tokenEndpointOf(filter: RequestFilter<Login>) {
   const { cluster } = serverOf(filter);

@@ -4,7 +4,8 @@
 // their phase, a team's code would see requests before the Gateway's login and before the route is final; so here an
 // `AUTHN` extension cannot prepare credentials for the Service's filters. In routes, each edit would load a module
 // again. The cluster's name cannot select them, since one for sessions has several Services. They must ask, so that an
-// upgrade runs no stored code in new places.
+// upgrade runs no stored code in new places. The price is that every request of the listener, marked or not, pays a
+// test of filter state for each of them.
 import type { TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
