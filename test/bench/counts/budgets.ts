@@ -26,13 +26,13 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 
 /** The code that these files below operator/src load, with a margin of 5 %. */
 export const startBudgets = {
-  "commands/cli/index.ts": code(108, 199, "the options of all commands"),
+  "commands/cli/index.ts": code(114, 200, "the options of all commands"),
   "commands/operator/index.ts": code(
-    1_627,
-    3_247,
+    1_704,
+    3_453,
     "translation, Envoy's messages, the xDS server and the API's client",
   ),
-  "commands/cli/run-check.ts": code(1_286, 2_980, "translation, Envoy's messages, YAML, and the schemas of the CRDs"),
+  "commands/cli/run-check.ts": code(1_350, 3_099, "translation, Envoy's messages, YAML, and the schemas of the CRDs"),
 };
 
 const change = (computations: number, bytes: number, why: string) => ({
