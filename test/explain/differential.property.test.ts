@@ -140,8 +140,8 @@ const mutations = {
   "the last query parameter counts": ["route-match.ts", "(request.path).find(", "(request.path).findLast("],
   "repeated headers are joined": [
     "../../../core/replay/matchers.ts",
-    "some(lines.map(",
-    "some((lines.length > 1 ? [lines.join()] : lines).map(",
+    "values.map((line) =>",
+    "(values.length > 1 ? [values.join()] : values).map((line) =>",
   ],
   "expressions match a part": [
     "../../../core/replay/matchers.ts",
