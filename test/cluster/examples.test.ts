@@ -15,6 +15,18 @@ import { ownLab } from "../lab/testing/own-lab.ts";
 import { followInferenceGuide } from "./support/inference-guide.ts";
 import { followFlaggerGuide } from "./support/flagger-guide.ts";
 
+/** The examples that the gate runs. */
+const inGate = [
+  "hello",
+  "api-keys",
+  "certificates",
+  "cross-namespace",
+  "ip-allowlist",
+  "mirror",
+  "tcp-udp",
+  "tls-passthrough",
+];
+
 describeInLab("the examples and guides in a cluster", function () {
   this.timeout(20 * 60_000);
   describeExamples();
@@ -60,7 +72,7 @@ function describeExamples(): void {
   });
 
   for (const name of exampleNames) {
-    (["hello", "api-keys"].includes(name) ? it : slow.it)(`${name} answers as its README shows`, async () => {
+    (inGate.includes(name) ? it : slow.it)(`${name} answers as its README shows`, async () => {
       const steps = marked(await blocksIn("examples/README.md"), "cluster").map((block) => ({
         ...block,
         text: block.text.replaceAll("hello", name),
