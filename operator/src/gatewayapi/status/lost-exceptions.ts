@@ -1,5 +1,5 @@
-import { filtersOfRoute, type VirtualHost } from "../../core/ir/index.ts";
-import { type Graph, objectKey, type Table } from "../../core/lib/index.ts";
+import { filtersOfRoute, type PathMatch, type VirtualHost } from "../../core/ir/index.ts";
+import { type Graph, literalPrefix, objectKey, parseRegex, type Table } from "../../core/lib/index.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 
@@ -24,9 +24,24 @@ export function createLostExceptions(graph: Graph, hosts: Table<VirtualHost>): (
 const lostOn = ({ filters = [], routes }: VirtualHost) =>
   [...filters, ...routes.flatMap(filtersOfRoute)].flatMap(({ origin, except = [] }) =>
     except
-      .flatMap(({ unless = [] }) => unless)
+      .flatMap(({ path, unless = [] }) => unless.filter((rule) => path === undefined || mayShare(path, rule.path)))
       .map(({ rule }) => ({
         filter: objectKey(origin?.namespace ?? "", origin?.name ?? ""),
         rule: `${rule.field ?? "a rule"} of ${rule.kind} ${objectKey(rule.namespace, rule.name)}`,
       })),
   );
+
+/**
+ * Whether a path may match both. The guard takes every regular expression to match the excepted paths, but a rule that
+ * gets none of them loses nothing by that.
+ */
+function mayShare(one: PathMatch, other: PathMatch): boolean {
+  if (one.kind !== "regex") return other.kind !== "regex" || mayShare(other, one);
+  if (other.kind === "exact") {
+    const regex = parseRegex(one.value);
+    return regex.kind === "invalid" || regex.matches(other.value);
+  }
+  const own = literalPrefix(one.value);
+  const start = other.kind === "regex" ? literalPrefix(other.value) : other.value.replace(/\/?$/, "/");
+  return own.startsWith(start) || start.startsWith(own);
+}
