@@ -18,6 +18,8 @@ export type Examination = Input & {
   readonly cluster: Cluster;
   /** The findings about the app's objects, and those that they cause in the surroundings. */
   readonly findings: () => readonly Finding[];
+  /** The names of the app's objects that cause this finding about an object of the surroundings. */
+  readonly causesOf: (finding: Finding) => readonly string[];
   /** The objects that the app has declared, and that even its surroundings lack, such as `Gateway edge/web`. */
   readonly outside: () => readonly string[];
   readonly notes: () => readonly Note[];
@@ -66,14 +68,31 @@ export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.obj
   const servers = createServers(rendered, settings);
   const checked = once(sampled.findings);
   const isOwn = ({ name }: { readonly name: string }) => ownNames.has(name);
-  /** What is wrong with the surroundings even without the app. */
-  const ofSurroundings = once(() =>
-    checked().every(isOwn) ? new Set<string>() : new Set(assemble([]).findings().map(contentOf)),
-  );
+  const partial = new Map<number, ReadonlySet<string>>();
+  /** Whether the surroundings have this finding with only the first `count` objects of the app. */
+  function occursWith(count: number, finding: Finding): boolean {
+    const found = partial.get(count) ?? new Set(assemble(own.slice(0, count)).findings().map(contentOf));
+    partial.set(count, found);
+    return found.has(contentOf(finding));
+  }
+
+  function causesOf(finding: Finding): readonly string[] {
+    const ids = new Set(finding.message.match(/[A-Z]\w+ [\w.-]+\/[\w.-]*\w/g));
+    const named = rendered.filter((each) => isOwn(each) && ids.has(idOf(each)));
+    if (named.length > 0 || !checked().includes(finding)) return named.map(({ name }) => name);
+    // Bisects for the object with which the finding appears.
+    let [without, within] = [0, own.length];
+    while (within - without > 1) {
+      const middle = Math.floor((without + within) / 2);
+      if (occursWith(middle, finding)) within = middle;
+      else without = middle;
+    }
+    return own.slice(without, within).map(({ name }) => name);
+  }
 
   const findings = once(() => {
     const caused = checked()
-      .filter((finding) => finding.name !== "" && (isOwn(finding) || !ofSurroundings().has(contentOf(finding))))
+      .filter((finding) => finding.name !== "" && (isOwn(finding) || !occursWith(0, finding)))
       .flatMap(servers.judge);
     const places = { own, all: rendered, rootNamespace: settings.rootNamespace ?? "gatewright-system" };
     const judged =
@@ -149,6 +168,7 @@ export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.obj
     rendered,
     options,
     findings,
+    causesOf,
     outside,
     // An app without surroundings has declared each of these objects, and needs no reminder.
     notes: () => [...unchecked(), ...(surroundings === undefined ? [] : assumed())],

@@ -7,6 +7,7 @@ import { type Examination, examine } from "./examine.ts";
 import { resolutionOf } from "./kubernetes-object.ts";
 import { hintForMissing, useAt } from "./missing-objects.ts";
 import { mistakesOfOutput } from "./output-files.ts";
+import { hintForNamedPort } from "./ports.ts";
 import { render } from "./rendered.ts";
 import type { Problem } from "./resolve.ts";
 import { type Cluster, clusterNameOf } from "./settings.ts";
@@ -63,13 +64,18 @@ function problemOf(
   const message = hint ? `${text} (${hint})` : text;
   if (object === undefined) {
     const effect = `the app affects another app's object (${name}): ${field === "" ? "" : `${field}: `}${message}`;
-    return [{ construct: cluster.root, severity: "warning", field: "", rule, message: effect }];
+    const names = examination.causesOf(finding);
+    const causes: readonly IConstruct[] = cluster.objects.filter(({ node }) => names.includes(node.path));
+    const problem = { severity: "warning", field: "", rule, message: effect } as const;
+    return (causes.length > 0 ? causes : [cluster.root]).map((construct) => ({ ...problem, construct }));
   }
   if (rule === "RefNotPermitted" && isGrantedElsewhere(object, field, examination)) return [];
   return [{ construct: object, severity, field, rule, message }];
 }
 
-function hintFor({ severity, rule, field, hint }: Finding, object: ApiObject | undefined, cluster: Cluster) {
+function hintFor({ severity, rule, field, message, hint }: Finding, object: ApiObject | undefined, cluster: Cluster) {
+  if (object && /(\.port|\.port\.number) in body must be of type integer: "string"/.test(message))
+    return hintForNamedPort(useAt(object, field)?.origin);
   if (rule === "not-among-files" && object) return hintForMissing(object, field, cluster);
   if (rule === "duplicate-object")
     return 'if the two go to different clusters, name the cluster of each chart with setCluster(chart, "NAME"), or with the context gatewright.dev/cluster';

@@ -3,6 +3,7 @@ import { ApiObject, type ApiObjectMetadata, JsonPatch, Lazy } from "cdk8s";
 import { Construct } from "constructs";
 import { writeBeforeTargets } from "./guard-order.ts";
 import { knownOptions } from "./options.ts";
+import { isPortable } from "./origins.ts";
 import { dropOwnPorts } from "./own-ports.ts";
 import { type Resolution, resolve } from "./resolve.ts";
 import { settingsKey } from "./settings.ts";
@@ -77,6 +78,7 @@ export abstract class KubernetesObject<
         resolve(specShape, spec, "spec", {
           namespace: isGlobal ? undefined : (props.metadata?.namespace ?? this.chart.namespace),
           takesAnyKind: this.node.tryGetContext(settingsKey) === false,
+          isPortable: isPortable(apiVersion),
         }));
     const resolved = resolveSpec && { spec: Lazy.any({ produce: () => resolveSpec().value }) };
     super(scope, id, { ...props, ...resolved, apiVersion, kind });

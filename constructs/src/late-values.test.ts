@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Chart, Lazy, Testing } from "cdk8s";
+import { type App, type Chart, Lazy, Testing } from "cdk8s";
 import { Exposure, Findings, Routing } from "./assertions.ts";
 import * as gw from "./index.ts";
 import { chartIn, login, named, printedBy, serve, strictApp } from "./testing/apps.ts";
@@ -22,6 +22,8 @@ const late: Readonly<Record<string, (shop: ReturnType<typeof createShop>) => unk
   "a part of a hostname": ({ route }) => route({}, ["shop.${DOMAIN}", "www.${DOMAIN}"]),
   "a token of the AWS CDK, and one for a list": ({ route }) => route({}, ["${Token[TOKEN.12]}", "#{Token[TOKEN.13]}"]),
   "a port": ({ route, front }) => route({ backends: [{ name: front, port: "${PORT}" as never }] }),
+  "a port that needs no cast": ({ route, front }) =>
+    route({ backends: [{ service: front, port: Lazy.any({ produce: () => "${PORT}" }) }] }),
   "a token for a number": ({ route, front }) => route({ backends: [{ name: front, weight: -1.8881545897087626e289 }] }),
   "a path, a method and a duration": ({ route }) =>
     route({ matches: [gw.Match.prefix("${BASE}", { method: "${VERB}" as never })], timeouts: { request: "${WAIT}" } }),
@@ -67,6 +69,54 @@ describe("late values", () => {
         .request("http://shop.example.com")
         .expect({ backends: [front] });
     });
+
+  const wrongPort = (front: gw.Service) => ({
+    matches: [gw.Match.prefix("/a")],
+    backends: [{ name: front, port: 81 }],
+  });
+  const rulesOf = (app: App) => Findings.of(app).map(({ rule }) => rule);
+
+  for (const timeouts of [
+    { request: "1s", backendRequest: "${WAIT}" },
+    { request: "1ms", backendRequest: "${WAIT}" },
+    { request: "${WAIT}", backendRequest: "100h" },
+  ])
+    it(`hide no wrong port beside ${JSON.stringify(timeouts)}`, () => {
+      const { app, route, front } = createShop();
+      route({ timeouts }).addRule(wrongPort(front));
+      assert.deepEqual(rulesOf(app), ["BackendNotFound"]);
+    });
+
+  it("hide no wrong port of a Service whose name or namespace is late", () => {
+    const [byName, byNamespace] = [createShop(), createShop({}, "${NAMESPACE}")];
+    byName.route(wrongPort(serve(byName.chart, "api-${STAGE}")));
+    byNamespace.route(wrongPort(byNamespace.front));
+    assert.deepEqual([byName.app, byNamespace.app].map(rulesOf), [["BackendNotFound"], ["BackendNotFound"]]);
+  });
+
+  it("pass as the port of a Service, which may be the one that a route names", () => {
+    const { app, chart, route } = createShop();
+    const ports = [{ port: Lazy.any({ produce: () => "${PORT}" }) }];
+    const api = new gw.Service(chart, "api", { spec: { selector: { a: "b" }, ports } });
+    route({ backends: [{ service: api, port: 80 }] });
+    gw.acknowledge(app, "late-value");
+    assert.match(app.synthYaml(), /port: \$\{PORT\}\n/);
+  });
+
+  it("name the object that is left out, if a sample fits only the first use", () => {
+    const { app, chart, gateway, route } = createShop();
+    route({ filters: [gw.Filter.requestHeaders({ set: { "x-verb": "${VERB}" } })] });
+    const rules = [{ matches: [gw.Match.prefix("/", { method: "${VERB}" as never })] }];
+    new gw.HttpRoute(chart, "verbs", { parents: [gateway], rules });
+    assert.match(printedBy(app), /in shop\/verbs \(no sample fits, so the object is left out\)/);
+  });
+
+  it("are not confused with the name of a port, for which the error gives the numbers", () => {
+    const { app, chart, route } = createShop();
+    const api = new gw.Service(chart, "api", { spec: { selector: { a: "b" }, ports: [{ name: "web", port: 80 }] } });
+    route({ backends: [{ service: api, port: "web" as never }] });
+    assert.throws(() => app.synthYaml(), /give the port as a number, .* has 80 \(web\)/);
+  });
 
   it("keep Exposure from passing an open route that it had to leave out", () => {
     const { app, route } = createShop();

@@ -2,7 +2,7 @@
 // get a sample in place of each, so that they can judge the rest of its object.
 import { checkObjects, type Finding } from "@gatewright/check";
 import { entriesIn, isFields, isWithin, textAt } from "./json.ts";
-import { contentOf, idOf, type Input, namespaceOf, type Rendered } from "./rendered.ts";
+import { contentOf, idOf, type Input, namespaceOf, placeOf, type Rendered } from "./rendered.ts";
 
 type Value = string | number | boolean;
 type Values = (name: string, fallback?: string) => Value | undefined;
@@ -77,6 +77,7 @@ const forms: readonly ((number: number) => Value)[] = [
   // For a duration that must be longer or shorter than another.
   (number) => `${number}h`,
   (number) => `${number}ms`,
+  () => "0s",
 ];
 
 /** The rules that judge the form of a single value. */
@@ -110,10 +111,13 @@ export function withSamples(given: Input): Sampled {
   const names = [...byName.keys()];
   /** The index of each value's form. */
   const chosen = new Map<string, number>();
-  const samples = (offset: number) => (name: string) =>
-    forms[chosen.get(name) ?? -1]?.(1 + offset + names.indexOf(name));
-  const check = (offset = 0) => {
-    const { rendered, options } = fillInput(input, samples(offset));
+  /** Gives the values that are `varied` another sample of their form. */
+  const samples =
+    (varied: readonly string[] = []) =>
+    (name: string) =>
+      forms[chosen.get(name) ?? -1]?.(1 + names.indexOf(name) + (varied.includes(name) ? names.length : 0));
+  const check = (varied?: readonly string[]) => {
+    const { rendered, options } = fillInput(input, samples(varied));
     return checkObjects(rendered, options);
   };
   let found = uses.length === 0 ? undefined : check();
@@ -134,29 +138,54 @@ export function withSamples(given: Input): Sampled {
     found = check();
   }
 
+  const result = fillInput(input, samples());
+
+  /** Checks with other samples. A value keeps its own if the other is invalid, which would hide all else of its object. */
+  function checkVaried(first: readonly Finding[], varied: readonly string[]): ReadonlySet<string> {
+    const second = check(varied);
+    const known = new Set(first.map(placeOf));
+    const added = second.filter((finding) => !known.has(placeOf(finding)));
+    const fitting = varied.filter((name) => misfitOf(byName.get(name) ?? [], added, false) === -1);
+    return fitting.length < varied.length ? checkVaried(first, fitting) : new Set(second.map(gistOf));
+  }
+
   function findings(): readonly Finding[] {
     const first = (found ??= check());
     if (chosen.size === 0 || first.length === 0) return first;
     // A finding that quotes a sample is about the sample, and reads differently for another one.
-    const second = new Set(check(names.length).map(contentOf));
+    const second = checkVaried(first, [...chosen.keys()]);
     const sampled = uses.filter(({ name }) => chosen.has(name));
+    // A late port may turn out to be the one that a reference names.
+    const ported = new Set(
+      sampled.filter(({ field }) => /^spec\.ports\[\d+\]\.port$/.test(field)).map(({ object }) => object),
+    );
+    const lacks = result.rendered.filter(({ name }) => ported.has(name)).map((each) => `${idOf(each)} has no port `);
     return first.flatMap((finding) => {
-      const own = sampled.filter(({ object, field }) => object === finding.name && field === finding.field);
-      if (own.length === 0 || !isOfForm(finding)) return second.has(contentOf(finding)) ? finding : [];
+      if (lacks.some((text) => finding.message.includes(text))) return [];
+      const own = sampled.filter((use) => isRefusedBy(finding, use));
+      if (own.length === 0 && second.has(gistOf(finding))) return finding;
+      // An error of form leaves its object out. Where that is due to a whole placeholder, the note says so.
+      if (!isOfForm(finding) || (own.length > 0 && own.every(({ isWhole }) => isWhole))) return [];
       const hint = "no sample for the placeholder fits; if the text is right, give its value in the setting `values`";
-      return own.every(({ isWhole }) => isWhole) ? [] : { ...finding, severity: "warning" as const, hint };
+      return { ...finding, severity: "warning" as const, hint };
     });
   }
 
-  const late = [...chosen.keys()].map((name) => {
-    const { object, field } = byName.get(name)?.[0] ?? {};
-    const misfit = misfits.get(name)?.get(chosen.get(name) ?? -1) ?? -1;
-    const effect =
-      misfit >= (field?.length ?? 0) ? "no sample fits, so the object is left out" : `as ${samples(0)(name)}`;
-    return `${name.startsWith("-") ? "a token" : `\${${name}}`} in ${object} (${effect})`;
+  const late = [...chosen.keys()].flatMap((name) => {
+    const all = byName.get(name) ?? [];
+    const refused = all.filter((use) => found?.some((finding) => isRefusedBy(finding, use)));
+    const effect = refused.length > 0 ? "no sample fits, so the object is left out" : `as ${samples()(name)}`;
+    const what = name.startsWith("-") ? "a token" : `\${${name}}`;
+    return (refused.length > 0 ? refused : all.slice(0, 1)).map(({ object }) => `${what} in ${object} (${effect})`);
   });
-  return { ...fillInput(input, samples(0)), findings, late: [...late, ...unread] };
+  return { ...result, findings, late: [...late, ...unread] };
 }
+
+const isRefusedBy = (finding: Finding, { object, field }: Use): boolean =>
+  isOfForm(finding) && object === finding.name && field === finding.field;
+
+/** A Service lacks a port whatever its name and namespace are. */
+const gistOf = (finding: Finding): string => contentOf(finding).replace(/\S+(?= has no port )/, "");
 
 function misfitOf(uses: readonly Use[], findings: readonly Finding[], isUnfilled: boolean): number {
   const own = findings.filter((finding) =>

@@ -100,6 +100,9 @@ function namespaceOf(object: NamedObject & Subject): string | undefined {
 export const isOfOtherProject = (group: string, kind: string): boolean =>
   group.includes(".") && !/(\.k8s\.io|aether\.io)$/.test(group) && findKindInGroup(group, kind) === undefined;
 
+/** Whether a kind is of the Gateway API, so that any controller may serve its objects. */
+export const isPortable = (apiVersion: string): boolean => /^gateway\.networking\.(x-)?k8s\.io\//.test(apiVersion);
+
 /** Says why the object is not of one of these kinds, or returns undefined if it is. */
 export function wrongKind({ group, kind, name, object }: Origin, kinds: readonly string[]): string | undefined {
   const isForeign = kinds.includes(kind) && object !== undefined && findKindInGroup(group, kind) === undefined;

@@ -2,7 +2,7 @@
 import type { Finding } from "@gatewright/check";
 import { findKind } from "@gatewright/crd-types";
 import { listAt, textAt, valueAt } from "./json.ts";
-import { isOfOtherProject } from "./origins.ts";
+import { isOfOtherProject, isPortable } from "./origins.ts";
 import { idOf, namespaceOf, type Rendered } from "./rendered.ts";
 import type { CheckSettings } from "./settings.ts";
 
@@ -57,6 +57,9 @@ export function createServers(rendered: readonly Rendered[], settings: CheckSett
       return textAt(object, "spec.controllerName") === controllerName ? "ours" : "other";
     if (isKnown && object.kind === "Gateway")
       return serverAt(`GatewayClass ${textAt(object, "spec.gatewayClassName")}`, depth);
+    const targets = listAt(object, "spec.targetRefs");
+    if (isPortable(object.apiVersion) && targets.length > 0 && targets.every(namesOtherKind) && hasOther())
+      return "other";
     // One of our filters has no effect on another controller's Gateway, and must say so. That controller's policies do.
     const references = isKnown
       ? [...listAt(object, "spec.parentRefs"), valueAt(object, "spec.parentRef")]
@@ -79,6 +82,12 @@ export function createServers(rendered: readonly Rendered[], settings: CheckSett
     if (each === undefined || ofApiServer.test(finding.rule)) return [finding];
     const server = serverOf(each);
     if (server === "other") return [];
+    // A policy of the Gateway API may have targets for both controllers.
+    const isTarget = isPortable(each.object.apiVersion) && finding.field.startsWith("spec.targetRefs[");
+    if (isTarget && namesOtherKind(valueAt(each.object, finding.field))) {
+      const hint = "if another controller serves that kind, add its class to the setting `otherClasses`";
+      return hasOther() ? [] : [{ ...finding, hint }];
+    }
     if (server === "ours" || finding.severity !== "error" || ofEveryController.test(finding.rule)) return [finding];
     const [kind, key] = server.missing.split(" ");
     // A Gateway outside of the app is most often ours, unless its route uses a kind of another project.

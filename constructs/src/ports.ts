@@ -43,3 +43,10 @@ export function portProblem(port: unknown): PortProblem | undefined {
 
 export const listPorts = (ports: readonly Port[]): string =>
   ports.map(({ port, name }) => (name === undefined ? port : `${port} (${name})`)).join(", ");
+
+/** What to do about a port that is given as text. `origin` is the backend that has the port, if there is one. */
+export function hintForNamedPort(origin: Origin | undefined): string {
+  const ports = origin === undefined ? [] : portsOf(origin);
+  const known = ports.length === 0 ? "" : `; ${origin?.kind} ${origin?.name} has ${listPorts(ports)}`;
+  return `give the port as a number, since this field takes no name or text${known}`;
+}

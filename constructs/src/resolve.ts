@@ -46,6 +46,8 @@ export type Owner = {
   readonly namespace: string | undefined;
   /** If true, a reference that can state its kind may name any, as other controllers may serve the object. */
   readonly takesAnyKind: boolean;
+  /** Set for a kind of the Gateway API. Other controllers serve such a policy too, and for targets of their own kinds. */
+  readonly isPortable?: boolean;
 };
 
 export type Resolution = { readonly value: unknown; readonly problems: Problem[]; readonly uses: Use[] };
@@ -142,6 +144,10 @@ function resolveName(kinds: readonly string[], value: unknown, field: string, co
 /** The references that were made here from a construct. They name a namespace only if it is another one. */
 const relative = new WeakSet<object>();
 
+const isReadByOthers = (field: string, { owner }: Context): boolean =>
+  /^spec\.(rules|infrastructure|parametersRef)/.test(field) ||
+  (owner?.isPortable === true && field.startsWith("spec.targetRefs"));
+
 function resolveReference(shape: ReferenceShape, value: Fields, field: string, context: Context): Fields {
   if (Construct.isConstruct(value) && !isNamedObject(value)) return value;
   const { name, ...others } = value;
@@ -155,7 +161,7 @@ function resolveReference(shape: ReferenceShape, value: Fields, field: string, c
     origin !== undefined &&
     !shape.kinds?.includes(origin.kind) &&
     isOfOtherProject(origin.group, origin.kind) &&
-    /^spec\.(rules|infrastructure|parametersRef)/.test(field);
+    isReadByOthers(field, context);
   const isFree = (context.owner?.takesAnyKind === true || mayBeForOther) && shape.has.includes("kind");
   const wrong = origin && shape.kinds && !isFree ? wrongKind(origin, shape.kinds) : undefined;
   if (wrong !== undefined) {

@@ -7,7 +7,7 @@ import { Exposure, Findings, Routing, RoutingDiff } from "./assertions.ts";
 import * as gw from "./index.ts";
 import { chartIn, login, named, printedBy, serve, strictApp } from "./testing/apps.ts";
 
-function createPlatform() {
+function createPlatform(except = [gw.Match.prefix("/open")]) {
   const app = strictApp();
   const extensionFilters = { allowed: ["envoy.filters.http.fault"] };
   const settings = new gw.MeshConfig(chartIn(app, "gatewright-system"), "settings", { extensionFilters });
@@ -15,7 +15,7 @@ function createPlatform() {
   const className = new gw.GatewayClass(edge, "class", { settings });
   const listeners = { http: gw.Listener.http({ port: 8080, admit: ["shop", "edge"] }) };
   const gateway = new gw.Gateway(edge, "web", { ...named("web"), className, listeners });
-  new gw.HttpFilter(edge, "login", { targets: [gateway], filter: login, except: [gw.Match.prefix("/open")] });
+  new gw.HttpFilter(edge, "login", { targets: [gateway], filter: login, except });
   return { app, edge, gateway };
 }
 
@@ -97,6 +97,46 @@ describe("a team's app", () => {
     );
   });
 
+  for (const [match, isLost] of [
+    [gw.Match.regex("/p/[0-9]+"), false],
+    [gw.Match.regex("/p/[0-9]+|/open"), true],
+    [gw.Match.regex("/open/[0-9]+"), true],
+    [gw.Match.regex("/op.*"), true],
+    [gw.Match.regex("/he[a-z]+z"), true],
+    [gw.Match.regex("/health[0-9]"), false],
+  ] as const)
+    it(`is ${isLost ? "warned at its route" : "not warned"} of a lost exception for ${match.path?.value}`, () => {
+      const platform = createPlatform([gw.Match.prefix("/open"), gw.Match.exact("/healthz")]).app;
+      const { app, site, front } = createTeam({ surroundings: [platform] });
+      site.addRule({ matches: [match], filters: [gw.Filter.rewritePath("/page")], backends: [front] });
+      const found = Findings.of(app).map(({ path: at, message }) => [at, /exception does not hold/.test(message)]);
+      assert.deepEqual(found, isLost ? [["shop/site", true]] : []);
+      gw.acknowledge(site, "no-effect");
+      assert.deepEqual(Findings.of(app), []);
+    });
+
+  it("is warned at the construct that breaks another app's object", () => {
+    const platform = createPlatform();
+    const backends = [gw.Backend.fromServiceName("front", { port: 81 })];
+    const rules = [{ matches: [gw.Match.prefix("/old")], backends }];
+    new gw.HttpRoute(chartIn(platform.app, "shop"), "old", { parents: [platform.gateway], rules });
+    const { app } = createTeam({ surroundings: [platform.app] });
+    const pathsOf = (rule: string) => Findings.of(app).flatMap((each) => (each.rule === rule ? each.path : []));
+    assert.deepEqual(pathsOf("BackendNotFound"), ["shop/front"]);
+  });
+
+  it("shows in a RoutingDiff that it takes a part of another team's requests", () => {
+    const platform = createPlatform();
+    const rules = [{ backends: [serve(platform.edge, "pages")] }];
+    new gw.HttpRoute(platform.edge, "home", { parents: [platform.gateway], rules });
+    const app = strictApp({ surroundings: [platform.app] });
+    const shop = chartIn(app, "shop");
+    const cart = { matches: [gw.Match.prefix("/cart")], backends: [serve(shop, "carts")] };
+    new gw.HttpRoute(shop, "cart", { parents: [platform.gateway], rules: [cart] });
+    assert.deepEqual(Findings.of(app), []);
+    assert.throws(() => RoutingDiff.between([], app).expectNone("other-namespace"), /\/cart/);
+  });
+
   it("replaces its earlier output among the surroundings, and compares with that output", () => {
     const platform = createPlatform().app;
     const earlier = createTeam({ surroundings: [platform] }).chart.toJson();
@@ -172,6 +212,24 @@ describe("an app with the routes of another controller", () => {
     const { app, route } = migrate({ strict: false }, ofClass("internal"));
     route.addRule({ matches: [gw.Match.prefix("/a")], backends: [{ name: "front", port: 81 }] });
     assert.throws(() => printedBy(app), /has no port 81/);
+  });
+
+  it("can have a policy of the Gateway API for a kind of that controller, but none of ours", () => {
+    function secure(settings: gw.CheckSettings) {
+      const app = strictApp(settings);
+      const shop = chartIn(app, "shop");
+      const bucket = new ApiObject(shop, "bucket", { apiVersion: "gateway.envoyproxy.io/v1alpha1", kind: "Backend" });
+      const targetRefs = [{ group: bucket.apiGroup, kind: "Backend", name: "plain" }];
+      const validation = { hostname: "a.io", wellKnownCACertificates: "System" } as const;
+      new gw.BackendTlsPolicy(shop, "plain", { spec: { targetRefs, validation } });
+      new gw.BackendTlsPolicy(shop, "both", { targets: [serve(shop, "front"), bucket], hostname: "a.io" });
+      return { app, shop, bucket };
+    }
+    const { app, shop, bucket } = secure({ otherClasses: ["eg"] });
+    assert.deepEqual(Findings.of(app), []);
+    new gw.ServicePolicy(shop, "ours", { targets: [bucket], connectTimeout: "1s" });
+    assert.throws(() => app.synthYaml(), /shop\/ours.* needs the kind Service/);
+    assert.throws(() => secure({}).app.synthYaml(), /shop\/both.* applies only to Services.*`otherClasses`/);
   });
 
   it("still finds what does not work on either side", () => {
