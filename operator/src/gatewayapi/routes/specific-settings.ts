@@ -7,7 +7,7 @@ import type { TargetingFilter } from "../views.ts";
 import type { References } from "./references.ts";
 
 type Setting = {
-  readonly kind: "answer" | "idleTimeout" | "pathRewrite" | "cors" | "cache";
+  readonly kind: "answer" | "idleTimeout" | "pathRewrite" | "cors" | "storedResponses";
   /** Set if requests that skip the setting get a copy of the rule. */
   readonly gate?: RequestFilter;
   /** Set for a `cors` filter that some requests skip. These need the next policy, and Envoy reads the last of the list. */
@@ -21,7 +21,7 @@ function settingOf(found: ReturnType<References["attached"]>): readonly Setting[
     return found.form === "moduleOverride" ? [] : [{ kind: found.form, ...(found.gate && { gate: found.gate }) }];
   const { isCors, storesResponses } = traitsOf(found.extension);
   if (isCors) return [{ kind: "cors", leavesGaps: found.extension.except !== undefined }];
-  return storesResponses ? [{ kind: "cache" }] : [];
+  return storesResponses ? [{ kind: "storedResponses" }] : [];
 }
 
 const listedIn = (filter: HTTPRouteFilter, references: References): readonly Setting[] => [
