@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { supportedReleases } from "@gatewright/crd-types";
 import { copyRelease } from "../conformance/charts-command.ts";
-import { imageName, loadImage } from "../conformance/installation.ts";
+import { imageName, loadImage, waitUntilAccepted } from "../conformance/installation.ts";
 import { root } from "../examples/reader.ts";
 import type { UpOptions } from "../lab/index.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
@@ -52,7 +52,9 @@ function describeUpgrade(
     await apply(await released.charts("crds", ...(hasLogins ? ["--channel=experimental", "--extension-crds"] : [])));
     await untilEstablished(lab);
     await apply(await released.charts("install", "--no-crds", `--image=${earlier.image}`));
-    await lab.kubectl(["wait", "--for=condition=Accepted", "gatewayclass/gatewright", "--timeout=120s"]);
+    // Since 0.4.0, the operator creates the class itself.
+    await lab.kubectl(["wait", "--for=create", "gatewayclass/gatewright", "--timeout=240s"]);
+    await waitUntilAccepted(lab, "gatewright");
 
     // The class as the docs show it. Its MeshConfig is another, since the files of a release have no mesh.
     const [gatewayClass = ""] = (await classWithMesh()).split("---");
