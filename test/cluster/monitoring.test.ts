@@ -197,9 +197,9 @@ function describeMonitoring(): void {
   it("has data for each series that an alert reads", async () => {
     for (const { alert, expr } of prometheus.rules) {
       const series = expr.match(/\b(gatewright|envoy)_\w+(\{[^}]*\}|(?=\[))/g) ?? assert.fail(alert);
-      // It has a series only while a module is withdrawn, which the tests of modules cover.
-      for (const selector of series.filter((each) => !each.startsWith("gatewright_module_withdrawn")))
-        await results(selector);
+      // These have a series only during their fault, which the tests of modules and of faults cover.
+      const duringFaults = /^gatewright_(module_withdrawn|envoy_behind_seconds|rollout_stuck)/;
+      for (const selector of series.filter((each) => !duringFaults.test(each))) await results(selector);
     }
   });
 
