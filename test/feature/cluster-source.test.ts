@@ -188,19 +188,21 @@ function describeReading(): void {
     const observer = observe();
     await isSynced(observer);
     await lab.stop("kube-apiserver", "SIGKILL");
-    await until("said", () =>
-      Promise.resolve(logs(observer).some((line) => line.includes("cannot be reached")) || undefined),
+    const outages = () => logs(observer).filter((line) => /cannot be reached.*; trying again/.test(line));
+    // By then, every watch has failed several times.
+    await until("the view is stale", () =>
+      Promise.resolve(logs(observer).find((line) => line.includes("may miss changes"))),
     );
+    assert.equal(outages().length, 1, logs(observer).join("\n"));
     await startApiServer();
     await apply(routeOf("after"));
     await lab.kubectl(["delete", "httproute", "route-110"]);
     await agrees(observer);
-    await until("the recovery is logged", () =>
-      Promise.resolve(logs(observer).find((line) => line.includes("is reachable again"))),
-    );
-    // A long outage is also the reason in the line about a stale view.
-    assert.equal(logs(observer).filter((line) => /cannot be reached.*; trying again/.test(line)).length, 1);
-    assert.equal(logs(observer).filter((line) => line.includes("is reachable again")).length, 1);
+    // On a busy machine, the new server may end or stall while it starts, which is another outage.
+    await until("one recovery is logged for each outage", () => {
+      const recoveries = logs(observer).filter((line) => line.includes("is reachable again"));
+      return Promise.resolve(recoveries.length === outages().length || undefined);
+    });
     assert.equal(Object.keys(last(observer, "served")?.kinds ?? {}).length, Object.keys(storedKinds).length);
   });
 

@@ -154,6 +154,21 @@ describe("createHttpApiServer()", () => {
     assert.equal(recorder.lines("warn").length, 1);
   });
 
+  it("does not call the server unreachable for a request that fails while others are answered", async () => {
+    const recorder = createRecorder();
+    const lone = connectPlainly(url, recorder.logger);
+    const held: { destroy: () => void }[] = [];
+    handle = (_, response) => void held.push(response);
+    const slow = assert.rejects(lone.request(get), /cannot be reached/);
+    await until(() => held.length === 1);
+    handle = json(200, {});
+    await lone.request(get);
+    held[0]?.destroy();
+    await slow;
+    lone.close();
+    assert.deepEqual(recorder.lines("warn"), []);
+  });
+
   describe("streams", () => {
     it("report that they are open and hand over lines as they arrive", async () => {
       let write: (text: string) => void = () => undefined;

@@ -51,7 +51,7 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
   const protocol = url.protocol === "http:" ? http : https;
   const { hostname, port } = urlToHttpOptions(url);
   const calls = new Set<Call>();
-  const reachability = createReachability(logger);
+  const beginRequest = createReachability(logger);
   let agent: http.Agent | undefined;
   let agentTls: TlsSettings | undefined;
   let isClosed = false;
@@ -133,6 +133,7 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
         });
         sent.end(body);
       });
+    const reachability = beginRequest();
     try {
       const response = await retryStale(attempt, request.method === "GET");
       reachability.answered();
