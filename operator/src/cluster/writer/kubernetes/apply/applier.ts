@@ -459,7 +459,7 @@ export function createApplier(options: ApplierOptions): Applier {
       selectors,
       path: resourcePath({ group: kind.group, version: kind.version, plural: kind.plural }),
       name: kind.kind,
-      onEvents: (events) => observed.take(kind, events),
+      onEvents: (events, origin) => observed.take(kind, events, origin),
       onState: noteLists,
     }),
   );

@@ -1,6 +1,6 @@
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { Pod, PodSpec, Secret, Service } from "@gatewright/crd-types/core/v1";
-import type { ObjectEvent, RawObject } from "../../../kubernetes/index.ts";
+import { isOlder, type ObjectEvent, type RawObject } from "../../../kubernetes/index.ts";
 import { compareText, deepEqual } from "../../../../core/lib/index.ts";
 import {
   controllerOf,
@@ -32,8 +32,8 @@ export type Observed = {
   /** The objects that show the state of a Gateway. */
   readonly partsOf: (gateway: string) => ProxyParts;
   readonly podSpecOf: (gateway: string) => PodSpec | undefined;
-  /** Processes events of a watch. Calls `onChange` for each affected Gateway. */
-  readonly take: (kind: OwnKind, events: readonly ObjectEvent[]) => void;
+  /** Processes events of a list or a watch. Calls `onChange` for each affected Gateway. */
+  readonly take: (kind: OwnKind, events: readonly ObjectEvent[], origin?: "watch") => void;
   readonly takeAnswer: (kind: string, object: OwnObject) => void;
   readonly forget: (ref: string) => void;
   readonly takePods: (events: readonly ObjectEvent[]) => void;
@@ -105,7 +105,6 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
 
   function put(ref: string, found: OwnObject | undefined): void {
     const before = objects.get(ref);
-    if (found !== undefined && before !== undefined && isOlder(found, before)) return;
     const object = isAnothers(found) ? undefined : found;
     if (object === undefined) objects.delete(ref);
     else objects.set(ref, object);
@@ -117,6 +116,12 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
       gatewayOfGroup.set(group, next);
     dropIfUnused(groupOf(before));
     for (const gateway of new Set([previous, next])) if (gateway !== undefined) onChange(gateway);
+  }
+
+  /** Whether we know a later version, as when the watch lags behind a response, or a response behind the watch. */
+  function isOutdated(ref: string, { metadata }: OwnObject): boolean {
+    const known = objects.get(ref)?.metadata;
+    return metadata.uid === known?.uid && isOlder(metadata.resourceVersion, known?.resourceVersion) === true;
   }
 
   function dropIfUnused(group = ""): void {
@@ -192,13 +197,18 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
       );
       return isDeployment(workload) ? workload.spec?.template?.spec : undefined;
     },
-    take: ({ kind }, events) => {
+    take: ({ kind }, events, origin) => {
       for (const event of events) {
-        const object = event.kind === "present" ? event.object : undefined;
-        put(`${kind} ${event.key}`, isOwnObject(object) ? object : undefined);
+        const ref = `${kind} ${event.key}`;
+        const object = event.kind === "present" && isOwnObject(event.object) ? event.object : undefined;
+        // A list always counts: after a restore of etcd, it brings objects with lower versions than we know.
+        if (object === undefined || origin !== "watch" || !isOutdated(ref, object)) put(ref, object);
       }
     },
-    takeAnswer: (kind, object) => put(refOf(kind, object.metadata.namespace, object.metadata.name), object),
+    takeAnswer: (kind, object) => {
+      const ref = refOf(kind, object.metadata.namespace, object.metadata.name);
+      if (!isOutdated(ref, object)) put(ref, object);
+    },
     forget: (ref) => put(ref, undefined),
     takePods: (events) => {
       for (const event of events)
@@ -232,11 +242,3 @@ const groupOf = (object: OwnObject | Pod | undefined): string | undefined => {
   const { namespace, labels } = object?.metadata ?? {};
   return labels?.[gatewayLabel] === undefined ? undefined : `${namespace}/${labels[gatewayLabel]}`;
 };
-
-/**
- * Whether an object is older than the one that we know, as when a watch lags behind a response. Versions are increasing
- * numbers: https://kubernetes.io/docs/reference/using-api/api-concepts/
- */
-const isOlder = (object: OwnObject, known: OwnObject): boolean =>
-  object.metadata.uid === known.metadata.uid &&
-  Number(object.metadata.resourceVersion) < Number(known.metadata.resourceVersion);

@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { createObserved } from "./proxy-parts.ts";
+
+const kind = { kind: "Service", group: "", version: "v1", plural: "services" } as const;
+const at = (resourceVersion: string) => ({ metadata: { namespace: "edge", name: "web", uid: "1", resourceVersion } });
+const present = (version: string) => [{ kind: "present", key: "edge/web", object: at(version) }] as const;
+
+describe("the observed objects of Gateways", () => {
+  function knowing(version: string) {
+    const observed = createObserved("ours", () => undefined);
+    observed.takeAnswer("Service", at(version));
+    return { ...observed, version: () => observed.get("Service edge/web")?.metadata.resourceVersion };
+  }
+
+  it("ignore a watch that lags behind a response, and a response that lags behind the watch", () => {
+    const { take, takeAnswer, version } = knowing("100");
+    take(kind, present("99"), "watch");
+    takeAnswer("Service", at("98"));
+    assert.equal(version(), "100");
+  });
+
+  it("follow a list back to lower versions after a restore of etcd", () => {
+    const { take, version } = knowing("100");
+    take(kind, present("40"));
+    take(kind, present("41"), "watch");
+    assert.equal(version(), "41");
+  });
+});
