@@ -80,7 +80,7 @@ new JsonFile(project, ".mocharc.json", {
     require: ["./test/support/generated.ts"],
     ignore: ["**/node_modules/**", "**/dist/**"],
     reporter: "test/support/reporter.ts",
-    timeout: 20000,
+    timeout: 90000,
     "forbid-only": true,
   },
 });

@@ -58,7 +58,7 @@ describe("CA rotation, with real traffic", function () {
   const client = { older: issued(older, "client"), newer: issued(newer, "client") };
 
   const statusOf = (name: string, status: number) =>
-    eventually({ port: http, host: `${name}.test` }, "/", (answer) => answer.status === status, { withinMs: 20_000 });
+    eventually({ port: http, host: `${name}.test` }, "/", (answer) => answer.status === status);
   const ask = (shows: Certificate, session?: Buffer) =>
     askByTls({ port: https, host: "app.test", shows, ...(session && { session }), maxVersion: "TLSv1.2" });
   const until = async (accept: () => Promise<boolean>) => {

@@ -72,7 +72,7 @@ describe("ClusterTrustBundles, with real traffic", function () {
   const clients = { older: issued(older, "client"), newer: issued(newer, "client"), own: issued(stranger, "client") };
 
   const statusOf = (name: string, status: number) =>
-    eventually({ port: http, host: `${name}.test` }, "/", (answer) => answer.status === status, { withinMs: 20_000 });
+    eventually({ port: http, host: `${name}.test` }, "/", (answer) => answer.status === status);
   const ask = (port: number, shows?: Certificate, session?: Buffer) =>
     askByTls({ port, host: "app.test", ...(shows && { shows }), ...(session && { session }), maxVersion: "TLSv1.2" });
   const until = async (accept: () => Promise<boolean>) => {

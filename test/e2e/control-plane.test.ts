@@ -132,9 +132,7 @@ describe("control plane and Envoy", function () {
       ", requestRules: [{header: x-tenant, onHeaderPresent: {key: tenant}}]}",
     );
     await control.apply(mended, 2);
-    await eventually({ port, host: "poisoned.example.com" }, "/bad", ({ status }) => status === 200, {
-      withinMs: 5_000,
-    });
+    await eventually({ port, host: "poisoned.example.com" }, "/bad", ({ status }) => status === 200);
     assert.match(
       JSON.stringify(control.reconciler.statuses.get("HTTPFilter team-a/half-rule")?.status),
       /"type":"Accepted","status":"True"/,

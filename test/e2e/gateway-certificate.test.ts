@@ -47,7 +47,7 @@ describe("a Gateway's own certificate, with real traffic", function () {
 
   /** The backend responds with the client certificate's name. */
   const seen = (port: number, name: string) =>
-    eventually({ port, host }, "/", ({ status, body }) => status === 200 && body === name, { withinMs: 20_000 });
+    eventually({ port, host }, "/", ({ status, body }) => status === 200 && body === name);
 
   before(async () => {
     server = createServer(

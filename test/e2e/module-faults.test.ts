@@ -87,7 +87,7 @@ describe("an Envoy that gets modules from the mirror", function () {
   const use = (dynamicModule: object, name = "hello") =>
     operator.apply(extension(name, { phase: "AUTHZ", dynamicModule }));
   const misses = ({ sha256 }: { readonly sha256: string }) => operator.missed.filter((each) => each === sha256).length;
-  const answers = (code: number) => eventually(target, "/", ({ status }) => status === code, { withinMs: 30_000 });
+  const answers = (code: number) => eventually(target, "/", ({ status }) => status === code);
   const greets = (text: string, options?: SendOptions) =>
     eventually(target, "/", ({ status, headers }) => status === 200 && headers["x-greeting"] === text, {
       withinMs: 30_000,

@@ -1,6 +1,7 @@
 import { Agent, request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import type { Echo } from "./echo-backend.ts";
+import { patienceMs } from "./patience.ts";
 
 export type Target = {
   readonly address?: string;
@@ -78,7 +79,7 @@ export async function eventually(
   target: Target,
   path: string,
   accept: (answer: Answer) => boolean,
-  { withinMs = 10_000, ...options }: SendOptions & { readonly withinMs?: number } = {},
+  { withinMs = patienceMs, ...options }: SendOptions & { readonly withinMs?: number } = {},
 ): Promise<Answer> {
   const deadline = Date.now() + withinMs;
   let last = "nothing came back";

@@ -51,7 +51,7 @@ export async function startExtendedGateway({ hasTrials = true } = {}) {
   });
   const target = { port, host: "app.example" };
   const when = (accept: (answer: Answer) => boolean, path = "/", options: SendOptions = {}) =>
-    eventually(target, path, accept, { withinMs: 20_000, ...options }).catch((error: unknown) => {
+    eventually(target, path, accept, options).catch((error: unknown) => {
       throw new Error(`${String(error)}\n${product.output().slice(-2000)}`);
     });
   return {

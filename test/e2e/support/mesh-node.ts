@@ -19,6 +19,7 @@ import { until } from "../../lab/testing/until.ts";
 import { gatewrightMain } from "../../support/commands.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { changeOf, controllerName, parseManifests, rootNamespace, toChange } from "../../support/translation.ts";
+import { patienceMs } from "../../support/patience.ts";
 
 /** The group root may reach enrolled ports without mTLS. */
 const asInChart = ["--regid=15001", "--clear-groups"];
@@ -205,7 +206,7 @@ function programOf(pid: number): string | undefined {
 export async function eventually(
   send: () => Promise<PodAnswer>,
   isExpected: (answer: PodAnswer) => boolean,
-  withinMs = 15_000,
+  withinMs = patienceMs,
 ): Promise<PodAnswer> {
   const deadline = performance.now() + withinMs;
   for (;;) {

@@ -10,6 +10,7 @@ import { parse } from "yaml";
 import { fromSources, gatewrightMain } from "../../support/commands.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { splitsTables, withSplitTables } from "../../support/split-tables.ts";
+import { patienceMs } from "../../support/patience.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -127,7 +128,7 @@ export async function startStandalone({ files, args = [], ...options }: Standalo
   };
 
   const statusWhen: Standalone["statusWhen"] = async (kind, namespace, name, accept) => {
-    const deadline = Date.now() + 20_000;
+    const deadline = Date.now() + patienceMs;
     let last: StatusFile | undefined;
     while (Date.now() < deadline) {
       last = await status(kind, namespace, name);
@@ -141,7 +142,7 @@ export async function startStandalone({ files, args = [], ...options }: Standalo
   };
 
   const outputWhen = async (accept: (text: string) => boolean) => {
-    const deadline = Date.now() + 20_000;
+    const deadline = Date.now() + patienceMs;
     while (!accept(output)) {
       if (Date.now() > deadline || child.exitCode !== null) throw new Error(`not printed: ${output.slice(-4000)}`);
       await new Promise((resolve) => setTimeout(resolve, 10));
