@@ -117,11 +117,20 @@ export function describeObjects(lab: () => FaultLab): void {
           for (const name of names)
             assert.equal(await lab().ask(`${name}.example`, { address: stands, tls: true }), "000");
         };
+        const copies = async () => {
+          const all = await lab().lab.kubectl(["get", "secrets", "--output=name", `--namespace=${systemNamespace}`]);
+          return String(all).match(/gatewright-certificates-/g)?.length ?? 0;
+        };
         await areRefused();
+        // The listener `ok` serves its last usable certificate, also with new operators and a new Envoy.
+        await place.apply(secret("ok", { ...ok, privateKey: sound.privateKey }));
+        await until("a copy of the certificate", async () => (await copies()) === 1 || undefined, patienceMs);
         await goodTakesAnEdit();
         await everythingAnew();
         await areRefused();
         await goodTakesAnEdit();
+        await place.apply(secret("ok", ok));
+        await until("the copy is deleted", async () => (await copies()) === 0 || undefined, patienceMs);
         const texts = [await lab().log(), await place.kubectl("get", "gateways,events", "--output=yaml")];
         for (const text of texts) assert.doesNotMatch(text, /PRIVATE KEY/);
         for (const name of names)
@@ -182,6 +191,16 @@ export function describeObjects(lab: () => FaultLab): void {
       matches: [{ path: { type: "PathPrefix", value: path } }],
       filters,
       backendRefs: [{ name: "echo", port: 8080 }],
+    });
+
+    it("give their route an event when they were its last guard", async () => {
+      const rbac = { policies: [{ name: "office", principals: [{ cidr: "192.0.2.0/24" }] }] };
+      const spec = { rbac, targetRefs: [{ kind: "HTTPRoute", name: "admin" }] };
+      await place.apply({ ...filter, metadata: { name: "office" }, spec }, route("admin", { gateway: "objects" }));
+      await lab().answers("admin.example", "403", at());
+      await place.kubectl("delete", "httpfilter", "office");
+      await until("a warning", async () => /Warning GuardLost/.test(await eventsOf("admin")) || undefined, patienceMs);
+      await place.kubectl("delete", "httproute", "admin");
     });
 
     it("make their rule answer 500 whenever they are missing", () =>
