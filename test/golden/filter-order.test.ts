@@ -63,11 +63,11 @@ function tableOf(all: readonly string[], places: ReadonlyMap<string, Place>): st
     orderAt("Service, oldest first", "ExternalAuth", "errorPages", "ip_tagging", "json_to_metadata"),
     orderAt("Gateway, by the names of the HTTPFilters", "ExternalAuth", "ip_tagging", "json_to_metadata"),
   ];
-  const cell = (name: string | undefined) => (name === undefined ? "" : `\`${titles[name] ?? name}\``);
-  const rows = names.map(
-    (_, index) => `| ${index + 1} | ${columns.map((column) => cell(column[index])).join(" | ")} |`,
+  const headings = ["a rule", "a Service", "a Gateway or ListenerSet"];
+  const rows = columns.map(
+    (column, index) => `| ${headings[index]} | ${column.map((name) => `\`${titles[name] ?? name}\``).join(", ")} |`,
   );
-  return ["| | on a rule | on a Service | on a Gateway or ListenerSet |", "|---|---|---|---|", ...rows].join("\n");
+  return ["| place | filters, from first to last |", "|---|---|", ...rows].join("\n");
 }
 
 describe("golden: the fixed order of filters", function () {
