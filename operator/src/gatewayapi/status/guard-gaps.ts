@@ -1,5 +1,8 @@
 // Finds valid guards that protect nothing, because no served route uses them or no Envoy runs them. The guard's status
 // says so, but `check` does not, since the routes and Envoys may be created later.
+//
+// Such a guard stays `Accepted`: a tool that waits for that condition before it creates the routes would wait for ever.
+// A condition is False only if requests can reach the backend unchecked.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Gateway, HTTPRouteFilter, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";

@@ -17,7 +17,8 @@ const pauseMs = 10_000;
 
 /**
  * Returns a function that takes the changes of the mesh's pods, and reports the number of nodes to `onCount`. It counts
- * pods instead of reading the DaemonSet's status, which counts only the older of two pods on a node.
+ * pods instead of reading the DaemonSet's status, which counts only the older of two pods on a node. Counting
+ * connections would miss the Envoys of other replicas, and those that serve while they are disconnected.
  */
 export function createNodeCount(
   namespace: string,

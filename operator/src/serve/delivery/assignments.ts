@@ -108,7 +108,7 @@ export class Assignments {
   #slots = new Map<string, Slot>();
   /**
    * The slots of extensions that were deleted, or have moved to other Gateways. Envoys still run such an extension for
-   * a moment: docs/adr/0045-guards-overlap-during-an-edit.md
+   * a moment: docs/adr/0020-extensions-run-in-fixed-stages.md#edits
    */
   readonly #leaving = new Set<Slot>();
   #byProxy = new Map<string, Map<string, Assignment>>();

@@ -1,5 +1,5 @@
 // Envoy gets the stages, routes and listeners of an edit one by one. In between, a request could miss both the old guard and the new one.
-// docs/adr/0045-guards-overlap-during-an-edit.md
+// docs/adr/0020-extensions-run-in-fixed-stages.md#edits
 import {
   type ConfigurationKey,
   extensionName,
