@@ -435,6 +435,40 @@ describe("telemetry", function () {
     assert.match(text, /requests\{route="team-a\/calls\/0\/0",code="200",grpc_status="NOT_FOUND"\} 1/);
   });
 
+  it("counts only the errors of a backend without backendResponseMetrics, and keeps the other metrics", async () => {
+    const ofApp = 'envoy_cluster_name="team-a/app[|]80[^"]*"';
+    const series = {
+      byCode: `envoy_cluster_upstream_rq_xx{.*${ofApp}`,
+      total: `envoy_cluster_upstream_rq_total{${ofApp}`,
+      errors: 'envoy_gatewright_backend_errors{backend="team-a/app[|]80[^"]*",code="503"',
+      allErrors: "envoy_gatewright_backend_errors{",
+      byRoute: 'envoy_gatewright_requests{route="team-a/shop.v1/open/0"',
+    };
+    async function counts() {
+      const { body } = await send({ port: admin, host: "admin" }, "/stats/prometheus");
+      const sumOf = (start: string) =>
+        [...body.matchAll(new RegExp(`^${start}.* (\\d+)$`, "gm"))].reduce((sum, [, count]) => sum + Number(count), 0);
+      return new Map(Object.entries(series).map(([name, start]) => [name, sumOf(start)]));
+    }
+    async function growthWith(telemetry: object) {
+      await apply({ routeMetrics: true, ...telemetry });
+      const before = await counts();
+      for (const status of [503, 404, 200]) assert.equal((await send(target, `/?status=${status}`)).status, status);
+      const growth = async () =>
+        Object.fromEntries([...(await counts())].map(([name, count]) => [name, count - (before.get(name) ?? 0)]));
+      // Envoy runs its loggers after it has sent the response.
+      return await until("all are logged", async () => [await growth()].find(({ byRoute }) => byRoute === 3), 30_000);
+    }
+    const common = { total: 3, byRoute: 3 };
+    assert.deepEqual(await growthWith({}), { ...common, byCode: 3, errors: 0, allErrors: 0 });
+    assert.deepEqual(await growthWith({ backendResponseMetrics: false }), {
+      ...common,
+      byCode: 0,
+      errors: 1,
+      allErrors: 1,
+    });
+  });
+
   it("keeps files and the environment from a Gateway's own MeshConfig", async () => {
     await gatewright.write("own.yaml", settings({ accessLog: { path: "/tmp/log", format: "%ENVIRONMENT(HOME)%" } }));
     await says("MeshConfig", "own", /Accepted=False.*accessLog.path.*accessLog with ENVIRONMENT/);

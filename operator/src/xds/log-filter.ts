@@ -10,6 +10,10 @@ type Filter = Init<typeof AccessLogFilterSchema>;
 
 const atLeast = (defaultValue: number) => ({ comparison: { op: ComparisonFilter_Op.GE, value: { defaultValue } } });
 
+export const statusAtLeast = (status: number): Filter => ({
+  filterSpecifier: { case: "statusCodeFilter", value: atLeast(status) },
+});
+
 const grpcContent = {
   case: "stringMatch",
   value: { matchPattern: { case: "prefix", value: "application/grpc" } },
@@ -30,7 +34,7 @@ const failedCall: Filter[] = [
 ];
 
 const failures: readonly Filter[] = [
-  { filterSpecifier: { case: "statusCodeFilter", value: atLeast(400) } },
+  statusAtLeast(400),
   { filterSpecifier: { case: "responseFlagFilter", value: {} } },
   { filterSpecifier: { case: "andFilter", value: { filters: failedCall } } },
 ];

@@ -6,6 +6,7 @@ import {
 import { configurationTraits, type HttpConnectionManager, parseRouteTableKey } from "../core/ir/index.ts";
 import { buildAccessLog, safeDetails } from "./access-log.ts";
 import { adsCluster } from "./bootstrap.ts";
+import { statusAtLeast } from "./log-filter.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 
 /**
@@ -13,8 +14,15 @@ import { type Init, packAny } from "../core/proto/index.ts";
  */
 const limits = { maxCounters: 100_000, maxHistograms: 10_000 };
 
-/** The access loggers for metrics by route, and for the dashboard. */
-export function buildRequestLogs({ observation, routeTable }: HttpConnectionManager): Init<typeof AccessLogSchema>[] {
+type Logger = Init<typeof AccessLogSchema>;
+
+/** The access loggers for metrics, and for the dashboard. */
+export const buildRequestLogs = (http: HttpConnectionManager): Logger[] => [
+  ...loggersByRoute(http),
+  ...(http.countsOnlyErrors ? [backendErrors()] : []),
+];
+
+function loggersByRoute({ observation, routeTable }: HttpConnectionManager): Logger[] {
   if (observation === undefined) return [];
   const { logPath: path, logsToOperator } = observation;
   const json = { ...fields, table: routeTable };
@@ -58,16 +66,14 @@ const fields = {
  * itself, and only routes in use take memory.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-v3/extensions/access_loggers/stats/v3/stats.proto
  */
-function counters(): Init<typeof AccessLogSchema> {
+function counters(): Logger {
   const route = { name: "route", valueFormat: "%ROUTE_NAME%" };
   const tags = [
     route,
     { name: "code", valueFormat: "%RESPONSE_CODE%" },
     { name: "grpc_status", valueFormat: "%GRPC_STATUS(SNAKE_STRING)%" },
   ];
-  const value = packAny(ConfigSchema, {
-    // Shared, so that the counters outlive an update of the listener.
-    statsScope: { prefix: "gatewright", sharingName: "gatewright", ...limits },
+  return statsLogger({
     counters: [{ stat: { name: "requests", tags }, valueFixed: 1n }],
     histograms: [
       {
@@ -77,5 +83,24 @@ function counters(): Init<typeof AccessLogSchema> {
       },
     ],
   });
+}
+
+/**
+ * Stands in for the router's own counts by code, which take 5 % of each request's instructions. Only a failed request
+ * pays for this counter.
+ */
+function backendErrors(): Logger {
+  const tags = [
+    { name: "backend", valueFormat: "%UPSTREAM_CLUSTER%" },
+    { name: "code", valueFormat: "%RESPONSE_CODE%" },
+  ];
+  const logger = statsLogger({ counters: [{ stat: { name: "backend_errors", tags }, valueFixed: 1n }] });
+  return { ...logger, filter: statusAtLeast(500) };
+}
+
+function statsLogger(statistics: Init<typeof ConfigSchema>): Logger {
+  // Shared, so that the counters outlive an update of the listener.
+  const statsScope = { prefix: "gatewright", sharingName: "gatewright", ...limits };
+  const value = packAny(ConfigSchema, { statsScope, ...statistics });
   return { name: "envoy.access_loggers.stats", configType: { case: "typedConfig", value } };
 }

@@ -22,6 +22,12 @@ type Telemetry struct {
 	//
 	// +optional
 	RouteMetrics *bool `json:"routeMetrics,omitempty"`
+
+	// BackendResponseMetrics makes Envoys count the responses of each backend by status code, and time them. If it is
+	// false, they count only the responses with a status of 500 or more, which takes less CPU. Default: true.
+	//
+	// +optional
+	BackendResponseMetrics *bool `json:"backendResponseMetrics,omitempty"`
 }
 
 // AccessLog is a line for each request. Its commands are documented in

@@ -1,4 +1,4 @@
-import type { Observation, Tracing } from "./telemetry.ts";
+import type { Telemetry } from "./telemetry.ts";
 
 export type KeptSlashes = {
   /** Forwards paths with escaped slashes unchanged, instead of redirecting to the decoded path. */
@@ -6,9 +6,8 @@ export type KeptSlashes = {
   readonly keepsRepeatedSlashes?: true;
 };
 
-export type HttpConnectionManager = KeptSlashes & {
-  /** Key and name of the route table. */
-  readonly routeTable: string;
-  readonly observation?: Observation;
-  readonly tracing?: Tracing;
-};
+export type HttpConnectionManager = KeptSlashes &
+  Omit<Telemetry, "accessLog"> & {
+    /** Key and name of the route table. */
+    readonly routeTable: string;
+  };

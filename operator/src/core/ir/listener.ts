@@ -113,8 +113,13 @@ export type ClientValidation = {
   readonly accept: "valid" | "valid-or-none" | "any";
 };
 
-export function withTelemetry({ accessLog, tracing, observation }: Telemetry = {}, listener: Listener): Listener {
-  const ofRequests = { ...(observation && { observation }), ...(tracing && { tracing }) };
+export function withTelemetry(telemetry: Telemetry = {}, listener: Listener): Listener {
+  const { accessLog, tracing, observation, countsOnlyErrors } = telemetry;
+  const ofRequests = {
+    ...(observation && { observation }),
+    ...(tracing && { tracing }),
+    ...(countsOnlyErrors && { countsOnlyErrors }),
+  };
   return {
     ...listener,
     ...(accessLog && { accessLog }),

@@ -6,6 +6,8 @@ export type Telemetry = {
   readonly accessLog?: AccessLog;
   readonly tracing?: Tracing;
   readonly observation?: Observation;
+  /** Of each backend's responses, Envoy counts only the errors, and times none. */
+  readonly countsOnlyErrors?: true;
 };
 
 /** Receives OTLP over gRPC. */

@@ -112,12 +112,15 @@ function translate(
 
   const tracing = tracingOf();
   const accessLog = logOf(tracing?.serviceName);
-  const counts = configs.map(({ spec }) => spec?.telemetry?.routeMetrics).find((stated) => stated !== undefined);
+  const switchOf = (field: "routeMetrics" | "backendResponseMetrics") =>
+    configs.map(({ spec }) => spec?.telemetry?.[field]).find((stated) => stated !== undefined);
+  const counts = switchOf("routeMetrics");
   const observation = counts === false ? undefined : (settings.observation ?? (counts && {}));
   return {
     ...(tracing && { tracing }),
     ...(accessLog && { accessLog }),
     ...(observation && { observation }),
+    ...(switchOf("backendResponseMetrics") === false && { countsOnlyErrors: true }),
     ...(policy && { policy: keyOf(policy) }),
     problems,
     backends,

@@ -21,7 +21,7 @@ const explained = {
   clients: "routeDefaults",
   chain: "name serverNames tls passthrough http tcp",
   tls: "certificates clients parameters",
-  http: "routeTable observation tracing",
+  http: "routeTable observation tracing countsOnlyErrors",
   connections: "backends cluster failingWeight addressLists",
   table: "proxy name discovery routeAttributes keyModuleFolder staysWhole http3Authority",
 };

@@ -4,6 +4,7 @@ import type { ChainBuilder } from "./chain.ts";
 import { routerFilter } from "./names.ts";
 
 /** The router. It keeps adding its `x-envoy-` headers, because access logs read the original path from one of them. */
-export const routerEntry: ChainBuilder = () => [
-  { name: routerFilter, configType: { case: "typedConfig", value: packAny(RouterSchema, {}) } },
-];
+export const routerEntry: ChainBuilder = ({ countsOnlyErrors }) => {
+  const value = packAny(RouterSchema, countsOnlyErrors ? { dynamicStats: false } : {});
+  return [{ name: routerFilter, configType: { case: "typedConfig", value } }];
+};
