@@ -9,7 +9,7 @@ import { envoyBinary } from "../../support/envoy.ts";
 import { freePort } from "../../support/free-port.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { bareResources } from "../traffic/bare-envoy.ts";
-import { type CountedRequest, countInstructions, slowTimers, underValgrind } from "./instructions.ts";
+import { type CountedRequest, countInstructions, slowTimers, stopCounting, underValgrind } from "./instructions.ts";
 
 /** For what an Envoy under Valgrind does on a busy machine. */
 export const patience = { withinMs: 600_000, timeoutMs: 300_000 };
@@ -50,5 +50,5 @@ export async function startCountedGateway(
     countInstructions(folder, { port, host, ...more });
   /** Counts at a listener of the same Envoy that has Envoy's default settings and one route. */
   const countBare = () => count("bare.test", { port: barePort });
-  return { port, gateway, count, countBare };
+  return { port, gateway, count, countBare, stopCounting: () => stopCounting(folder) };
 }

@@ -36,6 +36,14 @@ export type CountedRequest = Target & { readonly path?: string; readonly headers
 
 const requests = 30;
 
+async function instrument(folder: string, state: "on" | "off"): Promise<void> {
+  const pid = (await readFile(`${folder}/pid`, "utf8")).trim();
+  await mustRun(["vgdb", `--vgdb-prefix=${folder}/vgdb`, `--pid=${pid}`, "instrumentation", state]);
+}
+
+/** Call it before a change of listeners, which takes Envoy much longer while it is counted. */
+export const stopCounting = (folder: string): Promise<void> => instrument(folder, "off");
+
 /**
  * Sends requests one at a time, and returns the count of the cheapest. A timer, a new connection or a garbage collection
  * only ever adds to a request.
@@ -43,8 +51,7 @@ const requests = 30;
 export async function countInstructions(folder: string, request: CountedRequest): Promise<number> {
   const { host, path = "/" } = request;
   const turns = [request.headers ?? {}].flat();
-  const pid = (await readFile(`${folder}/pid`, "utf8")).trim();
-  await mustRun(["vgdb", `--vgdb-prefix=${folder}/vgdb`, `--pid=${pid}`, "instrumentation", "on"]);
+  await instrument(folder, "on");
   const file = `${folder}/counts`;
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const ends: number[] = [];

@@ -83,7 +83,7 @@ export async function countRequests(commit?: string, users = 1): Promise<Readonl
     "class.yaml": allowingClass([]),
     "all.yaml": manifests(port, backendPort, provider.issuer),
   });
-  const { port, gateway, count, countBare } = await startCountedGateway(started, filesFor, commit);
+  const { port, gateway, count, countBare, stopCounting } = await startCountedGateway(started, filesFor, commit);
   const answer = (host: string, path: string, status: number, headers: Record<string, string>) =>
     eventually({ port, host }, path, (got) => got.status === status, { headers, ...patience });
 
@@ -106,6 +106,7 @@ export async function countRequests(commit?: string, users = 1): Promise<Readonl
     ...(users > 1 && { [`loggedIn, ${users} users`]: await count("login.test", { headers: sessions }) }),
     loggedIn: await count("login.test", { headers: sessions.slice(0, 1) }),
   };
+  await stopCounting();
   await gateway.write("class.yaml", tracingClass(collectorPort));
   await eventually({ port, host: "plain.test" }, "/headers", ({ body }) => body.includes("traceparent"), patience);
   const headers = { traceparent: `00-${"a".repeat(32)}-${"b".repeat(16)}-01` };
