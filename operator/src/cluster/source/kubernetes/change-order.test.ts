@@ -117,6 +117,52 @@ describe("the order of changes", () => {
     assert.deepEqual(store.get("Service a/app")?.metadata.labels, { a: "b" });
   });
 
+  const grant = {
+    metadata: { name: "all", namespace: "a" },
+    spec: { from: [{ group: "", kind: "HTTPRoute", namespace: "b" }], to: [{ group: "", kind: "Service" }] },
+  };
+  const labelled = { metadata: { name: "a", labels: { shared: "yes" } } };
+  const admissions = {
+    "a ReferenceGrant": {
+      plural: "referencegrants",
+      object: grant,
+      withdraw: () => cluster.server.remove("referencegrants", "a/all"),
+      isInEffect: () => cluster.store.has("ReferenceGrant a/all"),
+    },
+    "the label of a namespace": {
+      plural: "namespaces",
+      object: labelled,
+      withdraw: () => cluster.server.put("namespaces", { metadata: { name: "a" } }),
+      isInEffect: () => cluster.store.get("Namespace a")?.metadata.labels?.["shared"] === "yes",
+    },
+  };
+  for (const [name, { plural, object, withdraw, isInEffect }] of Object.entries(admissions)) {
+    it(`holds ${name}, which may admit a route, until it has the guards that were stored before`, async () => {
+      const { server, store } = cluster;
+      cluster.install("ReferenceGrant")();
+      await cluster.start();
+      server.silence("httpfilters");
+      server.put("httpfilters", filter("admin"));
+      server.put(plural, object);
+      await until(isInEffect);
+      assert.ok(store.has("HTTPFilter a/admin"));
+    });
+
+    it(`keeps a guard until it has seen that ${name} was removed before`, async () => {
+      const { server, store } = cluster;
+      cluster.install("ReferenceGrant")();
+      server.put("httpfilters", filter("admin"));
+      server.put(plural, object);
+      await cluster.start();
+      await until(() => server.watches(plural) === 1);
+      server.silence(plural);
+      withdraw();
+      server.remove("httpfilters", "a/admin");
+      await until(() => !store.has("HTTPFilter a/admin"));
+      assert.ok(!isInEffect());
+    });
+  }
+
   it("holds a route until a kind of guards is read whose CRD was just installed", async () => {
     const { server, store, opened } = cluster;
     cluster.withdraw("HTTPFilter");

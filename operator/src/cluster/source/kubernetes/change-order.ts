@@ -123,7 +123,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
     const found = kind === "Service" && serviceSelectors.size === 0 ? undefined : riskOf(kind, before, object);
     const risk = found === "opens" && !hasBegun ? undefined : found;
     if (risk === undefined && last === undefined && (object !== undefined || queue.length === 0)) return false;
-    const version = kind === "Service" ? undefined : object?.metadata.resourceVersion;
+    const version = kind === "Service" || kind === "Namespace" ? undefined : object?.metadata.resourceVersion;
     const since = isSingle ? version : undefined;
     const entry: Entry = { change, before, name, serial: ++serial, risk, version, since, rounds: 0 };
     queue.push(entry);

@@ -11,7 +11,7 @@ import {
 } from "../../kubernetes/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
 import type { ChangeOrderOptions, Held } from "./change-order.ts";
-import { guardKinds, parentKinds, policyKinds, routeKinds, scopesFor } from "./protection.ts";
+import { admittingKinds, guardKinds, parentKinds, policyKinds, routeKinds, scopesFor } from "./protection.ts";
 
 export type ConfirmationOptions = {
   readonly api: ApiServer;
@@ -94,7 +94,7 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
 
   return {
     confirm: (risk, held, needsServices) => {
-      if (risk === "uncovers") return steps(() => ({}), needsServices, routeKinds);
+      if (risk === "uncovers") return steps(() => ({}), needsServices, [...routeKinds, ...admittingKinds]);
       const own = [...new Set(held.map(({ change }) => change.kind))];
       return steps((kind) => ({ scopes: scopesOfAll(kind, held) }), needsServices, own);
     },

@@ -15,11 +15,15 @@ export const parentKinds: readonly StoredKind[] = ["Gateway", "ListenerSet"];
 
 export const routeKinds: readonly StoredKind[] = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
 
+/** They let stored routes take effect: a listener admits routes by the labels of their namespace. */
+export const admittingKinds: readonly StoredKind[] = ["Namespace", "ReferenceGrant"];
+
 /** The labels of Services matter only while a guard selects by them. */
 export const orderedKinds: ReadonlySet<StoredKind> = new Set([
   ...policyKinds,
   ...parentKinds,
   ...routeKinds,
+  ...admittingKinds,
   "Service",
 ]);
 
@@ -34,7 +38,9 @@ export function riskOf(kind: StoredKind, before: Stored | undefined, after: Stor
     const kept = new Set(after === undefined ? [] : coverOf(after));
     if (coverOf(before).some((part) => !kept.has(part))) return "uncovers";
   }
-  return after !== undefined && (routeKinds.includes(kind) || parentKinds.includes(kind)) ? "opens" : undefined;
+  // A new namespace has no routes yet.
+  if (after === undefined || (kind === "Namespace" && before === undefined)) return undefined;
+  return [routeKinds, parentKinds, admittingKinds].some((some) => some.includes(kind)) ? "opens" : undefined;
 }
 
 const specOf = (object: Stored | undefined) => fieldsOf(fieldOf(object, "spec"));
@@ -90,6 +96,7 @@ export const coversServices = (object: Stored | undefined): boolean =>
 
 /** The objects of a kind that may protect a route or Gateway, or that it replaces. Undefined stands for all. */
 export function scopesFor(kind: StoredKind, { kind: own, key, object }: Change): readonly Scope[] | undefined {
+  if (admittingKinds.includes(own)) return undefined;
   const namespace = namespaceOf(key);
   const spec = specOf(object);
   const named = (refs: readonly unknown[], defaultKind: string) =>
