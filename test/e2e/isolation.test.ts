@@ -250,6 +250,10 @@ describe("two teams on one Gateway", function () {
   });
 
   describe("a header that a login has set", () => {
+    const inlineCode = `function envoy_on_request(h) h:headers():add("x-seen", h:headers():get("${gatewayHeader}")) end`;
+    const seeing = object("extensions.istio.io/v1alpha1", "TrafficExtension", "team-a/sees", {
+      spec: { phase: "AUTHZ", targetRefs: [{ group: api, kind: "Gateway", name: "gw" }], lua: { inlineCode } },
+    });
     const removal = { mutations: { requestMutations: [{ removeOnMatch: { keyMatcher: { prefix: "x" } } }] } };
     const ways: Readonly<Record<string, (name: string) => readonly Manifest[]>> = {
       headerMutation: (name) => withFilter(ofA("login"), setting("request", name, "admin")),
@@ -300,18 +304,67 @@ describe("two teams on one Gateway", function () {
       assert.equal(headersAt("paid")[gatewayHeader], "guest");
     });
 
+    describe("and that a login on the other team's own Service sets again", () => {
+      const onOwn = (name: string, spec: object) =>
+        filterOf(`team-b/${name}`, { targetRefs: [{ name: "own" }], ...spec });
+      const common = [gatewayLogin, grantTo("HTTPFilter", "config.aether.io")];
+      const wishing = onOwn("a", jwtSetting(gatewayHeader, "wish"));
+      const askingA = { forwardAuth: { backendRef: ofA("paid") } };
+      const listed = [wishing, filterOf("team-b/f", askingA)];
+      const externalAuth = { protocol: "HTTP", backendRef: ofA("paid"), http: { allowedHeaders: [gatewayHeader] } };
+      for (const [way, objects] of Object.entries({
+        "a rule asks": [...listed, route(own, [filterRef("f")])],
+        "a backendRef asks": [...listed, route({ ...own, filters: [filterRef("f")] }, [])],
+        "a rule asks behind an extension": [...listed, seeing, route(own, [filterRef("f")])],
+        "ExternalAuth asks": [wishing, route(own, [{ type: "ExternalAuth", externalAuth }])],
+        "that Service asks": [
+          onOwn("a", { forwardAuth: { backendRef: own, responseHeaders: [gatewayHeader] } }),
+          onOwn("b", askingA),
+          route(own, []),
+        ],
+      }))
+        it(`is not changed for a server that ${way}`, async () => {
+          await teams.write([...common, ...objects]);
+          assert.equal((await teams.ask("b.test")).body, "b");
+          assert.deepEqual([headersAt("paid")[gatewayHeader], headersAt("b")[gatewayHeader]], ["guest", "admin"]);
+        });
+
+      it("is not changed for a standby", async () => {
+        const spec = { targetRefs: [{ group: "", kind: "Service", name: "down" }], failover: [ofA("fragile")] };
+        await teams.write([
+          gatewayLogin,
+          grantTo("ServicePolicy", "config.aether.io"),
+          object("v1", "Service", "team-b/down", { spec: { ports: [{ name: "http", port: 80 }] } }),
+          object("config.aether.io/v1", "ServicePolicy", "team-b/down", { spec }),
+          filterOf("team-b/a", { targetRefs: [{ name: "down" }], ...jwtSetting(gatewayHeader, "wish") }),
+          route({ name: "down", port: 80 }, []),
+        ]);
+        await teams.ask("b.test", "/page");
+        assert.equal(headersAt("fragile")[gatewayHeader], "guest");
+      });
+
+      it("is not changed for an extension of the Gateway", async () => {
+        await teams.write([gatewayLogin, seeing, wishing, route(own, [])]);
+        do await teams.ask("b.test");
+        while (headersAt("b")["x-seen"] === undefined);
+        assert.deepEqual([headersAt("b")["x-seen"], headersAt("b")[gatewayHeader]], ["guest", "admin"]);
+      });
+    });
+
     it("is not changed by the filters of another namespace's ListenerSet", async () => {
       await teams.write([gatewayLogin, ...onListener(ofA("login"), setting("request", gatewayHeader, "admin"))]);
       await teams.ask("b.test");
       assert.equal(headersAt("login")[gatewayHeader], "guest");
     });
 
+    it("is kept without skipping a rule's login that runs before an extension", async () => {
+      await teams.write([gatewayLogin, seeing, ...withFilter(own, { apiKeyAuth: { keysFrom: { name: "values" } } })]);
+      assert.equal((await teams.ask("b.test")).status, 401);
+      assert.equal((await teams.ask("b.test", "/", { headers: { "x-api-key": "b" } })).body, "b");
+    });
+
     it("is not changed by a rule's login that runs before an extension", async () => {
-      const inlineCode = `function envoy_on_request(h) h:headers():add("x-seen", h:headers():get("${gatewayHeader}")) end`;
-      const extension = object("extensions.istio.io/v1alpha1", "TrafficExtension", "team-a/sees", {
-        spec: { phase: "AUTHZ", targetRefs: [{ group: api, kind: "Gateway", name: "gw" }], lua: { inlineCode } },
-      });
-      await teams.write([gatewayLogin, extension, ...withFilter(own, jwtSetting(gatewayHeader, "wish"))]);
+      await teams.write([gatewayLogin, seeing, ...withFilter(own, jwtSetting(gatewayHeader, "wish"))]);
       do await teams.ask("b.test");
       while (headersAt("b")["x-seen"] === undefined);
       assert.deepEqual([headersAt("b")[gatewayHeader], headersAt("b")["x-seen"]], ["guest", "guest"]);

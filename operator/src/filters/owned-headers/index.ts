@@ -19,7 +19,7 @@ export const notesKey = "gatewright.route.fixed";
 
 export type Kept = {
   /** Names this pair of a noting and a restoring filter, so that nested pairs keep separate notes. */
-  readonly place: "listener" | "early" | "route" | "authorization";
+  readonly place: "listener" | "early" | "extensions" | "service" | "route" | "authorization" | `server${number}`;
   /** The names of the headers, each as `normalName` spells it. */
   readonly names: readonly string[];
   /** The headers among `names` that the filters in between do not get. */

@@ -241,6 +241,8 @@ export function backendOfCluster(cluster: string): BackendId | undefined {
   return { kind, key, port };
 }
 
+export const namespaceOfCluster = (cluster: string): string | undefined => backendOfCluster(cluster)?.key.split("/")[0];
+
 /** Whether two clusters are variants for the same backend, or for the same rule. */
 export const isSameDestination = (left: string, right: string): boolean =>
   parseClusterName(left).port === parseClusterName(right).port;

@@ -14,6 +14,7 @@ export {
   calloutCluster,
   forTokens,
   isSameDestination,
+  namespaceOfCluster,
   isUnverified,
   overMtls,
   parseVariant,

@@ -10,18 +10,20 @@ import {
 } from "../../core/ir/index.ts";
 import { isOf, keeping, type Kept, keptHeaders } from "../../filters/index.ts";
 import { markEarly } from "../order/index.ts";
-import { withRuleFilters } from "../routes/index.ts";
+import { withRuleFilters, withUsersForExtensions } from "../routes/index.ts";
 
 /**
  * Marks the filters that authenticate a route's requests, so that they run before the extensions of phase AUTHZ. A
  * rule's filters are not moved ahead of a Service's filters or of a call to an authorization server, since those would
  * then see a changed request.
  */
-export function withEarlyAuthentication(route: Route): Route {
+export function withEarlyAuthentication(route: Route, ofListener: readonly RequestFilter[] = []): Route {
   const checksOf = ({ filters }: WeightedBackend) => listsOfBackend(filters).serviceChecks;
   const checks = backendsOf(route).flatMap(checksOf);
   if (checks.some((filter) => !isOf(keptHeaders, filter)))
-    return mapBackends(route, (backend) => withLists(backend, { serviceChecks: markEarly(checksOf(backend)) }));
+    return mapBackends(route, (backend) =>
+      withLists(backend, { serviceChecks: withUsersForExtensions(markEarly(checksOf(backend)), ofListener, route) }),
+    );
   const marked = markEarly(filtersOfRule(route));
   if (!marked.some(({ isEarly }) => isEarly)) return route;
   const all = enclosed(marked, checks.find((filter) => isOf(keptHeaders, filter))?.config);

@@ -116,7 +116,9 @@ export function createHostExtender(
     return {
       ...host,
       rerouting: extensions.some(({ stage }) => stage !== "last") ? "early" : "late",
-      routes: extensions.some(({ stage }) => stage === "authz") ? routes.map(withEarlyAuthentication) : routes,
+      routes: extensions.some(({ stage }) => stage === "authz")
+        ? routes.map((route) => withEarlyAuthentication(route, host.filters))
+        : routes,
       ...(modules.length > 0 && { modules }),
     };
   };

@@ -2,7 +2,7 @@
 // in which Envoy says who the client is. So if a rule leads to another namespace's receiver, its changes of these
 // headers are undone, as for the headers of a login: docs/adr/0075.
 import { backendsOf, isGuardedLater, type Route } from "../../core/ir/index.ts";
-import { backendOfCluster } from "../backends/index.ts";
+import { namespaceOfCluster } from "../backends/index.ts";
 import { filtersOfAuthor, namesIn, writesOf } from "./additions.ts";
 
 export const forwardingHeaders = ["x-envoy-external-address", "x-forwarded-for", "x-forwarded-proto"];
@@ -11,7 +11,7 @@ export const reachesGuardsOfOthers = (rule: Pick<Route, "action">, namespace: st
   backendsOf(rule)
     .filter(isGuardedLater)
     .flatMap(({ cluster, members = [] }) => [cluster, ...members])
-    .some((cluster) => backendOfCluster(cluster)?.key.startsWith(`${namespace}/`) !== true);
+    .some((cluster) => namespaceOfCluster(cluster) !== namespace);
 
 /** Describes the rule's changes of these headers, which have no effect because they are undone. */
 export function futileForwarding(

@@ -20,6 +20,7 @@ export { createFailover, type Failover, indexStandbys } from "./failover.ts";
 export { carrying, withForwarded } from "./forwarded.ts";
 export { type ReceivedRule, receivedRule } from "./received-rule.ts";
 export { inRunningOrder, withRuleFilters } from "./running-order.ts";
+export { withUsersForExtensions } from "./service-logins.ts";
 export { misordersAt, misordersOf, overtakingIn, swapsOf, withMisorders } from "./written-order.ts";
 export { delaysFailover, missedStandby } from "./slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./defaults.ts";

@@ -25,6 +25,7 @@ import { additionsOf, filtersOfAuthor, filtersOfService, foreignTo, loginsIn, na
 import { certificateHeader } from "./certificate-header.ts";
 import { hasPicker } from "./pickers.ts";
 import { withRuleFilters } from "./running-order.ts";
+import { withUsersOfListener } from "./service-logins.ts";
 import { clientHeaders, keptAmong } from "./skipped-logins.ts";
 
 /**
@@ -37,7 +38,8 @@ export function withOwnedHeaders(
   logins: readonly RequestFilter[] = [],
 ): Route {
   if (ofListener.length === 0 && backendsOf(stated).every(({ filters }) => filters === undefined)) return stated;
-  const route = withEarlyModifiers(withTrueAuthorization(stated, ofListener, logins), ofListener);
+  const asking = withUsersOfListener(withTrueAuthorization(stated, ofListener, logins), ofListener);
+  const route = withEarlyModifiers(asking, ofListener);
   const { action } = route;
   if (action.kind !== "forward") return route;
   const withoutHeaders = [...additionsOf(action.backends.flatMap(filtersOfService)).named.keys()].toSorted();

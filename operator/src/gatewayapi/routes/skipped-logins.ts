@@ -1,9 +1,9 @@
 // A login owns the headers that it sets. For a request that skips it, a later login may name its own user there:
 // docs/reference/filter-laws.md
 import { backendsOf, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
-import { deepEqual, namespaceOf } from "../../core/lib/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import { isLoginServer, markOf, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
-import { backendOfCluster } from "../backends/index.ts";
+import { namespaceOfCluster } from "../backends/index.ts";
 import { filtersOfAuthor, writesOf } from "./additions.ts";
 import { certificateHeader } from "./certificate-header.ts";
 import { forwardingHeaders } from "./forwarding-headers.ts";
@@ -28,7 +28,7 @@ const receiversOf = ({ action }: Pick<Route, "action">): readonly string[] =>
 /** Whether a namespace may speak for what a filter guards on a rule: it has the filter, or all that get the requests. */
 export const ownsGuarded = (namespace: string, filter: RequestFilter, rule: Pick<Route, "action">): boolean =>
   namespace === filter.origin?.namespace ||
-  receiversOf(rule).every((cluster) => namespaceOf(backendOfCluster(cluster)?.key ?? "/") === namespace);
+  receiversOf(rule).every((cluster) => namespaceOfCluster(cluster) === namespace);
 
 /** The logins of a rule that ask a server in another namespace, which may rely on the headers of earlier logins. */
 const askingOthers = (rule: Rule): Filters =>
@@ -36,7 +36,7 @@ const askingOthers = (rule: Rule): Filters =>
     .flatMap((backend) => filtersOfAuthor(rule, backend))
     .filter(isLoginServer)
     .filter(({ servers = [] }) =>
-      servers.some(({ cluster }) => backendOfCluster(cluster)?.key.startsWith(`${rule.namespace}/`) === false),
+      servers.some(({ cluster }) => (namespaceOfCluster(cluster) ?? rule.namespace) !== rule.namespace),
     );
 
 /**

@@ -6,8 +6,9 @@ import { cookiePrefixOf, isLoginServer, type NamedFilter, removeCookies, traitsO
 const consumesCredentials = (filter: RequestFilter): boolean =>
   traitsOf(filter).authenticates === true && (!isLoginServer(filter) || cookiePrefixOf(filter) !== undefined);
 
-const isSame = ({ origin: left }: RequestFilter, { origin: right }: RequestFilter): boolean =>
-  left !== undefined && left.namespace === right?.namespace && left.name === right.name;
+/** The origin alone does not tell, because the filters that translation puts around an early login have its origin too. */
+const isSame = ({ filter, origin: left }: RequestFilter, { filter: other, origin: right }: RequestFilter): boolean =>
+  filter === other && left !== undefined && left.namespace === right?.namespace && left.name === right.name;
 
 /** Leaves out the logins that have already run among `earlier`, or that are in the list twice. */
 export const withoutRepeatedLogins = (
