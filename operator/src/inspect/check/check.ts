@@ -2,6 +2,7 @@ import { type Change, storedKinds } from "../../core/store/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import { askEnvoy, type Validate } from "./ask-envoy.ts";
 import { assume } from "./assumed.ts";
+import { tellListenerOrder } from "./filter-order.ts";
 import { arrange, type Finding, type Identity, nobody } from "./finding.ts";
 import type { WrittenObject } from "./documents.ts";
 import { tellWithStandIns } from "./lacking.ts";
@@ -109,9 +110,11 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
   const mayBeAsWritten = !changes.some(({ kind }) => kind === "GatewayClass");
   const conditions = { reporter, assumed: assumed.names, isWritten, isComplete, mayBeAsWritten };
   const standIns = tellWithStandIns(translated, conditions, controllerName);
+  const rendered = { changes: [...all, ...standIns], translated, translate, reporter };
+  if (mayBeAsWritten) tellListenerOrder(rendered, rootNamespace);
   for (const finding of lostPolicies({ foreign, objects }, translated, assumed.names)) tally.add(finding);
   tellDanglingReferences(present, { reporter, controllerName, isComplete });
-  return { result, written, rendered: { changes: [...all, ...standIns], translated, translate, reporter } };
+  return { result, written, rendered };
 }
 
 /**

@@ -192,6 +192,8 @@ function tellStatuses({ statuses, filters, store }: Translated, options: Conditi
     if (kind === "TrafficExtension" || kind === "EnvoyFilter") continue;
     if (kind === "HTTPFilter" && filters.get(key)?.kind === "invalid") continue;
     for (const problem of problems) {
+      // `tellListenerOrder` reports these.
+      if (options.mayBeAsWritten && problem.reason === "filter-order") continue;
       const isByLabels = kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsSets(store, key);
       if (kind !== "HTTPFilter" || !isToldElsewhere(key, problem)) tellAdmission(desired, problem, isByLabels, options);
     }

@@ -102,6 +102,13 @@ function findings(setup: Setup, ...written: readonly Name[]): string {
     .join("\n");
 }
 
+function withoutClass(setup: Setup, ...written: readonly Name[]) {
+  const [, , ...others] = textOf(written, setup).toString().split("\n---\n");
+  const options = { ...settings, channel: "experimental", isComplete: false, gatewayClass: "a" } as const;
+  const { findings: all } = check([{ name: "a.yaml", bytes: Buffer.from(others.join("\n---\n")) }], options);
+  return all.filter(({ rule }) => rule === "filter-order");
+}
+
 function translated(setup: Setup, ...written: readonly Name[]) {
   const { changes } = loadText("a.yaml", textOf(written, setup));
   return translateOnce(changes, { ...settings, absent: [], onError: (_, key) => assert.fail(key) });
@@ -114,11 +121,22 @@ type Case = readonly [readonly Name[], RegExp];
 
 describe("check: filters in the fixed order", () => {
   it("says that a new installation refuses a list, if the files lack the class", () => {
-    const [, , ...others] = textOf(["rewrite", "office"], {}).toString().split("\n---\n");
-    const options = { ...settings, channel: "experimental", isComplete: false, gatewayClass: "a" } as const;
-    const found = check([{ name: "a.yaml", bytes: Buffer.from(others.join("\n---\n")) }], options).findings;
+    const found = withoutClass({}, "rewrite", "office");
     assert.match(found.map(({ message }) => message).join(), /^a new installation.* answers 500 for this rule: move /);
     assert.doesNotMatch(findings({}, "rewrite", "office"), /new installation/);
+  });
+
+  it("says so of a listener's list too, and does not recommend the setting that refuses it", () => {
+    const found = withoutClass({ isListener: true }, "quota", "token");
+    assert.deepEqual(
+      found.map(({ severity, field }) => `${severity} ${field}`),
+      ["warning spec.listeners[0].filters.requests[1]"],
+    );
+    assert.match(
+      found[0]?.message ?? "",
+      /^a new installation.* does not accept this listener: move HTTPFilter token /,
+    );
+    assert.deepEqual(withoutClass({ isListener: true }, "token", "quota"), []);
   });
 
   const cases: readonly Case[] = [

@@ -1,9 +1,11 @@
-// Reports the rules whose filters do not run as they are written: docs/reference/filter-order.md
+// Reports the rules and listeners whose filters do not run as they are written: docs/reference/filter-order.md
+import type { Change } from "../../core/store/index.ts";
 import { misordersAt, misordersOf, parseRouteKey, swapsOf } from "../../gatewayapi/index.ts";
 import type { ConditionOptions } from "./conditions.ts";
-import { orderHint } from "./reporter.ts";
+import { orderHint, type Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
+const newInstallation = "a new installation, whose class has ordering: AsWritten,";
 const classHint =
   "write the filters in the order in which they run; if your class has the fixed order, add it to the files";
 
@@ -18,7 +20,7 @@ export function tellFilterOrder(translated: Translated, { reporter, mayBeAsWritt
       for (const problem of misordersOf(view, settings)) reporter.tellProblem(kind, key, problem);
       const refusals = mayBeAsWritten && settings ? misordersOf(view, { ...settings, isAsWritten: true }) : [];
       for (const { field = "spec", message } of refusals) {
-        const told = `a new installation, whose class has ordering: AsWritten, answers 500 for this rule: ${message}`;
+        const told = `${newInstallation} answers 500 for this rule: ${message}`;
         reporter.tell({ kind, key, field, message: told, severity: "warning", rule: "filter-order", hint: classHint });
       }
       // The hint of a swap recommends AsWritten, which does not help a rule that it refuses.
@@ -30,4 +32,61 @@ export function tellFilterOrder(translated: Translated, { reporter, mayBeAsWritt
   for (const host of [...ir.virtualHosts.keys()].flatMap((key) => ir.virtualHosts.get(key) ?? []))
     for (const { origin, problem } of misordersAt(host))
       reporter.tellProblem(origin.kind, `${origin.namespace}/${origin.name}`, problem);
+}
+
+type Rendered = {
+  readonly changes: readonly Change[];
+  readonly translated: Translated;
+  readonly translate: (changes: readonly Change[]) => Translated;
+  readonly reporter: Reporter;
+};
+
+/** For files without a class: the listeners that a new installation refuses, and the swaps of the others. */
+export function tellListenerOrder({ changes, translated, translate, reporter }: Rendered, rootNamespace: string): void {
+  const hasList = changes.some(
+    ({ kind, object }) =>
+      (kind === "Gateway" || kind === "ListenerSet") &&
+      object?.spec.listeners.some(({ filters }) => (filters?.requests?.length ?? 0) > 1),
+  );
+  const refusals = hasList
+    ? problemsFor(translate(asWritten(changes, rootNamespace)), "InvalidListenerFilterOrder")
+    : [];
+  for (const { kind, key, field, message } of refusals) {
+    const told = `${newInstallation} does not accept this listener: ${message}`;
+    reporter.tell({ kind, key, field, message: told, severity: "warning", rule: "filter-order", hint: classHint });
+  }
+  const listenerOf = ({ kind, key, field }: (typeof refusals)[number]) => `${kind} ${key} ${field.split("]")[0]}`;
+  const refused = new Set(refusals.map(listenerOf));
+  for (const swap of problemsFor(translated, "filter-order"))
+    if (!refused.has(listenerOf(swap))) reporter.tellProblem(swap.kind, swap.key, swap);
+}
+
+const problemsFor = ({ statuses }: Translated, reason: string) =>
+  [...statuses.keys()]
+    .flatMap((name) => statuses.get(name) ?? [])
+    .flatMap(({ kind, key, problems = [] }) =>
+      problems.flatMap((problem) =>
+        problem.reason === reason ? { ...problem, kind, key, field: problem.field ?? "spec" } : [],
+      ),
+    );
+
+/** The objects with the settings of a new installation for each class. Listeners do not depend on routes, so these are left out. */
+function asWritten(changes: readonly Change[], namespace: string): readonly Change[] {
+  const [group, name] = ["config.aether.io", "as-written"];
+  const parametersRef = { group, kind: "MeshConfig", name, namespace };
+  const spec = { extensionFilters: { ordering: "AsWritten" } } as const;
+  const object = {
+    apiVersion: "config.aether.io/v1",
+    kind: "MeshConfig",
+    metadata: { name, namespace },
+    spec,
+  } as const;
+  return [
+    { kind: "MeshConfig", key: `${namespace}/${name}`, object },
+    ...changes.flatMap((change): Change | [] => {
+      if (change.kind.endsWith("Route")) return [];
+      if (change.kind !== "GatewayClass" || change.object === undefined) return change;
+      return { ...change, object: { ...change.object, spec: { ...change.object.spec, parametersRef } } };
+    }),
+  ];
 }
