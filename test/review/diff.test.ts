@@ -591,6 +591,46 @@ describe("diff", () => {
     assert.match(diffAsText(found), /HTTPRoute shop\/r (is not accepted|may lack a listener)/);
   });
 
+  it("says why a removed route had no requests", () => {
+    const idle = manifest("HTTPRoute", "shop/idle", { parentRefs: [{ ...parentRefs[0], sectionName: "none" }] });
+    assert.match(
+      diffOf(gateway + idle, gateway).notes.join("\n"),
+      /^Before its removal: HTTPRoute shop\/idle is not accepted/,
+    );
+  });
+
+  const foreign = (apiVersion: string, kind: string, name: string, spec: object) =>
+    `${JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "shop" }, spec })}\n---\n`;
+  const gapsOf = (object: (value: string) => string) => {
+    const guarded = site(rule("/", "app", ["login"]));
+    assert.deepEqual(linesOf(diffOf(object("a") + guarded, object("a") + guarded)), []);
+    return linesOf(diffOf(object("a") + guarded, object("b") + guarded));
+  };
+
+  it("cannot say what an edit of another implementation's policy does", () => {
+    const policy = (name: string) =>
+      foreign("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy", "staff", {
+        targetRefs: [{ kind: "HTTPRoute", name: "shop" }],
+        basicAuth: { users: { name } },
+      });
+    assert.deepEqual(gapsOf(policy), ["gap: SecurityPolicy shop/staff"]);
+  });
+
+  it("cannot say what an edit does of an object from which a Secret that it needs is made", () => {
+    const sealed = (name: string) => (value: string) =>
+      foreign("bitnami.com/v1alpha1", "SealedSecret", name, { encryptedData: { ".htpasswd": value } });
+    const external = (key: string) =>
+      foreign("external-secrets.io/v1", "ExternalSecret", "vault", {
+        target: { name: "users" },
+        dataFrom: [{ extract: { key } }],
+      });
+    assert.deepEqual([sealed("users"), external, sealed("database")].map(gapsOf), [
+      ["gap: SealedSecret shop/users"],
+      ["gap: ExternalSecret shop/vault"],
+      [],
+    ]);
+  });
+
   it("says why a Gateway is not served", () => {
     const own = manifest("GatewayClass", "/gatewright", {
       controllerName: "gatewright.dev/gateway-controller",

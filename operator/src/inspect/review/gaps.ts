@@ -81,15 +81,26 @@ function whyIdle(configuration: Configuration, route: Ref): string | undefined {
   );
 }
 
-/** Notes on the edits that may not do what their author expects, although no class of requests shows that. */
-export function notesOnEdits([before, after]: Pair<Version>, changed: readonly Ref[]): readonly string[] {
-  const idle = changed
-    .filter((ref) => routeKeyOf(ref) !== "" && after.objects.has(nameOf(ref)) && !whyUnseen(after, ref))
-    .flatMap((ref) => [whyIdle(after.configuration, ref) ?? []].flat().map((why) => ({ ref, why })));
-  const ofRoutes = [...Map.groupBy(idle, ({ why }) => why)].map(([why, own]) => {
+function idleRoutes(version: Version, routes: readonly Ref[]): readonly string[] {
+  const idle = routes
+    .filter((ref) => !whyUnseen(version, ref))
+    .flatMap((ref) => [whyIdle(version.configuration, ref) ?? []].flat().map((why) => ({ ref, why })));
+  return [...Map.groupBy(idle, ({ why }) => why)].map(([why, own]) => {
     const names = own.map(({ ref }) => nameOf(ref));
     return `${names.length > 1 ? "Each of " : ""}${listSome(names, 3)} ${why}`;
   });
+}
+
+/** Notes on the edits that may not do what their author expects, although no class of requests shows that. */
+export function notesOnEdits([before, after]: Pair<Version>, changed: readonly Ref[]): readonly string[] {
+  const { kept = [], removed = [] } = Object.groupBy(
+    changed.filter((ref) => routeKeyOf(ref) !== ""),
+    (ref) => (after.objects.has(nameOf(ref)) ? "kept" : "removed"),
+  );
+  const ofRoutes = [
+    ...idleRoutes(after, kept),
+    ...idleRoutes(before, removed).map((note) => `Before its removal: ${note}`),
+  ];
   const missingIn = ({ objects, assumed }: Version, refs: Iterable<Ref>) =>
     [...refs]
       .flatMap((ref) => referencesOf(ref, objects.get(nameOf(ref))?.object))

@@ -1,7 +1,9 @@
-// The inputs from which other tools make manifests. `diff` cannot render them, so it cannot say what their edits do.
+// The inputs that other tools render or act on. `diff` does neither, so it cannot say what their edits do.
 import { hash } from "node:crypto";
 import { basename, dirname, sep } from "node:path";
+import { readForeignPolicy } from "../../cluster/source/index.ts";
 import { deepEqual, type Fields, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
+import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import type { Manifests } from "../check/index.ts";
 import { mapPair, omit, type Pair } from "../request-classes/index.ts";
 import type { Gap } from "./results.ts";
@@ -21,7 +23,7 @@ export const generatorsIn = ({ manifests }: Version): readonly string[] =>
   (manifests?.objects ?? []).filter(({ kind }) => generators.test(kind)).map(titleOf);
 
 /** The generators, and the ConfigMaps and Secrets from which they take values. */
-function withValues({ manifests }: Version): ReadonlyMap<string, readonly Written[]> {
+function withValues({ manifests }: Version): readonly Written[] {
   const objects = manifests?.objects ?? [];
   const named = new Set(
     objects
@@ -33,26 +35,41 @@ function withValues({ manifests }: Version): ReadonlyMap<string, readonly Writte
       .flatMap(listOf)
       .map((ref) => `${textOf(fieldOf(ref, "kind"))} ${textOf(fieldOf(ref, "name"))}`),
   );
-  return Map.groupBy(
-    objects.filter(({ kind, name }) => generators.test(kind) || named.has(`${kind} ${name}`)),
-    titleOf,
-  );
+  return objects.filter(({ kind, name }) => generators.test(kind) || named.has(`${kind} ${name}`));
 }
+
+/** The kinds from which operators make a Secret: of Sealed Secrets, External Secrets, Vault, 1Password and cert-manager. */
+const secretMakers = /^((Sealed|External|Vault(Static|Dynamic|PKI))Secret|OnePasswordItem|Certificate)$/;
+
+/** The objects that become a Secret which a side refers to, and which is assumed since the files lack it. */
+const makersOfSecrets = ({ manifests, assumed }: Version): readonly Written[] =>
+  (manifests?.objects ?? []).filter(({ kind, namespace, name, value: { spec } }) => {
+    if (!secretMakers.test(kind)) return false;
+    const target = fieldOf(spec, "target") ?? fieldOf(spec, "destination");
+    const made = textOf(fieldOf(target, "name") ?? fieldOf(spec, "secretName")) || name;
+    return assumed.has(`Secret ${namespace || "default"}/${made}`);
+  });
+
+const foreignPolicies = ({ manifests }: Version): readonly Written[] =>
+  (manifests?.foreignPolicies ? manifests.objects : []).filter(
+    ({ kind, group, value }) => !isOurs(kind, group) && readForeignPolicy(value) !== undefined,
+  );
+
+const isOurs = (kind: string, group: string): boolean => isStoredKind(kind) && storedKinds[kind].group === group;
 
 /** How often and how patiently a generator runs does not change its manifests. */
 const essenceOf = (object: Fields): unknown => [
   omit(object, "metadata status spec"),
-  omit(object["spec"], "interval retryInterval timeout"),
+  omit(object["spec"], "interval refreshInterval retryInterval timeout"),
 ];
 
-function ofObjects(versions: Pair<Version>): readonly Gap[] {
-  // A cluster's side has only the kinds that we translate, and its other side has these too.
-  const [before, after] = mapPair(versions, withValues);
+function ofObjects(versions: Pair<Version>, choose: typeof withValues, text: string): readonly Gap[] {
+  const [before, after] = mapPair(versions, (version) => Map.groupBy(choose(version), titleOf));
   return [...new Map([...before, ...after])].flatMap(([object, [written]]) => {
     const [left, right] = [before, after].map((each) => each.get(object)?.map(({ value }) => essenceOf(value)));
     if (written === undefined || deepEqual(left, right)) return [];
     const place = `${written.document.file}:${written.document.locate(written.path).line}`;
-    return { object, place, text: "it differs, and may generate routes or guards: compare the rendered manifests" };
+    return { object, place, text };
   });
 }
 
@@ -84,7 +101,12 @@ export function unrenderedEdits(versions: Pair<Version>, known: readonly Gap[]):
   ];
   const text = "this file of a chart or kustomization differs: compare the rendered manifests";
   return [
-    ...ofObjects(versions),
+    ...ofObjects(versions, withValues, "it differs, and may generate routes or guards: compare the rendered manifests"),
+    ...ofObjects(versions, makersOfSecrets, "it differs, so the Secret that it becomes may differ too"),
+    // A cluster's side has only the kinds that we translate, so it cannot show whether these differ.
+    ...(versions[0].cluster
+      ? []
+      : ofObjects(versions, foreignPolicies, "it differs, and belongs to another implementation")),
     ...files.flatMap((file) =>
       known.some(({ place }) => place?.startsWith(`${file}:`)) ? [] : { place: `${file}:1`, text },
     ),
