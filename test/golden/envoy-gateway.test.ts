@@ -1,7 +1,12 @@
 // Objects of Envoy Gateway in (`envoy-gateway/*.in.yaml`), and what `import` makes of them; and its table of fields.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { catalogs, generalDifferences } from "../../operator/src/commands/import/envoy-gateway/catalog/index.ts";
+import {
+  catalogs,
+  fieldsIn,
+  generalDifferences,
+  type Ruling,
+} from "../../operator/src/commands/import/envoy-gateway/catalog/index.ts";
 import { fieldOf } from "../../operator/src/core/lib/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
 import { importDocuments, settings } from "../import/support/envoy-gateway.ts";
@@ -61,10 +66,20 @@ describe("import from Envoy Gateway", function () {
   }
   it("has no output without an input", () => checkOrphans(folder));
 
-  it("has every field and every general difference in its reference", () => {
+  it("has every field that is not converted exactly, and every general difference, in its reference", () => {
     const page = new URL("../../docs/reference/commands/import-envoy-gateway.md", import.meta.url);
     const cell = (text: string) => text.replaceAll("|", String.raw`\|`);
-    const tables = [...catalogs].map(([kind, { rulings }]) => {
+    const topicsOf = (ruling: Ruling) => fieldsIn(ruling).map((field) => field.split("=")[0]);
+    const isExact = ({ verdict }: Ruling) => verdict === "same" || verdict === "no effect";
+    // A row for some values of a field stays, if the row for its other values does.
+    const needsRow = (ruling: Ruling, _: number, all: readonly Ruling[]) =>
+      all.some((other) => !isExact(other) && topicsOf(other).some((topic) => topicsOf(ruling).includes(topic)));
+    const ofKinds = [...catalogs].map(([kind, { rulings }]) => [kind, rulings.filter(needsRow)] as const);
+    const isShared = (ruling: Ruling) => ofKinds.filter(([, rulings]) => rulings.includes(ruling)).length > 1;
+    const tables = [
+      ["Several kinds", [...new Set(ofKinds.flatMap(([, rulings]) => rulings.filter(isShared)))]] as const,
+      ...ofKinds.map(([kind, rulings]) => [kind, rulings.filter((ruling) => !isShared(ruling))] as const),
+    ].map(([kind, rulings]) => {
       const rows = rulings.map(({ fields, verdict, message }) => {
         const names = fields.split(" ").map((each) => `\`${each}\``);
         return `| ${cell(names.join(", "))} | ${verdict} | ${message} |\n`;

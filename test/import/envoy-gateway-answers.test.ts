@@ -266,9 +266,41 @@ describe("import from Envoy Gateway, of objects as the API server stores them", 
     const { manifests, states } = withPatches(slashes);
     assert.deepEqual(
       [find(manifests, "escapedSlashes"), states[0]],
-      [["KeepUnchanged"], "EnvoyPatchPolicy team-a/web: ready"],
+      [["KeepUnchanged"], "EnvoyPatchPolicy team-a/web: differs"],
     );
     assert.equal(withPatches(slashes, patch("http_filters/0", {})).states[0], "EnvoyPatchPolicy team-a/web: blocked");
+  });
+
+  it("counts no policy as ready that has a field which differs", () => {
+    const stateOf = (spec: object) => imported(route("a"), policy("SecurityPolicy", "a", spec)).states.at(-1);
+    assert.deepEqual(
+      [stateOf({ cors: { allowOrigins: ["https://a.example"] } }), stateOf({ basicAuth: { users: { name: "a" } } })],
+      ["differs", "ready"].map((state) => `SecurityPolicy team-a/a: ${state}`),
+    );
+  });
+
+  it("sends contextExtensions as metadata of the call, if the user says that the server reads them there", () => {
+    const withContext = (...contextExtensions: readonly object[]) => ({
+      extAuth: { contextExtensions, grpc: http("auth").http },
+    });
+    const valueRef = { kind: "Secret", name: "auth", key: "tenant" };
+    const { filters, states } = imported(
+      route("a"),
+      policy("SecurityPolicy", "web", withContext({ name: "for", value: "all" }, { name: "Share", value: "5%" })),
+      policy("SecurityPolicy", "a", {
+        mergeType: "StrategicMerge",
+        ...withContext({ name: "for", value: "staff" }, { name: "tenant", type: "ValueRef", valueRef }),
+      }),
+      { decisions: ["web", "a"].map((name) => `SecurityPolicy/team-a/${name}/extAuth.contextExtensions: metadata`) },
+    );
+    const own = filters.filter((filter) => textAt(filter, "metadata", "name").startsWith("a-"));
+    assert.deepEqual(find(own, "initialMetadata"), [
+      { key: "for", value: "staff" },
+      { key: "share", value: "5%%" },
+      { key: "tenant" },
+    ]);
+    assert.deepEqual(find(own, "valuesFrom"), [{ field: "grpcService.initialMetadata[2].value", ...valueRef }]);
+    assert.ok(states.includes("SecurityPolicy team-a/a: differs"));
   });
 
   it("counts no policy as ready that an answer keeps closed, or opens", () => {

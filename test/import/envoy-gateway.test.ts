@@ -28,7 +28,7 @@ describe("gatewright import from Envoy Gateway", function () {
   it("asks before a guard gets an exception, and then exits with 0", async () => {
     const first = await space.run();
     assert.equal(first.code, 1);
-    assert.match(first.out, /^2 of 3 objects are ready, 1 needs a decision\n/);
+    assert.match(first.out, /^1 of 3 objects are ready, 1 differs, 1 needs a decision\n/);
     assert.match(first.out, /sh \S+attach-routes\.sh/);
     assert.doesNotMatch(space.result(), /except/);
     space.edit("decisions.txt", `# ${decision}`, decision);
@@ -42,7 +42,7 @@ describe("gatewright import from Envoy Gateway", function () {
 
   it("does not count a policy as ready that an answer has changed", async () => {
     space.write("decisions.txt", decision.replace("except", "both"));
-    assert.match((await space.run()).out, /^2 of 3 objects are ready, 1 differs\n/);
+    assert.match((await space.run()).out, /^1 of 3 objects are ready, 2 differ\n/);
   });
 
   it("prints the same manifests whatever the order of the input", async () => {

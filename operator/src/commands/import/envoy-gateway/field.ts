@@ -43,6 +43,12 @@ export class Field {
     });
   }
 
+  /** The items of a list that a strategic merge joins by a key. Each belongs to the last policy that has its key. */
+  itemsBy(key: string): readonly Field[] {
+    const all = this.layers.length > 0 ? this.layers.flatMap(({ items }) => items) : this.items;
+    return [...new Map(all.map((item) => [item.at(key).text, item])).values()];
+  }
+
   get isSet(): boolean {
     return this.value !== undefined;
   }

@@ -107,7 +107,7 @@ function findWinners(conversion: Conversion, all: readonly SourceObject[]) {
   return winners;
 }
 
-const isStrategic = (policy: SourceObject): boolean => specOf(policy).at("mergeType").text === "StrategicMerge";
+export const isStrategic = (policy: SourceObject): boolean => specOf(policy).at("mergeType").text === "StrategicMerge";
 
 /** A strategic merge joins these lists by the `type` of their items. Any other list replaces that of the parent. */
 const joinedLists = new Set(["compression", "compressor", "httpUpgrade"]);

@@ -4,16 +4,8 @@ import { manifest, nameOf } from "../convert/output.ts";
 import { dataOf, keyOf } from "../input/objects.ts";
 import { authorization } from "./authorization.ts";
 import { serverIn } from "./backends.ts";
-import {
-  addObject,
-  type Conversion,
-  entryIn,
-  filterOf,
-  inSeconds,
-  metadataFor,
-  opaque,
-  secretIn,
-} from "./conversion.ts";
+import { addObject, type Conversion, entryIn, filterOf, metadataFor, opaque, secretIn } from "./conversion.ts";
+import { extAuth } from "./external-auth.ts";
 import { type Field, unlessEmpty } from "./field.ts";
 import type { Converters, Features } from "./policies.ts";
 
@@ -223,39 +215,6 @@ function oidc(conversion: Conversion, field: Field, features: Features) {
     ...tokensOf(conversion, field, features("jwt")),
   };
   return [filterOf(field, "oidc", { oidc: spec })];
-}
-
-function extAuth(conversion: Conversion, field: Field) {
-  const [http, body] = [field.at("http"), field.at("bodyToExtAuth")];
-  const headers = ({ texts }: Field) =>
-    texts.length > 0 ? { patterns: texts.map((name) => ({ exact: name.toLowerCase(), ignoreCase: true })) } : undefined;
-  const timeout = inSeconds(field.at("timeout")) ?? "10s";
-  const allowedUpstreamHeaders = headers(http.at("headersToBackend"));
-  const httpService = {
-    serverUri: { timeout },
-    pathPrefix: http.at("path").text,
-    pathOverride: http.at("pathOverride").text,
-    authorizationResponse: allowedUpstreamHeaders && { allowedUpstreamHeaders },
-  };
-  const config = {
-    ...(http.isSet ? { httpService } : { grpcService: { timeout } }),
-    allowedHeaders: headers(field.at("headersToExtAuth")),
-    withRequestBody: body.isSet
-      ? { maxRequestBytes: body.at("maxRequestBytes").value ?? 32_768, packAsBytes: body.at("packAsBytes").value }
-      : undefined,
-    failureModeAllow: field.at("failOpen").isTrue || undefined,
-    statusOnError: { code: field.at("statusOnError").value ?? 403 },
-  };
-  const { verdicts } = conversion;
-  if (http.isSet && field.at("grpc").isSet)
-    verdicts.refuse(field.at("grpc"), "it has both http and grpc, which a merge of two policies can cause");
-  // Envoy sends these only to a gRPC server.
-  if (!http.isSet && field.at("contextExtensions").items.length > 0)
-    verdicts.refuse(field.at("contextExtensions"), "the server does not get it, and may decide by it", {
-      ignore: "convert the rest without this field",
-    });
-  const backendRef = serverIn(conversion, http.isSet ? http : field.at("grpc"));
-  return [filterOf(field, "ext-auth", { ...opaque("ext_authz", "ExtAuthz", config), backendRef })];
 }
 
 /** `jwt` looks at what has become of `oidc`, so it comes later. */

@@ -4,7 +4,7 @@ import type { Proof } from "../prove/proof.ts";
 import { type Note, verdicts } from "./notes.ts";
 
 export type HostState = "ready" | "decide" | "blocked";
-/** `differs` is set if nothing is left to decide, but an answer has left something out. The report does not count it as ready. */
+/** `differs` is set if nothing is left to decide, but a field differs, or an answer has left something out. The report does not count it as ready. */
 export type ObjectState = { readonly object: string; readonly state: HostState; readonly differs?: true };
 
 export type Entry = Omit<Note, "source" | "hosts" | "path"> &
@@ -70,15 +70,18 @@ export function hostStates(
     .map((host) => ({ host, state: blocked.has(host) ? "blocked" : undecided.has(host) ? "decide" : "ready" }));
 }
 
-/** The answers with which the user agrees that an object does less, or more, than it did in Envoy Gateway. */
-const departures = new Set(["open", "ignore", "accept", "both"]);
+/** The answers that keep what an object did in Envoy Gateway. With any other, it does less or more. */
+const faithful = new Set(["except", "grant", "older", "apply"]);
+
+const differs = ({ verdict, answer }: Entry): boolean =>
+  verdict === "differs" || (answer !== undefined && !faithful.has(answer));
 
 /** The state of each object that has notes. An answer does not make an object ready that stays closed or differs. */
 export function objectStates(notes: readonly Entry[]): NonNullable<Report["objects"]> {
   const asHosts = notes.map((note) => ({ ...note, hosts: note.object === undefined ? [] : [note.object] }));
   const objects = asHosts.flatMap(({ hosts, verdict }) => (verdict === "not served" ? [] : hosts));
   const closed = asHosts.flatMap(({ hosts, answer }) => (answer === "deny" ? hosts : []));
-  const differing = new Set(asHosts.flatMap(({ hosts, answer = "" }) => (departures.has(answer) ? hosts : [])));
+  const differing = new Set(asHosts.filter(differs).flatMap(({ hosts }) => hosts));
   return hostStates(objects, asHosts, closed).map(({ host, state }) => ({
     object: host,
     state,

@@ -65,7 +65,10 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
   same("extAuth.bodyToExtAuth.{maxRequestBytes,packAsBytes}", "ext_authz"),
   differs("extAuth.http.headersToBackend[]", "ext_authz; the backend never gets the client's own value"),
   ...serverRulings("extAuth.{http,grpc}"),
-  noEffect("extAuth.contextExtensions.*", "an HTTP server never gets it; with a gRPC server, it is refused"),
+  noEffect(
+    "extAuth.contextExtensions.*",
+    "an HTTP server never gets it; a gRPC server can get it only as metadata of the call, if you agree",
+  ),
   refused("extAuth.includeRouteMetadata", "the server does not get it, and may decide by it"),
 
   same(`authorization.defaultAction=Allow|Deny ${rule}.{name,action=Allow|Deny}`, "rbac"),

@@ -1,0 +1,67 @@
+// The filter for `extAuth` of a SecurityPolicy.
+import { serverIn } from "./backends.ts";
+import { type Conversion, filterOf, inSeconds, opaque } from "./conversion.ts";
+import { type Field, unlessEmpty } from "./field.ts";
+import { isStrategic } from "./policies.ts";
+
+/**
+ * Envoy takes the `context_extensions` of a check only from a route's configuration under the name of the filter's entry
+ * in the chain, and a slot needs that place for itself. So the server can get these values only as metadata of the call.
+ */
+function contextOf({ verdicts }: Conversion, field: Field) {
+  const why = "the server gets no context_extensions, and may decide by them";
+  const choices = {
+    metadata: "send each as metadata of the gRPC call; the server must read them there",
+    ignore: "convert the rest without this field",
+  };
+  const stated = isStrategic(field.source) ? field.itemsBy("name") : field.items;
+  const items = stated.length > 0 && verdicts.refuse(field, why, choices) === "metadata" ? stated : [];
+  const isReference = (item: Field) => item.at("type").text === "ValueRef";
+  const initialMetadata = items.map((item) => ({
+    key: item.at("name").text?.toLowerCase(),
+    value: isReference(item) ? undefined : item.at("value").text?.replaceAll("%", "%%"),
+  }));
+  const valuesFrom = items.flatMap((item, index) => {
+    const ref = item.at("valueRef");
+    const [kind, name, key] = ["kind", "name", "key"].map((each) => ref.at(each).text);
+    const source = { kind, name, key, namespace: ref.owner.namespace };
+    return isReference(item) ? { field: `grpcService.initialMetadata[${index}].value`, ...source } : [];
+  });
+  return { initialMetadata: unlessEmpty(initialMetadata), valuesFrom: unlessEmpty(valuesFrom) };
+}
+
+export function extAuth(conversion: Conversion, field: Field) {
+  const [http, body] = [field.at("http"), field.at("bodyToExtAuth")];
+  const headers = ({ texts }: Field) =>
+    texts.length > 0 ? { patterns: texts.map((name) => ({ exact: name.toLowerCase(), ignoreCase: true })) } : undefined;
+  const timeout = inSeconds(field.at("timeout")) ?? "10s";
+  const allowedUpstreamHeaders = headers(http.at("headersToBackend"));
+  const httpService = {
+    serverUri: { timeout },
+    pathPrefix: http.at("path").text,
+    pathOverride: http.at("pathOverride").text,
+    authorizationResponse: allowedUpstreamHeaders && { allowedUpstreamHeaders },
+  };
+  // Envoy Gateway sends these only to a gRPC server.
+  const context = http.isSet ? undefined : contextOf(conversion, field.at("contextExtensions"));
+  const config = {
+    ...(http.isSet ? { httpService } : { grpcService: { timeout, initialMetadata: context?.initialMetadata } }),
+    allowedHeaders: headers(field.at("headersToExtAuth")),
+    withRequestBody: body.isSet
+      ? { maxRequestBytes: body.at("maxRequestBytes").value ?? 32_768, packAsBytes: body.at("packAsBytes").value }
+      : undefined,
+    failureModeAllow: field.at("failOpen").isTrue || undefined,
+    statusOnError: { code: field.at("statusOnError").value ?? 403 },
+  };
+  const { verdicts } = conversion;
+  if (http.isSet && field.at("grpc").isSet)
+    verdicts.refuse(field.at("grpc"), "it has both http and grpc, which a merge of two policies can cause");
+  const backendRef = serverIn(conversion, http.isSet ? http : field.at("grpc"));
+  return [
+    filterOf(field, "ext-auth", {
+      ...opaque("ext_authz", "ExtAuthz", config),
+      backendRef,
+      valuesFrom: context?.valuesFrom,
+    }),
+  ];
+}
