@@ -631,6 +631,16 @@ describe("diff", () => {
     ]);
   });
 
+  it("does not print the value of a header that may be a credential", () => {
+    for (const name of ["Authorization", "x-api-key", "Cookie", "x-session-token"]) {
+      const setting = (value: string) =>
+        site({ ...rule("/"), filters: [{ ...setsHeader, requestHeaderModifier: { set: [{ name, value }] } }] });
+      const found = diffOf(setting("hush-1"), setting("hush-2"));
+      assert.deepEqual(found.counts, { filters: 1 });
+      assert.doesNotMatch(JSON.stringify(found), /hush/);
+    }
+  });
+
   it("says why a Gateway is not served", () => {
     const own = manifest("GatewayClass", "/gatewright", {
       controllerName: "gatewright.dev/gateway-controller",

@@ -35,13 +35,16 @@ export const locationSettings = ({ scheme, host, port }: RedirectAction): readon
     value === undefined ? [] : setting(`${part} becomes ${value}`),
   );
 
-/** `isSecret` leaves the values out of the text. */
+/** Reports go into pull requests and logs, which more people read than the manifests. */
+const mayBeCredential = /auth|cookie|credential|key|passw|secret|token/i;
+
+/** `isSecret` leaves all values out of the text. */
 export function headerSettings(what: string, change: HeaderChange | undefined, isSecret = false): readonly Setting[] {
   if (change === undefined) return [];
   const written = (verb: string, headers: HeaderChange["set"]) =>
     headers.map(({ name, value }) => {
       const text = `${verb} ${what} header ${name}`;
-      return setting(isSecret ? text : `${text}: ${value}`, `${text}: ${value}`);
+      return setting(isSecret || mayBeCredential.test(name) ? text : `${text}: ${value}`, `${text}: ${value}`);
     });
   return [
     ...written("sets", change.set),
