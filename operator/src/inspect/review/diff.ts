@@ -13,7 +13,15 @@ import { nameOf } from "./assumptions.ts";
 import { changedObjects, createCauseFinder } from "./causes.ts";
 import { createClassifier, type Verdict, withOtherSettings } from "./classify.ts";
 import { describeEdits } from "./edits.ts";
-import { forbiddenKinds, notesOn, notesOnEdits, unreadParts, unseenObjects, usersOf } from "./gaps.ts";
+import {
+  forbiddenKinds,
+  notesOn,
+  notesOnEdits,
+  objectsWithoutNamespace,
+  unreadParts,
+  unseenObjects,
+  usersOf,
+} from "./gaps.ts";
 import { type Change, type ChangeKind, changeKinds, type Diff, type Gap } from "./results.ts";
 import { distinct, requestsOf, treatmentOf } from "./treatment.ts";
 import { unexplained } from "./unexplained.ts";
@@ -70,6 +78,7 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
   const unread = [...unreadParts(after, before), ...unreadParts(before, after)];
   const gaps = distinctGaps([
     ...forbiddenKinds(after),
+    ...objectsWithoutNamespace(after),
     ...unread,
     ...unrenderedEdits(versions, unread),
     ...unseenObjects(versions, [...unseen.values()]),

@@ -185,6 +185,20 @@ export function forbiddenKinds({ cluster }: Version): readonly Gap[] {
   return kinds.length === 0 ? [] : [{ text: `you may not read every ${kinds.join(", ")} of the cluster` }];
 }
 
+/** `kubectl apply --namespace` or a GitOps tool may put an object without a namespace in place of one of its name. */
+export function objectsWithoutNamespace(version: Version): readonly Gap[] {
+  const { cluster, manifests } = version;
+  const stored = Map.groupBy(cluster?.changes ?? [], ({ kind, key }) => `${kind} ${key.split("/")[1]}`);
+  return (cluster ? (manifests?.objects ?? []) : []).flatMap((object) => {
+    const namesakes = stored.get(`${object.kind} ${object.name}`)?.map(nameOf) ?? [];
+    const ref = refOf(object);
+    if (fieldOf(object.value["metadata"], "namespace") || namesakes.length === 0 || namesakes.includes(nameOf(ref)))
+      return [];
+    const text = `it has no namespace, but the cluster has ${listSome(namesakes, 3)}: state the namespace`;
+    return { ...placeOf(version, ref), text };
+  });
+}
+
 /** What the answer takes for granted. With two versions, the generators that differ are gaps instead. */
 export function notesOn(version: Version, other?: Version): readonly string[] {
   const { assumed, manifests } = version;

@@ -75,7 +75,9 @@ export function applyTo(cluster: Cluster, files: Source): Source {
 export function createTranslator(sources: readonly Source[], options: ReviewOptions): (source: Source) => Version {
   const { controllerName, gatewayClass, rootNamespace } = options;
   const cluster = sources.find((source) => source.cluster)?.cluster;
-  const fallback = cluster ? [] : [withDefaultClass(gatewayClass, controllerName).initial];
+  // The stand-ins for Gateways need a class.
+  const assumesClass = cluster?.forbidden.some((kind) => kind === "Gateway" || kind === "GatewayClass") ?? true;
+  const fallback = assumesClass ? [withDefaultClass(gatewayClass, controllerName).initial] : [];
   const all = sources.flatMap(({ changes }) => changes);
   const written = new Set([
     ...[...fallback, ...all].map(nameOf),
