@@ -5,6 +5,9 @@ import type { NamedObject } from "./api.ts";
 
 const group = "gateway.networking.k8s.io";
 
+/** The name of the Secret of such a Gateway. It is made up, so no report may name it. */
+export const madeUpSecret = "certificate-of-an-assumed-gateway";
+
 const namespaceOf = (object: unknown): string => textOf(fieldOf(fieldOf(object, "metadata"), "namespace")) || "default";
 
 /** Guesses from the listener's name or port which of the two listeners a reference means. Undefined: both. */
@@ -49,7 +52,7 @@ export function withOutsideGateways(objects: readonly NamedObject[], gatewayClas
 function gatewayOf(key: string, gatewayClassName: string): Fields {
   const [namespace, name] = key.split("/");
   const all = { namespaces: { from: "All" } };
-  const tls = { certificateRefs: [{ name: "assumed" }] };
+  const tls = { certificateRefs: [{ name: madeUpSecret }] };
   const listeners = [
     { name: "http", protocol: "HTTP", port: 80, allowedRoutes: all },
     { name: "https", protocol: "HTTPS", port: 443, allowedRoutes: all, tls },

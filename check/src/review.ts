@@ -1,9 +1,14 @@
 import * as review from "../../operator/src/inspect/review/index.ts";
 import type * as api from "./api.ts";
 import { inputsOf } from "./inputs.ts";
-import { withOutsideGateways } from "./outside-gateways.ts";
+import { madeUpSecret, withOutsideGateways } from "./outside-gateways.ts";
 
 const sourceOf = (objects: readonly api.NamedObject[]) => review.fromInputs(inputsOf(objects));
+
+const withoutMadeUp = (version: review.Version): review.Version => ({
+  ...version,
+  assumed: new Set([...version.assumed].filter((name) => !name.endsWith(`/${madeUpSecret}`))),
+});
 
 const gapsOf = ({ gaps }: review.Diff | review.Exposure): readonly string[] =>
   gaps.map(({ object, text }) => (object === undefined ? text : `${object}: ${text}`));
@@ -21,7 +26,8 @@ export function exposureOf(
   const list = review.readAllowed(allowed);
   if (list.kind === "invalid") throw new TypeError(`the list of what may be open: ${list.message}`);
   const { objects, outside } = withOutsideGateways(given, options.gatewayClass);
-  const found = review.exposure(review.translateVersion(sourceOf(objects), options), Infinity, allowed && list.entries);
+  const version = withoutMadeUp(review.translateVersion(sourceOf(objects), options));
+  const found = review.exposure(version, Infinity, allowed && list.entries);
   const { lines, partlyGuarded, sharedHosts, notAllowed = [], notes } = found;
   const text = review.exposureAsText({ ...found, notes: [...notesOn(outside), ...notes] });
   return { lines, partlyGuarded, sharedHosts, notAllowed, gaps: gapsOf(found), text };
@@ -45,7 +51,8 @@ export function diffOf(
   const sources = isAssumed
     ? ([sourceOf(earlier.objects), sourceOf(later.objects)] as const)
     : ([sourceOf(before), sourceOf(after)] as const);
-  const found = review.diff(review.translateVersions(sources, options), maxClasses);
+  const [old, now] = review.translateVersions(sources, options);
+  const found = review.diff([withoutMadeUp(old), withoutMadeUp(now)], maxClasses);
   return {
     kinds: review.changeKinds.filter((kind) => kind in found.counts),
     changes: found.changes.filter(({ isMinor }) => !isMinor),

@@ -3,12 +3,13 @@ import type { Finding, ObjectId } from "@gatewright/check";
 import { resolutionOf } from "./kubernetes-object.ts";
 import { withSamples, withValues } from "./late-values.ts";
 import { withoutNamespaceErrors } from "./missing-namespaces.ts";
-import { existingOf } from "./missing-objects.ts";
+import { existingOf, routeOfOtherTeam } from "./missing-objects.ts";
 import { createServers, standInsForOthers } from "./other-controllers.ts";
 import { productOf } from "./origins.ts";
 import { contentOf, idOf, inNamespace, type Input, type Rendered, render } from "./rendered.ts";
 import type { Cluster } from "./settings.ts";
 import { bypassedGuards } from "./shared-hosts.ts";
+import { gapsOfSharedRoutes } from "./shared-routes.ts";
 import { readSurroundings } from "./surroundings.ts";
 
 /** Something that the checks could not do. It fails no synthesis, and `rule` lets an app acknowledge it. */
@@ -16,6 +17,8 @@ export type Note = { readonly rule: string; readonly message: string };
 
 export type Examination = Input & {
   readonly cluster: Cluster;
+  /** The names of its placeholders, in the order that decides their samples. */
+  readonly placeholders: readonly string[];
   /** The findings about the app's objects, and those that they cause in the surroundings. */
   readonly findings: () => readonly Finding[];
   /** The names of the app's objects that cause this finding about an object of the surroundings. */
@@ -36,8 +39,11 @@ function once<Value>(compute: () => Value): () => Value {
 
 const isError = ({ severity }: Finding): boolean => severity === "error";
 
-/** `own` can replace the cluster's objects, as by those of an earlier version. */
-export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.objects.map(render)): Examination {
+/**
+ * `own` can replace the cluster's objects, as by those of an earlier version. With the `placeholders` of another
+ * examination, the two use the same samples.
+ */
+export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.objects.map(render), placeholders: readonly string[] = []): Examination {
   const { settings } = cluster;
   const {
     strict: _,
@@ -60,7 +66,7 @@ export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.obj
     // The surroundings may have an earlier version of the app's own objects.
     const first = new Map(rendered.toReversed().map((each) => [idOf(each), each]));
     const distinct = rendered.filter((each) => ownNames.has(each.name) || first.get(idOf(each)) === each);
-    return withSamples({ rendered: distinct, options });
+    return withSamples({ rendered: distinct, options }, placeholders);
   }
 
   const sampled = assemble(own);
@@ -90,9 +96,12 @@ export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.obj
     return own.slice(without, within).map(({ name }) => name);
   }
 
+  const assumedRouteOf = (finding: Finding) => (settings.isComplete === true ? undefined : routeOfOtherTeam(finding, rendered));
+
   const findings = once(() => {
     const caused = checked()
       .filter((finding) => finding.name !== "" && (isOwn(finding) || !occursWith(0, finding)))
+      .filter((finding) => assumedRouteOf(finding) === undefined)
       .flatMap(servers.judge);
     const places = { own, all: rendered, rootNamespace: settings.rootNamespace ?? "gatewright-system" };
     const judged =
@@ -100,12 +109,13 @@ export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.obj
         ? withoutNamespaceErrors(caused, places, (namespace) => assemble(own, namespace).findings())
         : caused;
     const isServed = rendered.some((each) => /^Gateway$|Route$/.test(each.object.kind) && !servers.isOfOther(each));
-    const canFollow = isServed && !checked().some((finding) => isError(finding) && isOwn(finding));
+    const canFollow = isServed && !caused.some((finding) => isError(finding) && isOwn(finding));
     return [
       ...judged,
       ...(canFollow ? bypassedGuards(rendered, options) : []).filter(
         (each) => isOwn(each) || surroundings !== undefined,
       ),
+      ...(canFollow ? gapsOfSharedRoutes(servers.shared.filter(({ route }) => isOwn(route)), sampled) : []),
     ];
   });
 
@@ -158,13 +168,14 @@ export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.obj
   const assumed = () =>
     listed(
       "surroundings",
-      outside(),
+      [...outside(), ...checked().filter(isOwn).flatMap((finding) => assumedRouteOf(finding) ?? [])],
       (list) => `these are neither in the app nor in its surroundings, and are assumed to exist and be valid: ${list}`,
     );
   const hasClass = rendered.some((each) => each.object.kind === "GatewayClass" && !servers.isOfOther(each));
 
   return {
     cluster,
+    placeholders: sampled.placeholders,
     rendered,
     options,
     findings,

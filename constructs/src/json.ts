@@ -32,3 +32,7 @@ export function entriesIn(value: unknown, at = ""): readonly Entry[] {
 /** Whether `field` is `outer`, or a part of it. */
 export const isWithin = (field: string, outer: string): boolean =>
   outer === "" || field === outer || field.startsWith(`${outer}.`) || field.startsWith(`${outer}[`);
+
+/** A copy in which `change` has replaced each text, number and boolean. It must keep their types. */
+export const mapValues = <Whole>(whole: Whole, change: (value: unknown) => unknown): Whole =>
+  JSON.parse(JSON.stringify(whole), (_, value: unknown) => (isFields(value) ? value : change(value)));

@@ -101,14 +101,19 @@ export type Sampled = Input & {
   readonly findings: () => readonly Finding[];
   /** Each late value that keeps something from being checked, with the text that takes its place. */
   readonly late: readonly string[];
+  /** The names of all placeholders, in the order that decides their samples. */
+  readonly placeholders: readonly string[];
 };
 
-/** Replaces the placeholders that the checks object to. Others stay, since text such as a script may have them too. */
-export function withSamples(given: Input): Sampled {
+/**
+ * Replaces the placeholders that the checks object to. Others stay, since text such as a script may have them too.
+ * With the `placeholders` of other objects as `order`, each placeholder gets the sample that it has there.
+ */
+export function withSamples(given: Input, order: readonly string[] = []): Sampled {
   const { input, unread } = withoutLateData(given);
   const uses = input.rendered.flatMap(usesIn);
   const byName = Map.groupBy(uses, ({ name }) => name);
-  const names = [...byName.keys()];
+  const names = [...new Set([...order, ...byName.keys()])];
   /** The index of each value's form. */
   const chosen = new Map<string, number>();
   /** Gives the values that are `varied` another sample of their form. */
@@ -178,7 +183,7 @@ export function withSamples(given: Input): Sampled {
     const what = name.startsWith("-") ? "a token" : `\${${name}}`;
     return (refused.length > 0 ? refused : all.slice(0, 1)).map(({ object }) => `${what} in ${object} (${effect})`);
   });
-  return { ...result, findings, late: [...late, ...unread] };
+  return { ...result, findings, late: [...late, ...unread], placeholders: names };
 }
 
 const isRefusedBy = (finding: Finding, { object, field }: Use): boolean =>

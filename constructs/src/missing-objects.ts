@@ -1,8 +1,9 @@
 // Tells the references to objects outside of the app that are meant so from those that are mistakes.
-import type { ObjectId } from "@gatewright/check";
+import type { Finding, ObjectId } from "@gatewright/check";
 import type { ApiObject } from "cdk8s";
 import { resolutionOf } from "./kubernetes-object.ts";
 import { type Manifest, ownerOf, productOf } from "./origins.ts";
+import { namespaceOf, type Rendered } from "./rendered.ts";
 import type { Use } from "./resolve.ts";
 import { type Cluster, clusterNameOf } from "./settings.ts";
 
@@ -41,6 +42,16 @@ function isSlip(one: string, other: string): boolean {
   while (at < short.length && short[at] === long[at]) at++;
   const [first = "", second = "", rest] = [long[at], long[at + 1], long.slice(at + 2)];
   return /[a-z]/.test(first) && [second + rest, second + first + rest].includes(short.slice(at));
+}
+
+/** The route that the finding misses in an exception, if it is in a namespace of which no route is known. */
+export function routeOfOtherTeam({ name, field, message }: Finding, all: readonly Rendered[]): string | undefined {
+  const [, key, namespace] = /Route (([^ /]+)\/\S+) does not exist/.exec(message) ?? [];
+  if (key === undefined || !/^spec\.except\[\d+\]\.routes/.test(field)) return undefined;
+  const isKnown = all.some(
+    (each) => namespaceOf(each) === namespace && (each.name === name || each.object.kind.endsWith("Route")),
+  );
+  return isKnown ? undefined : `the route ${key}`;
 }
 
 /** The reference of the object that this field belongs to. */

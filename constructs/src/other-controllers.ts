@@ -1,7 +1,7 @@
 // During a migration, an app also has the Gateways and routes of another controller. Only the API server's rules hold for those.
 import type { Finding } from "@gatewright/check";
 import { findKind } from "@gatewright/crd-types";
-import { listAt, textAt, valueAt } from "./json.ts";
+import { isFields, listAt, textAt, valueAt } from "./json.ts";
 import { isOfOtherProject, isPortable } from "./origins.ts";
 import { idOf, namespaceOf, type Rendered } from "./rendered.ts";
 import type { CheckSettings } from "./settings.ts";
@@ -26,6 +26,9 @@ export function standInsForOthers({ otherClasses = [], otherGateways = [] }: Che
 
 /** Who serves an object. If nobody can tell, `missing` is the class or Gateway on which that depends. */
 type Server = "ours" | "other" | { readonly missing: string };
+
+/** A route that Gatewright serves, with its parents that another controller serves. */
+export type SharedRoute = { readonly route: Rendered; readonly others: readonly Rendered[] };
 
 const ofApiServer =
   /^(schema|cel|cel-not-judged|crd|metadata|builtin|overlay|yaml|unknown-field|unknown-kind|unserved-version|duplicate-object|internal)$/;
@@ -66,20 +69,29 @@ export function createServers(rendered: readonly Rendered[], settings: CheckSett
       : [...listAt(object, "spec.targetRefs"), valueAt(object, "spec.targetRef")];
     const servers = references
       .filter((reference) => reference !== undefined)
-      .map((reference) => {
-        const key = `${textAt(reference, "namespace") ?? namespaceOf(each)}/${textAt(reference, "name")}`;
-        return serverAt(`${textAt(reference, "kind") ?? "Gateway"} ${key}`, depth);
-      });
+      .map((reference) => serverAt(idAt(reference, each), depth));
     // A kind such as Traefik's Middleware has no targets, and serves the Gateways of its own controller.
     if (servers.length === 0 && !isKnown && hasOther()) return "other";
     if (servers.length === 0 || servers.includes("ours")) return "ours";
     return servers.find((server) => server !== "other") ?? "other";
   }
 
+  const othersOf = (route: Rendered): readonly Rendered[] =>
+    [...new Set(listAt(route.object, "spec.parentRefs").map((reference) => idAt(reference, route)))]
+      .flatMap((id) => byId.get(id) ?? [])
+      .filter((parent) => serverOf(parent) === "other");
+  const shared: readonly SharedRoute[] = known
+    .map((route) => ({ route, others: othersOf(route) }))
+    .filter(({ route, others }) => others.length > 0 && serverOf(route) !== "other");
+
   /** Drops a finding about another controller's object, and makes an error a warning if the object may be one. */
   function judge(finding: Finding): readonly Finding[] {
     const each = byName.get(finding.name);
     if (each === undefined || ofApiServer.test(finding.rule)) return [finding];
+    // The other controller's policy has its effect there. But a route that we serve too may lack its guard here.
+    const reached = shared.filter(({ route, others }) => [route, ...others].some((one) => isTargetOf(each, one)));
+    if (reached.length > 0 && finding.rule === "lost-guard") return [finding];
+    if (reached.length > 0 && finding.message.endsWith("is not supported and has no effect")) return [];
     const server = serverOf(each);
     if (server === "other") return [];
     // A policy of the Gateway API may have targets for both controllers.
@@ -97,7 +109,25 @@ export function createServers(rendered: readonly Rendered[], settings: CheckSett
     return [{ ...finding, severity: "warning", hint }];
   }
 
-  return { judge, isOfOther: (each: Rendered): boolean => serverOf(each) === "other" };
+  return { judge, shared, isOfOther: (each: Rendered): boolean => serverOf(each) === "other" };
+}
+
+const idAt = (reference: unknown, owner: Rendered): string =>
+  `${textAt(reference, "kind") ?? "Gateway"} ${textAt(reference, "namespace") ?? namespaceOf(owner)}/${textAt(reference, "name")}`;
+
+/** Whether a policy names the object, or selects it by `matchLabels`. */
+export function isTargetOf(policy: Rendered, target: Rendered): boolean {
+  const stated = (field: string) => [valueAt(policy.object, field), ...listAt(policy.object, `${field}s`)].filter(isFields);
+  const labels = Object(valueAt(target.object, "metadata.labels"));
+  const selects = (selector: unknown) =>
+    textAt(selector, "kind") === target.object.kind &&
+    namespaceOf(policy) === namespaceOf(target) &&
+    listAt(selector, "matchExpressions").length === 0 &&
+    Object.entries(valueAt(selector, "matchLabels") ?? {}).every(([key, value]) => labels[key] === value);
+  return (
+    stated("spec.targetRef").some((reference) => idAt(reference, policy) === idOf(target)) ||
+    stated("spec.targetSelector").some(selects)
+  );
 }
 
 function namesOtherKind(reference: unknown): boolean {

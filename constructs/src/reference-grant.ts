@@ -38,16 +38,23 @@ const grantable = [...backendKinds, "Secret", "ConfigMap", "TrafficExtension"];
  *
  * If `from` is a chart, the grant is for those kinds of its objects that refer to `to`. Of the objects that refer to a
  * backend, only routes count, because other uses skip the backend's guards. To allow such a use, pass the object itself.
+ *
+ * If `from` is the name of a namespace, the grant is for its HTTPRoutes if `to` is a backend, and else for its Gateways.
  */
-export function grant(options: { readonly from: Construct; readonly to: Construct & NamedObject }): ReferenceGrant {
+export function grant(options: { readonly from: Construct | string; readonly to: Construct & NamedObject }): ReferenceGrant {
   const { from, to } = knownOptions("grant", options, ["from", "to"]);
-  if (!Construct.isConstruct(from) || from === from.node.root)
-    throw new TypeError("grant: from must be a chart, or a construct in one");
+  if (typeof from === "string" ? from === "" : !Construct.isConstruct(from) || from === from.node.root)
+    throw new TypeError("grant: from must be a chart, a construct in one, or the name of a namespace");
   if (apiObjectOf(to) === undefined)
     throw new TypeError("grant: to must be an object of this app, such as a Service or a Secret");
   const target = requireKind("grant: to", to, grantable);
   const { namespace } = target;
   if (namespace === undefined) throw new TypeError(`grant: ${to.node.path} has no namespace; give its chart one`);
+  if (typeof from === "string") {
+    if (from === namespace) throw new TypeError(`grant: ${to.node.path} is in the namespace ${from}, and so needs no grant`);
+    const spec = { from: [usualReferrer(target.kind, from)], to: [to] };
+    return new ReferenceGrant(to, `grant-namespace-${from}`, { metadata: { namespace }, spec });
+  }
   if ((apiObjectOf(from)?.metadata.namespace ?? Chart.of(from).namespace) === namespace)
     throw new TypeError(`grant: ${from.node.path} is in the namespace of ${to.node.path}, and so needs no grant`);
   const id = `grant-${Names.toDnsLabel(from)}`;
@@ -73,6 +80,11 @@ function referrersIn(scope: Construct, { kind, name, namespace }: Origin): input
     );
   if (referrers.length > 0)
     return [...new Map(referrers.map((each) => [`${each.kind} ${each.metadata.namespace}`, each])).values()];
-  const usual = { group: "gateway.networking.k8s.io", kind: isBackend ? "HTTPRoute" : "Gateway" };
-  return [{ ...usual, namespace: Chart.of(scope).namespace ?? "default" }];
+  return [usualReferrer(kind, Chart.of(scope).namespace ?? "default")];
 }
+
+const usualReferrer = (kindOfTarget: string, namespace: string) => ({
+  group: "gateway.networking.k8s.io",
+  kind: backendKinds.includes(kindOfTarget) ? "HTTPRoute" : "Gateway",
+  namespace,
+});

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
-import { ApiObject, type Chart, Testing } from "cdk8s";
+import { ApiObject, type App, type Chart, Testing } from "cdk8s";
 import { Exposure, Findings, Routing, RoutingDiff } from "./assertions.ts";
 import * as gw from "./index.ts";
 import { chartIn, login, named, printedBy, serve, strictApp } from "./testing/apps.ts";
@@ -164,6 +164,42 @@ describe("a team's app", () => {
     assert.throws(synth({ kind: "Gateway" }), /surroundings\[0\] is no path/);
     writeFileSync(path.join(outdir, "bad.yaml"), "a: [1\nb: 2");
     assert.throws(synth(outdir), /surroundings: .*bad\.yaml: .*line/);
+  });
+});
+
+describe("an app that names another team's namespace", () => {
+  function exceptRoute(settings: gw.CheckSettings, namespace = "shop") {
+    const app = strictApp(settings);
+    const edge = chartIn(app, "edge");
+    const gateway = new gw.Gateway(edge, "web", { ...named("web"), listeners: { http: gw.Listener.http({ admit: ["shop"] }) } });
+    const except = [{ routes: [{ name: "partners", namespace }] }];
+    new gw.HttpFilter(edge, "login", { targets: [gateway], filter: login, except });
+    return app;
+  }
+  const isMissed = (app: App) => Findings.of(app).some(({ message }) => /partners does not exist/.test(message));
+
+  it("assumes that an excepted route exists there, and says so", () => {
+    const app = exceptRoute({});
+    assert.equal(printedBy(app), "");
+    assert.match(Routing.of(app).assumptions.join(), /assumed to exist.*route shop\/partners/);
+  });
+
+  it("misses that route if it knows the namespace's routes", () => {
+    const apps = [exceptRoute({}, "edge"), exceptRoute({ isComplete: true }), exceptRoute({ surroundings: [createTeam({}).app] })];
+    assert.deepEqual(apps.map(isMissed), [true, true, true]);
+  });
+
+  it("can grant a Service or a Secret to it", () => {
+    const app = strictApp();
+    const catalog = chartIn(app, "catalog");
+    const prices = serve(catalog, "prices");
+    const grants = [prices, new gw.Secret(catalog, "tls", {})].map((to) => gw.grant({ from: "shop", to }));
+    assert.deepEqual(
+      grants.map((each) => each.toJson().spec.from),
+      ["HTTPRoute", "Gateway"].map((kind) => [{ group: "gateway.networking.k8s.io", kind, namespace: "shop" }]),
+    );
+    assert.equal(printedBy(app), "");
+    assert.throws(() => gw.grant({ from: "catalog", to: prices }), /needs no grant/);
   });
 });
 

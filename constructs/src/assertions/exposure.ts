@@ -1,14 +1,18 @@
 import { type Allowed, type Exposure as Answer, exposeObjects } from "@gatewright/check";
 import type { IConstruct } from "constructs";
 import { requireList } from "../options.ts";
-import { renderValidApp } from "./valid-app.ts";
+import { renderValidApp, withLateValues } from "./valid-app.ts";
 
 /** Every host, path and port that an app serves, with its backends and guards, as `gatewright exposure` lists them. */
 export class Exposure {
   /** The exposure of the whole cluster that `scope` goes to, as the app is now. Throws if the app has errors there. */
   static of(scope: IConstruct): Exposure {
-    const { rendered, options, assumptions } = renderValidApp("Exposure.of", scope);
-    const ask: Exposure["ask"] = (allowed) => exposeObjects(rendered, { ...options, ...(allowed && { allowed }) });
+    const examination = renderValidApp("Exposure.of", scope);
+    const { rendered, options, assumptions } = examination;
+    const ask: Exposure["ask"] = (allowed) => {
+      const answer = exposeObjects(rendered, { ...options, ...(allowed && { allowed }) });
+      return { ...answer, text: withLateValues(answer.text, examination) };
+    };
     return new Exposure(ask, assumptions());
   }
 

@@ -1,8 +1,10 @@
 import { type Change, type ChangeKind, type Diff, diffObjects } from "@gatewright/check";
 import type { IConstruct } from "constructs";
 import { examine } from "../examine.ts";
+import { render } from "../rendered.ts";
 import { manifestsIn } from "../surroundings.ts";
-import { renderValidApp } from "./valid-app.ts";
+import { withNamesOf } from "./generated-names.ts";
+import { renderValidApp, withLateValues } from "./valid-app.ts";
 
 const knownKinds: readonly ChangeKind[] = [
   "lost-guard",
@@ -27,14 +29,14 @@ export class RoutingDiff {
    * `Yaml.load` returns for the last output, which get the surroundings and values of `after`. Throws if an app has errors.
    */
   static between(before: IConstruct | readonly object[], after: IConstruct): RoutingDiff {
-    const { rendered, options, cluster } = renderValidApp("RoutingDiff.between", after);
-    const earlier = isManifests(before)
-      ? examine(
-          cluster,
-          manifestsIn(before).map((object, index) => ({ name: `before[${index}]`, object })),
-        ).rendered
-      : renderValidApp("RoutingDiff.between", before).rendered;
-    return new RoutingDiff(diffObjects(earlier, rendered, options));
+    const later = renderValidApp("RoutingDiff.between", after);
+    const { cluster } = isManifests(before) ? later : renderValidApp("RoutingDiff.between", before);
+    const objects = isManifests(before)
+      ? manifestsIn(before).map((object, index) => ({ name: `before[${index}]`, object }))
+      : cluster.objects.map(render);
+    const earlier = examine(cluster, objects, later.placeholders);
+    const diff = diffObjects(withNamesOf(later.cluster, cluster, earlier.rendered), later.rendered, later.options);
+    return new RoutingDiff({ ...diff, text: withLateValues(diff.text, earlier, later) });
   }
 
   /** The classes of requests that change. Lost guards and moves to another namespace come first. */

@@ -9,7 +9,7 @@ import { objectsIn } from "../settings.ts";
 import type { Referable } from "../shapes.ts";
 import { type AppObjects, indexObjects } from "./app-objects.ts";
 import { RoutedRequest } from "./routed-request.ts";
-import { renderValidApp } from "./valid-app.ts";
+import { renderValidApp, withLateValues } from "./valid-app.ts";
 
 export type RequestOptions = Omit<Request, "url" | "gateway"> & {
   /**
@@ -75,7 +75,8 @@ export class Routing {
     if (!outcome.isKnown) throw new Error(`${title}\n${outcome.text}`);
     const doubts = (outcome.status ?? 0) >= 500 ? (this.examination?.doubtsAbout(outcome.route) ?? []) : [];
     const alternatives = [...outcome.alternatives, ...doubts];
-    const text = [outcome.text.trimEnd(), ...doubts.map((doubt) => `Or else: ${doubt}`), ""].join("\n");
+    const way = [outcome.text.trimEnd(), ...doubts.map((doubt) => `Or else: ${doubt}`), ""].join("\n");
+    const text = this.examination ? withLateValues(way, this.examination) : way;
     return new RoutedRequest(title, { ...outcome, alternatives, text }, this.objects, this.hasChanged);
   }
 }

@@ -16,3 +16,10 @@ export function renderValidApp(caller: string, scope: IConstruct): Examination {
   if (errors.length > 0) throw new Error(`${caller}: the app has errors:${errors.join("")}`);
   return examination ?? examine(cluster);
 }
+
+/** Ends a report with the notes that say which placeholder each sample stands for. */
+export function withLateValues(text: string, ...examinations: readonly Examination[]): string {
+  const notes = examinations.flatMap((each) => each.notes()).filter(({ rule }) => rule === "late-value");
+  const lines = new Set(notes.map(({ message }) => `Note: ${message}.`));
+  return lines.size === 0 ? text : [text.trimEnd(), ...lines, ""].join("\n");
+}

@@ -1,0 +1,37 @@
+// cdk8s makes names and labels from the paths of constructs, so they differ between the stages of one app. That is no
+// difference in how requests are handled.
+import { type ApiObject, Chart } from "cdk8s";
+import { entriesIn, mapValues } from "../json.ts";
+import type { Rendered } from "../rendered.ts";
+import { type Cluster, clusterNameOf } from "../settings.ts";
+
+/** The label by which cdk8s-plus selects the pods of a workload. */
+const addressLabel = "cdk8s.io/metadata.addr";
+
+/** Where an object is within its stage. */
+function placeOf(object: ApiObject): string {
+  const { scopes } = object.node;
+  const start = scopes.findIndex((scope) => clusterNameOf(scope) !== undefined);
+  return JSON.stringify([object.kind, object.metadata.namespace, ...scopes.slice(start + 1).map(({ node }) => node.id)]);
+}
+
+/** The generated texts of a cluster, by their places. */
+function generatedIn({ objects }: Cluster): ReadonlyMap<string, unknown> {
+  const texts = objects.flatMap((object) => {
+    const labels = entriesIn(object.toJson()).filter(({ field }) => field.endsWith(`metadata.labels.${addressLabel}`));
+    const isGenerated = object.name === Chart.of(object).generateObjectName(object);
+    const all = [...labels, ...(isGenerated ? [{ field: "metadata.name", value: object.name }] : [])];
+    return all.map(({ field, value }) => [placeOf(object) + field, value] as const);
+  });
+  // A cluster with several scopes may have a place twice, and nothing tells which is which.
+  const byPlace = Map.groupBy(texts, ([place]) => place);
+  return new Map([...byPlace.values()].filter((group) => group.length === 1).flat());
+}
+
+/** Gives the objects of the cluster `from` the generated names and labels of their counterparts in `to`. */
+export function withNamesOf(to: Cluster, from: Cluster, rendered: readonly Rendered[]): readonly Rendered[] {
+  if (from.name === to.name) return rendered;
+  const wanted = generatedIn(to);
+  const renamed = new Map([...generatedIn(from)].map(([place, text]) => [text, wanted.get(place)]));
+  return rendered.map(({ name, object }) => ({ name, object: mapValues(object, (text) => renamed.get(text) ?? text) }));
+}
