@@ -20,6 +20,9 @@ const growingTable = /^@gatewright\/crd-types(\/kinds)?: KindMap(\.\w+ is now re
  * The fields about which two releases disagree, so that no type serves the programs of both: CHANGELOG.md.
  * Each has the presence that today's type gives it, and the releases that had the other. Add no row: keep a required
  * field required, in codegen/src/api/released-fields.ts.
+ *
+ * A union, an index signature or `any` would let a program both read such a field and leave it out. But with each, an
+ * older program could no longer pass the object to a type of its own that requires the field.
  */
 const disputed = [
   { field: "keysFrom", beside: "issuer", is: "optional", unlike: ["eefb9af0"] },
