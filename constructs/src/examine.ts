@@ -43,7 +43,11 @@ const isError = ({ severity }: Finding): boolean => severity === "error";
  * `own` can replace the cluster's objects, as by those of an earlier version. With the `placeholders` of another
  * examination, the two use the same samples.
  */
-export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.objects.map(render), placeholders: readonly string[] = []): Examination {
+export function examine(
+  cluster: Cluster,
+  own: readonly Rendered[] = cluster.objects.map(render),
+  placeholders: readonly string[] = [],
+): Examination {
   const { settings } = cluster;
   const {
     strict: _,
@@ -96,7 +100,8 @@ export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.obj
     return own.slice(without, within).map(({ name }) => name);
   }
 
-  const assumedRouteOf = (finding: Finding) => (settings.isComplete === true ? undefined : routeOfOtherTeam(finding, rendered));
+  const assumedRouteOf = (finding: Finding) =>
+    settings.isComplete === true ? undefined : routeOfOtherTeam(finding, rendered);
 
   const findings = once(() => {
     const caused = checked()
@@ -115,7 +120,12 @@ export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.obj
       ...(canFollow ? bypassedGuards(rendered, options) : []).filter(
         (each) => isOwn(each) || surroundings !== undefined,
       ),
-      ...(canFollow ? gapsOfSharedRoutes(servers.shared.filter(({ route }) => isOwn(route)), sampled) : []),
+      ...(canFollow
+        ? gapsOfSharedRoutes(
+            servers.shared.filter(({ route }) => isOwn(route)),
+            sampled,
+          )
+        : []),
     ];
   });
 
@@ -168,7 +178,12 @@ export function examine(cluster: Cluster, own: readonly Rendered[] = cluster.obj
   const assumed = () =>
     listed(
       "surroundings",
-      [...outside(), ...checked().filter(isOwn).flatMap((finding) => assumedRouteOf(finding) ?? [])],
+      [
+        ...outside(),
+        ...checked()
+          .filter(isOwn)
+          .flatMap((finding) => assumedRouteOf(finding) ?? []),
+      ],
       (list) => `these are neither in the app nor in its surroundings, and are assumed to exist and be valid: ${list}`,
     );
   const hasClass = rendered.some((each) => each.object.kind === "GatewayClass" && !servers.isOfOther(each));

@@ -117,7 +117,8 @@ const idAt = (reference: unknown, owner: Rendered): string =>
 
 /** Whether a policy names the object, or selects it by `matchLabels`. */
 export function isTargetOf(policy: Rendered, target: Rendered): boolean {
-  const stated = (field: string) => [valueAt(policy.object, field), ...listAt(policy.object, `${field}s`)].filter(isFields);
+  const stated = (field: string) =>
+    [valueAt(policy.object, field), ...listAt(policy.object, `${field}s`)].filter(isFields);
   const labels = Object(valueAt(target.object, "metadata.labels"));
   const selects = (selector: unknown) =>
     textAt(selector, "kind") === target.object.kind &&

@@ -41,7 +41,10 @@ const grantable = [...backendKinds, "Secret", "ConfigMap", "TrafficExtension"];
  *
  * If `from` is the name of a namespace, the grant is for its HTTPRoutes if `to` is a backend, and else for its Gateways.
  */
-export function grant(options: { readonly from: Construct | string; readonly to: Construct & NamedObject }): ReferenceGrant {
+export function grant(options: {
+  readonly from: Construct | string;
+  readonly to: Construct & NamedObject;
+}): ReferenceGrant {
   const { from, to } = knownOptions("grant", options, ["from", "to"]);
   if (typeof from === "string" ? from === "" : !Construct.isConstruct(from) || from === from.node.root)
     throw new TypeError("grant: from must be a chart, a construct in one, or the name of a namespace");
@@ -51,7 +54,8 @@ export function grant(options: { readonly from: Construct | string; readonly to:
   const { namespace } = target;
   if (namespace === undefined) throw new TypeError(`grant: ${to.node.path} has no namespace; give its chart one`);
   if (typeof from === "string") {
-    if (from === namespace) throw new TypeError(`grant: ${to.node.path} is in the namespace ${from}, and so needs no grant`);
+    if (from === namespace)
+      throw new TypeError(`grant: ${to.node.path} is in the namespace ${from}, and so needs no grant`);
     const spec = { from: [usualReferrer(target.kind, from)], to: [to] };
     return new ReferenceGrant(to, `grant-namespace-${from}`, { metadata: { namespace }, spec });
   }

@@ -27,7 +27,9 @@ export function gapsOfSharedRoutes(shared: readonly SharedRoute[], input: Input)
     const guards = [...new Set(lines.flatMap((line) => line.guards))]
       .filter((guard) => /^(HTTPFilter|TrafficExtension) /.test(guard))
       .filter((guard) => !named.some(({ name }) => guard.includes(`/${name} `)));
-    const open = others.filter((gateway) => !theirs.some((each) => isTargetOf(each, route) || isTargetOf(each, gateway)));
+    const open = others.filter(
+      (gateway) => !theirs.some((each) => isTargetOf(each, route) || isTargetOf(each, gateway)),
+    );
     if (guards.length === 0 || open.length === 0) return refused;
     const message = `another controller serves it at ${open.map(idOf).join(", ")}, without ${guards.join(", ")}`;
     const hint = "remove that parent, or add that controller's guard to the app or its surroundings";

@@ -171,7 +171,10 @@ describe("an app that names another team's namespace", () => {
   function exceptRoute(settings: gw.CheckSettings, namespace = "shop") {
     const app = strictApp(settings);
     const edge = chartIn(app, "edge");
-    const gateway = new gw.Gateway(edge, "web", { ...named("web"), listeners: { http: gw.Listener.http({ admit: ["shop"] }) } });
+    const gateway = new gw.Gateway(edge, "web", {
+      ...named("web"),
+      listeners: { http: gw.Listener.http({ admit: ["shop"] }) },
+    });
     const except = [{ routes: [{ name: "partners", namespace }] }];
     new gw.HttpFilter(edge, "login", { targets: [gateway], filter: login, except });
     return app;
@@ -185,7 +188,11 @@ describe("an app that names another team's namespace", () => {
   });
 
   it("misses that route if it knows the namespace's routes", () => {
-    const apps = [exceptRoute({}, "edge"), exceptRoute({ isComplete: true }), exceptRoute({ surroundings: [createTeam({}).app] })];
+    const apps = [
+      exceptRoute({}, "edge"),
+      exceptRoute({ isComplete: true }),
+      exceptRoute({ surroundings: [createTeam({}).app] }),
+    ];
     assert.deepEqual(apps.map(isMissed), [true, true, true]);
   });
 

@@ -12,7 +12,11 @@ const addressLabel = "cdk8s.io/metadata.addr";
 function placeOf(object: ApiObject): string {
   const { scopes } = object.node;
   const start = scopes.findIndex((scope) => clusterNameOf(scope) !== undefined);
-  return JSON.stringify([object.kind, object.metadata.namespace, ...scopes.slice(start + 1).map(({ node }) => node.id)]);
+  return JSON.stringify([
+    object.kind,
+    object.metadata.namespace,
+    ...scopes.slice(start + 1).map(({ node }) => node.id),
+  ]);
 }
 
 /** The generated texts of a cluster, by their places. */

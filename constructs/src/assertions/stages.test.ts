@@ -11,7 +11,12 @@ const stageIn = (app: App, name: string): Chart => gw.setCluster(chartIn(app, "s
 describe("two stages", () => {
   function withPlaceholders(chart: Chart, hostname: string, labels = {}) {
     const backends = [gw.Backend.fromServiceName("front", { port: Lazy.any({ produce: () => "${PORT}" }) })];
-    return new gw.HttpRoute(chart, "site", { metadata: { labels }, parents, hostnames: [hostname], rules: [{ backends }] });
+    return new gw.HttpRoute(chart, "site", {
+      metadata: { labels },
+      parents,
+      hostnames: [hostname],
+      rules: [{ backends }],
+    });
   }
 
   it("have the same sample for one placeholder, and different samples for two", () => {
