@@ -46,9 +46,11 @@ function mayHideCredentials(filter: RequestFilter, { traitsOf, headersOf }: Othe
   return (changesAnyHeader ?? removesUnnamed) === true || writes.some((name) => credentials.includes(name));
 }
 
-/** Whether the filter is a login that some requests skip. The cache treats these as if there were no such login. */
-export const isSkippableLogin = (filter: RequestFilter, { traitsOf }: OtherFilters): boolean =>
-  filter.except !== undefined && traitsOf(filter).authenticates === true;
+/** Whether the filter restricts what a cache stores, although some requests skip it. For these, it must not count. */
+export function isSkippableObstacle(filter: RequestFilter, others: OtherFilters): boolean {
+  const { authenticates, skipsOwnAnswers } = others.traitsOf(filter);
+  return filter.except !== undefined && (authenticates ?? skipsOwnAnswers ?? mayHideCredentials(filter, others));
+}
 
 /**
  * Finds the cache that applies to the requests to one backend. `all` are the filters of these requests, in order. Of
@@ -91,7 +93,7 @@ export function whyIdle(
   const { filter, bypass } =
     cachingOf(
       others,
-      lists.flat().filter((each) => !isSkippableLogin(each, others)),
+      lists.flat().filter((each) => !isSkippableObstacle(each, others)),
     ) ?? {};
   if (filter !== cache) return undefined;
   if (bypass === undefined)

@@ -11,7 +11,7 @@ import {
   type WeightedBackend,
 } from "../../core/ir/index.ts";
 import { markOf, type OtherFilters, routeBufferBytes } from "../kit/index.ts";
-import { cachingOf, isSkippableLogin } from "./caching.ts";
+import { cachingOf, isSkippableObstacle } from "./caching.ts";
 import type { CacheLimits } from "./limits.ts";
 
 type CacheContext = JsonObject & {
@@ -33,8 +33,8 @@ type CacheContext = JsonObject & {
   readonly primary?: string;
   /** Whether a filter or extension may have replaced the credentials of a request by other headers. */
   readonly mayHaveLogin: boolean;
-  /** What replaces `bypass` and `mayHaveLogin` for a request that has skipped the logins with these marks. */
-  readonly withoutLogins?: { marks: string[]; bypass?: string; mayHaveLogin: boolean };
+  /** What replaces `bypass` and `mayHaveLogin`: the first entry whose filters, by their marks, a request has all skipped. */
+  readonly whenSkipped?: { marks: string[]; bypass?: string; mayHaveLogin: boolean }[];
   /** In seconds. */
   readonly defaultTtl?: number;
   readonly maxBytes: number;
@@ -66,16 +66,12 @@ export function cacheContextOf(
     const bypass = own.bypass?.reason ?? (backend.isMerged && "sessions");
     return { ...(bypass && { bypass }), mayHaveLogin: own.mayHaveLogin || host.rerouting !== undefined };
   };
-  const logins = filters.filter((each) => isSkippableLogin(each, others) && !isAlwaysSkipped(each));
-  const withoutLogins = logins.length > 0 && {
-    marks: logins.map(markOf),
-    ...effectsOf(
-      cachingOf(
-        others,
-        filters.filter((each) => !logins.includes(each)),
-      ),
-    ),
-  };
+  const skippable = filters.filter((each) => isSkippableObstacle(each, others) && !isAlwaysSkipped(each));
+  const logins = skippable.filter((each) => others.traitsOf(each).authenticates);
+  const whenSkipped = [skippable, logins.length < skippable.length ? logins : []].flatMap((skipped) => {
+    const rest = filters.filter((each) => !skipped.includes(each));
+    return skipped.length === 0 ? [] : { marks: skipped.map(markOf), ...effectsOf(cachingOf(others, rest)) };
+  });
   const marks = filters.filter((each) => (each.except ?? each.exceptOnHost) && each !== caching.filter).map(markOf);
   return {
     filter: `${origin.namespace}/${origin.name}`,
@@ -83,7 +79,7 @@ export function cacheContextOf(
     scope: `${host.routeTable} ${namespace}`,
     owner: ownerOf(others, route, backend, filters),
     ...effectsOf(),
-    ...(withoutLogins && { withoutLogins }),
+    ...(whenSkipped.length > 0 && { whenSkipped }),
     ...(backend.primaryLabel && { primary: backend.primaryLabel }),
     ...(caching.filter.except && { skippedBy: markOf(caching.filter) }),
     ...(marks.length > 0 && { marks }),

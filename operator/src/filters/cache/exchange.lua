@@ -48,14 +48,13 @@ end
 
 local function has_mark(handle, mark) return mark ~= nil and handle:streamInfo():filterState():get(mark) == "true" end
 
--- The settings for a request that has skipped all its logins, or nil.
-local function without_logins(handle, context)
-  local settings = context:get("withoutLogins")
-  if not settings then return nil end
-  for _, mark in ipairs(settings.marks) do
-    if not has_mark(handle, mark) then return nil end
+-- The settings for a request that has skipped filters which hinder the cache, or nil.
+local function when_skipped(handle, context)
+  for _, settings in ipairs(context:get("whenSkipped") or {}) do
+    local has_all = true
+    for _, mark in ipairs(settings.marks) do has_all = has_all and has_mark(handle, mark) end
+    if has_all then return settings end
   end
-  return settings
 end
 
 local function begin(handle, context)
@@ -68,7 +67,7 @@ local function begin(handle, context)
   for index, mark in ipairs(context:get("marks") or {}) do
     if has_mark(handle, mark) then owner[#owner + 1] = "skipped " .. index end
   end
-  local logins = without_logins(handle, context) or {mayHaveLogin = context:get("mayHaveLogin"), bypass = context:get("bypass")}
+  local logins = when_skipped(handle, context) or {mayHaveLogin = context:get("mayHaveLogin"), bypass = context:get("bypass")}
   local exchange = {
     logins = logins, request = request, method = request[":method"], url = table.concat(url, "\n"), owner = table.concat(owner, "\n"),
     directives = directives_of(request["cache-control"] or request.pragma), started = handle:timestamp() / 1000,

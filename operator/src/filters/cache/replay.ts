@@ -1,6 +1,6 @@
 import type { FilterReplay, Request } from "../../core/replay/index.ts";
 import { contextOf } from "../kit/index.ts";
-import { fieldsOf, textOf } from "../../core/lib/index.ts";
+import { type Fields, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 
 const backendOnly = ["range", "if-match", "if-unmodified-since", "upgrade"];
 export const credentials = ["authorization", "cookie", "x-forwarded-client-cert"];
@@ -21,10 +21,10 @@ function reasonToBypass({ method, headers }: Request): string | undefined {
 }
 
 export const replay: FilterReplay = (config, request) => {
-  const { owner, skippedBy, withoutLogins, ...usual } = contextOf(config);
-  const { marks, ...ofSkipping } = fieldsOf(withoutLogins);
-  const hasSkipped = Array.isArray(marks) && marks.every((mark) => request.filterState.get(textOf(mark)) === "true");
-  const { bypass, mayHaveLogin } = hasSkipped ? ofSkipping : usual;
+  const { owner, skippedBy, whenSkipped, ...usual } = contextOf(config);
+  const hasSkipped = ({ marks }: Fields) =>
+    listOf(marks).every((mark) => request.filterState.get(textOf(mark)) === "true");
+  const { bypass, mayHaveLogin } = listOf(whenSkipped).map(fieldsOf).find(hasSkipped) ?? usual;
   if (owner === undefined || (typeof skippedBy === "string" && request.filterState.get(skippedBy) === "true"))
     return {};
   const reason = typeof bypass === "string" ? describeBypass(bypass) : reasonToBypass(request);
