@@ -9,7 +9,13 @@ import { freePort } from "../support/free-port.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
 import { type Answer, send } from "../support/http-client.ts";
 import { admit } from "../support/translation.ts";
-import { type CombinationGateway, logins, startCombinationGateway } from "./support/combination-gateway.ts";
+import {
+  type CombinationGateway,
+  isRed,
+  logins,
+  startCombinationGateway,
+  statusesIn,
+} from "./support/combination-gateway.ts";
 import { type Backend, backendCookie, pageOf, startBackend } from "./support/combination-servers.ts";
 import { type Combination, drawCombination, drawSettings, objectsOf } from "./support/combinations.ts";
 import { allFeatures, diceOf, sessionHeader } from "./support/features.ts";
@@ -17,8 +23,6 @@ import { randomFrom } from "./support/tenant-objects.ts";
 
 /** Inputs that Envoy gets at once. They wait for their health checks side by side. */
 const perRound = 60;
-
-const isRed = /"(?:Accepted|ResolvedRefs|Programmed)","status":"False"|"PartiallyInvalid"/;
 
 const cookie = 'id="a b"; plain=1';
 const [small, large] = [randomBytes(100), randomBytes(1_000_000)];
@@ -37,10 +41,6 @@ type Request = {
 type Expected = { readonly from: readonly string[]; readonly orStatus?: readonly number[] };
 
 const backendOf = ({ headers }: Answer) => headers["x-backend"]?.toString();
-
-/** The statuses with which Envoy may answer by itself. No server of a filter fails here, so those branches do not count. */
-const statusesIn = ({ response, backends, branches }: RequestExplanation): readonly number[] =>
-  [response, ...backends, ...branches.filter(({ on }) => on !== "server")].flatMap((each) => each?.status ?? []);
 
 /** The headers that continue the session that an answer has started. */
 function sessionIn({ headers }: Answer): Headers | undefined {

@@ -52,6 +52,13 @@ const gatewayAt = (port: number): Manifest =>
     },
   });
 
+/** Matches the result of `statusOf` if an object, or a part of it, is not in effect. */
+export const isRed = /"(?:Accepted|ResolvedRefs|Programmed)","status":"False"|"PartiallyInvalid"/;
+
+/** The statuses with which Envoy may answer by itself. No server of a filter fails here, so those branches do not count. */
+export const statusesIn = ({ response, backends, branches }: RequestExplanation): readonly number[] =>
+  [response, ...backends, ...branches.filter(({ on }) => on !== "server")].flatMap((each) => each?.status ?? []);
+
 type Endpoint = { readonly port: number };
 type Input = {
   readonly combination: Pick<Combination, "name" | "objects">;
@@ -104,11 +111,16 @@ export async function startCombinationGateway() {
       await eventually({ port, host }, "/", ({ status }) => status === 200, { withinMs: 120_000 });
     },
 
-    explain: (url: string, method: string, headers: Readonly<Record<string, string>>): Promise<RequestExplanation> =>
+    explain: (
+      url: string,
+      method: string,
+      headers: Readonly<Record<string, string>>,
+      from = "127.0.0.1",
+    ): Promise<RequestExplanation> =>
       reconciler.read(() => {
         const { translation, store, xds } = reconciler;
         const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
-        const question = { kind: "request", url, method, headers: lines, from: "127.0.0.1" } as const;
+        const question = { kind: "request", url, method, headers: lines, from } as const;
         const answer = explain({ ...translation, store, xds }, question, { maxLost: 0 });
         if (answer.kind !== "request") throw new Error(JSON.stringify(answer));
         return answer;
