@@ -55,6 +55,14 @@ describe("the import from Envoy Gateway with several teams", function () {
       assert.match(run(objects, `${question}: except`).written("HTTPFilter"), /except/);
     });
 
+  it("names a route in the exception if one policy has all its rules, whatever they match", () => {
+    const rules = [{ matches: [{ path: { value: "/a" }, headers: [{ name: "x-kind", value: "hook" }] }] }, {}];
+    const own = object(api, "HTTPRoute", "infra/own", { parentRefs: [parentRef], hostnames: ["own.example"], rules });
+    const { written } = run([gateway(), login, own, policy("SecurityPolicy", "infra/own", {})], `${replaced}: except`);
+    const except = [{ routes: [{ kind: "HTTPRoute", namespace: "infra", name: "own" }] }];
+    assert(written("HTTPFilter").includes(JSON.stringify({ except }).slice(1, -1)), written("HTTPFilter"));
+  });
+
   it("attaches a route with exceptions before the wider route", () => {
     const routes = [route("infra/app", "/"), route("infra/docs", "/docs")];
     const { files } = run([gateway(), login, ...routes, policy("SecurityPolicy", "infra/docs", {})]);
@@ -214,7 +222,7 @@ describe("the import from Envoy Gateway, where a guard would get a client's head
       assert.deepEqual(new Set(rbacOf()), new Set(['"Gateway"', "HTTPRoute"]));
       assert.deepEqual(
         new Set(rbacOf("SecurityPolicy/infra/gw/replaced: except")),
-        new Set(['"Gateway" except', "HTTPRoute"]),
+        new Set(['"Gateway" HTTPRoute except', "HTTPRoute"]),
       );
     });
 

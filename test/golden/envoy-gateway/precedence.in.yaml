@@ -1,4 +1,4 @@
-# The route "reports" takes a part of the excepted paths, so it gets the login itself.
+# The route "reports" takes a part of the excepted route's paths, and keeps the login of the Gateway.
 decisions: ["SecurityPolicy/shop/login/replaced: except"]
 ---
 apiVersion: gateway.networking.k8s.io/v1

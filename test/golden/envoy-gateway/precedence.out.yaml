@@ -102,25 +102,10 @@ manifests:
         - kind: Gateway
           name: web-gatewright
       except:
-        - hostnames:
-            - shop.example
-          path:
-            type: PathPrefix
-            value: /public
-      basicAuth:
-        usersFrom:
-          name: users
-  - apiVersion: config.aether.io/v1
-    kind: HTTPFilter
-    metadata:
-      name: login--basic-auth--3a7f50be-2ee8df80
-      namespace: shop
-      annotations:
-        gatewright.dev/imported-from: SecurityPolicy shop/login
-    spec:
-      targetRefs:
-        - kind: HTTPRoute
-          name: reports
+        - routes:
+            - kind: HTTPRoute
+              namespace: shop
+              name: public
       basicAuth:
         usersFrom:
           name: users

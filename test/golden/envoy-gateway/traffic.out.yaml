@@ -124,11 +124,10 @@ manifests:
         - kind: Gateway
           name: web-gatewright
       except:
-        - hostnames:
-            - shop.example
-          path:
-            type: PathPrefix
-            value: /upload
+        - routes:
+            - kind: HTTPRoute
+              namespace: shop
+              name: upload
       compression:
         algorithm: Brotli
         minSize: 30

@@ -1,4 +1,4 @@
-// A filter of a Gateway runs before a rule is chosen, so a rule can skip it only by its hosts and paths.
+// An exception can name a route, but no rule. So a single rule can skip a filter only by its hosts and paths.
 import type { Fields } from "../../../core/lib/index.ts";
 import { covers } from "../../../gatewayapi/index.ts";
 import { manifest } from "../convert/output.ts";
@@ -14,6 +14,8 @@ export type Region = {
   readonly method: string | undefined;
   /** Whether the match has no condition that an exception lacks. */
   readonly isPlain: boolean;
+  /** Set if the whole route skips a filter: the name of the route that the new Gateway serves. */
+  readonly routeName?: string;
 };
 
 function pathOf(match: Field): Pick<Region, "type" | "path"> {
@@ -39,12 +41,26 @@ export function regionsOf(rule: Field, hostnames: readonly string[]): readonly R
   }));
 }
 
-export const exceptionFor = ({ hostnames, type, path, method }: Region): Fields =>
+const exceptionFor = ({ hostnames, type, path, method }: Region): Fields =>
   compact({
     hostnames: hostnames.includes("*") ? undefined : hostnames,
     path: type === "PathPrefix" && path === "/" && !hostnames.includes("*") ? undefined : { type, value: path },
     methods: method && [method],
   });
+
+/** The entries of `except` for these regions. One entry names all the routes that skip the filter as a whole. */
+export function exceptionsFor(regions: readonly Region[]): readonly Fields[] {
+  const { named = [], others = [] } = Object.groupBy(regions, ({ routeName }) => (routeName ? "named" : "others"));
+  const routes = [...new Map(named.map(({ rule: { source }, routeName }) => [source, routeName]))].map(
+    ([{ kind, namespace }, name]) => ({ kind, namespace, name }),
+  );
+  const entries: Fields[] = [];
+  while (routes.length > 0) entries.push({ routes: routes.splice(0, maxRoutes) });
+  return [...entries, ...others.map(exceptionFor)];
+}
+
+/** The API's limit for the routes of one entry. */
+const maxRoutes = 64;
 
 /** Whether a region may have all requests to the hosts of a wildcard. An expression may match any path. */
 export const isEverything = ({ hostnames, type, path }: Region): boolean =>
@@ -56,14 +72,15 @@ export const formatRegion = ({ hostnames, path, method }: Region): string =>
 
 /** Whether an exception can stand for exactly these requests. */
 export const canBeExcepted = (region: Region): boolean =>
-  region.isPlain &&
-  rejectionOf(manifest("HTTPFilter", { name: "imported" }, { compression: {}, except: [exceptionFor(region)] })) ===
+  (region.isPlain || region.routeName !== undefined) &&
+  rejectionOf(manifest("HTTPFilter", { name: "imported" }, { compression: {}, except: exceptionsFor([region]) })) ===
     undefined;
 
 const trimmed = (path: string): string => path.replace(/\/$/, "");
 
 /** Whether `other` may get a request that the exception for `excepted` matches. In doubt, it may. */
 export function takesFrom(other: Region, excepted: Region): boolean {
+  if (excepted.routeName !== undefined) return other.rule.source === excepted.rule.source;
   const hosts = other.hostnames.flatMap((host) => excepted.hostnames.map((each) => [host, each] as const));
   if (other.rule === excepted.rule) return true;
   if (other.method !== undefined && excepted.method !== undefined && other.method !== excepted.method) return false;

@@ -1,11 +1,11 @@
 // In Envoy Gateway, the most specific policy replaces the others. Our filters add up, so a filter gets exceptions for
-// the rules whose policy replaces it.
+// the routes and rules whose policy replaces it.
 //
-// A later route could take the excepted paths, so a guard gets exceptions only with the user's consent. Attaching the
-// Gateway's filters to each route would leave later routes open. Selectors cannot leave out a route by name, miss new
-// namespaces, and apply at all parents. A field that switches a Gateway's filter off would let any route remove its
-// guards. The import writes a second Gateway, because each parent has one controller, on which tools such as
-// external-dns rely.
+// An excepted route could take more paths later, and a later route could take an excepted rule's paths. So a guard gets
+// exceptions only with the user's consent. Attaching the Gateway's filters to each route would leave later routes open.
+// Selectors cannot leave out a route by name, miss new namespaces, and apply at all parents. A field that switches a
+// Gateway's filter off would let any route remove its guards. The import writes a second Gateway, because each parent
+// has one controller, on which tools such as external-dns rely.
 import { keyOf, type SourceObject } from "../input/objects.ts";
 import type { Notes } from "../report/notes.ts";
 import {
@@ -19,7 +19,7 @@ import {
 } from "./conversion.ts";
 import {
   canBeExcepted,
-  exceptionFor,
+  exceptionsFor,
   formatRegion,
   isEverything,
   type Region,
@@ -87,7 +87,7 @@ export function attachToListeners(
   const [{ gateway } = {}] = listeners;
   if (gateway === undefined) return;
   const attach = (target: Target) =>
-    writer.attach(filter, { ...target, name: newName(placing, target.name) }, except.map(exceptionFor));
+    writer.attach(filter, { ...target, name: newName(placing, target.name) }, exceptionsFor(except));
   const all = placing.listeners.filter((listener) => listener.gateway === gateway);
   if (all.every((listener) => listener.isHttp && listeners.includes(listener))) return attach(targetOf(gateway));
   for (const { parent, name } of listeners) attach(targetOf(parent, name));
@@ -99,7 +99,7 @@ export function attachToListeners(
 }
 
 /**
- * An exception also holds for a rule that takes the same requests later, so the user must agree before a guard gets
+ * An exception also holds after later edits of routes, so the user must agree before a guard gets
  * one. An earlier answer must not let another namespace, or a rule for all requests, remove the guard.
  */
 function maySkip(notes: Notes, { field }: Filter, policy: SourceObject, regions: readonly Region[] = []): boolean {
@@ -115,7 +115,9 @@ function maySkip(notes: Notes, { field }: Filter, policy: SourceObject, regions:
   const where = regions.map(formatRegion).join(", ") || "its listener";
   const why = `${describe(policy)} replaces it for ${where}; until you decide, these requests must pass both`;
   const choices = {
-    except: "they skip this policy's guards, also if another route gets them, now or later",
+    except: regions.some(({ routeName }) => routeName)
+      ? "the route skips this policy's guards, also for the hosts and paths that it gets later"
+      : "they skip this policy's guards, also if another route gets them, now or later",
     both: "they pass the guards of both policies",
   };
   return notes.ask({ source, topic }, why, choices) === "except";
@@ -136,7 +138,9 @@ function exempt(
     const { field } = each.filter;
     if (isGuard(field) ? !replacesGuards : !isLacking(each)) continue;
     const isPossible =
-      regions.length > 0 && regions.every(canBeExcepted) && each.excepted.length + regions.length <= maxExceptions;
+      regions.length > 0 &&
+      regions.every(canBeExcepted) &&
+      exceptionsFor([...each.excepted, ...regions]).length <= maxExceptions;
     if (isPossible && maySkip(notes, each.filter, policy, regions)) each.excepted.push(...regions);
     else if (!isPossible && isLacking(each))
       notes.confirm(
@@ -232,7 +236,7 @@ function placeAtRoute(
     for (const filter of distinct(missingAt(rule)).filter((each) => !has(present, each)))
       placing.writer.attach(filter, { ...target, sectionName: nameOf(rule) });
   }
-  for (const { filter, excepted } of placed) placing.writer.attach(filter, target, excepted.map(exceptionFor));
+  for (const { filter, excepted } of placed) placing.writer.attach(filter, target, exceptionsFor(excepted));
 }
 
 /** Attaches the filters of the policies whose targets the input lacks. Nothing tells what these replace. */
@@ -257,6 +261,14 @@ function placeAtMissing(placing: Placing, policies: Policies): void {
   }
 }
 
+/** The parts of a route that get their exceptions together: the whole route if one policy has all its rules, or else each rule. */
+function partsOf(policies: Policies, route: Route, listener: Listener) {
+  const parts = route.rules.map((rule) => ({ rule, regions: regionsAt(route, rule, listener) }));
+  if (new Set(route.rules.map((rule) => policies.chain(route, rule, listener).at(-1))).size > 1) return parts;
+  const regions = parts.flatMap((part) => part.regions).map((region) => ({ ...region, routeName: route.name }));
+  return parts.slice(0, 1).map(({ rule }) => ({ rule, regions }));
+}
+
 /** The filters of each listener, with the exceptions for the routes whose policies replace them. */
 function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Listener, readonly Placed[]> {
   const { listeners, routes } = placing;
@@ -271,7 +283,7 @@ function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Lis
   );
   for (const route of routes)
     for (const listener of route.listeners)
-      for (const rule of route.rules) {
+      for (const { rule, regions } of partsOf(policies, route, listener)) {
         const chain = policies.chain(route, rule, listener);
         const [own, placed = []] = [chain.at(-1), above.get(listener)];
         if (own === undefined || own === policies.above(listener)) continue;
@@ -296,8 +308,8 @@ function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Lis
             continue;
           }
         }
-        exempt(placing, placed, wanted, regionsAt(route, rule, listener), own);
-        const isGuarded = sureOf(placed, regionsAt(route, rule, listener)).some(({ field }) => isGuard(field));
+        exempt(placing, placed, wanted, regions, own);
+        const isGuarded = sureOf(placed, regions).some(({ field }) => isGuard(field));
         if (
           isGuarded &&
           wanted.some((filter) => filter.purpose === "cors" && !placed.some((each) => each.filter.key === filter.key))
@@ -318,7 +330,7 @@ export function placeFilters(placing: Placing, policies: Policies): void {
   const groups = Map.groupBy(
     [...above].flatMap(([listener, placed]) => placed.map((each) => ({ listener, ...each }))),
     ({ listener, filter, excepted }) =>
-      JSON.stringify([keyOf(listener.gateway), keyOf(filter.field.source), filter.key, excepted.map(exceptionFor)]),
+      JSON.stringify([keyOf(listener.gateway), keyOf(filter.field.source), filter.key, exceptionsFor(excepted)]),
   );
   for (const group of groups.values()) {
     const [first] = group;
