@@ -160,9 +160,10 @@ export const knownReplays: ReadonlyMap<string, FilterReplay> = new Map(
   [helperReplays, ...all.map(({ replays }) => replays)].flatMap((each) => Object.entries(each)),
 );
 
+export const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
+
 /** Whether a filter asks a server who the client is. That server must see the request as the client sent it. */
-export const isLoginServer = (filter: RequestFilter): boolean =>
-  filter.servers !== undefined && traitsOf(filter).authenticates === true;
+export const isLoginServer = (filter: RequestFilter): boolean => filter.servers !== undefined && authenticates(filter);
 
 /** Reads the settings of all filters from a MeshConfig, by the name of the filter. */
 export function filterSettingsIn(spec: MeshConfigSpec = {}): ClassSettings<Readonly<Record<string, unknown>>> {

@@ -7,11 +7,14 @@ export function createdAt({ metadata }: { readonly metadata: ObjectMeta }): stri
   return Number.isNaN(time) ? "" : new Date(time).toISOString();
 }
 
-/** The key of the oldest of these objects. Names break ties. */
-export const oldestOf = (
+/** The keys of these objects, the oldest first. Names break ties. */
+export const byAge = (
   objects: Table<{ readonly metadata: ObjectMeta }>,
   keys: Iterable<string> = [],
-): string | undefined =>
+): readonly string[] =>
   [...keys]
     .map((key) => ({ key, since: createdAt(objects.get(key) ?? { metadata: {} }) }))
-    .toSorted((left, right) => compareText(left.since, right.since) || compareText(left.key, right.key))[0]?.key;
+    .toSorted((left, right) => compareText(left.since, right.since) || compareText(left.key, right.key))
+    .map(({ key }) => key);
+
+export const oldestOf = (...of: Parameters<typeof byAge>): string | undefined => byAge(...of)[0];

@@ -59,3 +59,10 @@ export const below = (base: string, { parts, ...problem }: Problem): Problem => 
     ? { field: joinFields(base, problem.field) }
     : { parts: parts.map((part) => below(base, part)) }),
 });
+
+/** The problem of an object that depends on the HTTPFilter `key`, which cannot be used. */
+export const unusableFilter = (key: string, message: string): Problem => ({
+  reason: "InvalidFilter",
+  subject: { kind: "HTTPFilter", key, trouble: "invalid" },
+  message,
+});

@@ -79,7 +79,7 @@ export type {
   TcpProxy,
   UdpProxy,
 } from "./listener.ts";
-export { describeRoute, formatOrigin, type Origin } from "./origin.ts";
+export { describeRoute, formatOrigin, keyOfOrigin, type Origin, originAt } from "./origin.ts";
 export {
   type Proxy,
   type ProxyDeployment,
@@ -160,6 +160,8 @@ export {
   filtersOfRoute,
   filtersOfRule,
   filtersOnWay,
+  type Filters,
+  bareRoute,
   listsOfBackend,
   mapBackendFilters,
   mapBackends,

@@ -8,6 +8,14 @@ export type Origin = {
   readonly field?: string;
 };
 
+/** The origin that is the whole object with this key. */
+export function originAt(kind: string, key: string): Origin {
+  const [namespace = "", name = ""] = key.split("/");
+  return { kind, namespace, name };
+}
+
+export const keyOfOrigin = (origin: Origin | undefined): string => `${origin?.namespace ?? ""}/${origin?.name ?? ""}`;
+
 export const formatOrigin = ({ kind, namespace, name, field }: Origin): string =>
   `${kind} ${namespace}/${name}${field === undefined ? "" : ` ${field}`}`;
 

@@ -4,7 +4,7 @@ import { type BackendFilters, type RequestFilter, seenFrom } from "./request-fil
 import type { WeightedBackend } from "./route-action.ts";
 import type { Route, VirtualHost } from "./route.ts";
 
-type Filters = readonly RequestFilter[];
+export type Filters = readonly RequestFilter[];
 type Rule = Pick<Route, "filters" | "extensions">;
 type Listener = Pick<VirtualHost, "filters">;
 
@@ -39,19 +39,29 @@ export const filtersAfter = (way: Way, owner: keyof Way): Filters =>
 /** The filters of the route's rule, in the order in which they run. */
 export const filtersOfRule = ({ filters = [], extensions }: Rule): Filters => [...filters, ...extensions];
 
+/** A route that has only this action and, if given, filters of its own. */
+export const bareRoute = (
+  { name, origin, match }: Pick<Route, "name" | "origin" | "match">,
+  action: Route["action"],
+  filters?: Filters,
+): Route => ({ name, origin, match, action, ...(filters && { filters }), extensions: [] });
+
 export const listsOfBackend = ({ first, last }: BackendFilters = { first: [], last: [] }): BackendLists => ({
   serviceChecks: first,
   backendRef: last.filter(({ isOfService }) => !isOfService),
   serviceChanges: last.filter(({ isOfService }) => isOfService),
 });
 
-/** Replaces some lists of a backend. The filters of `serviceChanges` must have `isOfService`. */
+/** Replaces some lists of a backend. */
 export function withLists<Backend extends Pick<WeightedBackend, "filters">>(
   backend: Backend,
   lists: Partial<BackendLists>,
 ): Backend {
   const { serviceChecks, backendRef, serviceChanges } = { ...listsOfBackend(backend.filters), ...lists };
-  const filters = { first: serviceChecks, last: [...backendRef, ...serviceChanges] };
+  const marked = serviceChanges.map(
+    (filter): RequestFilter => (filter.isOfService ? filter : { ...filter, isOfService: true }),
+  );
+  const filters = { first: serviceChecks, last: [...backendRef, ...marked] };
   return backend.filters === undefined && filters.first.length + filters.last.length === 0
     ? backend
     : { ...backend, filters };

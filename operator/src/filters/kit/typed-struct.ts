@@ -2,12 +2,10 @@
 // below `value`. Envoy takes it for the message itself, and so do we, before any check.
 // https://github.com/cncf/xds/blob/main/xds/type/v3/typed_struct.proto
 import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
+import { isFields } from "../../core/lib/index.ts";
 import { protoRegistry, typeNameOf } from "../../core/proto/index.ts";
 
 type Fields = { readonly [key: string]: unknown };
-
-const isFields = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 
 const wrappers: readonly unknown[] = ["udpa.type.v1", "xds.type.v3"].map(
   (api) => `type.googleapis.com/${api}.TypedStruct`,

@@ -1,6 +1,11 @@
-import { configurationTraits, type Listener, type TrafficExtension, type VirtualHost } from "../../core/ir/index.ts";
+import {
+  configurationTraits,
+  keyOfOrigin,
+  type Listener,
+  type TrafficExtension,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-import { objectKey } from "../../core/store/index.ts";
 import { backendOfCallout } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { createEnvoyFilters, type EnvoyFilterView } from "./envoy-filters.ts";
@@ -76,7 +81,7 @@ export function createExtensions(graph: Graph, inputs: Inputs, sources: SiteSour
 }
 
 const isSlow = ({ extension: { origin } }: Running, { slowModules }: Inputs): boolean =>
-  slowModules?.get(objectKey(origin.namespace, origin.name)) === true;
+  slowModules?.get(keyOfOrigin(origin)) === true;
 
 /**
  * What a listener runs during an extension's first download. Usually it keeps what it already runs under that

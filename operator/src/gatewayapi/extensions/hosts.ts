@@ -1,4 +1,5 @@
 import {
+  backendsOf,
   extensionName,
   filtersOfRoute,
   type HttpStage,
@@ -128,8 +129,8 @@ const runsFor = ({ ofService }: HttpExtension, { serviceExtensions }: WeightedBa
   ofService !== undefined && serviceExtensions?.includes(ofService.key) === true;
 
 /** The backends of a route for which a Gateway runs this extension of a Service. */
-const backendsFor = (extension: HttpExtension, { action }: Route): readonly WeightedBackend[] =>
-  action.kind === "forward" ? action.backends.filter((backend) => runsFor(extension, backend)) : [];
+const backendsFor = (extension: HttpExtension, route: Route): readonly WeightedBackend[] =>
+  backendsOf(route).filter((backend) => runsFor(extension, backend));
 
 /** Makes each backend mark its requests for the extensions of its Service. */
 function withMarks(route: Route, extensions: readonly HttpExtension[]): Route {

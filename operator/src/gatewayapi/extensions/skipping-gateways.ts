@@ -1,5 +1,6 @@
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import { keyOf, objectKey } from "../../core/store/index.ts";
+import { keyOfOrigin } from "../../core/ir/index.ts";
+import { keyOf } from "../../core/store/index.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { targetedServices } from "../refs/index.ts";
@@ -17,8 +18,7 @@ export function skippingGateways(
   const isRun = ({ gateway, listenerPort, hasRequests }: ServiceUse) =>
     (hasRequests || isOfConnections(spec)) &&
     (running.get(`Gateway ${gateway}`) ?? []).some(
-      ({ extension: { origin }, ports }) =>
-        objectKey(origin.namespace, origin.name) === keyOf(object) && ports.includes(listenerPort),
+      ({ extension: { origin }, ports }) => keyOfOrigin(origin) === keyOf(object) && ports.includes(listenerPort),
     );
   const remedyFor = ({ hasRequests }: ServiceUse) =>
     isOfConnections(spec)

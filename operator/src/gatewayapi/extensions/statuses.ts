@@ -1,6 +1,6 @@
-import { gatewayOf, type Listener, type VirtualHost } from "../../core/ir/index.ts";
+import { gatewayOf, keyOfOrigin, type Listener, type VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { objectKey, type StoredKinds } from "../../core/store/index.ts";
+import type { StoredKinds } from "../../core/store/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import type { Inputs } from "../inputs.ts";
 import { joinProblems, type Problem } from "../problem.ts";
@@ -52,13 +52,13 @@ export function createExtensionStatuses(
   const patchedHosts = graph.index("hosts by EnvoyFilter", virtualHosts, ({ rerouting, routes }) =>
     (rerouting === undefined ? [] : routes)
       .flatMap(({ overrides = [] }) => overrides)
-      .flatMap(({ origin }) => (origin.kind === "EnvoyFilter" ? [objectKey(origin.namespace, origin.name)] : [])),
+      .flatMap(({ origin }) => (origin.kind === "EnvoyFilter" ? [keyOfOrigin(origin)] : [])),
   );
   // An extension for HTTP cannot act on connections that Envoy forwards without reading them.
   const acting = graph.index("listeners by extension and site", listeners, ({ extensions = [], filterChains }, key) =>
     extensions
       .filter(({ stage }) => stage === "network" || filterChains.some(({ tcp }) => tcp === undefined))
-      .map(({ origin }) => `${objectKey(origin.namespace, origin.name)} ${siteOf(key).site}`),
+      .map(({ origin }) => `${keyOfOrigin(origin)} ${siteOf(key).site}`),
   );
 
   /**
@@ -115,7 +115,7 @@ export function createExtensionStatuses(
           const served = new Set([...(acted ?? [])].map((listener) => siteOf(listener).port));
           const isMissing = !isGuard(object.spec) && ports.some((port) => !served.has(port));
           return [
-            ...own.flatMap(({ origin, code }) => (objectKey(origin.namespace, origin.name) === key ? [code.kind] : [])),
+            ...own.flatMap(({ origin, code }) => (keyOfOrigin(origin) === key ? [code.kind] : [])),
             ...(isMissing || acted === undefined ? (["allow"] as const) : []),
           ];
         };

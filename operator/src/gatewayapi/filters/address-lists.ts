@@ -4,9 +4,9 @@
 // port are common. We do not apply only the address policies of a mixed `rbac`, since an `ALLOW` by claims would then
 // close these ports. The mesh chooses its chains by namespace and not by ranges, so it closes a route that has a list.
 import type { HTTPFilterSpec, RBAC } from "@gatewright/crd-types/config/v1";
-import { type AddressList, type FilterException, parseRanges } from "../../core/ir/index.ts";
-import { fieldOf, namespaceOf } from "../../core/lib/index.ts";
-import type { Problem } from "../problem.ts";
+import { type AddressList, type FilterException, originAt, parseRanges } from "../../core/ir/index.ts";
+import { fieldOf } from "../../core/lib/index.ts";
+import { type Problem, unusableFilter } from "../problem.ts";
 import type { ConnectionRole, FilterView } from "../views.ts";
 import { filterNameOf } from "./form.ts";
 import { isMeantToGuard } from "./guard.ts";
@@ -54,16 +54,15 @@ export type ConnectionGuard = { readonly list: AddressList; readonly problem?: P
 
 /** The list by which a guard decides about connections. If it has none, the result admits nobody, and says why. */
 export function guardConnections(key: string, view: FilterView | undefined): ConnectionGuard {
-  const origin = { kind: "HTTPFilter", namespace: namespaceOf(key), name: key.slice(key.indexOf("/") + 1) };
+  const origin = originAt("HTTPFilter", key);
   if (view?.kind === "valid" && view.addressList) return { list: { origin, ...view.addressList } };
   // The filter's own status has the details, which the owner of a ListenerSet must not see.
   const cause = view?.kind === "invalid" ? "it is invalid" : onlyLists;
   return {
     list: { origin, action: "allow", ranges: [], except: [] },
-    problem: {
-      reason: "InvalidFilter",
-      subject: { kind: "HTTPFilter", key, trouble: "invalid" },
-      message: `all clients are refused, because the guard HTTPFilter ${key} cannot be used: ${cause}`,
-    },
+    problem: unusableFilter(
+      key,
+      `all clients are refused, because the guard HTTPFilter ${key} cannot be used: ${cause}`,
+    ),
   };
 }

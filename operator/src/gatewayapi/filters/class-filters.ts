@@ -1,5 +1,5 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import type { Graph, Table } from "../../core/lib/index.ts";
+import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import {
   databasesOf,
   defaultExtensionFilters,
@@ -79,7 +79,7 @@ function deniedFilter({ filter }: FilterNeed, { allowed }: ClassFilters): string
 }
 
 function deniedCode({ key }: FilterNeed, { luaNamespaces = [] }: ClassFilters): string | undefined {
-  const [namespace = ""] = key.split("/");
+  const namespace = namespaceOf(key);
   return luaNamespaces.includes("*") || luaNamespaces.includes(namespace)
     ? undefined
     : `Lua in namespace ${namespace}; add it to spec.trafficExtensions.luaNamespaces of the MeshConfig`;

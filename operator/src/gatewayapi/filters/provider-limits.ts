@@ -1,8 +1,8 @@
 // One thread fetches the keys of all tenants, so each namespace may use only a share of it:
 // docs/reference/filters/jwt_authn.md#limits
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
-import { createdAt } from "../created-at.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { byAge } from "../created-at.ts";
 import type { FilterView } from "../views.ts";
 import { minPauseMsOf, namespaceIfFetching, providersOf } from "./providers.ts";
 
@@ -21,12 +21,9 @@ export function withinProviderLimits(
   const shares = graph.map("providerShares", {
     from: fetching,
     compute: (keys) => {
-      const byAge = [...keys]
-        .map((key) => ({ key, since: createdAt(objects.get(key) ?? { metadata: {} }) }))
-        .toSorted((left, right) => compareText(left.since, right.since) || compareText(left.key, right.key));
       let ids = new Set<string>();
       const beyond: string[] = [];
-      for (const { key } of byAge) {
+      for (const key of byAge(objects, keys)) {
         const more = new Set([...ids, ...providersOf(stated.get(key)).map(({ order }) => order.id)]);
         if (more.size > maxProviders) beyond.push(key);
         else ids = more;

@@ -8,7 +8,7 @@ import {
   providerStateKey,
   tenantPlaceholder,
 } from "../../core/ir/index.ts";
-import { type Graph, parsePem, type Table } from "../../core/lib/index.ts";
+import { type Graph, namespaceOf, parsePem, type Table } from "../../core/lib/index.ts";
 import { keyTimesOf, type ProviderRef, standInProvider, usesDiscovery, type ValueReader } from "../../filters/index.ts";
 import { formatBackendKey, type Resolve } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
@@ -112,7 +112,7 @@ export const providersOf = (view: FilterView | undefined): readonly ProviderUse[
 
 /** Indexes the HTTPFilters that fetch keys by their namespace. */
 export const namespaceIfFetching = (view: FilterView, key: string): readonly string[] =>
-  providersOf(view).length > 0 ? [key.slice(0, key.indexOf("/"))] : [];
+  providersOf(view).length > 0 ? [namespaceOf(key)] : [];
 
 /** How long each of a namespace's providers must pause, so that together they make at most four fetches a second. */
 export const minPauseMsOf = (providers: number): number => providers * 250;

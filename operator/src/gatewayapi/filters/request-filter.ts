@@ -1,4 +1,4 @@
-import type { RouteExtension } from "../../core/ir/index.ts";
+import { originAt, type RouteExtension } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import type { FilterView } from "../views.ts";
 
@@ -7,7 +7,6 @@ export function requestFilterOf(
   key: string,
   { filter, config, servers, providers, except }: FilterView & { kind: "valid" },
 ): RouteExtension {
-  const [namespace = "", name = ""] = key.split("/");
   return {
     filter,
     config,
@@ -20,7 +19,7 @@ export function requestFilterOf(
         ...(fallback && { fallback: { cluster: fallback.cluster.name, url: fallback.url } }),
       })),
     }),
-    origin: { kind: "HTTPFilter", namespace, name },
+    origin: originAt("HTTPFilter", key),
   };
 }
 

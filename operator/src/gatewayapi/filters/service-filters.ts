@@ -1,10 +1,10 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { maxWaitingOfService, type RouteExtension, type Server } from "../../core/ir/index.ts";
-import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { headersOf, needsOwnRoute, traitsOf } from "../../filters/index.ts";
-import { createdAt } from "../created-at.ts";
+import { byAge } from "../created-at.ts";
 import type { FilterNeed, FilterView } from "../views.ts";
 import { chainConflict, hasChainScope } from "./chain-conflicts.ts";
 import { isMeantAsCredential, isMeantToGuard, isMeantToRestrict } from "./guard.ts";
@@ -73,15 +73,11 @@ export function createServiceFilters(
   const { HTTPFilter } = store.objects;
 
   function statedAt(service: string): readonly Stated[] {
-    const stated = [...Map.groupBy(atBackend.get(service) ?? [], ({ filter }) => filter)].flatMap(([key, targets]) => {
-      const object = HTTPFilter.get(key);
-      const view = filters.get(key);
-      if (object === undefined || view === undefined) return [];
-      return [{ key, object, view, ports: portNamesOf(targets) }];
+    const targets = Map.groupBy(atBackend.get(service) ?? [], ({ filter }) => filter);
+    return byAge(HTTPFilter, targets.keys()).flatMap((key) => {
+      const [object, view] = [HTTPFilter.get(key), filters.get(key)];
+      return object && view ? { key, object, view, ports: portNamesOf(targets.get(key) ?? []) } : [];
     });
-    return stated.toSorted(
-      (left, right) => compareText(createdAt(left.object), createdAt(right.object)) || compareText(left.key, right.key),
-    );
   }
 
   return graph.join<ServiceFilters>("serviceFilters", {

@@ -1,6 +1,6 @@
 // A server that a filter calls by its URL has no Service, so the HTTPFilter's key identifies that backend.
 import { isIP } from "node:net";
-import type { Cluster } from "../../core/ir/index.ts";
+import { type Cluster, originAt } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type ServerUrl, urlOf } from "../../filters/index.ts";
 import {
@@ -38,10 +38,9 @@ export function translateUrlServer(
     return problem("RefNotPermitted", "its host is no DNS name outside the cluster; name a Service in backendRef");
   if (!isLocal && !isTls) return problem("Invalid", "it has no TLS; use https, or name a Service in backendRef");
   const port = Number(parsed.port || (isTls ? 443 : 80));
-  const [namespace = "", name = ""] = key.split("/");
   return {
     name: `${backend}|${parsed.host}`,
-    origin: { kind: "HTTPFilter", namespace, name },
+    origin: originAt("HTTPFilter", key),
     endpoints: { kind: "dns", hostname, port },
     protocol: "http1",
     connectTimeoutMs: 5_000,

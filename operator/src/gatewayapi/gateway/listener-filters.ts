@@ -10,13 +10,13 @@ import {
   ListenerReasonUnsupportedValue,
   type LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import type { RequestFilter } from "../../core/ir/index.ts";
+import { keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { refuseAll, traitsOf } from "../../filters/index.ts";
 import { isHttp } from "../attach/index.ts";
 import type { BackendView } from "../backends/index.ts";
-import { joinProblems, type Problem } from "../problem.ts";
+import { joinProblems, type Problem, unusableFilter } from "../problem.ts";
 import { type ClassFilters, countedFor, disallowance, guardConnections } from "../filters/index.ts";
 import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
 import { lacksClaims, limitsLast, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../order/index.ts";
@@ -188,10 +188,9 @@ const usableOf = (checked: readonly Checked[]): readonly RequestFilter[] =>
 function closedByClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters, "blocked" | "unresolved"> {
   const guard = requests.find(lacksClaims)?.origin;
   if (guard === undefined) return {};
-  const key = objectKey(guard.namespace, guard.name);
+  const key = keyOfOrigin(guard);
   const message = `HTTPFilter ${key} decides by claims, and no jwt or oidc runs before it; requests are answered 500`;
-  const subject = { kind: "HTTPFilter", key, trouble: "invalid" } as const;
-  return { blocked: true, unresolved: { reason: "InvalidFilter", subject, message } };
+  return { blocked: true, unresolved: unusableFilter(key, message) };
 }
 
 /** If there is a problem, replaces a listener's filters by one that refuses all requests. */
@@ -270,11 +269,10 @@ const servedAttached = (list: readonly CheckedAttached[]): readonly Checked[] =>
     .map(
       ({ key }): Checked => ({
         kind: "unresolved",
-        problem: {
-          reason: "InvalidFilter",
-          subject: { kind: "HTTPFilter", key, trouble: "invalid" },
-          message: `HTTPFilter ${key}, which guards the listener, cannot be used; requests are answered 500`,
-        },
+        problem: unusableFilter(
+          key,
+          `HTTPFilter ${key}, which guards the listener, cannot be used; requests are answered 500`,
+        ),
       }),
     ),
 ];

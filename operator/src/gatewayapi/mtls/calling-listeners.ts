@@ -1,4 +1,5 @@
 import {
+  backendsOf,
   type Cluster,
   enrolledPortKey,
   type FilterChain,
@@ -39,8 +40,7 @@ export function withCallerIdentity(
 
   function clustersOf({ http, tcp }: FilterChain): readonly string[] {
     const routes = (http && virtualHosts.get(virtualHostKey(http.routeTable, anyHost))?.routes) ?? [];
-    const backends =
-      tcp?.backends ?? routes.flatMap(({ action }) => (action.kind === "forward" ? action.backends : []));
+    const backends = tcp?.backends ?? routes.flatMap(backendsOf);
     return backends.flatMap(({ cluster, members = [] }) => [cluster, ...members]);
   }
 

@@ -1,7 +1,5 @@
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { headersOf, isLoginServer, traitsOf } from "../../filters/index.ts";
-
-const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
+import { authenticates, headersOf, isLoginServer, traitsOf } from "../../filters/index.ts";
 
 /**
  * Sets `isEarly` on the filters that run before the extensions of phase AUTHZ: those up to the last one that

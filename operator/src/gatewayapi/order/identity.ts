@@ -1,8 +1,6 @@
 // Nothing that a client sends may stand for a header that a login sets: docs/reference/filter-laws.md
-import type { RequestFilter } from "../../core/ir/index.ts";
+import type { Filters, RequestFilter } from "../../core/ir/index.ts";
 import { identityHeadersOf, normalName, traitsOf } from "../../filters/index.ts";
-
-type Filters = readonly RequestFilter[];
 
 /** A login may replace these headers, but a guard before it means the client's own. */
 const credentials = new Set(["authorization", "cookie"]);

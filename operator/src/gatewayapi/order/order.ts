@@ -1,6 +1,7 @@
 // Puts filters into the order in which they run: docs/adr/0118-one-function-orders-filters.md
-import type { RequestFilter, VirtualHost } from "../../core/ir/index.ts";
+import type { Filters, RequestFilter, VirtualHost } from "../../core/ir/index.ts";
 import {
+  authenticates,
   countsByIdentity,
   decidesByClaims,
   isRateLimit,
@@ -17,7 +18,6 @@ import { byPhase, byRank, byRankOfRule, byRankOfTargets } from "./ranks.ts";
 import { holdsRequests } from "./swaps.ts";
 import { afterTheirHeaders } from "./identity.ts";
 
-type Filters = readonly RequestFilter[];
 type Test = (filter: RequestFilter) => boolean;
 
 /** The filters of one listener, rule or backend. */
@@ -69,8 +69,6 @@ export function orderFilters(lists: FilterLists, { place, settings, before = [] 
   // Behind the listener's filters, CORS has an entry of its own at the start of Envoy's chain.
   return place === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);
 }
-
-const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
 
 /** Notes in each rate limit the logins that are written after it, since it must count their failed attempts. */
 const notingLogins = (filters: Filters): Filters =>

@@ -1,10 +1,8 @@
 // The fixed order, for filters that nobody has listed, and for all filters of rules in a class with `ordering: Fixed`.
 // Stored objects rely on each detail of it, so test/golden/filter-order records it.
-import type { RequestFilter } from "../../core/ir/index.ts";
+import type { Filters, RequestFilter } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { isLoginServer, isRateLimit, needs, needsOwnRoute, traitsOf } from "../../filters/index.ts";
-
-type Filters = readonly RequestFilter[];
 
 /**
  * Sorts filters by `rankOf`, then by the class's `order`, with those that it does not list last, and then by name. A

@@ -1,11 +1,9 @@
 // Compares the written order of a list with its running order.
-import type { RequestFilter } from "../../core/ir/index.ts";
+import type { Filters, RequestFilter } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import type { Remark } from "../problem.ts";
 import type { WrittenFilter } from "../views.ts";
 import { effectOf, needOf } from "./swaps.ts";
-
-type Filters = readonly RequestFilter[];
 
 /** The entry of a list for a filter. */
 export const writtenAs = (filter: RequestFilter, field: string): WrittenFilter => ({

@@ -1,10 +1,10 @@
-import { mapRuleFilters, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { keyOfOrigin, mapRuleFilters, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { describeProblem, type Problem } from "../problem.ts";
 import { type ClassFilters, disallowance } from "../filters/index.ts";
 import { listed } from "../messages.ts";
 import type { RuleView, RulesView } from "../views.ts";
 import { withoutFilters } from "./backend-filters.ts";
-import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
+import { type HttpRouteKind, unavailableTo, withheld } from "./unavailable.ts";
 import { misordersOf, swapsOf, withMisorders, withModifierAt } from "./written-order.ts";
 
 /**
@@ -49,25 +49,16 @@ export function routeWhere(
   kind: HttpRouteKind,
 ): Route {
   const { obstacles = [], modifierAt } = (filters?.isAsWritten && order) ?? {};
-  if (obstacles.length > 0) return withheld(stated, kind);
+  if (obstacles.length > 0) return withheld(stated);
   const route = modifierAt === undefined ? stated : withModifierAt(modifierAt, stated);
   const missing = needs.filter((need) => disallowance(need, filters) !== undefined);
-  if (missing.some(({ costs }) => costs === undefined)) return withheld(route, kind);
+  if (missing.some(({ costs }) => costs === undefined)) return withheld(route);
   if (missing.length === 0) return route;
   const { action } = route;
   const isKept = ({ isTargeting, origin }: RequestFilter) =>
-    !isTargeting || !missing.some(({ key }) => key === `${origin?.namespace}/${origin?.name}`);
+    !isTargeting || !missing.some(({ key }) => key === keyOfOrigin(origin));
   return {
     ...mapRuleFilters(route, (list) => list.filter(isKept)),
     action: action.kind === "forward" ? withoutFilters(action, missing, unavailableTo(kind)) : action,
   };
 }
-
-/** Replaces a route by one that answers 500, because its requests must not bypass a filter that is missing or misplaced. */
-const withheld = ({ name, origin, match }: Route, kind: HttpRouteKind): Route => ({
-  name,
-  origin,
-  match,
-  action: unavailableTo(kind),
-  extensions: [],
-});

@@ -2,15 +2,17 @@ import {
   type BackendFilters,
   filtersOfBackend,
   type ForwardAction,
+  keyOfOrigin,
   listsOfBackend,
   mapBackendFilters,
   type RequestFilter,
   type SessionPersistence,
   type WeightedBackend,
+  withLists,
 } from "../../core/ir/index.ts";
 import { isOf, restrictsAccess, sessionPersistence, traitsOf } from "../../filters/index.ts";
 import type { ServiceFilter } from "../filters/index.ts";
-import type { Problem } from "../problem.ts";
+import { type Problem, unusableFilter } from "../problem.ts";
 import type { RuleNeed } from "../views.ts";
 import type { Filters } from "./filters.ts";
 import type { Unavailable } from "./unavailable.ts";
@@ -29,17 +31,15 @@ export function translateBackendFilters(
   session?: SessionPersistence,
   picker?: RequestFilter,
 ): TranslatedBackendFilters {
-  const first: RequestFilter[] = [];
-  const last: RequestFilter[] = [...extensions];
-  for (const { extension } of owners) {
-    if (extension === undefined) continue;
-    if (traitsOf(extension).changesMessages) last.push({ ...extension, isOfService: true });
-    else first.push(extension);
-  }
-  if (session !== undefined) last.push({ filter: sessionPersistence.name, config: session });
-  if (picker !== undefined) last.push(picker);
+  const ofService = owners.flatMap(({ extension }) => extension ?? []);
+  const isChange = (filter: RequestFilter) => traitsOf(filter).changesMessages;
+  const lists = {
+    serviceChecks: ofService.filter((filter) => !isChange(filter)),
+    backendRef: [...extensions, ...(session ? [{ filter: sessionPersistence.name, config: session }] : [])],
+    serviceChanges: [...ofService.filter(isChange), ...(picker ? [picker] : [])],
+  };
   return {
-    ...(first.length + last.length > 0 && { filters: { first, last } }),
+    ...withLists({}, lists),
     needs: [
       ...needs.map((need) => ({ ...need, costs: "backend" as const })),
       ...owners.flatMap(({ need, isGuard }) =>
@@ -57,11 +57,10 @@ export function brokenGuard(owners: readonly ServiceFilter[]): Problem | undefin
   const broken = owners.find(({ isGuard, extension }) => isGuard && extension === undefined);
   if (broken === undefined) return undefined;
   const { key, isCredential } = broken;
-  return {
-    reason: "InvalidFilter",
-    subject: { kind: "HTTPFilter", key, trouble: "invalid" },
-    message: `HTTPFilter ${key}, ${isCredential ? "the credential of the backend" : "which guards the Service"}, is invalid`,
-  };
+  return unusableFilter(
+    key,
+    `HTTPFilter ${key}, ${isCredential ? "the credential of the backend" : "which guards the Service"}, is invalid`,
+  );
 }
 
 /** Why these filters of a rule and its backendRef cannot run after the guards of the Service. */
@@ -88,7 +87,7 @@ export function withoutFilters(
 ): ForwardAction | Unavailable {
   const missed = (filter: RequestFilter, costs: RuleNeed["costs"]): boolean =>
     filter.origin?.kind === "HTTPFilter" &&
-    missing.some((need) => need.costs === costs && need.key === `${filter.origin?.namespace}/${filter.origin?.name}`);
+    missing.some((need) => need.costs === costs && need.key === keyOfOrigin(filter.origin));
   const served = action.backends.filter(
     ({ filters }) => !filtersOfBackend(filters).some((filter) => missed(filter, "backend")),
   );

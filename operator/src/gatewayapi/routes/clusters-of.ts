@@ -1,4 +1,5 @@
 import {
+  backendsOf,
   type Cluster,
   filtersOfBackend,
   filtersOfRule,
@@ -24,10 +25,8 @@ export const clusterNamesOf = ({ action, ...rule }: Route): readonly string[] =>
 
 /** Names of the clusters in which a route keeps sessions, whether the rule or the backend asks for them. */
 export function clustersWithSessions(route: Route): readonly string[] {
-  const { action } = route;
-  if (action.kind !== "forward") return [];
   const hasOwn = filtersOfRule(route).some((filter) => isOf(sessionPersistence, filter));
-  return action.backends
+  return backendsOf(route)
     .filter((backend) => hasOwn || sessionOf(backend) !== undefined)
     .flatMap(({ cluster, upgradeClusters = [] }) => [cluster, ...upgradeClusters]);
 }

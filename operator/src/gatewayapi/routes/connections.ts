@@ -9,7 +9,7 @@ import type { RouteObject } from "../route-objects.ts";
 import type { FilterView, RulesView, TargetingFilter } from "../views.ts";
 import { namesOf } from "./clusters-of.ts";
 import type { References } from "./references.ts";
-import { createRuleReport, type RuleReport } from "./report.ts";
+import { createRuleReport, type RuleReport, weightOf } from "./report.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
 import { isMet, missedRules, targetedBy } from "./targeting.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
@@ -17,8 +17,6 @@ import { unreadFieldsOf } from "../../core/store/index.ts";
 
 /** Routes that forward connections rather than requests. */
 export type ConnectionRoute = Exclude<RouteObject, { kind: HttpRouteKind }>;
-
-const maxWeight = 1_000_000;
 
 /**
  * Translates a route for connections or datagrams, whose rules have no matches. The API allows one rule; if there are
@@ -56,10 +54,8 @@ function shareOut(
 ): { readonly tcp: TcpProxy; readonly clusters: readonly Cluster[] } {
   const rules: readonly { readonly backendRefs?: readonly BackendRef[] }[] = spec.rules;
   const shares = (rules[0]?.backendRefs ?? []).map((ref, index) => {
-    const { weight = 1 } = ref;
     const field = `backendRefs[${index}]`;
-    if (!Number.isInteger(weight) || weight < 0 || weight > maxWeight)
-      report.refuse(`${field}.weight`, `${weight} is not a number from 0 to ${maxWeight}`);
+    const weight = weightOf(ref, field, report);
     const target = references.backend(ref, "connections");
     if (target.kind === "unresolved") report.unresolve(field, target);
     else if (target.lacksStandbys)

@@ -1,12 +1,12 @@
 import type { HTTPCORSFilter } from "@gatewright/crd-types/gateway/v1";
 import type { CorsPolicy } from "../../core/ir/index.ts";
 import { isToken } from "../../core/lib/index.ts";
+import { methods } from "./match.ts";
 import type { RuleReport } from "./report.ts";
 
 const defaultMaxAgeSeconds = 5;
 
 const originPattern = /^\*$|^https?:\/\/(((\*\.)?([a-zA-Z0-9-]+\.)*[a-zA-Z0-9-]+|\*)(:[0-9]{1,5})?)$/;
-const methodPattern = /^(GET|HEAD|POST|PUT|DELETE|CONNECT|OPTIONS|TRACE|PATCH|\*)$/;
 
 export function translateCors(filter: HTTPCORSFilter, field: string, report: RuleReport): CorsPolicy {
   const {
@@ -26,7 +26,7 @@ export function translateCors(filter: HTTPCORSFilter, field: string, report: Rul
   }
 
   check("allowOrigins", allowOrigins, (origin) => originPattern.test(origin));
-  check("allowMethods", allowMethods, (method) => methodPattern.test(method));
+  check("allowMethods", allowMethods, (method) => method === "*" || methods.has(method));
   check("allowHeaders", allowHeaders, isToken);
   check("exposeHeaders", exposeHeaders, isToken);
   if (!Number.isInteger(maxAge) || maxAge < 1) report.refuse(`${field}.maxAge`, `${maxAge} is less than a second`);

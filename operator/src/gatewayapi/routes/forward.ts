@@ -17,12 +17,11 @@ import { brokenGuard, bypassOfGuard, sessionOf, translateBackendFilters } from "
 import { namesOf } from "./clusters-of.ts";
 import { type FilterContext, type Filters, translateFilters } from "./filters.ts";
 import type { FoundBackend } from "./references.ts";
+import { weightOf } from "./report.ts";
 import { type SessionOwner, shareSessions } from "./session-backends.ts";
 import { delaysFailover, missedStandby } from "./slow-failover.ts";
 import type { Unavailable } from "./unavailable.ts";
 import { translateRetry, translateTimeouts } from "./timeouts.ts";
-
-const maxWeight = 1_000_000;
 
 export type RuleContext = Omit<FilterContext, "level"> & {
   /** The response to requests whose backend is missing. */
@@ -186,9 +185,7 @@ export const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
 
 function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters, context: ShareContext): Share {
   const { report, references } = context;
-  const { weight = 1 } = ref;
-  if (!Number.isInteger(weight) || weight < 0 || weight > maxWeight)
-    report.refuse(`${field}.weight`, `${weight} is not a number from 0 to ${maxWeight}`);
+  const weight = weightOf(ref, field, report);
   const filters = translateFilters(ref.filters ?? [], `${field}.filters`, { ...context, level: "backend" });
   const target = references.backend(ref, "requests");
   const problem = target.kind === "unresolved" ? target : brokenGuard(target.filters ?? []);

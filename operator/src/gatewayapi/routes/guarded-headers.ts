@@ -12,7 +12,7 @@ import {
   wayOf,
   withLists,
 } from "../../core/ir/index.ts";
-import { headersOf, restrictsAccess, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
+import { headersOf, restrictsAccess, traitsOf } from "../../filters/index.ts";
 import { foreignTo, loginsIn } from "./additions.ts";
 import { certificateHeader, reachesOthers } from "./certificate-header.ts";
 import { foreignClaimsOf } from "./claims.ts";
@@ -24,7 +24,7 @@ import { unavailableTo } from "./unavailable.ts";
 const changesAnyHeader = (filter: RequestFilter): boolean => traitsOf(filter).changesAnyHeader === true;
 
 const identityHeadersOf = (filters: readonly RequestFilter[]): readonly string[] =>
-  filters.flatMap((filter) => (vouchesForHeaders(traitsOf(filter)) ? (headersOf(filter)?.writes ?? []) : []));
+  loginsIn(filters).flatMap((filter) => headersOf(filter)?.writes ?? []);
 
 function guarding(headers: readonly string[]) {
   const guardedHeaders = [...new Set(headers)].toSorted();
@@ -61,7 +61,7 @@ export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: bool
   const ofSet = tenantFilters(filters ?? [], gatewayOf(proxy));
   const routes = host.routes.map((route) =>
     ofSet.length > 0 && conflictsOf(ofSet, route).length > 0
-      ? { ...route, action: unavailableTo(route.origin.kind === "GRPCRoute" ? "GRPCRoute" : "HTTPRoute") }
+      ? { ...route, action: unavailableTo(route.origin.kind) }
       : withOwnedHeaders(inRoute(route, filters), ownedOn(route), loginsIn(wayOf(host, route).listener)),
   );
   const blind = (filter: RequestFilter) =>

@@ -15,15 +15,17 @@ export function translateMatch(match: RequestMatch, field: string, report: RuleR
     grpcMethod === undefined
       ? translatePath(match.path ?? {}, `${field}.path`, report)
       : translateGrpcMethod(grpcMethod, `${field}.method`, report);
-  const headers = translateHeaders(match.headers ?? [], `${field}.headers`, report);
-  const queryParams = translateQueryParams(match.queryParams ?? [], `${field}.queryParams`, report);
+  const headers = translateValues("header", match.headers ?? [], `${field}.headers`, report);
+  const queryParams = translateValues("parameter", match.queryParams ?? [], `${field}.queryParams`, report);
   const isKnown = method === undefined || methods.has(method);
   if (!isKnown) report.refuse(`${field}.method`, `${JSON.stringify(method)} is not supported`);
   if (path === undefined || headers === undefined || queryParams === undefined || !isKnown) return undefined;
   return { path, headers, queryParams, ...(method !== undefined && { method }) };
 }
 
-const methods: ReadonlySet<string> = new Set([
+export const everyRequest: RouteMatch = { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] };
+
+export const methods: ReadonlySet<string> = new Set([
   "GET",
   "HEAD",
   "POST",
@@ -92,51 +94,26 @@ function pathProblem(value: string): string | undefined {
 }
 
 /**
- * Translates the header matches of a rule. The API specifies that the first of equivalent names wins and the others are
- * ignored.
+ * Translates the matches of headers or of query parameters. The API specifies that the first of equivalent names wins
+ * and the others are ignored. Undefined if one is invalid: without it the match would be too broad.
  */
-function translateHeaders(
-  matches: readonly HTTPHeaderMatch[],
+function translateValues(
+  kind: "header" | "parameter",
+  matches: readonly (HTTPHeaderMatch | HTTPQueryParamMatch)[],
   field: string,
   report: RuleReport,
 ): readonly ValueMatch[] | undefined {
   const byName = new Map<string, ValueMatch | undefined>();
   for (const [index, match] of matches.entries()) {
-    const name = match.name.toLowerCase();
+    const name = kind === "header" ? match.name.toLowerCase() : match.name;
     if (byName.has(name)) continue;
     const isName = isToken(name);
-    if (!isName) report.refuse(`${field}[${index}].name`, `${JSON.stringify(match.name)} is not the name of a header`);
+    if (!isName) report.refuse(`${field}[${index}].name`, `${JSON.stringify(match.name)} is not the name of a ${kind}`);
     const value = translateValue(match, name, `${field}[${index}]`, report);
     byName.set(name, isName ? value : undefined);
   }
-  return complete(byName.values());
-}
-
-function translateQueryParams(
-  matches: readonly HTTPQueryParamMatch[],
-  field: string,
-  report: RuleReport,
-): readonly ValueMatch[] | undefined {
-  const byName = new Map<string, ValueMatch | undefined>();
-  for (const [index, match] of matches.entries()) {
-    const { name } = match;
-    if (byName.has(name)) continue;
-    const isName = isToken(name);
-    if (!isName) report.refuse(`${field}[${index}].name`, `${JSON.stringify(name)} is not the name of a parameter`);
-    const value = translateValue(match, name, `${field}[${index}]`, report);
-    byName.set(name, isName ? value : undefined);
-  }
-  return complete(byName.values());
-}
-
-/** Returns all conditions, or undefined if one is missing: without it the match would be too broad. */
-function complete(values: Iterable<ValueMatch | undefined>): readonly ValueMatch[] | undefined {
-  const all: ValueMatch[] = [];
-  for (const value of values) {
-    if (value === undefined) return undefined;
-    all.push(value);
-  }
-  return all;
+  const all = [...byName.values()];
+  return all.every((each) => each !== undefined) ? all : undefined;
 }
 
 function translateValue(

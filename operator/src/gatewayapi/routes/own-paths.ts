@@ -1,15 +1,16 @@
 // A login answers some paths itself, such as its callback. Requests for these paths must reach the login even if its
 // rule does not match them.
 import {
+  bareRoute,
   filtersOfRoute,
   filtersOfRule,
+  keyOfOrigin,
   matchesByPathAlone,
   type RequestFilter,
   type Route,
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
-import { objectKey } from "../../core/store/index.ts";
 import { pathsOf } from "../../filters/index.ts";
 import { compareSpecificity } from "../attach/index.ts";
 import type { Contender } from "./precedence.ts";
@@ -19,8 +20,6 @@ import type { Contender } from "./precedence.ts";
  * Service's owner does not own the hostnames on which these routes appear.
  */
 const sharedPrefix = "/oauth2/";
-
-const keyOf = ({ origin }: RequestFilter): string => objectKey(origin?.namespace ?? "", origin?.name ?? "");
 
 const takesExactly = (route: Route, path: string): boolean =>
   matchesByPathAlone(route.match) && route.match.path.kind === "exact" && route.match.path.value === path;
@@ -62,7 +61,7 @@ export function withOwnPaths(
     for (const filter of filtersOfRoute(route))
       for (const { path } of pathsOf(filter)) {
         if (!path.startsWith(sharedPrefix) && !filtersOfRule(route).includes(filter)) continue;
-        const key = keyOf(filter);
+        const key = keyOfOrigin(filter.origin);
         const ofFilter = createdAtOf(key);
         const createdAt = compareText(ofRoute, ofFilter) > 0 ? ofRoute : ofFilter;
         const claim = { route: routeTo(filter, path, route), rank, statedHost, createdAt, key };
@@ -81,14 +80,11 @@ export function withOwnPaths(
   return [...kept.map(([, claim]) => claim), ...contenders];
 }
 
-const routeTo = (filter: RequestFilter, path: string, { origin }: Route): Route => ({
-  name: `${keyOf(filter)}/${path}`,
-  origin: filter.origin ?? origin,
-  match: { path: { kind: "exact", value: path }, headers: [], queryParams: [] },
-  action: { kind: "respond", status: 404 },
-  filters: [filter],
-  extensions: [],
-});
+function routeTo(filter: RequestFilter, path: string, { origin }: Route): Route {
+  const match = { path: { kind: "exact", value: path }, headers: [], queryParams: [] } as const;
+  const place = { name: `${keyOfOrigin(filter.origin)}/${path}`, origin: filter.origin ?? origin, match };
+  return bareRoute(place, { kind: "respond", status: 404 }, [filter]);
+}
 
 /** A path that an HTTPFilter should answer, but that does not reach it. `filter` is the HTTPFilter's key. */
 export type LostPath = {
@@ -101,14 +97,16 @@ export type LostPath = {
 /** The paths of a host that do not reach the filters that should answer them. */
 export function lostPathsOf({ host, routes, filters: ofListener = [] }: VirtualHost): readonly LostPath[] {
   const owners = [...ofListener, ...routes.flatMap(filtersOfRoute)].filter((each) => pathsOf(each).length > 0);
-  return [...new Map(owners.map((owner) => [keyOf(owner), owner]))].flatMap(([filter, owner]) =>
+  return [...new Map(owners.map((owner) => [keyOfOrigin(owner.origin), owner]))].flatMap(([filter, owner]) =>
     pathsOf(owner).flatMap(({ field, path, isVital = false }) => {
       const route = routes.find((each) => takes(each, path));
       const first = [...ofListener, ...(route ? filtersOfRoute(route) : [])].find((each) =>
         pathsOf(each).some((own) => own.path === path),
       );
-      if (first !== undefined && keyOf(first) === filter) return [];
-      const why = first ? `HTTPFilter ${keyOf(first)} answers it; choose another path` : whyTaken(route, path, routes);
+      if (first !== undefined && keyOfOrigin(first.origin) === filter) return [];
+      const why = first
+        ? `HTTPFilter ${keyOfOrigin(first.origin)} answers it; choose another path`
+        : whyTaken(route, path, routes);
       return [{ filter, field, isVital, message: `${path} of host ${host} does not reach the filter: ${why}` }];
     }),
   );
@@ -117,7 +115,6 @@ export function lostPathsOf({ host, routes, filters: ofListener = [] }: VirtualH
 function whyTaken(route: Route | undefined, path: string, routes: readonly Route[]): string {
   if (route === undefined || !routes.some((each) => takesExactly(each, path)))
     return `no rule with the filter matches it; choose a path below ${sharedPrefix}`;
-  const { kind, namespace, name } = route.origin;
   const how = takesExactly(route, path) ? "exactly" : "with a more specific hostname";
-  return `${kind} ${objectKey(namespace, name)} matches it ${how}; choose another path`;
+  return `${route.origin.kind} ${keyOfOrigin(route.origin)} matches it ${how}; choose another path`;
 }

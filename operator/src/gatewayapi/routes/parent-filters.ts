@@ -1,6 +1,6 @@
 import { listsOfBackend, producerPortOf, type Route, type WeightedBackend, withLists } from "../../core/ir/index.ts";
 import { deepEqual, type Table } from "../../core/lib/index.ts";
-import type { ServiceFilter, ServiceFilters } from "../filters/index.ts";
+import { filtersAt, type ServiceFilter, type ServiceFilters } from "../filters/index.ts";
 import type { RuleView } from "../views.ts";
 import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
 import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
@@ -13,10 +13,9 @@ import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
 export function parentFiltersOf(routeTable: string, serviceFilters: Table<ServiceFilters>): readonly ServiceFilter[] {
   const parent = producerPortOf(routeTable);
   if (parent === undefined) return [];
-  return (serviceFilters.get(parent.service)?.filters ?? []).filter(
-    // A credential goes only to its own backend.
-    ({ ports, isCredential }) => !isCredential && (ports?.includes(parent.port) ?? true),
-  );
+  const backend = { kind: "Service", key: parent.service, port: parent.port } as const;
+  // A credential goes only to its own backend.
+  return filtersAt(serviceFilters, backend).filter(({ isCredential }) => !isCredential);
 }
 
 /**

@@ -3,6 +3,7 @@
 import {
   filtersOfBackend,
   listsOfBackend,
+  mapBackends,
   type PathChange,
   type PathMatch,
   type Route,
@@ -18,7 +19,7 @@ export function withRewritesAtPickers(route: Route): Route {
   const { action, match } = route;
   if (action.kind !== "forward" || !action.backends.some(hasPicker)) return route;
   const path = action.rewrite?.path && asSubstitution(action.rewrite.path, match.path);
-  const backends = action.backends.map((backend) => {
+  return mapBackends(route, (backend) => {
     const { filters, hostRewrite: host = action.rewrite?.host } = backend;
     if (filters === undefined || (path ?? host) === undefined) return backend;
     const rewritten = { ...(path && { path }), ...(host !== undefined && { host }) };
@@ -27,7 +28,6 @@ export function withRewritesAtPickers(route: Route): Route {
     );
     return withLists(backend, { serviceChanges });
   });
-  return { ...route, action: { ...action, backends } };
 }
 
 /** A change of the path as a pattern for the whole path. The route has matched its prefix, so only the length matters. */

@@ -4,13 +4,14 @@ import type {
   HTTPRouteFilter,
   LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import type {
-  BackendReceiver,
-  Cluster,
-  Origin,
-  RequestFilter,
-  RouteExtension,
-  SessionPersistence,
+import {
+  type BackendReceiver,
+  type Cluster,
+  type Origin,
+  originAt,
+  type RequestFilter,
+  type RouteExtension,
+  type SessionPersistence,
 } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
@@ -30,7 +31,7 @@ import {
   type Unresolved,
   usedBy,
 } from "../backends/index.ts";
-import { describeProblems, type Subject } from "../problem.ts";
+import { describeProblems, type Subject, unusableFilter } from "../problem.ts";
 import {
   type FilterNeed,
   filtersAt,
@@ -128,17 +129,19 @@ export function createReferences(
 
   function resolveFilter(key: string): FoundFilter | Unresolved {
     const filter = filters.get(key);
-    const subject = (trouble: Subject["trouble"]) => ({ kind: "HTTPFilter", key, trouble });
     if (filter === undefined)
-      return unresolved("FilterNotFound", `HTTPFilter ${key} does not exist`, subject("missing"));
+      return unresolved("FilterNotFound", `HTTPFilter ${key} does not exist`, {
+        kind: "HTTPFilter",
+        key,
+        trouble: "missing",
+      });
     if (filter.kind === "invalid")
-      return unresolved(
-        "InvalidFilter",
-        `HTTPFilter ${key} cannot be used: ${describeProblems(filter.problems)}`,
-        subject("invalid"),
-      );
+      return {
+        kind: "unresolved",
+        ...unusableFilter(key, `HTTPFilter ${key} cannot be used: ${describeProblems(filter.problems)}`),
+      };
     if (filter.kind === "built-in") {
-      const origin = { kind: "HTTPFilter", namespace, name: key.slice(key.indexOf("/") + 1) };
+      const origin = originAt("HTTPFilter", key);
       const { builtIn, except } = filter;
       return { kind: "setting", origin, ...builtIn, ...(except && { gate: gateOf({ origin, except }, builtIn.form) }) };
     }

@@ -51,3 +51,12 @@ export function createRuleReport(index: number, unread: readonly UnreadField[] =
     remark: (field, message) => remarks.push({ field: place(field), message }),
   };
 }
+
+const maxWeight = 1_000_000;
+
+/** The weight of a backendRef at `field`. */
+export function weightOf({ weight = 1 }: { readonly weight?: number }, field: string, report: RuleReport): number {
+  if (!Number.isInteger(weight) || weight < 0 || weight > maxWeight)
+    report.refuse(`${field}.weight`, `${weight} is not a number from 0 to ${maxWeight}`);
+  return weight;
+}

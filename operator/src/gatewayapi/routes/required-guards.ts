@@ -13,7 +13,7 @@ import {
   publicLabel,
   type RuleAccess,
 } from "./route-access.ts";
-import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
+import { unavailableTo, withheld } from "./unavailable.ts";
 
 /** A rule that is closed at the listeners with these route tables. */
 export type Closure = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
@@ -94,7 +94,5 @@ function effectOn(route: string): string {
 }
 
 /** The routes of a closed rule. It keeps its matches, so that no wider rule gets its requests. */
-export const closedRoutes = ({ routes }: RuleView, kind: HttpRouteKind): readonly RankedRoute[] =>
-  routes.flatMap(({ route: { name, origin, match, skips }, rank }) =>
-    skips ? [] : { route: { name, origin, match, action: unavailableTo(kind), extensions: [] }, rank },
-  );
+export const closedRoutes = ({ routes }: RuleView): readonly RankedRoute[] =>
+  routes.flatMap(({ route, rank }) => (route.skips ? [] : { route: withheld(route), rank }));

@@ -107,7 +107,7 @@ function translateWithout(
     report,
   });
   const fails = report.invalid.length > 0 || filters.blocked;
-  const treatment = fails ? { action: unavailable, extensions: [] } : served;
+  const treatment = fails ? withRuleFilters({ action: unavailable }, []) : served;
   const routes = translated.flatMap((match, index): readonly RankedRoute[] =>
     match === undefined ? [] : [rankedRoute(match, index, rule, place, treatment)],
   );
@@ -170,7 +170,7 @@ export function failRule(rule: HTTPRouteRule, place: RulePlace): readonly Ranked
   return matchesOf(rule).flatMap((stated, index): readonly RankedRoute[] => {
     const match = translateMatch(stated, `matches[${index}]`, report);
     if (match === undefined || hasRegex(match)) return [];
-    return [rankedRoute(match, index, rule, place, { action: unavailableTo(place.kind), extensions: [] })];
+    return [rankedRoute(match, index, rule, place, withRuleFilters({ action: unavailableTo(place.kind) }, []))];
   });
 }
 

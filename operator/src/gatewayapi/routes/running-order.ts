@@ -1,5 +1,6 @@
 import {
   backendsOf,
+  type Filters,
   filtersBefore,
   filtersOfRoute,
   filtersOfRule,
@@ -13,8 +14,6 @@ import {
 import { decidesByClaims, isLoginServer, isOf, sessionPersistence, traitsOf } from "../../filters/index.ts";
 import { type FilterLists, orderFilters, settlesClaims } from "../order/index.ts";
 import type { ClassFilters } from "../views.ts";
-
-type Filters = readonly RequestFilter[];
 
 const isExtension = (filter: RequestFilter): filter is RouteExtension =>
   filter.origin !== undefined && !isLoginServer(filter) && !traitsOf(filter).replacesResponses;

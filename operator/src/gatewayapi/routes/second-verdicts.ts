@@ -1,6 +1,7 @@
 // A guard cannot always wait for the login that sets its header: the login may belong to a later list, and so to another
 // owner. Such a guard runs a second time behind that login, so that a forged header gets nobody in.
 import {
+  type Filters,
   filtersBefore,
   filtersOfRoute,
   mapBackends,
@@ -13,8 +14,6 @@ import {
 import { traitsOf } from "../../filters/index.ts";
 import { misledBefore } from "../order/index.ts";
 import { withRuleFilters } from "./running-order.ts";
-
-type Filters = readonly RequestFilter[];
 
 const comparesHeaders = (filter: RequestFilter): boolean => traitsOf(filter).comparedHeaders !== undefined;
 
@@ -48,9 +47,9 @@ function inRoute(route: Route, host: VirtualHost): Route {
     const way = wayOf(host, route, backend.filters);
     const isOfService = (guard: RequestFilter) => way.serviceChecks.includes(guard);
     // The rule's list serves all backends, so a Service's guard is repeated among the Service's own last filters.
-    const ofService = repeating([...way.rule, ...way.backendRef], filtersBefore(way, "rule"), isOfService)
-      .filter(({ isRepeated }) => isRepeated)
-      .map((guard) => ({ ...guard, isOfService: true }) as const);
+    const ofService = repeating([...way.rule, ...way.backendRef], filtersBefore(way, "rule"), isOfService).filter(
+      ({ isRepeated }) => isRepeated,
+    );
     return withLists(backend, {
       serviceChecks: repeating(way.serviceChecks, listener),
       backendRef: repeating(way.backendRef, filtersBefore(way, "backendRef"), (guard) => !isOfService(guard)),

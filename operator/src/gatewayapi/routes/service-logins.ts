@@ -2,6 +2,7 @@
 // The login servers, standbys and extensions of others rely on the Gateway's word: docs/adr/0075.
 import {
   backendsOf,
+  type Filters,
   filtersOfRule,
   listsOfBackend,
   mapBackends,
@@ -15,8 +16,6 @@ import { namespaceOfCluster } from "../backends/index.ts";
 import { additionsOf, foreignTo, loginsIn, writesOf } from "./additions.ts";
 import { withRuleFilters } from "./running-order.ts";
 import { keptAmong } from "./skipped-logins.ts";
-
-type Filters = readonly RequestFilter[];
 
 const checksOf = ({ filters }: WeightedBackend): Filters => listsOfBackend(filters).serviceChecks;
 

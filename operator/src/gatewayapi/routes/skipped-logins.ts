@@ -1,6 +1,6 @@
 // A login owns the headers that it sets. For a request that skips it, a later login may name its own user there:
 // docs/reference/filter-laws.md
-import { backendsOf, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { backendsOf, type Filters, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { isLoginServer, markOf, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
 import { namespaceOfCluster } from "../backends/index.ts";
@@ -8,7 +8,6 @@ import { filtersOfAuthor, writesOf } from "./additions.ts";
 import { certificateHeader } from "./certificate-header.ts";
 import { forwardingHeaders } from "./forwarding-headers.ts";
 
-type Filters = readonly RequestFilter[];
 type Rule = Pick<Route, "action" | "filters" | "extensions"> & { readonly namespace: string };
 
 /** The headers in which Envoy says who the client is. No login owns them, so none can give them up. */

@@ -1,19 +1,24 @@
 // Envoy applies a direct response, a timeout, a rewrite or a CORS policy to a whole route. So a rule gets a copy of its routes for the
 // requests that skip such a setting: docs/adr/0120-exceptions.md
-import { defaultIdleMs, filtersOfRoute, mapRouteFilters, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import {
+  defaultIdleMs,
+  type Filters,
+  filtersOfRoute,
+  mapRouteFilters,
+  type RequestFilter,
+  type Route,
+} from "../../core/ir/index.ts";
 import { gateOf, markOf, maxExceptedSettings, traitsOf } from "../../filters/index.ts";
 
-type Gates = readonly RequestFilter[];
-
 /** Each combination of settings that a request may skip, with the larger ones first. */
-export const combinationsOf = (gates: Gates): readonly Gates[] =>
+export const combinationsOf = (gates: Filters): readonly Filters[] =>
   gates
-    .reduce<readonly Gates[]>((all, gate) => [...all, ...all.map((some) => [...some, gate])], [[]])
+    .reduce<readonly Filters[]>((all, gate) => [...all, ...all.map((some) => [...some, gate])], [[]])
     .slice(1)
     .toSorted((left, right) => right.length - left.length);
 
 /** Narrows a route to the requests that have skipped these gates. It must come before the original. */
-export const skipping = (skips: Gates, route: Route): Route => ({
+export const skipping = (skips: Filters, route: Route): Route => ({
   ...route,
   name: `${route.name} without ${skips.map(({ origin }) => origin?.name).join(" and ")}`,
   match: { ...route.match, marks: [...(route.match.marks ?? []), ...skips.map(markOf)] },
@@ -51,7 +56,7 @@ export function withCorsCopies(route: Route): readonly Route[] {
 }
 
 /** Removes the CORS filters that have these gates. The others lose their exceptions, since other copies take those requests. */
-function withoutCors(skips: Gates, route: Route): Route {
+function withoutCors(skips: Filters, route: Route): Route {
   const kept = <F extends RequestFilter>(list: readonly F[]): readonly F[] =>
     list.flatMap((filter) => {
       const gate = gateOfCors(filter);

@@ -3,6 +3,7 @@
 // one virtual host for all hostnames, Envoy would try every rule in turn. With a filter that selects another host, it
 // would route each request twice.
 import {
+  bareRoute,
   type ConfigurationKey,
   configurationTraits,
   gatewayOf,
@@ -23,6 +24,7 @@ import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
 import { createCertificateForwarders } from "./certificate-header.ts";
 import { createHostFilters } from "./host-filters.ts";
+import { everyRequest } from "./match.ts";
 import { withOwnPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "./parent-filters.ts";
 import { type Contender, inOrder, takesAll } from "./precedence.ts";
@@ -84,7 +86,7 @@ export function createVirtualHosts(
     return view.rules.flatMap((stated, index) => {
       const rule = withParentFilters(stated, owners, httpKind);
       const place = { statedHost, createdAt, key };
-      if (closed?.includes(index)) return closedRoutes(rule, httpKind).map((ranked) => ({ ...ranked, ...place }));
+      if (closed?.includes(index)) return closedRoutes(rule).map((ranked) => ({ ...ranked, ...place }));
       // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
       if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...place }));
       const filters = classFilters.get(gatewayOf(parseRouteTableKey(routeTable).proxy));
@@ -168,11 +170,6 @@ function mostSpecific({ parents }: AttachmentView, routeTable: string, host: str
 
 /** The route that answers 421 to a request that came on a connection for another listener of the port. */
 export function misdirected(proxy: ConfigurationKey): Route {
-  return {
-    name: `${proxy}/misdirected`,
-    origin: parseConfigurationKey(proxy),
-    match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
-    action: { kind: "respond", status: 421 },
-    extensions: [],
-  };
+  const place = { name: `${proxy}/misdirected`, origin: parseConfigurationKey(proxy), match: everyRequest };
+  return bareRoute(place, { kind: "respond", status: 421 });
 }

@@ -6,7 +6,7 @@ import { effectOf, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../orde
 import { describeProblems, type Problem, type Remark } from "../problem.ts";
 import type { ClassFilters, RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
 import { isSession, withRuleFilters } from "./running-order.ts";
-import { unavailableTo } from "./unavailable.ts";
+import { withheld } from "./unavailable.ts";
 
 const filtersIn = (entries: readonly WrittenFilter[]): readonly RequestFilter[] =>
   entries.flatMap(({ filter }) => filter ?? []);
@@ -105,11 +105,9 @@ export function withoutOvertaking(host: VirtualHost, settingsOf: () => ClassFilt
   const routes = host.routes.map((route): Route => {
     const [found] = overtakingIn(route);
     if (found === undefined || !settingsOf()?.isAsWritten) return route;
-    const { name, origin, match } = route;
     const { first, second, effect } = found;
     const misorder = `move ${second.title} before ${first.title}: a TrafficExtension of phase AUTHZ makes it run first, so ${effect}`;
-    const action = unavailableTo(origin.kind === "GRPCRoute" ? origin.kind : "HTTPRoute");
-    return { name, origin, match, action, extensions: [], misorder };
+    return { ...withheld(route), misorder };
   });
   return { ...host, routes };
 }

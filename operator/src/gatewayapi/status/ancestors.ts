@@ -1,5 +1,5 @@
 import { GroupName, type PolicyAncestorStatus } from "@gatewright/crd-types/gateway/v1";
-import { configurationTraits } from "../../core/ir/index.ts";
+import { configurationTraits, originAt } from "../../core/ir/index.ts";
 import { observedAt } from "../conditions.ts";
 import type { DesiredCondition } from "../views.ts";
 import { storedKinds } from "../../core/store/index.ts";
@@ -51,7 +51,4 @@ export const inMesh = (
     gatewaysOf([service]).some((each) => configurationTraits(each).parentKind === "Service"),
   );
 
-function refTo(group: string, kind: string, key: string) {
-  const [namespace = "", name = ""] = key.split("/");
-  return { group, kind, namespace, name };
-}
+const refTo = (group: string, kind: string, key: string) => ({ group, ...originAt(kind, key) });

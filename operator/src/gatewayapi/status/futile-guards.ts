@@ -1,14 +1,18 @@
 // Guards add up, and run in an order that their authors may not expect. These warnings say where the result is surely not
 // what an author meant, and how to get that: docs/reference/filter-laws.md
-import { describeRoute, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
-import { objectKey } from "../../core/lib/index.ts";
+import {
+  describeRoute,
+  type Filters,
+  isAlwaysSkipped,
+  keyOfOrigin,
+  type RequestFilter,
+  type Route,
+} from "../../core/ir/index.ts";
 import { type FilterWarning, headersOf, isRateLimit, rateOf, restrictsAccess, traitsOf } from "../../filters/index.ts";
 import { coversPaths } from "../routes/index.ts";
 
-type Filters = readonly RequestFilter[];
-
-const titleOf = ({ origin }: RequestFilter): string => `HTTPFilter ${origin?.namespace}/${origin?.name}`;
-const nameOf = ({ origin }: Route): string => describeRoute(origin.kind, objectKey(origin.namespace, origin.name));
+const titleOf = ({ origin }: RequestFilter): string => `HTTPFilter ${keyOfOrigin(origin)}`;
+const nameOf = ({ origin }: Route): string => describeRoute(origin.kind, keyOfOrigin(origin));
 
 /** Whether an exception may be meant for all of the rule's requests. */
 const isLeft = ({ except = [] }: RequestFilter, { match }: Route): boolean =>

@@ -1,5 +1,5 @@
-import { filtersOfRoute, type PathMatch, type VirtualHost } from "../../core/ir/index.ts";
-import { type Graph, literalPrefix, objectKey, parseRegex, type Table } from "../../core/lib/index.ts";
+import { filtersOfRoute, keyOfOrigin, type PathMatch, type VirtualHost } from "../../core/ir/index.ts";
+import { type Graph, literalPrefix, parseRegex, type Table } from "../../core/lib/index.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 
@@ -26,8 +26,8 @@ const lostOn = ({ filters = [], routes }: VirtualHost) =>
     except
       .flatMap(({ path, unless = [] }) => unless.filter((rule) => path === undefined || mayShare(path, rule.path)))
       .map(({ rule }) => ({
-        filter: objectKey(origin?.namespace ?? "", origin?.name ?? ""),
-        rule: `${rule.field ?? "a rule"} of ${rule.kind} ${objectKey(rule.namespace, rule.name)}`,
+        filter: keyOfOrigin(origin),
+        rule: `${rule.field ?? "a rule"} of ${rule.kind} ${keyOfOrigin(rule)}`,
       })),
   );
 

@@ -8,6 +8,7 @@ import {
   filtersOfRoute,
   gatewayOf,
   isStandIn,
+  keyOfOrigin,
   type Origin,
   owners,
   type RequestFilter,
@@ -18,15 +19,15 @@ import {
   waysOf,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { objectKey } from "../../core/store/index.ts";
 import {
+  authenticates,
   claimKeysOf,
   claimsKey,
   countsByIdentity,
   decidesByClaims,
+  type FilterWarning,
   isRateLimit,
   needs,
-  type FilterWarning,
   remarkOn,
   traitsOf,
 } from "../../filters/index.ts";
@@ -43,11 +44,9 @@ import { behindLogins, besideEarlierGuards } from "./futile-guards.ts";
  */
 type Gap = { readonly filter: string; readonly kind: string; readonly problem: Problem };
 
-const keyOfOrigin = ({ namespace, name }: Origin): string => objectKey(namespace, name);
 const nameOf = (origin: Origin): string => describeRoute(origin.kind, keyOfOrigin(origin));
 const routeKeyOf = (origin: Origin): string =>
   routeKey(origin.kind === "GRPCRoute" ? origin.kind : "HTTPRoute", keyOfOrigin(origin));
-const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
 
 /** Returns the problems that an HTTPFilter has because of its places in the order. */
 export function createOrderGaps(
