@@ -55,10 +55,13 @@ export async function countInstructions(folder: string, request: CountedRequest)
   const file = `${folder}/counts`;
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const ends: number[] = [];
+  let timeouts = 0;
   try {
     while (ends.length <= requests) {
       const headers = turns[ends.length % turns.length] ?? {};
       const { status, body } = await send(request, path, { agent, headers, timeoutMs: 300_000 });
+      // Valgrind translates Envoy's code during the first request, which can outlast Envoy's timeouts on a busy machine.
+      if (ends.length === 0 && (status === 503 || status === 504) && ++timeouts <= 5) continue;
       // A refused request would be cheap.
       assert.equal(status, 200, `${host}${path}: ${body}`);
       ends.push((await stat(file)).size);
