@@ -104,7 +104,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     })),
     // A client has a minute to send its headers. Bodies have no timeout: in Gateway API, routes set that.
     // `streamIdleTimeout` could serve for the headers too, if each route had an idle timeout. That would save 1.3 % of a
-    // request, but silence the counter `downstream_rq_header_timeout`, and make an upgrade drain all connections.
+    // request, but silence the counter `downstream_rq_header_timeout`, and leave a minute to routes without a backend.
     requestHeadersTimeout: durationFromMs(60_000),
     streamIdleTimeout: durationFromMs(clients.streamIdleTimeoutMs ?? defaultIdleMs),
     commonHttpProtocolOptions: {
