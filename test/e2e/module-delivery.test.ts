@@ -192,16 +192,46 @@ for (const delivery of ["Mirror", "Agent"] as const)
     });
 
     it("loads an image in the layout of Built on Envoy, pinned by its index", async () => {
-      const { armHash, module } = await pushForBoth("composer");
+      const { module } = await pushForBoth("composer");
       await use(module);
       await greets("composer");
-      if (!hasAgent) return;
-      // The agent picks the build for its own machine, whichever one the operator has verified.
-      await rig.operator.apply(...policy({ architecture: "arm64" }));
-      await until(() => rig.operator.log().includes(armHash));
-      await restartProxy();
-      await greets("composer");
-      await rig.operator.apply(...policy());
+    });
+
+    describe("in a class whose usual processor is not Envoy's", () => {
+      beforeEach(() => rig.operator.apply(...policy({ architecture: "arm64" })));
+      afterEach(() => rig.operator.apply(...policy(), overriding()));
+
+      it("gives Envoy its own build, also from its first response and as the last good one with its override", async () => {
+        const { armHash, module } = await pushForBoth("own");
+        await rig.operator.apply(overriding("hello"), moduleExtension(module));
+        await greets("own");
+        await reports(/ModuleCompatible=True Compatible: Envoy 1\.40 on amd64/);
+        assert.ok(rig.operator.log().includes(armHash));
+        await restartProxy();
+        const expected = { "x-greeting": "own", "x-greeting-config": '{"of":"route"}' };
+        assert.partialDeepStrictEqual((await eventually(rig.target, "/", () => true, { withinMs: 30_000 })).headers, expected);
+        const { bytes } = await buildModule("faulty", { NO_INIT: "" });
+        await use(await rig.pushBuilds("unloadable", { arm64: forArm64(bytes), amd64: bytes }));
+        await reports(/Programmed=False Rejected.*on amd64.*previous code keeps/);
+        assert.partialDeepStrictEqual((await send(rig.target, "/")).headers, expected);
+      });
+
+      it("applies the fail strategy if the image has no build for Envoy, and says so", async () => {
+        const module = await rig.pushBuilds("arm-only", { arm64: forArm64((await buildModule()).bytes) });
+        await use(module);
+        await reports(
+          /Programmed=False IncompatiblePlatform: team-a\/gw \(Envoy 1\.40 on amd64\): .* no build for linux\/amd64, only for linux\/arm64; traffic is denied/,
+        );
+        await denies();
+        await use({ ...module, failStrategy: "FAIL_OPEN" });
+        await greets(undefined);
+      });
+
+      it("says how to pin all builds if the hash is that of one", async () => {
+        const { module, armHash } = await pushForBoth("pinned");
+        await use({ ...module, sha256: armHash });
+        await reports(new RegExp(`ChecksumMismatch.*on amd64.*use the digest of the index, ${module.sha256}`));
+      });
     });
 
     it("runs and reloads a network module", async () => {

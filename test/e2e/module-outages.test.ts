@@ -137,16 +137,16 @@ for (const delivery of ["Mirror", "Agent"] as const)
     });
 
     if (hasAgent)
-      it("keeps old code, or denies requests in a new Envoy, while the operator's copy is for another processor", async () => {
-        await rig.operator.apply(...policy({ architecture: "arm64" }));
-        const { module: cold } = await pushForBoth("cold");
+      it("keeps old code, or denies requests in a new Envoy, while neither the registry nor the operator gives it the file", async () => {
+        const { module: cold, amdHash: sha256 } = await pushForBoth("cold");
+        const warm = await pushForBoth("warm");
+        rig.operator.withheld.add(sha256).add(warm.amdHash);
         await use(cold);
         await greets("cold");
-        await use((await pushForBoth("warm")).module);
+        await use(warm.module);
         await greets("warm");
         await reports(/Programmed=True/);
         // The agent fetches replaced builds too, and must have finished.
-        const { sha256 } = await buildModule("http", { GREETING: "cold", ABI: "v0.1.0" });
         await until(() => existsSync(join(rig.folder, `pod/modules/${sha256}.so`)), 30_000);
         await rig.registry.stop();
         try {
@@ -162,16 +162,17 @@ for (const delivery of ["Mirror", "Agent"] as const)
           await reports(/Programmed=False FetchFailed.*traffic is denied/);
         } finally {
           await rig.registry.start();
+          rig.operator.withheld.clear();
         }
         await greets("cold");
         await reports(/Programmed=True/);
-        await rig.operator.apply(...policy());
       });
 
     if (hasAgent)
       it("keeps running code whose file is deleted and cannot be fetched, through an edit of its stage", async () => {
-        await rig.operator.apply(...policy({ architecture: "arm64" }));
-        await use((await pushForBoth("loaded")).module);
+        const { module, amdHash } = await pushForBoth("loaded");
+        rig.operator.withheld.add(amdHash);
+        await use(module);
         await greets("loaded");
         await rig.registry.stop();
         try {
@@ -182,7 +183,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
           await rig.operator.removeExtension("script");
         } finally {
           await rig.registry.start();
-          await rig.operator.apply(...policy());
+          rig.operator.withheld.clear();
         }
       });
   });

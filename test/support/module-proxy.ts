@@ -24,6 +24,8 @@ export type ModuleProxyOptions = {
   readonly probePort?: number;
   /** The minor version that Envoy reports instead of its own. */
   readonly reportedMinor?: number;
+  /** The command that runs Envoy, such as an emulator with its arguments. */
+  readonly command?: readonly string[];
 };
 
 export type ModuleProxy = {
@@ -68,7 +70,8 @@ export async function startModuleProxy(options: ModuleProxyOptions): Promise<Mod
   const agent = hasAgent ? run(process.execPath, [...gatewrightMain, "agent", ...agentArgs]) : undefined;
   if (agent?.stderr) await once(agent.stderr, "data");
   const envoyArgs = ["--disable-hot-restart", "--concurrency", "2", "-l", "warn", "--drain-strategy", "immediate"];
-  run(await envoyBinary(), ["-c", file("bootstrap.json"), ...envoyArgs]);
+  const [program = await envoyBinary(), ...leading] = options.command ?? [];
+  run(program, [...leading, "-c", file("bootstrap.json"), ...envoyArgs]);
   return {
     agentPid: agent?.pid,
     admin: (path) =>

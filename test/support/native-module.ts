@@ -30,12 +30,13 @@ export function forArm64(bytes: Buffer): Buffer {
 export async function buildModule(
   use: keyof typeof sources = "http",
   macros: Readonly<Record<string, string>> = {},
+  compiler = "cc",
 ): Promise<NativeModule> {
   const folder = await mkdtemp(join(tmpdir(), "gatewright-module-"));
   try {
     const file = join(folder, "module.so");
     const defines = Object.entries(macros).map(([name, value]) => `-D${name}="${value}"`);
-    await promisify(execFile)("cc", ["-O2", "-shared", "-fPIC", "-o", file, ...defines, sources[use]]);
+    await promisify(execFile)(compiler, ["-O2", "-shared", "-fPIC", "-o", file, ...defines, sources[use]]);
     const bytes = await readFile(file);
     return { bytes, sha256: sha256Of(bytes) };
   } finally {

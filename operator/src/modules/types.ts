@@ -75,6 +75,11 @@ export type WantedModule = {
   readonly isCandidate?: boolean;
   /** Set for an earlier build that stands in for the wanted one, which may have overwritten its file. */
   readonly isFallback?: boolean;
+  /**
+   * The processors on which this revision of a dynamic module has had its trial, with the result. The build for any
+   * other processor must wait for a trial. Undefined if no build needs one.
+   */
+  readonly processors?: Readonly<Record<string, { readonly failure?: ModuleFailure }>>;
   /** The clusters that the code may call. */
   readonly callouts?: readonly string[];
   /** The settings that single routes use in place of `settings`. */
@@ -97,7 +102,7 @@ export type ModulePolicy = {
   readonly maxBytes: number;
   /** `major.minor` of the Envoy that will load it, until the proxies report their versions. */
   readonly envoyVersion: string;
-  /** The processor architecture of the proxies, as OCI names it. Default: that of this machine. */
+  /** The processor of Envoys that do not tell theirs, as OCI names it. Default: that of this machine. */
   readonly architecture?: string;
   readonly fetch?: FetchPolicy;
   /** The signatures that modules need. If undefined, they need none. */
@@ -136,14 +141,16 @@ export type ModuleFailure = {
   readonly isLeftOut?: boolean;
 };
 
-/** Whether the connected Envoys of one configuration and version can load a module. */
+/** Whether the connected Envoys of one configuration, version and processor can load a module. */
 export type ProxyCompatibility = {
   readonly proxy: string;
   readonly envoyVersion: string;
+  /** Set if their processor is not that of the policy. */
+  readonly architecture?: string;
   readonly failure?: ModuleFailure;
 };
 
-/** A module is ready as soon as one version of Envoy can load it. */
+/** A module is ready as soon as Envoys of one version and processor can load it. */
 export type ModuleState = ModuleProgress & {
   readonly proxies?: readonly ProxyCompatibility[];
   readonly withheld?: readonly WithheldOverride[];

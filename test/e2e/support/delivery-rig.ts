@@ -19,7 +19,7 @@ import { type ModuleOperator, startModuleOperator } from "./module-operator.ts";
 export const toBackend = "  rules: [{backendRefs: [{name: echo, port: 80}]}]";
 
 /** Adds the hooks that start and stop everything to the current suite. */
-export function useDeliveryRig(delivery: "Mirror" | "Agent") {
+export function useDeliveryRig(delivery: "Mirror" | "Agent", options: Parameters<typeof startModuleOperator>[1] = {}) {
   const hasAgent = delivery === "Agent";
   let registry: Registry;
   let folder: string;
@@ -32,7 +32,7 @@ export function useDeliveryRig(delivery: "Mirror" | "Agent") {
     if (!hasRegistry()) this.skip();
     registry = await startRegistry();
     folder = await mkdtemp(join(tmpdir(), "gatewright-delivery-"));
-    operator = await startModuleOperator(folder);
+    operator = await startModuleOperator(folder, options);
     target = { port: await freePort(), host: "any.example" };
     await operator.apply(
       ...policy(),
@@ -123,9 +123,8 @@ export function useDeliveryRig(delivery: "Mirror" | "Agent") {
   const push = async (tag: string, image?: Partial<TestImage>) =>
     pushFile(tag, (await buildModule("http", { GREETING: tag })).bytes, image);
 
-  /** Pushes an index for two processors, in the layout of Built on Envoy. */
-  async function pushForBoth(tag: string) {
-    const { bytes } = await buildModule("http", { GREETING: tag, ABI: "v0.1.0" });
+  /** Pushes an index with these builds, by processor, in the layout of Built on Envoy. */
+  async function pushBuilds(tag: string, builds: Readonly<Record<string, Buffer>>) {
     // One layer for each COPY of https://github.com/tetratelabs/built-on-envoy/blob/b911ffa/extensions/Dockerfile.rust
     // and composer/Dockerfile. The last is empty without a schema, and the library is not named after the image.
     const name = "built-on-envoy/extension-ip-restriction";
@@ -142,14 +141,18 @@ export function useDeliveryRig(delivery: "Mirror" | "Agent") {
         platform: { os: "linux", architecture },
       };
     };
-    const { digest } = await pushIndex(registry, name, tag, [
-      await image("arm64", forArm64(bytes)),
-      await image("amd64", bytes),
-    ]);
-    return {
-      module: { url: `oci://${registry.host}/${name}:${tag}`, sha256: digest.slice("sha256:".length) },
-      armHash: sha256Of(forArm64(bytes)),
-    };
+    const images = [];
+    for (const [architecture, library] of Object.entries(builds))
+      images.push(await image(architecture, library));
+    const { digest } = await pushIndex(registry, name, tag, images);
+    return { url: `oci://${registry.host}/${name}:${tag}`, sha256: digest.slice("sha256:".length) };
+  }
+
+  /** Pushes builds for two processors, which greet with the tag. That for arm64 has only the header of such a file. */
+  async function pushForBoth(tag: string) {
+    const { bytes } = await buildModule("http", { GREETING: tag, ABI: "v0.1.0" });
+    const module = await pushBuilds(tag, { arm64: forArm64(bytes), amd64: bytes });
+    return { module, armHash: sha256Of(forArm64(bytes)), amdHash: sha256Of(bytes) };
   }
 
   return {
@@ -184,6 +187,7 @@ export function useDeliveryRig(delivery: "Mirror" | "Agent") {
     restartProxy,
     pushFile,
     push,
+    pushBuilds,
     pushForBoth,
   };
 }

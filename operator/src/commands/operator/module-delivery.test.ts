@@ -4,11 +4,12 @@ import { withEnvoyReports } from "./module-delivery.ts";
 import { decodeRejections, encodeRejections } from "./rejection-document.ts";
 
 describe("withEnvoyReports()", () => {
-  it("carries Envoy versions, agents' failures and withdrawn modules to other replicas, until the replica ends", () => {
+  it("carries Envoy versions and processors, agents' failures and withdrawn modules to other replicas, until the replica ends", () => {
     const failure = { order: "1", reason: "FetchFailed", message: "down", keepsPrevious: true } as const;
     const reports: EnvoyReport[] = [
       { proxy: "a/b", envoyVersion: "1.40" },
-      { proxy: "a/b", envoyVersion: "1.41", failure },
+      { proxy: "a/b", envoyVersion: "1.40", architecture: "arm64" },
+      { proxy: "a/b", envoyVersion: "1.41", architecture: "arm64", failure },
     ];
     const refusals = [{ of: "cluster", key: "c", content: "1", message: "no" }] as const;
     const withdrawal = { edit: "1", reason: "Crashed", message: "SIGSEGV", revisions: ["a"] } as const;

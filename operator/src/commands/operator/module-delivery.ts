@@ -8,13 +8,14 @@ import {
   getFromMirror,
   type OperatorAccess,
   parseFailure,
+  readArchitecture,
   readWithdrawal,
   type EnvoyReport,
   type TryModule,
 } from "../../serve/delivery/index.ts";
 import { authorizeProxy, type Identity, isReplica } from "../../cluster/identity/index.ts";
 import { defaultImage } from "../../cluster/infra/index.ts";
-import { parseJson } from "../../core/lib/index.ts";
+import { fieldOf, parseJson } from "../../core/lib/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { OperatorOptions } from "./options.ts";
 import type { SharedEntry } from "./rejection-document.ts";
@@ -131,14 +132,16 @@ const withdrawalEntry = (withdrawal: object): SharedEntry => ({
   message: JSON.stringify(withdrawal),
 });
 
-const entryOf = ({ proxy, envoyVersion, failure }: EnvoyReport): SharedEntry => ({
+/** The processor is in `message`, where earlier releases ignore it. They would take `content` for a version. */
+const entryOf = ({ proxy, envoyVersion, architecture, failure }: EnvoyReport): SharedEntry => ({
   of: "proxy",
   key: proxy,
   content: envoyVersion,
-  message: failure === undefined ? "" : JSON.stringify(failure),
+  message: (failure ?? architecture) === undefined ? "" : JSON.stringify({ ...failure, architecture }),
 });
 
 function reportOf({ key, content, message }: SharedEntry): EnvoyReport {
   const failure = parseFailure(message);
-  return { proxy: key, envoyVersion: content, ...(failure && { failure }) };
+  const processor = readArchitecture(fieldOf(parseJson(message), "architecture"));
+  return { proxy: key, envoyVersion: content, ...processor, ...(failure && { failure }) };
 }

@@ -99,7 +99,7 @@ async function runPod(run: Run, candidate: Candidate) {
   const spec = trialPodSpec({
     secretName: name,
     sha256,
-    architecture: wanted.policy.architecture ?? ownArchitecture,
+    architecture: candidate.architecture ?? wanted.policy.architecture ?? ownArchitecture,
     operator,
     envoy: { ...(proxyImage && { image: proxyImage }), ...wanted.envoy, args: trialArguments(trialFiles.bootstrap) },
     assignsUsers,

@@ -6,7 +6,7 @@ import { shortNameOf } from "../../filters/index.ts";
 import { type ListenerView, parentKey, type Settings } from "../../gatewayapi/index.ts";
 import { configurationOf } from "../../core/ir/index.ts";
 import { createFileMemory, type Logger, userCacheFolder } from "../../core/lib/index.ts";
-import { userStoreOptions } from "../../modules/index.ts";
+import { ownArchitecture, userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
 import { listenersOf, type RowContext } from "../../inspect/overview/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
@@ -72,7 +72,11 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     ...userStoreOptions(options.env ?? process.env),
     logger,
     sharesDisk: true,
-    tryModule: (candidate, signal) => tryModule(options.envoy, candidate, { signal, watchdog: options.guard }),
+    tryModule: async (candidate, signal) => {
+      if (!("plugin" in candidate) && candidate.architecture !== ownArchitecture)
+        throw new Error(`this machine cannot try the build for ${candidate.architecture}`);
+      return tryModule(options.envoy, candidate, { signal, watchdog: options.guard });
+    },
   });
   const methods = { ...modules.serving.methods, ...keyMethods((id) => providers.fetchKeys(id)) };
   const ads = createAdsServer({ logger: quietly(logger), ...modules.serving, methods, collections: scopeCollections });

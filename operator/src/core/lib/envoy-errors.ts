@@ -21,6 +21,9 @@ export const awaitedFiles = (error: string, isFilter: boolean): readonly string[
 export const cannotOpen = (error: string, path: string): boolean =>
   error.includes(`${path}: cannot open shared object file`);
 
+/** Whether Envoy has opened a library, and has not found a function that every module must have. */
+export const lacksModuleFunction = (error: string): boolean => error.includes("symbol envoy_dynamic_module_on_");
+
 /**
  * Describes the library that a module needs and the dynamic linker has not found, if the error says so. None of the
  * module's code has run by then.

@@ -78,6 +78,7 @@ export {
   isConfigRejection,
   mentions,
   missingLibrary,
+  lacksModuleFunction,
   missingLibraryMessage,
   rejectionMessage,
 } from "./envoy-errors.ts";

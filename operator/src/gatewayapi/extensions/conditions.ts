@@ -1,5 +1,5 @@
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import type { ModuleFailure, ModuleState } from "../../modules/index.ts";
+import type { ModuleFailure, ModuleState, ProxyCompatibility } from "../../modules/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import { isFalse, isTrue, repeats } from "../conditions.ts";
 import type { Inputs } from "../inputs.ts";
@@ -114,10 +114,11 @@ function obstacleOf(
     ? `Envoys that have the code keep running it, and elsewhere ${fallback}`
     : "the previous code keeps running";
   const instead = states.flatMap(failuresOf).every(({ isLeftOut }) => isLeftOut) ? effects.allow : fallback;
+  const runsElsewhere = states.some(({ kind, proxies }) => kind === "ready" && proxies?.some((each) => !each.failure));
   if (failure !== undefined)
     return {
       reason: failure.reason,
-      message: `${failure.message}; ${hasPrevious ? kept : instead}`,
+      message: `${failure.message}; ${hasPrevious ? kept : instead}${runsElsewhere ? " in these Envoys" : ""}`,
     };
   const pending = states.find((state) => state.kind === "pending");
   if (pending !== undefined) {
@@ -149,10 +150,13 @@ function progressOf({ isOnTrial, awaits }: ModuleState & { readonly kind: "pendi
   return awaits === undefined ? "an Envoy that serves no traffic is trying it" : `its trial waits for ${awaits}`;
 }
 
-/** The failures of a module: one for each proxy and version of Envoy, if they can differ. */
+const formatEnvoy = ({ envoyVersion, architecture }: Omit<ProxyCompatibility, "proxy">): string =>
+  `Envoy ${envoyVersion}${architecture === undefined ? "" : ` on ${architecture}`}`;
+
+/** The failures of a module: one for each proxy, version of Envoy and processor, if they can differ. */
 function failuresOf(state: ModuleState): readonly ModuleFailure[] {
-  const ofProxies = (state.proxies ?? []).flatMap(({ proxy, envoyVersion, failure }) =>
-    failure ? [{ ...failure, message: `${proxy} (Envoy ${envoyVersion}): ${failure.message}` }] : [],
+  const ofProxies = (state.proxies ?? []).flatMap(({ proxy, failure, ...envoy }) =>
+    failure ? [{ ...failure, message: `${proxy} (${formatEnvoy(envoy)}): ${failure.message}` }] : [],
   );
   return state.kind === "failed" && !ofProxies.some(isIncompatibility)
     ? [{ reason: state.reason, message: state.message }]
@@ -175,7 +179,7 @@ function compatibility(states: readonly ModuleState[]): DesiredCondition {
   const [warning] = ready.flatMap((state) => state.warning ?? []);
   if (warning !== undefined) return isTrue(type, "NotEnforced", warning);
   const versions = new Set(
-    ready.flatMap(({ proxies = [] }) => proxies.map(({ envoyVersion }) => `Envoy ${envoyVersion}`)),
+    ready.flatMap(({ proxies = [] }) => proxies.map(formatEnvoy)),
   );
   return isTrue(type, "Compatible", listed([...versions].toSorted()));
 }

@@ -14,6 +14,7 @@ import {
  * The modules that the operator has told this agent to fetch. They are kept when the connection to the operator ends.
  */
 export type AgentModules = ModuleSupply & {
+  readonly architecture: string;
   readonly assign: (assignments: AgentAssignments) => void;
   /** Call it when a new Envoy has connected, which runs no module yet. */
   readonly reset: () => void;
@@ -51,6 +52,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
   store.onChange(want);
 
   return {
+    architecture,
     reset: () => offered.clear(),
     assign: (next) => {
       assignments = next;

@@ -77,6 +77,7 @@ export function openSession(
     if (isNew) modules.reset();
     onNode(request.node);
     request.node.clientFeatures.push(agentFeature);
+    request.node.metadata = { ...request.node.metadata, architecture: modules.architecture };
     operator = connectToOperator(access(), reconnect);
     followAssignments(operator, request.node);
     xds = operator.open(methodPaths[protocol], guarded(onResponse));
@@ -85,7 +86,7 @@ export function openSession(
   }
 
   function followAssignments(client: OperatorClient, node: Node): void {
-    const identity = { nodeId: node.id, nodeCluster: node.cluster, envoyVersion: envoyVersionOf(node) };
+    const identity = { nodeId: node.id, nodeCluster: node.cluster, envoyVersion: envoyVersionOf(node), architecture: modules.architecture };
     let isFirst = true;
     const onAssignments = (message: Buffer): void => {
       const assignments = parseAssignments(message);

@@ -2,6 +2,7 @@
 import { fieldOf, fieldsOf, isFields, listOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
 import type { Assignment, AssignmentFailure } from "../relay/index.ts";
+import { readArchitecture } from "./connected-envoys.ts";
 import { readFailure } from "./trial-record.ts";
 
 // On the wire, an assignment is called `order`. Agents of earlier releases depend on that.
@@ -15,6 +16,8 @@ export type AgentReport = {
   readonly nodeId: string;
   readonly nodeCluster: string;
   readonly envoyVersion: string;
+  /** Agents of earlier releases do not state their processor. */
+  readonly architecture?: string;
   readonly failures: readonly AssignmentFailure[];
 };
 
@@ -34,12 +37,13 @@ const maxMessageLength = 700;
 export const encodeReport = (report: AgentReport): Buffer => Buffer.from(JSON.stringify(report));
 
 export function parseReport(bytes: Buffer): AgentReport | undefined {
-  const { nodeId, nodeCluster, envoyVersion, failures } = fieldsOf(parseJson(bytes.toString()));
+  const { nodeId, nodeCluster, envoyVersion, architecture, failures } = fieldsOf(parseJson(bytes.toString()));
   if (!/^\d{1,4}\.\d{1,4}$/.test(textOf(envoyVersion))) return undefined;
   return {
     nodeId: textOf(nodeId),
     nodeCluster: textOf(nodeCluster),
     envoyVersion: textOf(envoyVersion),
+    ...readArchitecture(architecture),
     failures: listOf(failures).flatMap((failure) => readAssignmentFailure(failure) ?? []),
   };
 }

@@ -7,11 +7,12 @@ import {
   status,
 } from "../ads/index.ts";
 import { configurationTraits } from "../../core/ir/index.ts";
-import { ownArchitecture, type RunningModuleStore } from "../../modules/index.ts";
+import type { RunningModuleStore } from "../../modules/index.ts";
 import { formatReference, type Assignment, usableOf } from "../relay/index.ts";
 import { type AgentAssignment, encodeAssignments, parseReport } from "./agent-protocol.ts";
-import { buildKey, type Assignments, assignmentsFor } from "./assignments.ts";
-import type { ConnectedEnvoys, EnvoyReport } from "./connected-envoys.ts";
+import { type Assignments, assignmentsFor } from "./assignments.ts";
+import { architectureOf, type Builds, platformOf } from "./builds.ts";
+import { type ConnectedEnvoys, type EnvoyKind, type EnvoyReport, readArchitecture } from "./connected-envoys.ts";
 
 export type DeliveryParts = {
   readonly store: RunningModuleStore;
@@ -26,7 +27,7 @@ export type DeliveryParts = {
 /** Sends an agent the assignments of its configuration, and records what it cannot get. */
 export function serveAgent(
   call: Call,
-  { store, assignments, envoys, authorize, watchers }: DeliveryParts,
+  { assignments, envoys, authorize, watchers }: DeliveryParts,
 ): CallHandlers {
   let agent: EnvoyReport | undefined;
   let nodeId = "";
@@ -37,7 +38,7 @@ export function serveAgent(
     if (agent === undefined) return;
     const own = new Map<string, AgentAssignment>();
     for (const assignment of assignmentsFor(assignments.byProxy.get(agent.proxy) ?? new Map(), nodeId).values()) {
-      const forAgent = assignmentFor(assignment, agent.envoyVersion, store);
+      const forAgent = assignmentFor(assignment, agent, assignments.builds);
       const { settings = "{}", isGuard = false } = assignment.wanted;
       const { id, wanted: _, ...marks } = assignment;
       if (forAgent) own.set(id, { ...forAgent, settings, isGuard, ...marks });
@@ -54,7 +55,7 @@ export function serveAgent(
     if (authorization.kind === "refused") return call.end(status.permissionDenied, authorization.message);
     if (!configurationTraits(authorization.key).hasAgent)
       return call.end(status.permissionDenied, "nodes have no agent");
-    const seen = (agent ??= { proxy: authorization.key, envoyVersion: report.envoyVersion });
+    const seen = (agent ??= { proxy: authorization.key, envoyVersion: report.envoyVersion, ...readArchitecture(report.architecture) });
     nodeId = report.nodeId;
     const ids = [...(assignments.byProxy.get(seen.proxy)?.keys() ?? [])];
     const own = ids.flatMap((id) => report.failures.find((failure) => failure.order === id) ?? []);
@@ -79,13 +80,15 @@ export function serveAgent(
  */
 function assignmentFor(
   { id, wanted }: Assignment,
-  envoyVersion: string,
-  store: RunningModuleStore,
+  envoy: EnvoyKind,
+  builds: Builds,
 ): AgentAssignment | undefined {
-  const { architecture = ownArchitecture, ...policy } = { ...wanted.policy, envoyVersion };
+  const [{ envoyVersion }, platform] = [envoy, platformOf(wanted, envoy)];
+  const architecture = architectureOf(platform);
+  const { architecture: _, ...policy } = { ...wanted.policy, envoyVersion };
   const { kind, use, requester, failOpen = false } = wanted.request;
   const request = { kind, use, requester, failOpen, url: "" };
-  const state = store.state(buildKey(id, envoyVersion));
+  const state = builds.state(id, platform);
   const sha256 = usableOf(state)?.sha256;
   // The copy lacks the image's annotations, by which the operator has checked the Envoy version. So set
   // `builtForEnvoy`, or the agent's own check could refuse the file.
@@ -95,8 +98,10 @@ function assignmentFor(
     sha256,
     builtForEnvoy: envoyVersion,
   };
-  if (policy.delivery === "Agent" && !/^file:/i.test(wanted.request.url))
+  // The agent must not fetch a build by itself that is still on trial, or has failed it.
+  const isWithheld = (state.kind === "pending" && state.isOnTrial) || wanted.processors?.[architecture]?.failure;
+  if (policy.delivery === "Agent" && !isWithheld && !/^file:/i.test(wanted.request.url))
     return { request: wanted.request, policy, ...(copy && { mirrored: { request: copy, architecture } }) };
   if (copy) return { request: copy, policy };
-  return state?.kind === "failed" ? { request, policy, isUnavailable: true } : undefined;
+  return state.kind === "failed" ? { request, policy, isUnavailable: true } : undefined;
 }

@@ -1,4 +1,4 @@
-import { type Clock, compareText } from "../../core/lib/index.ts";
+import type { Clock } from "../../core/lib/index.ts";
 import type {
   ModuleState,
   ProxyCompatibility,
@@ -7,8 +7,9 @@ import type {
   WantedModule,
 } from "../../modules/index.ts";
 import { formatReference, mirrorCluster, type Assignment, ownerOf, usableOf } from "../relay/index.ts";
-import type { ConnectedEnvoys } from "./connected-envoys.ts";
-import { idOf } from "./trial-record.ts";
+import { architectureOf, Builds, type ModuleRecord, onePerProcessor, type Platform, platformOf, type ProcessorBuild, recordId, usualArchitecture, type WantedBuild, withUsual } from "./builds.ts";
+import type { ConnectedEnvoys, EnvoyReport } from "./connected-envoys.ts";
+import { assignmentsOf, distinct, fileId, isSameKind, isWaiting, settingsId, signedAs, type Slot } from "./slot.ts";
 
 /**
  * What the life cycle has decided. `revisions` are the last good ones, of which the first serves. If `first` is set,
@@ -37,55 +38,6 @@ export function assignmentsFor(
   );
 }
 
-type Slot = {
-  current: Assignment;
-  /**
-   * The last good revisions before the current one. Undefined if the caller does not track them: any replaced
-   * assignment may then serve as a fallback.
-   */
-  lastGood?: readonly Assignment[] | undefined;
-  /** The assignments that served until a short while ago, the latest first. Some Envoys may still run them. */
-  replaced: readonly Assignment[];
-  /**
-   * Cancels the timer that drops the `replaced` assignments. That timer starts when Envoys can switch to the current
-   * assignment.
-   */
-  cancelExpiry?: (() => void) | undefined;
-  /** The versions of Envoy that the module is checked for. The list is kept while no Envoy is connected. */
-  versions: readonly string[];
-};
-
-/** What translation needs to know of a verified file. */
-export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads" | "verifiedUnder">;
-
-/**
- * All assignments of a slot: the current one, the last good revisions whose files Envoys may still have, and the
- * replaced ones.
- */
-function assignmentsOf({ current, lastGood, replaced }: Slot): readonly Assignment[] {
-  const files = new Set([current, ...replaced].map(({ wanted }) => wanted.request.sha256));
-  const good = lastGood?.filter(({ wanted }) => files.has(wanted.request.sha256)) ?? [];
-  return distinct([
-    current,
-    ...good,
-    ...replaced.map((assignment) => ({ ...assignment, isWithdrawn: lastGood !== undefined })),
-  ]);
-}
-
-const isWaiting = ({ current }: Slot): boolean => (current.held?.first.length ?? 0) > 0;
-
-const distinct = (assignments: readonly Assignment[]): readonly Assignment[] =>
-  assignments.filter((assignment, at) => assignments.findIndex(({ id }) => id === assignment.id) === at);
-
-const isSameKind = ({ request: left }: WantedModule, { request: right }: WantedModule): boolean =>
-  left.kind === right.kind && left.use === right.use;
-
-/** Gives an earlier build the current signature policy, which it must pass too. */
-const signedAs = (wanted: WantedModule, { signatures }: WantedModule["policy"]): WantedModule => ({
-  ...wanted,
-  policy: { ...wanted.policy, signatures },
-});
-
 /** How long Envoys may take to switch to a new build. */
 const switchMs = 60_000;
 /**
@@ -94,15 +46,9 @@ const switchMs = 60_000;
  */
 const maxReplaced = { usual: 2, stuck: 8 };
 
-/** Failures to download a module. They do not invalidate a file that was verified earlier. */
-const sourceFailures = new Set(["FetchFailed", "Unauthorized", "NotFound"]);
-
-/** The store's key for an assignment and a version of Envoy. */
-export const buildKey = (id: string, envoyVersion: string): string => `${ownerOf(id)} ${envoyVersion}`;
-
-/** Turns what extensions want into one build for each version of Envoy that their proxies report. */
+/** Turns what extensions want into one build for each platform that their Envoys report. */
 export class Assignments {
-  readonly #store: RunningModuleStore;
+  readonly builds: Builds;
   readonly #envoys: ConnectedEnvoys;
   readonly #after: Clock["after"];
   #slots = new Map<string, Slot>();
@@ -112,12 +58,12 @@ export class Assignments {
    */
   readonly #leaving = new Set<Slot>();
   #byProxy = new Map<string, Map<string, Assignment>>();
-  #records: ReadonlyMap<string, ModuleRecord> = new Map();
+  #proxies = new Map<string, { readonly hasNative: boolean }>();
 
   /** `after` must run an action after a delay, and then call `sync`. */
   constructor(store: RunningModuleStore, envoys: ConnectedEnvoys, after: Clock["after"]) {
     this.#after = after;
-    this.#store = store;
+    this.builds = new Builds(store);
     this.#envoys = envoys;
   }
 
@@ -143,7 +89,7 @@ export class Assignments {
       return;
     const [current, ...replaced] = assignmentsOf(old).filter((assignment) => this.#usable(assignment, old));
     if (current === undefined || wanted.isCandidate) return;
-    const slot = { current, replaced, versions: old.versions };
+    const slot = { current, replaced, platforms: old.platforms };
     this.#leaving.add(slot);
     this.#after(switchMs, () => this.#leaving.delete(slot));
   }
@@ -153,7 +99,7 @@ export class Assignments {
     const slot = this.#slots.get(key) ?? {
       current: { id, wanted },
       replaced: [],
-      versions: [wanted.policy.envoyVersion],
+      platforms: [platformOf(wanted, wanted.policy)],
     };
     const { current: old, replaced } = slot;
     const { first, revisions = [] } = lastGood ?? {};
@@ -184,10 +130,13 @@ export class Assignments {
   sync(): void {
     // Leaving slots come first, so that a wanted assignment with the same id overwrites theirs below.
     const slots = [...this.#leaving, ...this.#slots.values()];
-    this.#store.want(new Map(slots.flatMap((slot) => this.#buildsOf(slot))));
+    this.builds.want(slots.flatMap((slot) => this.#buildsOf(slot)));
     this.#byProxy = new Map();
+    this.#proxies = new Map();
     for (const slot of slots) {
-      const { proxies = [], isCandidate, policy } = slot.current.wanted;
+      const { proxies = [], isCandidate, policy, request } = slot.current.wanted;
+      for (const proxy of proxies)
+        if (!this.#proxies.get(proxy)?.hasNative) this.#proxies.set(proxy, { hasNative: request.kind === "native" });
       const isSwitching = slot.replaced.length > 0 && !isWaiting(slot) && this.#usable(slot.current, slot);
       if (isSwitching && !slot.cancelExpiry) this.#expire(slot);
       const serving = this.#leaving.has(slot) ? [] : [slot.current.id, this.#serving(slot)?.id];
@@ -198,6 +147,7 @@ export class Assignments {
           wanted: signedAs(assignment.wanted, policy),
           isReplaced: !serving.includes(assignment.id),
           held,
+          published: this.#usable(assignment, slot)?.sha256,
         };
         for (const proxy of proxies) {
           const own = this.#byProxy.get(proxy) ?? new Map<string, Assignment>();
@@ -208,19 +158,17 @@ export class Assignments {
     }
   }
 
-  #buildsOf(slot: Slot): readonly (readonly [string, WantedModule])[] {
-    const { proxies = [], policy } = slot.current.wanted;
-    const reported = new Set(proxies.flatMap((proxy) => this.#envoys.versions(proxy)));
-    // Old versions stay until the new ones are checked, so that a ready module does not become pending in between.
-    const isChecked = reported.size > 0 && !this.#isPending(slot.current, [...reported]);
-    slot.versions = [...(isChecked ? reported : reported.union(new Set(slot.versions)))].toSorted(compareText);
+  #buildsOf(slot: Slot): readonly WantedBuild[] {
+    const { wanted: current } = slot.current;
+    const kinds = (current.proxies ?? []).flatMap((proxy) => this.#envoys.kinds(proxy));
+    const reported = withUsual(current, kinds.map((kind) => platformOf(current, kind)));
+    // Old platforms stay until the new ones are checked, so that a ready module does not become pending in between.
+    const isChecked = reported.length > 0 && !this.#isPending(slot.current, reported);
+    slot.platforms = isChecked ? reported : withUsual(current, [...reported, ...slot.platforms]);
     return assignmentsOf(slot)
       .filter(({ id }) => id === ownerOf(id))
       .flatMap(({ id, wanted }) =>
-        slot.versions.map((envoyVersion) => {
-          const own = { ...wanted, policy: { ...wanted.policy, envoyVersion } };
-          return [buildKey(id, envoyVersion), signedAs(own, policy)] as const;
-        }),
+        slot.platforms.map((platform) => ({ id, platform, wanted: signedAs(wanted, current.policy) })),
       );
   }
 
@@ -229,7 +177,7 @@ export class Assignments {
    * the current one can.
    */
   #serving(slot: Slot): Assignment | undefined {
-    const isOpen = this.#isPending(slot.current, slot.versions);
+    const isOpen = this.#isPending(slot.current, slot.platforms);
     return assignmentsOf(slot).find(
       (assignment) => (isOpen || !assignment.isWithdrawn) && this.#usable(assignment, slot),
     );
@@ -242,7 +190,7 @@ export class Assignments {
   #canHold({ held }: Assignment, slot: Slot): boolean {
     const earlier = assignmentsOf(slot).find(({ id }) => id === held?.instead);
     if (earlier === undefined) return held?.instead === "";
-    return this.#usable(earlier, slot) !== undefined || this.#isPending(earlier, slot.versions);
+    return this.#usable(earlier, slot) !== undefined || this.#isPending(earlier, slot.platforms);
   }
 
   #expire(slot: Slot, wasStuck = false): void {
@@ -268,34 +216,24 @@ export class Assignments {
   records(): ReadonlyMap<string, ModuleRecord> {
     const records = new Map<string, ModuleRecord>();
     for (const slot of this.#slots.values())
-      for (const assignment of [slot.current, ...slot.replaced.slice(0, isWaiting(slot) ? 1 : 0)]) {
-        const module = this.#usable(assignment, slot);
-        if (module === undefined || assignment.wanted.isCandidate) continue;
-        const { sha256, acceptsRouteConfig, startsThreads, verifiedUnder } = module;
-        const marks = { ...(startsThreads && { startsThreads }), ...(verifiedUnder && { verifiedUnder }) };
-        records.set(ownerOf(assignment.id), { sha256, acceptsRouteConfig, ...marks });
-      }
+      for (const assignment of [slot.current, ...slot.replaced.slice(0, isWaiting(slot) ? 1 : 0)])
+        for (const [architecture, platforms] of Map.groupBy(slot.platforms, architectureOf)) {
+          const module = this.#usable(assignment, { platforms });
+          if (module === undefined || assignment.wanted.isCandidate) continue;
+          const { sha256, acceptsRouteConfig, startsThreads, verifiedUnder } = module;
+          const marks = { ...(startsThreads && { startsThreads }), ...(verifiedUnder && { verifiedUnder }) };
+          records.set(recordId(assignment.id, architecture, assignment.wanted), { sha256, acceptsRouteConfig, ...marks });
+        }
     return records;
   }
 
   /** Takes the `records` of an earlier operator. The caller then calls `sync`. */
   restore(records: ReadonlyMap<string, ModuleRecord>): void {
-    this.#records = records;
+    this.builds.records = records;
   }
 
   wasServed(key: string, wanted: WantedModule): boolean {
-    return this.#records.has(fileId(key, wanted));
-  }
-
-  /**
-   * The file that an earlier operator has verified for this assignment. Undefined unless our own download is pending or
-   * has failed.
-   */
-  recorded(id: string, envoyVersion: string): ModuleRecord | undefined {
-    const build = this.#build({ id }, envoyVersion);
-    const isMissing = build.kind === "pending" || (build.kind === "failed" && sourceFailures.has(build.reason));
-    const record = isMissing ? this.#records.get(ownerOf(id)) : undefined;
-    return record && this.#store.trusts(buildKey(id, envoyVersion), record) ? record : undefined;
+    return this.builds.records.has(fileId(key, wanted));
   }
 
   keys(): readonly string[] {
@@ -307,20 +245,58 @@ export class Assignments {
     return this.#byProxy;
   }
 
+  /** The configurations that have a module or a candidate, and whether one of those is native code. */
+  get proxies(): ReadonlyMap<string, { readonly hasNative: boolean }> {
+    return this.#proxies;
+  }
+
   /**
-   * Whether an Envoy of this version must wait for a check: one of its configuration's modules has failed for other
-   * Envoy versions, is usable for none, and is still being checked for this one.
+   * Whether an Envoy must wait for the check of a module for its platform. It must if the module has failed for other
+   * platforms, and is usable for none. A starting Envoy also waits for the first trial on its processor.
    */
-  isUndecided(proxy: string, envoyVersion: string): boolean {
-    return this.#slots
-      .values()
-      .some(
-        (slot) =>
-          this.#byProxy.get(proxy)?.has(slot.current.id) === true &&
-          this.#build(slot.current, envoyVersion).kind === "pending" &&
-          slot.versions.some((version) => this.#build(slot.current, version).kind === "failed") &&
-          this.#usable(slot.current, slot) === undefined,
-      );
+  isUndecided({ proxy, ...kind }: EnvoyReport, isStarting: boolean): boolean {
+    return this.#slots.values().some((slot) => {
+      const { id, wanted } = slot.current;
+      const own = platformOf(wanted, kind);
+      if (!this.#byProxy.get(proxy)?.has(id) || this.builds.state(id, own).kind !== "pending") return false;
+      if (isStarting && this.builds.isUntried(id, own)) return true;
+      const hasFailed = slot.platforms.some((platform) => this.builds.state(id, platform).kind === "failed");
+      return hasFailed && this.#usable(slot.current, slot) === undefined;
+    });
+  }
+
+  /** Whether a build of this key's current assignment is still being fetched. */
+  isFetching(key: string): boolean {
+    const slot = this.#slots.get(key);
+    return slot !== undefined && this.#isPending(slot.current, slot.platforms);
+  }
+
+  /** The builds for all processors of the assignment that has this file. */
+  buildsBeside(key: string, sha256: string): readonly ProcessorBuild[] {
+    const slot = this.#slots.get(key);
+    const all = (slot ? assignmentsOf(slot) : []).map(({ id }) =>
+      this.#perProcessor(key, (platform) => usableOf(this.builds.state(id, platform))),
+    );
+    return all.find((builds) => builds.some(({ module }) => module.sha256 === sha256)) ?? [];
+  }
+
+  /** The builds of good revisions that await the first trial on their processor. */
+  untriedBuilds(key: string): readonly (ProcessorBuild & { readonly wanted: WantedModule })[] {
+    const slot = this.#slots.get(key);
+    const good = slot ? assignmentsOf(slot).filter(({ id, isWithdrawn }) => !isWithdrawn && id === ownerOf(id)) : [];
+    return good.flatMap(({ id, wanted }) =>
+      this.#perProcessor(key, (platform) =>
+        this.builds.isUntried(id, platform) ? this.builds.fetched(id, platform) : undefined,
+      ).map((build) => ({ ...build, wanted })),
+    );
+  }
+
+  #perProcessor(key: string, moduleFor: (platform: Platform) => ReadyModule | undefined): readonly ProcessorBuild[] {
+    const builds = (this.#slots.get(key)?.platforms ?? []).flatMap((platform) => {
+      const module = moduleFor(platform);
+      return module ? [{ architecture: architectureOf(platform), module }] : [];
+    });
+    return onePerProcessor(builds);
   }
 
   state(key: string): ModuleState | undefined {
@@ -328,13 +304,19 @@ export class Assignments {
     if (slot === undefined) return undefined;
     const { current } = slot;
     const proxies = this.#compatibility(current);
-    const builds = slot.versions.map((version) => this.#build(current, version));
+    const builds = slot.platforms.map((platform) => this.builds.state(current.id, platform));
     const ready = builds.find((build) => build.kind === "ready");
-    if (ready !== undefined) return { ...this.#withReplaced(mirrored(current, ready), slot), proxies };
+    // All Envoys get the same settings, so none unloads the module if the build of any starts threads.
+    const threads = builds.some((build) => usableOf(build)?.startsThreads) && { startsThreads: true };
+    if (ready !== undefined && this.#usable(current, slot)?.isLost !== true)
+      return { ...this.#withReplaced(mirrored(current, ready), slot), ...threads, proxies };
     const assignment = this.#serving(slot);
     const serving = assignment && this.#usable(assignment, slot);
     const previous = serving && this.#withReplaced(serving, slot);
-    const failed = builds.every((build) => build.kind === "failed") ? builds[0] : undefined;
+    const failures = builds.filter((build) => build.kind === "failed");
+    // That another processor has no build says least about the cause.
+    const cause = failures.find(({ reason }) => reason !== "IncompatiblePlatform") ?? failures[0];
+    const failed = builds.some((build) => build.kind === "pending") ? undefined : cause;
     return { ...(failed ?? { kind: "pending" }), ...(previous && { previous }), proxies };
   }
 
@@ -347,32 +329,35 @@ export class Assignments {
     return replaced.length === 0 ? module : { ...module, replaced };
   }
 
-  #build({ id }: Pick<Assignment, "id">, envoyVersion: string): ModuleState {
-    return this.#store.state(buildKey(id, envoyVersion)) ?? { kind: "pending" };
+  #isPending({ id }: Assignment, platforms: readonly Platform[]): boolean {
+    return platforms.some((platform) => this.builds.state(id, platform).kind === "pending");
   }
 
-  #isPending(assignment: Assignment, versions: readonly string[]): boolean {
-    return versions.some((version) => this.#build(assignment, version).kind === "pending");
+  #usable(assignment: Assignment, { platforms }: Pick<Slot, "platforms">): ReadyModule | undefined {
+    const { id, wanted } = assignment;
+    // Go by processor, so that the same file is named whether or not the download for another processor has ended.
+    for (const own of Map.groupBy(platforms, architectureOf).values()) {
+      const [module] = own.flatMap((platform) => usableOf(this.builds.state(id, platform)) ?? []);
+      if (module !== undefined) return mirrored(assignment, module);
+      const [record] = own.flatMap((platform) => this.builds.recorded(id, platform) ?? []);
+      const settings = wanted.settings && { settings: wanted.settings };
+      if (record !== undefined) return mirrored(assignment, { kind: "ready", ...record, isLost: true, ...settings });
+    }
+    return undefined;
   }
 
-  #usable(assignment: Assignment, { versions }: Slot): ReadyModule | undefined {
-    const [module] = versions.flatMap((version) => usableOf(this.#build(assignment, version)) ?? []);
-    if (module !== undefined) return mirrored(assignment, module);
-    const [record] = versions.flatMap((version) => this.recorded(assignment.id, version) ?? []);
-    const { settings } = assignment.wanted;
-    return record && mirrored(assignment, { kind: "ready", ...record, isLost: true, ...(settings && { settings }) });
-  }
-
-  #compatibility(assignment: Assignment): readonly ProxyCompatibility[] {
-    return (assignment.wanted.proxies ?? []).flatMap((proxy) =>
-      this.#envoys.versions(proxy).flatMap((envoyVersion) => {
-        const build = this.#build(assignment, envoyVersion);
+  #compatibility({ id, wanted }: Assignment): readonly ProxyCompatibility[] {
+    return (wanted.proxies ?? []).flatMap((proxy) =>
+      [...Map.groupBy(this.#envoys.kinds(proxy), (kind) => platformOf(wanted, kind))].flatMap(([platform, kinds]) => {
+        const build = this.builds.state(id, platform);
         if (build.kind === "pending" && build.previous === undefined) return [];
         const ofAgent = this.#envoys
           .all(proxy)
-          .find((seen) => seen.envoyVersion === envoyVersion && seen.failure?.order === assignment.id);
+          .find((seen) => platformOf(wanted, seen) === platform && seen.failure?.order === id);
         const failure = build.kind === "failed" ? { reason: build.reason, message: build.message } : ofAgent?.failure;
-        return { proxy, envoyVersion, ...(failure && { failure }) };
+        const [architecture, envoyVersion = ""] = [architectureOf(platform), kinds[0]?.envoyVersion];
+        const other = architecture !== usualArchitecture(wanted) && { architecture };
+        return { proxy, envoyVersion, ...other, ...(failure && { failure }) };
       }),
     );
   }
@@ -383,7 +368,3 @@ const mirrored = ({ id }: Assignment, module: Omit<ReadyModule, "source">): Read
   source: { kind: "http", cluster: mirrorCluster, url: formatReference({ order: id, sha256: module.sha256 }) },
 });
 
-const settingsId = (file: string, { settings }: WantedModule): string => `${file}+${idOf(settings)}`;
-
-const fileId = (key: string, { request: { kind, use, url, sha256, failOpen = false } }: WantedModule): string =>
-  idOf(key, kind, use, url, sha256, failOpen);

@@ -8,6 +8,8 @@ import type { Revision, Verdict } from "./trial-record.ts";
 export type Candidate = (Omit<NativeCode, "file" | "kind"> | { readonly plugin: ReturnType<typeof triedPlugin> }) & {
   readonly wanted: WantedModule;
   readonly use: Revision["use"];
+  /** The processor that the file is for. Default: that of the policy. */
+  readonly architecture?: string;
   readonly sha256: string;
   /** The module's file, in the cache of this process. */
   readonly path: string;

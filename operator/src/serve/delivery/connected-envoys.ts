@@ -3,15 +3,18 @@ import { type Clock, compareText } from "../../core/lib/index.ts";
 import { formatEnvoyVersion } from "../../modules/index.ts";
 import type { AssignmentFailure } from "../relay/index.ts";
 
+/** What decides which build of a module an Envoy needs. `architecture` is absent if Envoy has not told its processor. */
+export type EnvoyKind = { readonly envoyVersion: string; readonly architecture?: string };
+
 /**
- * A note that Envoys of this configuration and version are connected. With `failure`, one of them or its agent cannot
- * get a module.
+ * A note that Envoys of this configuration and kind are connected. With `failure`, one of them or its agent cannot get
+ * a module.
  */
-export type EnvoyReport = {
-  readonly proxy: string;
-  readonly envoyVersion: string;
-  readonly failure?: AssignmentFailure;
-};
+export type EnvoyReport = EnvoyKind & { readonly proxy: string; readonly failure?: AssignmentFailure };
+
+/** Reads a processor that a client or a replica states. Envoy exists for only two. */
+export const readArchitecture = (stated: unknown): Pick<EnvoyKind, "architecture"> =>
+  stated === "amd64" || stated === "arm64" ? { architecture: stated } : {};
 
 /**
  * The version that a client reports, as `major.minor`. A client that reports none counts as 0.0, which no native module
@@ -83,10 +86,13 @@ export class ConnectedEnvoys {
     return [...this.own(proxy), ...this.#byReplica.values().flatMap((byProxy) => byProxy.get(proxy) ?? [])];
   }
 
-  versions(proxy: string): readonly string[] {
-    return [...new Set(this.all(proxy).map(({ envoyVersion }) => envoyVersion))]
-      .slice(0, maxVersions)
-      .toSorted(compareText);
+  kinds(proxy: string): readonly EnvoyKind[] {
+    const all = this.all(proxy);
+    const versions = [...new Set(all.map(({ envoyVersion }) => envoyVersion))].slice(0, maxVersions);
+    return versions.toSorted(compareText).flatMap((envoyVersion) => {
+      const stated = all.flatMap((each) => (each.envoyVersion === envoyVersion ? [each.architecture ?? ""] : []));
+      return [...new Set(stated)].toSorted(compareText).map((each) => ({ envoyVersion, ...readArchitecture(each) }));
+    });
   }
 }
 

@@ -10,25 +10,16 @@ import {
   type RunningModuleStore,
 } from "../../modules/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
-import {
-  createConversionCounters,
-  type EnvoyDatabases,
-  mayHavePlaceholders,
-  type ModuleSupply,
-  openEnvoyRelay,
-  type Assignment,
-  readyFile,
-  resolveModule,
-  usableOf,
-} from "../relay/index.ts";
-import { agentFeature, assignmentsMethod } from "./agent-protocol.ts";
+import { createConversionCounters, type EnvoyDatabases } from "../relay/index.ts";
+import { assignmentsMethod } from "./agent-protocol.ts";
 import { type DeliveryParts, serveAgent } from "./agent-service.ts";
 import { servingDatabases } from "./databases/serving.ts";
 import { lifeMetrics, moduleMetrics } from "./metrics.ts";
 import { findMirrored } from "./mirror.ts";
 import { createModuleOrder } from "./module-order.ts";
-import { buildKey, Assignments, assignmentsFor } from "./assignments.ts";
-import { envoyVersionOf, ConnectedEnvoys, type EnvoyReport } from "./connected-envoys.ts";
+import { Assignments } from "./assignments.ts";
+import { ConnectedEnvoys, type EnvoyReport } from "./connected-envoys.ts";
+import { serveEnvoy } from "./envoy-service.ts";
 import { Trials, type TrialsOptions } from "./trials.ts";
 
 export type DeliveryOptions = ModuleStoreOptions &
@@ -64,8 +55,6 @@ export type Delivery = ModuleStore & {
   readonly restore: Assignments["restore"];
 };
 
-const noAssignments: ReadonlyMap<string, Assignment> = new Map();
-
 export const createDelivery = (options: DeliveryOptions): Delivery =>
   servingDatabases((databasesOf) => deliverFrom(createModuleStore(options), options, databasesOf), options);
 
@@ -77,7 +66,7 @@ export function deliverFrom(
   const { clock = systemClock, authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }) } = options;
   const { isReplica = () => false } = options;
   const envoys = new ConnectedEnvoys(clock, (proxies) => {
-    if (proxies.some((proxy) => assignments.byProxy.has(proxy))) update();
+    if (proxies.some((proxy) => assignments.proxies.has(proxy))) update();
   });
   const assignments: Assignments = new Assignments(store, envoys, (delayMs, action) =>
     clock.after(delayMs, () => {
@@ -110,73 +99,21 @@ export function deliverFrom(
     for (const watcher of watchers) watcher();
   }
 
-  function supplyFor(
-    { proxy, envoyVersion }: EnvoyReport,
-    nodeId: string,
-    downloadFolder: string | undefined,
-  ): ModuleSupply {
-    let [all, view] = [noAssignments, noAssignments];
-    const own = () => {
-      const now = assignments.byProxy.get(proxy) ?? noAssignments;
-      if (now !== all) [all, view] = [now, assignmentsFor(now, nodeId)];
-      return view;
-    };
-    return {
-      orders: own,
-      resolve: (id) => resolveModule(store, buildKey(id, envoyVersion), own().get(id)?.wanted, downloadFolder),
-      lost: (id) => {
-        const known = usableOf(store.state(buildKey(id, envoyVersion))) ?? assignments.recorded(id, envoyVersion);
-        return known && downloadFolder !== undefined ? readyFile(known, "", downloadFolder) : undefined;
-      },
-    };
-  }
-
   function openRelay(client: RelayClient): Relay {
     const { proxy, node } = client;
-    const envoy = { proxy, envoyVersion: envoyVersionOf(node) };
     // If our process that runs this Envoy has restarted it after a crash, `lastCrash` in the metadata says so. We
     // ignore that from a Gateway's pod, whose owner could forge it.
     const { atMs, message } = fieldsOf(node.metadata?.["lastCrash"]);
     if (atMs !== undefined && (options.cluster === undefined || configurationTraits(proxy).isInstalled))
       trials.crashed({ proxy, atMs: Number(atMs), message: textOf(message).slice(0, 512) });
-    const disconnect = trials.attribution.connected(proxy, node.id);
-    const reports = envoys.open();
-    reports.set([envoy]);
-    const downloadFolder = options.sharesDisk ? undefined : textOf(node.metadata?.["TMPDIR"]) || "/tmp";
-    const relay = node.clientFeatures.includes(agentFeature)
-      ? undefined
-      : openEnvoyRelay(client, {
-          supply: supplyFor(envoy, node.id, downloadFolder),
-          databases: databasesOf?.(proxy),
-          conversions,
-          clock,
-          report: (failures) => reports.set([envoy, ...failures.map((failure) => ({ ...envoy, failure }))]),
-        });
-    relay?.start();
-    // A module may have failed for the other Envoy versions, and not be checked for this one yet. The published
-    // resources then fail open or closed, which must not replace a module that this Envoy runs. So send nothing until
-    // the check.
-    const isEarly = assignments.isUndecided(proxy, envoy.envoyVersion);
-    function refresh(): void {
-      if (!isEarly) relay?.refresh();
-      else if (!assignments.isUndecided(proxy, envoy.envoyVersion))
-        client.reconnect(`modules were checked for Envoy ${envoy.envoyVersion}`);
-    }
-    watchers.add(refresh);
-    return {
-      observe: (request) => (isUsed || client.protocol === "sotw" ? relay?.observe(request) : undefined),
-      pass: (framed) => {
-        if (isEarly) return { kind: "drop" };
-        const mayNameFiles = isUsed || (databasesOf !== undefined && mayHavePlaceholders(framed));
-        return mayNameFiles && relay ? relay.pass(framed) : { kind: "forward", framed };
-      },
-      close: () => {
-        watchers.delete(refresh);
-        relay?.close();
-        reports.close();
-        disconnect();
-      },
-    };
+    return serveEnvoy(client, parts, {
+      clock,
+      conversions,
+      databases: databasesOf?.(proxy),
+      downloadFolder: options.sharesDisk ? undefined : textOf(node.metadata?.["TMPDIR"]) || "/tmp",
+      isUsed: () => isUsed,
+      onClose: trials.attribution.connected(proxy, node.id),
+    });
   }
 
   function fetched(isWaiting = () => false): Promise<void> {
@@ -222,7 +159,7 @@ export function deliverFrom(
       assignments.restore(records);
       update();
     },
-    reports: () => [...assignments.byProxy.keys()].flatMap((proxy) => envoys.own(proxy)),
+    reports: () => [...assignments.proxies.keys()].flatMap((proxy) => envoys.own(proxy)),
     onReports: (listener) => void watchers.add(listener),
     adopt: (replica, reports) => envoys.adopt(replica, reports),
   };

@@ -12,9 +12,9 @@ export { createDelivery, type Delivery, type DeliveryOptions } from "./delivery.
 export { moduleMetrics } from "./metrics.ts";
 export { cachePath, trialConfiguration, trialPath } from "./mirror.ts";
 export { getFromMirror, type OperatorAccess } from "./mirror-client.ts";
-export type { ModuleRecord } from "./assignments.ts";
+export type { ModuleRecord } from "./builds.ts";
 export { readTrialRecord, readWithdrawal, type TrialRecord } from "./trial-record.ts";
 export type { Candidate, TryModule } from "./candidate.ts";
 export type { Answers, EnvoyPod } from "./first-envoys.ts";
 export type { Crash, Runtime } from "./crash-attribution.ts";
-export { envoyVersionOf, type EnvoyReport } from "./connected-envoys.ts";
+export { envoyVersionOf, type EnvoyReport, readArchitecture } from "./connected-envoys.ts";

@@ -4,7 +4,9 @@ import { isServed, type Life, needsRetrial, retrialId, withdrawalOf } from "./li
 import { pairsOf, withheldOverrides } from "./override-trials.ts";
 
 /** The states of two module files: the one that Envoys get now, and the one that is to be tried. */
-export type Files = { readonly serving: ModuleState | undefined; readonly candidate: ModuleState | undefined };
+export type Files = { readonly serving: ModuleState | undefined; readonly candidate: ModuleState | undefined;
+  /** The processors whose build of the serving revision awaits its trial. */
+  readonly untried: readonly string[] };
 
 /** What only the status needs to know. */
 export type Notes = {
@@ -29,8 +31,10 @@ export function stateOf(life: Life, files: Files, { awaits, ignoredCrash }: Note
   const state = isServed(life) ? servedState(life, files.serving, ignoredCrash) : candidateState(life, files, onTrial);
   const withheld = withheldOverrides(life, configuredBuilds(files));
   const previous = usableOf(state);
-  if (state === undefined || previous === undefined || withheld.length === 0) return state;
-  return withheld.every(({ failure }) => failure) ? { ...state, withheld } : { ...onTrial, previous, withheld };
+  const isPorting = state?.kind === "ready" && files.untried.length > 0;
+  if (state === undefined || previous === undefined || (withheld.length === 0 && !isPorting)) return state;
+  const isJudged = !isPorting && withheld.every(({ failure }) => failure);
+  return isJudged ? { ...state, withheld } : { ...onTrial, previous, withheld };
 }
 
 function servedState(
@@ -46,7 +50,8 @@ function servedState(
     return { kind: "failed", reason: failure.reason, message, previous: state };
   }
   const [ofOverride] = pairsOf(life, latest).flatMap(({ verdict }) => verdict?.untried ?? []);
-  const untried = latest.untried ?? (ofOverride && `for an override, ${ofOverride}`);
+  const [ofProcessor] = Object.values(latest.processors ?? {}).flatMap((verdict) => verdict.untried ?? []);
+  const untried = latest.untried ?? ofProcessor ?? (ofOverride && `for an override, ${ofOverride}`);
   return {
     ...state,
     ...(untried !== undefined && { untried }),

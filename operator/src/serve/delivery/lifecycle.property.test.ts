@@ -13,7 +13,7 @@ import {
 import fc from "fast-check";
 import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import { type Clock, silentLogger } from "../../core/lib/index.ts";
-import type { ModuleState, RunningModuleStore, WantedModule } from "../../modules/index.ts";
+import { ownArchitecture, type ModuleState, type RunningModuleStore, type WantedModule } from "../../modules/index.ts";
 import { frameMessage, type Relay, unframeMessage } from "../ads/index.ts";
 import { createManualClock } from "../ads/testing/index.ts";
 import { filterOf, parseReference, typeUrls, usableOf } from "../relay/index.ts";
@@ -91,7 +91,7 @@ function publishedBy(replica: Delivery): Buffer | undefined {
 function createEnvoy(name: string) {
   const envoy = { name, runs: "none", all: 0, errors: 0, hungUntilMs: 0, disconnect, follow };
   const version = { case: "userAgentBuildVersion", value: { version: { majorNumber: 1, minorNumber: 40 } } } as const;
-  const node = { ...create(NodeSchema, { id: name, cluster: proxy, userAgentVersionType: version }), metadata: {} };
+  const node = { ...create(NodeSchema, { id: name, cluster: proxy, userAgentVersionType: version }), metadata: { architecture: ownArchitecture } };
   let relay: Relay | undefined;
   let got: Buffer | undefined;
   const request = (fields: object) =>

@@ -1,6 +1,7 @@
 // The life cycle of one extension's code, as a pure function of state and event. Each revision is fetched, tried, run
 // on the first Envoys, and then either served by all or withdrawn. docs/adr/0086-one-life-cycle-of-modules.md
 import type { ModuleFailure, WantedModule } from "../../modules/index.ts";
+import { usualArchitecture } from "./builds.ts";
 import { type Build, pairsOf, type Verdicts } from "./override-trials.ts";
 import { idOf, type Revision, type Served, type TrialRecord, type Verdict, type Withdrawal } from "./trial-record.ts";
 
@@ -28,7 +29,11 @@ export type LifeEvent =
       readonly file: string;
       readonly first: readonly string[];
       readonly isStuck: boolean;
+      /** The verdict for each processor whose build was tried. */
+      readonly processors: Verdicts;
     }
+  /** A revision that serves has had its trial on a further processor. A failure concerns only that processor. */
+  | { readonly kind: "ported"; readonly revision: Revision; readonly processors: Verdicts }
   /** The serving revision has had another trial, because the class has a new Envoy image or environment. */
   | { readonly kind: "retried"; readonly verdict: Verdict }
   | { readonly kind: "judged"; readonly verdicts: Verdicts }
@@ -87,7 +92,10 @@ export const isServed = (life: Life): boolean => isWanted(life, life.served[0]);
  */
 export function lastGoodOf(life: Life): readonly WantedModule[] {
   const { overrides: _, ...wanted } = life.wanted;
-  return life.served.map((each) => (isWanted(life, each) ? wanted : withRevision(wanted, each)));
+  return life.served.map(({ processors, ...each }) => ({
+    ...(isWanted(life, each) ? wanted : withRevision(wanted, each)),
+    ...(processors && { processors }),
+  }));
 }
 
 /**
@@ -113,6 +121,12 @@ export function suspectOf({ served: [latest, earlier] }: Life, envoy: string, at
   const own = latest?.first?.includes(envoy) === false ? earlier : latest;
   if (own === undefined || own.kind === "wasm" || atMs < own.sinceMs) return undefined;
   return own.first !== undefined || atMs - (own.everywhereMs ?? own.sinceMs) < probationMs ? own : undefined;
+}
+
+/** The event that withdraws a revision which has failed in traffic. */
+export function blame(revision: Served, { reason, message: cause }: ModuleFailure): LifeEvent {
+  const message = `the build ${revision.sha256.slice(0, 12)} or its configuration is withdrawn until the next edit: ${cause}`;
+  return { kind: "failed", revision, failure: { reason, message } };
 }
 
 export const createLife = (wanted: WantedModule): Life => ({
@@ -151,6 +165,10 @@ function apply(life: Life, event: LifeEvent, nowMs: number): Life {
       const served = [{ ...rest, ...event.verdict, sinceMs: nowMs }, ...earlier];
       return { ...life, served: served.map((each) => ({ ...each, envoy: life.envoy })) };
     }
+    case "ported":
+      return withProcessors(life, (each) =>
+        revisionId(each) === revisionId(event.revision) ? { ...each.processors, ...event.processors } : each.processors,
+      );
     case "judged":
       return { ...life, verdicts: { ...life.verdicts, ...event.verdicts } };
     case "pruned": {
@@ -179,16 +197,30 @@ function edited(before: Life, { key, wanted, envoy }: LifeEvent & { readonly kin
   // A revision that only the first Envoys have run is not known to be good, so it is dropped when the next one comes.
   const served = life.served.filter((each) => each.first === undefined || isWanted(life, each));
   // The serving file may have moved to another URL, so update its revision from the wanted one.
-  return { ...life, served: served.map((each) => (isWanted(life, each) ? { ...each, ...revision } : each)) };
+  const next = { ...life, served: served.map((each) => (isWanted(life, each) ? { ...each, ...revision } : each)) };
+  // A build that has failed on its processor gets another trial after an edit, like a withdrawn revision.
+  return edit === before.edit ? next : withProcessors(next, ({ processors }) => processors && withoutFailed(processors));
+}
+
+const withoutFailed = (verdicts: Verdicts): Verdicts =>
+  Object.fromEntries(Object.entries(verdicts).filter(([, { failure }]) => failure === undefined));
+
+function withProcessors(life: Life, processorsOf: (revision: Served) => Verdicts | undefined): Life {
+  const served = life.served.map((each) => {
+    const processors = processorsOf(each);
+    return processors ? { ...each, processors } : each;
+  });
+  return { ...life, served };
 }
 
 function passed(life: Life, event: LifeEvent & { readonly kind: "tried" }, nowMs: number): Life {
-  const { verdict, file, first, isStuck } = event;
+  const { verdict, file, first, isStuck, processors } = event;
   const revision = revisionOf(life.wanted);
   const latest = {
     ...revision,
     ...(revision.sha256 === "" && { file }),
     ...verdict,
+    ...(revision.kind !== "wasm" && { processors }),
     sinceMs: nowMs,
     envoy: life.envoy,
     first,
@@ -234,8 +266,9 @@ function heard(life: Life, news: Withdrawal | undefined): Life {
 function recorded(life: Life, record: TrialRecord): Life {
   const isKnown = (revision: Revision) => life.served.some((each) => revisionId(each) === revisionId(revision));
   const served = record.served.map((each) => ({
-    // Earlier releases did not record the image.
+    // Earlier releases recorded neither the image nor the processor.
     envoy: life.envoy,
+    ...(each.kind !== "wasm" && { processors: { [usualArchitecture(life.wanted)]: {} } }),
     ...each,
     // After a withdrawal, pin an earlier revision to the hash of its file: its tag may by now name the failed build.
     ...(record.withdrawal && !isKnown(each) && { sha256: each.file ?? each.sha256 }),

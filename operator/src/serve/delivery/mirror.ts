@@ -1,7 +1,7 @@
 import type { Peer } from "../ads/index.ts";
 import { mirrorOrigin, parseReference, usableOf } from "../relay/index.ts";
 import type { DeliveryParts } from "./agent-service.ts";
-import { buildKey } from "./assignments.ts";
+import { type Platform, platformOf } from "./builds.ts";
 
 export const cachePath = (key: string, part: "record" | "file"): string => `/cache/${key}/${part}`;
 
@@ -31,9 +31,12 @@ export async function findMirrored(
   const reference = parseReference(mirrorOrigin + path);
   if (reference === undefined) return undefined;
   const { order: id, sha256 } = reference;
-  const isBuild = (version: string) => usableOf(store.state(buildKey(id, version)))?.sha256 === sha256;
+  const isBuild = (platform: Platform) => usableOf(assignments.builds.state(id, platform))?.sha256 === sha256;
   const isAllowed = assignments.byProxy
     .entries()
-    .some(([proxy, own]) => own.has(id) && isPeer(proxy) && envoys.versions(proxy).some(isBuild));
+    .some(([proxy, own]) => {
+      const { wanted } = own.get(id) ?? {};
+      return wanted && isPeer(proxy) && envoys.kinds(proxy).some((kind) => isBuild(platformOf(wanted, kind)));
+    });
   return isAllowed ? store.fileOf(sha256) : undefined;
 }

@@ -32,6 +32,8 @@ export type Served = Revision & {
   readonly file?: string;
   /** Why the revision serves without a trial. */
   readonly untried?: string;
+  /** The trials of a dynamic module's builds, by processor. Earlier releases tried only the processor of the class. */
+  readonly processors?: Readonly<Record<string, Verdict>>;
 };
 
 /** Why Envoys do not get what an extension asks for. */
@@ -67,9 +69,12 @@ export function readTrialRecord(value: unknown): TrialRecord {
     ...(typeof edit === "string" && { edit, isTrying: isTrying === true }),
     served: listOf(served).map(readServed),
     withdrawal: readWithdrawal(withdrawal),
-    verdicts: Object.fromEntries(Object.entries(fieldsOf(verdicts)).map(([id, each]) => [id, readVerdict(each)])),
+    verdicts: readVerdicts(verdicts),
   };
 }
+
+const readVerdicts = (value: unknown): Readonly<Record<string, Verdict>> =>
+  Object.fromEntries(Object.entries(fieldsOf(value)).map(([id, each]) => [id, readVerdict(each)]));
 
 function readVerdict(value: unknown): Verdict {
   const { failure: stated, untried } = fieldsOf(value);
@@ -85,7 +90,7 @@ export function readFailure(value: unknown): ModuleFailure | undefined {
 
 function readServed(value: unknown): Served {
   const { kind, pull, file, url, sha256, use, settings, builtForEnvoy, sinceMs, untried } = fieldsOf(value);
-  const { first, everywhereMs, envoy } = fieldsOf(value);
+  const { first, everywhereMs, envoy, processors } = fieldsOf(value);
   return {
     ...(first !== undefined && { first: listOf(first).map(textOf) }),
     ...(typeof everywhereMs === "number" && { everywhereMs }),
@@ -100,6 +105,7 @@ function readServed(value: unknown): Served {
     ...(typeof builtForEnvoy === "string" && { builtForEnvoy }),
     sinceMs: Number(sinceMs) || 0,
     ...(typeof untried === "string" && { untried }),
+    ...(processors !== undefined && { processors: readVerdicts(processors) }),
   };
 }
 

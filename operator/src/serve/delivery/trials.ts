@@ -1,10 +1,11 @@
 import { type Clock, compareText, type Logger, pause, systemClock } from "../../core/lib/index.ts";
-import type { ModuleFailure, ModuleState, ReadyModule, RouteSettings, WantedModule } from "../../modules/index.ts";
+import type { ModuleState, ReadyModule, WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
-import { candidateOf, type TryModule, verdictOf } from "./candidate.ts";
+import type { TryModule } from "./candidate.ts";
 import { chooseFirst, type EnvoyPod, type Fleet, watchFirst } from "./first-envoys.ts";
 import { configuredBuilds, type Files, type Notes, stateOf } from "./life-state.ts";
 import {
+  blame,
   createLife,
   endOfWait,
   isCurrent,
@@ -22,7 +23,8 @@ import {
 } from "./lifecycle.ts";
 import type { LastGood, Assignments } from "./assignments.ts";
 import { judgeOverrides, pairsOf, untriedPairs, verdictsFor } from "./override-trials.ts";
-import { idOf, type Served, type TrialRecord, type Verdict, type Withdrawal } from "./trial-record.ts";
+import { idOf, type Served, type TrialRecord, type Withdrawal } from "./trial-record.ts";
+import { type BuildsOf, type Load, tryBuilds, verdictBy } from "./try-builds.ts";
 import { type Crash, isSameRuntime, type Runtime, CrashAttribution } from "./crash-attribution.ts";
 
 export type TrialsOptions = {
@@ -46,7 +48,6 @@ export type TrialsOptions = {
  * state no longer requires it.
  */
 type Job = (signal: AbortSignal) => AsyncIterable<LifeEvent>;
-type Load = (overrides?: readonly RouteSettings[]) => Promise<Verdict>;
 
 type Entry = Notes & {
   readonly key: string;
@@ -71,11 +72,6 @@ const maxOverrideRounds = 3;
 
 const candidateKey = (key: string): string => `candidate ${key}`;
 const isTrying = ({ jobs }: Entry): boolean => jobs.keys().some((id) => !id.startsWith("watch"));
-
-function blame(revision: Served, { reason, message: cause }: ModuleFailure): LifeEvent {
-  const message = `the build ${revision.sha256.slice(0, 12)} or its configuration is withdrawn until the next edit: ${cause}`;
-  return { kind: "failed", revision, failure: { reason, message } };
-}
 
 /**
  * Runs the life cycle of each module. It feeds what happens into the state machine as events, and turns the resulting
@@ -232,51 +228,55 @@ export class Trials {
   #dueJobs(entry: Entry, files: Files): ReadonlyMap<string, Job> {
     const { life } = entry;
     const due = new Map<string, Job>();
-    const add = (id: string, build: ReadyModule, trial: (load: Load) => AsyncIterable<LifeEvent>): void => {
-      const path = this.#fileOf(build.sha256);
-      if (path) due.set(id, (signal) => trial((overrides) => this.#load(entry, build, path, overrides, signal)));
+    const add = (id: string, key: string, build: ReadyModule, trial: (load: Load) => AsyncIterable<LifeEvent>) => {
+      const buildsOf = () => this.#assignments.buildsBeside(key, build.sha256);
+      if (this.#fileOf(build.sha256)) due.set(id, (signal) => trial(this.#loader(entry, build, buildsOf, signal)));
     };
-    if (files.candidate?.kind === "ready") {
+    const [candidate, candidateJob] = [candidateKey(entry.key), `candidate ${life.edit} ${life.envoy}`];
+    // A trial begins when the builds for all processors are there, so that none of them serves unless all have passed.
+    if (files.candidate?.kind === "ready" && (entry.jobs.has(candidateJob) || !this.#assignments.isFetching(candidate))) {
       const build = { ...files.candidate, settings: revisionOf(life.wanted).settings };
-      add(`candidate ${life.edit} ${life.envoy}`, build, (load) => this.#tryCandidate(entry, build, load));
+      add(candidateJob, candidate, build, (load) => this.#tryCandidate(entry, build, load));
     }
     for (const build of configuredBuilds(files))
       if (untriedPairs(life, build).length > 0)
-        add(`overrides ${build.sha256}`, build, (load) => judgeOverrides(untriedPairs(entry.life, build), load));
+        add(`overrides ${build.sha256}`, entry.key, build, (load) => judgeOverrides(untriedPairs(entry.life, build), verdictBy(load)));
     const serving = usableOf(files.serving);
     if (serving && needsRetrial(life) && life.verdicts[retrialId(life)] === undefined)
-      add(`retrial ${retrialId(life)}`, serving, async function* (load) {
-        yield { kind: "retried", verdict: await load() };
+      add(`retrial ${retrialId(life)}`, entry.key, serving, async function* (load) {
+        yield { kind: "retried", verdict: (await load()).verdict };
       });
+    for (const { wanted, ...build } of this.#assignments.untriedBuilds(entry.key)) {
+      const revision = revisionOf(wanted);
+      const loader = (signal: AbortSignal) => this.#loader(entry, revision, () => [build], signal);
+      if (this.#fileOf(build.module.sha256))
+        due.set(`port ${revisionId(revision)} ${build.architecture}`, async function* (signal) {
+          yield { kind: "ported", revision, processors: (await loader(signal)()).processors };
+        });
+    }
     const [latest] = life.served;
     if (latest?.first)
       due.set(`watch ${idOf(revisionId(latest), latest.first)}`, (signal) => this.#watch(entry, latest, signal));
     return due;
   }
 
-  async #load(entry: Entry, build: ReadyModule, path: string, overrides: Parameters<Load>[0], signal: AbortSignal) {
-    const { tryModule, logger } = this.#options;
-    if (signal.aborted || tryModule === undefined) return {};
+  #loader(entry: Entry, { settings }: Pick<ReadyModule, "settings">, buildsOf: BuildsOf, signal: AbortSignal): Load {
     const onWait = (what: string): void => {
       if ((entry.awaits ?? "") === what) return;
       entry.awaits = what;
       this.#onChange();
     };
-    const candidate = { ...candidateOf(entry.life.wanted, build, path), ...(overrides && { overrides }) };
-    const verdict = await verdictOf(tryModule(candidate, signal, onWait), candidate);
-    onWait("");
-    const fields = { extension: candidate.wanted.request.requester, problem: verdict.untried };
-    if (verdict.untried && !signal.aborted) logger.warn(fields, "the module is served without a trial");
-    return verdict;
+    const trial = { ...this.#options, fileOf: this.#fileOf, settings, buildsOf, signal, onWait };
+    return (overrides) => tryBuilds(entry.life.wanted, overrides, trial);
   }
 
   async *#tryCandidate(entry: Entry, build: ReadyModule, load: Load): AsyncIterable<LifeEvent> {
-    const verdict = await load();
+    const result = await load();
     // Overrides can arrive during a trial.
-    for (let round = 0; round < maxOverrideRounds && !verdict.failure && build.acceptsRouteConfig; round++)
-      yield* judgeOverrides(untriedPairs(entry.life, build), load);
+    for (let round = 0; round < maxOverrideRounds && !result.verdict.failure && build.acceptsRouteConfig; round++)
+      yield* judgeOverrides(untriedPairs(entry.life, build), verdictBy(load));
     const isStuck = this.#lacking(entry).length > 0;
-    yield { kind: "tried", verdict, file: build.sha256, first: this.#chooseFirst(entry.life), isStuck };
+    yield { kind: "tried", ...result, file: build.sha256, first: this.#chooseFirst(entry.life), isStuck };
   }
 
   async *#watch(entry: Entry, latest: Served, signal: AbortSignal): AsyncIterable<LifeEvent> {
@@ -317,7 +317,8 @@ export class Trials {
   }
 
   #filesOf({ key }: Entry): Files {
-    return { serving: this.#assignments.state(key), candidate: this.#assignments.state(candidateKey(key)) };
+    const untried = this.#assignments.untriedBuilds(key).map(({ architecture }) => architecture);
+    return { serving: this.#assignments.state(key), candidate: this.#assignments.state(candidateKey(key)), untried };
   }
 
   /** Withdraws the revision that this Envoy got last, if that was a short while ago. A crash may be reported many times. */

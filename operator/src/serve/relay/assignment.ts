@@ -4,6 +4,8 @@ import type { ModuleFailure, WantedModule } from "../../modules/index.ts";
 export type Assignment = {
   readonly id: string;
   readonly wanted: WantedModule;
+  /** The hash of the build that the shared resources name. An Envoy of another platform gets another file. */
+  readonly published?: string | undefined;
   /** Set while Envoys are switching away from this assignment. */
   readonly isReplaced?: boolean;
   /** Set if this is not one of the last good revisions, so that it must not stand in for another. */

@@ -2,10 +2,12 @@ import type { Any } from "@bufbuild/protobuf/wkt";
 import type { NativeCode } from "../../core/ir/index.ts";
 import type { ReadyModule, WantedModule } from "../../modules/index.ts";
 import { buildNativeFilter } from "../../xds/native/index.ts";
+import type { Assignment } from "./assignment.ts";
 import { formatReference, mirrorCluster, type ModuleReference } from "./reference.ts";
 
 /** A dynamic module with the settings of its assignment. */
 export type Build = ModuleReference &
+  Pick<Assignment, "published"> &
   Pick<ReadyModule, "startsThreads"> & { readonly use: "http" | "network"; readonly settings: string };
 
 export const buildOf = (reference: ModuleReference, { request, settings = "{}" }: WantedModule): Build => ({

@@ -292,6 +292,7 @@ export class EnvoyModules {
     return {
       ...buildOf({ order: id, sha256: file.sha256 }, assignment.wanted),
       startsThreads: file.startsThreads === true,
+      published: assignment.published,
     };
   }
 

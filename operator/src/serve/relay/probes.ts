@@ -20,15 +20,18 @@ const lastFilter = "download-complete";
 export class Probes {
   readonly #send: (framed: Buffer) => void;
   readonly #byNonce = new Map<string, (error: string | undefined) => void>();
+  readonly #prefix: string;
   #count = 0;
 
-  constructor(send: (framed: Buffer) => void) {
+  /** The nonces start with `prefix`, which must differ for all instances on one stream. */
+  constructor(send: (framed: Buffer) => void, prefix = "probe") {
+    this.#prefix = prefix;
     this.#send = send;
   }
 
   /** Resolves with Envoy's error for an HTTP or network filter; undefined if it loads. Never resolves if the stream ends first. */
   load(filter: Any): Promise<string | undefined> {
-    const nonce = `probe-${this.#count++}`;
+    const nonce = `${this.#prefix}-${this.#count++}`;
     this.#send(buildProbe(filter, nonce));
     return new Promise((resolve) => this.#byNonce.set(nonce, resolve));
   }

@@ -50,13 +50,19 @@ export const usableOf = (state: ModuleState | undefined): ReadyModule | undefine
  * What an Envoy gets for an assignment. An unknown assignment counts as pending, since a newer resource or a newer list
  * of assignments is on its way.
  */
-export function resolveModule(
+export const resolveModule = (
   store: RunningModuleStore,
   key: string,
   wanted: WantedModule | undefined,
   downloadFolder?: string,
+): Resolution => resolveState(store, store.state(key), wanted, downloadFolder);
+
+export function resolveState(
+  store: Pick<RunningModuleStore, "fileOf">,
+  state: ModuleState | undefined,
+  wanted: WantedModule | undefined,
+  downloadFolder: string | undefined,
 ): Resolution {
-  const state = store.state(key);
   const module = usableOf(state);
   const path = module && store.fileOf(module.sha256);
   if (module !== undefined && path !== undefined) return readyFile(module, path, downloadFolder);

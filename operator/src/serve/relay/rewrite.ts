@@ -130,12 +130,15 @@ const renaming =
   (reference) => {
     const resolution = resolve(reference);
     if (resolution.kind === "previous" && !isSameFile(reference, resolution.build))
-      filter.name = filter.name.replace(buildSuffix(reference), buildSuffix(resolution.build));
+      filter.name = filter.name.replace(buildSuffix(reference), buildSuffix(asPublished(resolution.build)));
     return resolution;
   };
 
-const isSameFile = (left: ModuleReference, right: ModuleReference): boolean =>
-  left.order === right.order || left.sha256 === right.sha256;
+/** A build as the shared resources name it, whichever file this Envoy has for it. */
+const asPublished = ({ order, sha256, published = sha256 }: Build): ModuleReference => ({ order, sha256: published });
+
+const isSameFile = (reference: ModuleReference, build: Build): boolean =>
+  reference.order === build.order || reference.sha256 === asPublished(build).sha256;
 
 type Use = {
   /**
@@ -190,7 +193,7 @@ function rewritePrevious(use: Use, reference: ModuleReference, build: Build, fil
   return use.place === "route" ? rewriteUse(use, () => file) : rewritten(build, () => file, use.place === "table");
 }
 
-/** Points a download at the file for this Envoy's version, which may differ from the one that the resource names. */
+/** Points a download at the file for this Envoy's platform, which may differ from the one that the resource names. */
 function redirect(remote: RemoteDataSource, reference: ModuleReference, { sha256, variant }: ReadyFile): Outcome {
   if (remote.httpUri === undefined || (sha256 === reference.sha256 && variant === undefined)) return "same";
   if (remote.httpUri.timeout) remote.httpUri.timeout.nanos = variant ?? 0;

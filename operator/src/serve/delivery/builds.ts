@@ -1,0 +1,110 @@
+// An assignment has one build for each platform, which is a version of Envoy on a processor. The store fetches and
+// verifies each build by itself. Envoys get a build only after a trial on its processor.
+import { compareText } from "../../core/lib/index.ts";
+import {
+  type ModuleState,
+  ownArchitecture,
+  type ReadyModule,
+  type RunningModuleStore,
+  type WantedModule,
+} from "../../modules/index.ts";
+import { ownerOf, usableOf } from "../relay/index.ts";
+import type { EnvoyKind } from "./connected-envoys.ts";
+
+/** `1.40/arm64` */
+export type Platform = `${string}/${string}`;
+
+/** What translation needs to know of a verified file. */
+export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads" | "verifiedUnder">;
+
+/** A verified file, and the processor that it is for. */
+export type ProcessorBuild = { readonly architecture: string; readonly module: ReadyModule };
+
+/** The processor of the class. Envoys that do not tell theirs get its build, and the shared resources name it. */
+export const usualArchitecture = ({ policy }: WantedModule): string => policy.architecture ?? ownArchitecture;
+
+export const architectureOf = (platform: Platform): string => platform.slice(platform.indexOf("/") + 1);
+const versionOf = (platform: Platform): string => platform.slice(0, platform.indexOf("/"));
+
+/** The platform whose build an Envoy needs. A wasm plugin has one build for all processors. */
+export function platformOf(wanted: WantedModule, { envoyVersion, architecture }: EnvoyKind): Platform {
+  const own = wanted.request.kind === "native" ? architecture : undefined;
+  return `${envoyVersion}/${own ?? usualArchitecture(wanted)}`;
+}
+
+/**
+ * Adds the usual processor for each version, and puts it first. The shared resources then stay the same while Envoys of
+ * other processors come and go.
+ */
+export function withUsual(wanted: WantedModule, platforms: Iterable<Platform>): readonly Platform[] {
+  const all = [...platforms].toSorted(compareText);
+  return [...new Set([...all.map((each) => platformOf(wanted, { envoyVersion: versionOf(each) })), ...all])];
+}
+
+/** The first of `builds` for each processor. */
+export const onePerProcessor = (builds: readonly ProcessorBuild[]): readonly ProcessorBuild[] =>
+  builds.filter(({ architecture }, at) => builds.findIndex((each) => each.architecture === architecture) === at);
+
+/** The id of a saved record. That of the usual processor is the id of the assignment, as in earlier releases. */
+export const recordId = (id: string, architecture: string, wanted: WantedModule): string =>
+  architecture === usualArchitecture(wanted) ? ownerOf(id) : `${ownerOf(id)}.${architecture}`;
+
+/** Failures to download a module. They do not invalidate a file that was verified earlier. */
+const sourceFailures = new Set(["FetchFailed", "Unauthorized", "NotFound"]);
+
+const keyOf = (id: string, platform: Platform): string => `${ownerOf(id)} ${platform}`;
+
+export type WantedBuild = { readonly id: string; readonly platform: Platform; readonly wanted: WantedModule };
+
+export class Builds {
+  readonly #store: RunningModuleStore;
+  #wanted: ReadonlyMap<string, WantedModule> = new Map();
+  /** The records of an earlier operator, by `recordId`. */
+  records: ReadonlyMap<string, ModuleRecord> = new Map();
+
+  constructor(store: RunningModuleStore) {
+    this.#store = store;
+  }
+
+  want(builds: readonly WantedBuild[]): void {
+    this.#wanted = new Map(builds.map(({ id, platform, wanted }) => [keyOf(id, platform), wanted]));
+    const forStore = builds.map(({ id, platform, wanted }) => {
+      const policy = { ...wanted.policy, envoyVersion: versionOf(platform), architecture: architectureOf(platform) };
+      return [keyOf(id, platform), { ...wanted, policy }] as const;
+    });
+    this.#store.want(new Map(forStore));
+  }
+
+  /** The verified file, whether or not it has had its trial. */
+  fetched(id: string, platform: Platform): ReadyModule | undefined {
+    return usableOf(this.#store.state(keyOf(id, platform)));
+  }
+
+  /** Whether the build must pass a trial before Envoys get it, and has had none. */
+  isUntried(id: string, platform: Platform): boolean {
+    const { processors } = this.#wanted.get(keyOf(id, platform)) ?? {};
+    return processors !== undefined && processors[architectureOf(platform)] === undefined;
+  }
+
+  /** The build as Envoys may get it. */
+  state(id: string, platform: Platform): ModuleState {
+    const key = keyOf(id, platform);
+    const { failure } = this.#wanted.get(key)?.processors?.[architectureOf(platform)] ?? {};
+    if (failure) return { kind: "failed", reason: failure.reason, message: failure.message };
+    const state = this.#store.state(key) ?? { kind: "pending" };
+    return usableOf(state) && this.isUntried(id, platform) ? { kind: "pending", isOnTrial: true } : state;
+  }
+
+  /**
+   * The file that an earlier operator has verified for this build. Undefined unless our own download is pending or has
+   * failed.
+   */
+  recorded(id: string, platform: Platform): ModuleRecord | undefined {
+    const [key, build] = [keyOf(id, platform), this.state(id, platform)];
+    const wanted = this.#wanted.get(key);
+    const isMissing = build.kind === "pending" || (build.kind === "failed" && sourceFailures.has(build.reason));
+    if (!isMissing || wanted === undefined || this.isUntried(id, platform)) return undefined;
+    const record = this.records.get(recordId(id, architectureOf(platform), wanted));
+    return record && this.#store.trusts(key, record) ? record : undefined;
+  }
+}

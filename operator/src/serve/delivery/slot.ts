@@ -1,0 +1,56 @@
+import type { WantedModule } from "../../modules/index.ts";
+import type { Assignment } from "../relay/index.ts";
+import type { Platform } from "./builds.ts";
+import { idOf } from "./trial-record.ts";
+
+/** The assignments of one extension. */
+export type Slot = {
+  current: Assignment;
+  /**
+   * The last good revisions before the current one. Undefined if the caller does not track them: any replaced
+   * assignment may then serve as a fallback.
+   */
+  lastGood?: readonly Assignment[] | undefined;
+  /** The assignments that served until a short while ago, the latest first. Some Envoys may still run them. */
+  replaced: readonly Assignment[];
+  /**
+   * Cancels the timer that drops the `replaced` assignments. That timer starts when Envoys can switch to the current
+   * assignment.
+   */
+  cancelExpiry?: (() => void) | undefined;
+  /** The platforms that the module is checked for. The list is kept while no Envoy is connected. */
+  platforms: readonly Platform[];
+};
+
+/**
+ * All assignments of a slot: the current one, the last good revisions whose files Envoys may still have, and the
+ * replaced ones.
+ */
+export function assignmentsOf({ current, lastGood, replaced }: Slot): readonly Assignment[] {
+  const files = new Set([current, ...replaced].map(({ wanted }) => wanted.request.sha256));
+  const good = lastGood?.filter(({ wanted }) => files.has(wanted.request.sha256)) ?? [];
+  return distinct([
+    current,
+    ...good,
+    ...replaced.map((assignment) => ({ ...assignment, isWithdrawn: lastGood !== undefined })),
+  ]);
+}
+
+export const isWaiting = ({ current }: Slot): boolean => (current.held?.first.length ?? 0) > 0;
+
+export const distinct = (assignments: readonly Assignment[]): readonly Assignment[] =>
+  assignments.filter((assignment, at) => assignments.findIndex(({ id }) => id === assignment.id) === at);
+
+export const isSameKind = ({ request: left }: WantedModule, { request: right }: WantedModule): boolean =>
+  left.kind === right.kind && left.use === right.use;
+
+/** Gives an earlier build the current signature policy, which it must pass too. */
+export const signedAs = (wanted: WantedModule, { signatures }: WantedModule["policy"]): WantedModule => ({
+  ...wanted,
+  policy: { ...wanted.policy, signatures },
+});
+
+export const settingsId = (file: string, { settings }: WantedModule): string => `${file}+${idOf(settings)}`;
+
+export const fileId = (key: string, { request: { kind, use, url, sha256, failOpen = false } }: WantedModule): string =>
+  idOf(key, kind, use, url, sha256, failOpen);

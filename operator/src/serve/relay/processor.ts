@@ -1,0 +1,85 @@
+// Envoy does not tell its processor, and a pod cannot read the labels of its node. So a probe asks Envoy to load the
+// dynamic linker of arm64 as a module. On arm64 that file is loaded already, and merely lacks a module's functions. On
+// x86-64 it cannot be opened, even if it exists. No code runs in either case, and the API server need not answer.
+import { fromBinary } from "@bufbuild/protobuf";
+import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
+import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { cannotOpen, type Clock, lacksModuleFunction } from "../../core/lib/index.ts";
+import { packAny } from "../../core/proto/index.ts";
+import { Probes } from "./probes.ts";
+import { readHead, typeUrls } from "./response.ts";
+
+/** The ABI of arm64 fixes this path. */
+const armLinker = "/lib/ld-linux-aarch64.so.1";
+/** How long responses wait for the answer. A later answer still counts. */
+const patienceMs = 10_000;
+const dependentTypes: ReadonlySet<string> = new Set(Object.values(typeUrls));
+
+/** Asks the Envoy on one delta stream for its processor. */
+export class ProcessorQuestion {
+  readonly #probes: Probes;
+  readonly #clock: Clock;
+  readonly #onAnswer: (architecture: string | undefined) => void;
+  readonly #answer = Promise.withResolvers<void>();
+  #state: "unasked" | "due" | "sent" | "answered" = "unasked";
+  #cancel: (() => void) | undefined;
+  /** Whether Envoy has got listeners before. A starting Envoy would take a rejected probe for them, and become ready. */
+  #hasListeners = false;
+  /** Whether Envoy had listeners already when it opened this stream. */
+  hasReconnected = false;
+
+  /** `onAnswer` gets the processor as OCI names it, or undefined if Envoy does not say it in time. */
+  constructor(send: (framed: Buffer) => void, clock: Clock, onAnswer: (architecture: string | undefined) => void) {
+    this.#probes = new Probes(send, "processor");
+    this.#clock = clock;
+    this.#onAnswer = onAnswer;
+  }
+
+  /** Sends the probe as soon as Envoy can take it, and only once. */
+  ask(): void {
+    if (this.#state !== "unasked") return;
+    this.#state = "due";
+    this.#send();
+  }
+
+  observe(bytes: Buffer): void {
+    if ((this.#hasListeners && this.#state !== "sent") || !bytes.includes(typeUrls.listener)) return;
+    const request = fromBinary(DeltaDiscoveryRequestSchema, bytes);
+    if (request.typeUrl !== typeUrls.listener) return;
+    this.hasReconnected ||= Object.keys(request.initialResourceVersions).length > 0;
+    this.#hasListeners ||= this.hasReconnected || request.responseNonce !== "";
+    this.#probes.observe(request);
+    this.#send();
+  }
+
+  /** Resolves when a response may go to Envoy. Undefined if it need not wait for the answer. */
+  hold(framed: Buffer): Promise<void> | undefined {
+    if (this.#state !== "due" && this.#state !== "sent") return undefined;
+    const typeUrl = readHead(framed, "typeUrl");
+    if (!dependentTypes.has(typeUrl) || (typeUrl === typeUrls.listener && !this.#hasListeners)) return undefined;
+    this.#cancel ??= this.#clock.after(patienceMs, () => this.#end(undefined));
+    return this.#answer.promise;
+  }
+
+  close(): void {
+    this.#cancel?.();
+  }
+
+  #send(): void {
+    if (this.#state !== "due" || !this.#hasListeners) return;
+    this.#state = "sent";
+    const module = { specifier: { case: "local", value: { specifier: { case: "filename", value: armLinker } } } } as const;
+    const filter = packAny(DynamicModuleFilterSchema, { dynamicModuleConfig: { module, doNotClose: true } });
+    void this.#probes.load(filter).then((error = "") => {
+      this.#state = "answered";
+      if (cannotOpen(error, armLinker)) this.#end("amd64");
+      else this.#end(lacksModuleFunction(error) ? "arm64" : undefined);
+    });
+  }
+
+  #end(architecture: string | undefined): void {
+    this.close();
+    this.#onAnswer(architecture);
+    this.#answer.resolve();
+  }
+}
