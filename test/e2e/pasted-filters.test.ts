@@ -22,6 +22,7 @@ describe("pasted filters", function () {
     "ext_authz",
     "grpc_json_transcoder",
     "local_ratelimit",
+    "rbac",
   ]);
   const pasted = (name: string, kind: string, typedConfig: object, more = {}, target = "app") => {
     filter(name, { filter: `envoy.filters.http.${kind}`, typedConfig, ...more });
@@ -33,7 +34,7 @@ describe("pasted filters", function () {
   const always = { default_value: { numerator: 100 } };
   const twice = {
     stat_prefix: "limit",
-    token_bucket: { max_tokens: 2, tokens_per_fill: 2, fill_interval: "3600s" },
+    token_bucket: { max_tokens: 2, tokens_per_fill: 2, fill_interval: "1h" },
     filter_enabled: always,
     filter_enforced: always,
   };
@@ -46,6 +47,15 @@ describe("pasted filters", function () {
       for (const expected of [200, 200, 429]) assert.equal((await ask(name)).status, expected);
     });
   }
+
+  const toAdmin = { permissions: [{ url_path: { path: { prefix: "/admin" } } }], principals: [{ any: true }] };
+  pasted("rbac", "rbac", { "@type": ofFilter("rbac.v3.RBAC"), rules: { action: "DENY", policies: { toAdmin } } });
+  pasted("buffer", "buffer", { "@type": ofFilter("buffer.v3.Buffer"), max_request_bytes: 5 });
+  it("work with the message for a filter chain", async () => {
+    const post = (body: string) => ask("buffer", "/", { method: "POST", body });
+    const answers = await Promise.all([ask("rbac"), ask("rbac", "/admin"), post("short"), post("too long")]);
+    assert.deepEqual(answers.map((each) => each.status), [200, 403, 200, 413]);
+  });
 
   const httpService = { http_service: {} };
   const backendRef = { name: "other", port: 80 };
@@ -85,12 +95,7 @@ describe("pasted filters", function () {
     ["other-type", "local_ratelimit", script, /typedConfig\.type_url: .*Lua is not what/],
     ["beside", "local_ratelimit", { ...wrapped(limit, twice), stage: 1 }, /put stage below value/],
     ["nested", "custom_response", ownErrors(script), /typedConfig\.type_url: .*Lua may not be used here/],
-    [
-      "of-chain",
-      "buffer",
-      wrapped(ofFilter("buffer.v3.Buffer"), {}),
-      /BufferPerRoute; .* put these fields below buffer/,
-    ],
+    ["of-chain", "buffer", wrapped(ofFilter("buffer.v3.Buffer"), {}), /typedConfig\.value\.maxRequestBytes: /],
     ["forbidden", "fault", wrapped(ofFilter("fault.v3.HTTPFault"), {}), /no GatewayClass allows/],
   ] as const) {
     pasted(name, kind, config);

@@ -58,14 +58,14 @@ const routes = httpRoute(
 );
 
 /** A second Gateway, which has defaults. It shares a route with the first. */
-const withDefaults = (port: number) => `
+const withDefaults = (port: number, grpcRetry = "{codes: [500]}") => `
 apiVersion: config.aether.io/v1
 kind: MeshConfig
 metadata: {name: defaults, namespace: team-a}
 spec:
   routeDefaults:
     http: {timeouts: {request: 2s}, retry: {codes: [502], attempts: 1, backoff: 1ms}}
-    grpc: {retry: {codes: [500]}}
+    grpc: {retry: ${grpcRetry}}
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
@@ -96,7 +96,10 @@ metadata: {name: calls, namespace: team-a}
 spec:
   parentRefs: [{name: defaults}]
   hostnames: [calls.example.com]
-  rules: [{backendRefs: [{name: h2, port: 80}]}]
+  rules:
+  - backendRefs: [{name: h2, port: 80}]
+  - matches: [{method: {service: large}}]
+    backendRefs: [{name: h2-half, port: 80}]
 ---
 apiVersion: config.aether.io/v1
 kind: ServicePolicy
@@ -141,6 +144,7 @@ describe("Requests that fail on their way, with real traffic", function () {
     h2 = createHttp2Server(({ url, stream }, response) => {
       const answer = () => response.end(String(stream.session?.remoteSettings.initialWindowSize));
       if (url === "/slow") setTimeout(answer, 2_200);
+      else if (url === "/large/Send") stream.resume().on("end", answer);
       else if (url === "/limits") {
         const { state, remoteSettings } = stream.session ?? {};
         response.end(
@@ -157,12 +161,13 @@ describe("Requests that fail on their way, with real traffic", function () {
     port = await freePort();
     gateway = await startStandalone({
       files: {
+        "defaults.yaml": withDefaults(defaultsPort),
         "all.yaml": joinDocuments(
           gatewayClass,
           httpGateway(port),
           routes,
-          withDefaults(defaultsPort),
           service("h2", [h2.address() as AddressInfo]),
+          service("h2-half", [h2.address() as AddressInfo, await freeEndpoint()]),
           service("rude", [rude]),
           service("echo", [echo]),
           service("drip", [drip.address() as AddressInfo]),
@@ -291,6 +296,19 @@ describe("Requests that fail on their way, with real traffic", function () {
       [],
     );
   });
+
+  it("fails no large gRPC call beside an endpoint that is down, whether or not the retry states a pause", async () => {
+    const target = { port: defaultsPort, host: "calls.example.com" };
+    const call = { method: "POST", body: Buffer.alloc(4 * 2 ** 20), headers: { "transfer-encoding": "chunked" }, timeoutMs: 50_000 };
+    async function expectNoFailure(): Promise<void> {
+      for (let count = 0; count < 6; count++) assert.equal((await send(target, "/large/Send", call)).status, 200);
+    }
+    await expectNoFailure();
+    await gateway.write("defaults.yaml", withDefaults(defaultsPort, "{backoff: 200ms}"));
+    // Without `codes`, the backend's 500 reaches the client.
+    await eventually(target, "/", ({ status }) => status === 500, { withinMs: 40_000 });
+    await expectNoFailure();
+  }).timeout(180_000);
 });
 
 /** Nobody listens there. */

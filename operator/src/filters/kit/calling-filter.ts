@@ -98,7 +98,7 @@ export function rulesKeeping(fixed: FixedHeaders, stated?: HeaderMutationRules):
   });
 }
 
-export const namesServer = "is not supported: spec.backendRef names the server";
+export const namesServer = "is not supported: remove it, since spec.backendRef names the server";
 
 /** Reports each field whose value is set, by its name in Envoy's API. */
 export function rejectFields(report: Report, fields: Readonly<Record<string, unknown>>, message = "is not supported") {

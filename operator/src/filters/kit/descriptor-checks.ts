@@ -28,3 +28,6 @@ export const descriptorChecks: readonly MessageCheck[] = [
     if (actionSpecifier.case === "dynamicMetadata") report(["dynamic_metadata"], "is deprecated; use metadata");
   }),
 ];
+
+/** The end of a message about a field that people miss when they paste only one patch of an EnvoyFilter. */
+export const ofRoutePatch = "; if you paste an EnvoyFilter, take that field from its patch for a route or virtual host";

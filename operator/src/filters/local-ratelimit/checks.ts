@@ -5,7 +5,7 @@ import {
   LocalRateLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import { RateLimitSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { checkEach, descriptorChecks, type MessageCheck, type Report } from "../kit/index.ts";
+import { checkEach, descriptorChecks, type MessageCheck, ofRoutePatch, type Report } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/local_rate_limit_filter */
 export const rateLimitChecks: readonly MessageCheck[] = [
@@ -19,12 +19,14 @@ export const rateLimitChecks: readonly MessageCheck[] = [
   ...descriptorChecks,
 ];
 
+const always = "{defaultValue: {numerator: 100}}";
+
 function checkRateLimit(config: LocalRateLimit, report: Report): void {
   const { tokenBucket, filterEnabled, descriptors, rateLimits } = config;
-  if (tokenBucket === undefined) report(["token_bucket"], "is missing", "MissingField");
+  if (tokenBucket === undefined) report(["token_bucket"], `is missing${ofRoutePatch}`, "MissingField");
   else checkInterval(tokenBucket, ["token_bucket"], report);
   if (filterEnabled === undefined)
-    report(["filter_enabled"], "is missing: no request would be counted", "MissingField");
+    report(["filter_enabled"], `is missing: no request would be counted; set it and filterEnforced to ${always}`, "MissingField");
   const seen = new Set<string>();
   for (const [index, descriptor] of descriptors.entries()) {
     if (descriptor.tokenBucket !== undefined)
@@ -34,7 +36,7 @@ function checkRateLimit(config: LocalRateLimit, report: Report): void {
     seen.add(entries);
   }
   if (descriptors.length > 0 && rateLimits.length === 0)
-    report(["descriptors"], "needs rateLimits, which say what a request is counted by", "MissingField");
+    report(["descriptors"], `needs rateLimits, which say what a request is counted by${ofRoutePatch}`, "MissingField");
   if (config.localClusterRateLimit !== undefined)
     report(["local_cluster_rate_limit"], "is not supported: proxies do not know how many they are", "NotSupported");
 }

@@ -128,18 +128,40 @@ describe("checkExtension()", () => {
       it(`refuses ${title}`, () => assert.deepEqual(problems(h2m, config), [problem]));
     }
 
-    for (const [filter, type] of [
-      [mutation, "header_mutation.v3.HeaderMutation"],
-      [rbac, "rbac.v3.RBAC"],
-      ["envoy.filters.http.buffer", "buffer.v3.Buffer"],
-    ] as const) {
-      it(`refuses the type that ${filter} takes for the chain, and names the other`, () => {
-        const result = checkExtension({ filter, typedConfig: { "@type": url(type) } }, everything);
-        assert.ok(result.kind === "invalid");
-        assert.equal(result.problems[0]?.reason, "WrongType");
-        assert.match(result.problems[0].message, new RegExp(`${url(type)}PerRoute($|; .* below \\w+$)`));
+    it("takes the message for a filter chain if that for a route only wraps it, and names fields as they were written", () => {
+      const [rules, type] = [{ action: "LOG" }, url("rbac.v3.RBAC")];
+      const whole = checkExtension({ filter: rbac, typedConfig: { "@type": `${type}PerRoute`, rbac: { rules } } });
+      assert.equal(whole.kind, "valid");
+      assert.deepEqual(checkExtension({ filter: rbac, typedConfig: { "@type": type, rules } }), whole);
+      assert.deepEqual(problems(rbac, { "@type": type, rules: { policies: { p: { principals: [{ any: true }] } } } }), [
+        'RuleViolation typedConfig.rules.policies["p"].permissions',
+      ]);
+    });
+
+    const authz = url("ext_authz.v3.ExtAuthzPerRoute");
+    for (const [name, typedConfig, fix] of [
+      ["header_mutation", { "@type": url("header_mutation.v3.HeaderMutation") }, /HeaderMutationPerRoute, whose fields are mutations$/],
+      ["cors", { "@type": url("cors.v3.Cors") }, /CorsPolicy, whose fields are allowOriginStringMatch, /],
+      ["cors", { "@type": "type.googleapis.com/envoy.config.filter.http.cors.v2.Cors" }, /API v2.*v3\.CorsPolicy$/],
+      ["ext_authz", { "@type": authz, disabled: true }, /delete this one, .*spec\.except$/],
+      ["ext_authz", { "@type": authz, check_settings: { context_extensions: {} } }, /whole .*v3\.ExtAuthz .*initialMetadata$/],
+      ["ratelimit", { "@type": url("ratelimit.v3.RateLimitPerRoute") }, /write the whole .*v3\.RateLimit /],
+      ["jwt_authn", { "@type": url("jwt_authn.v3.PerRouteConfig"), disabled: true }, /spec\.except$/],
+      ["any-name", { "@type": url("fault.v3.HTTPFault") }, /did you mean envoy\.filters\.http\.fault\?$/],
+    ] as const)
+      it(`says what to write for ${name} in place of ${JSON.stringify(typedConfig).split(".").at(-1)}`, () => {
+        const result = checkExtension({ filter: `envoy.filters.http.${name}`, typedConfig }, everything);
+        assert.match(result.kind === "invalid" ? (result.problems[0]?.message ?? "") : "", fix);
       });
-    }
+
+    it("takes durations in the units that Istio takes", () => {
+      const delay = (fixedDelay: string) => {
+        const typedConfig = { "@type": url("fault.v3.HTTPFault"), delay: { fixedDelay, percentage: { numerator: 1 } } };
+        return checkExtension({ filter: "envoy.filters.http.fault", typedConfig }, everything);
+      };
+      assert.equal(delay("1m30s").kind, "valid");
+      assert.deepEqual([delay("20ms"), delay("1m30s")], [delay("0.02s"), delay("90s")]);
+    });
   });
 
   describe("the JSON", () => {
@@ -227,7 +249,7 @@ describe("checkExtension()", () => {
       ],
       [
         "a bad duration",
-        () => problems("envoy.filters.http.fault", { "@type": url("fault.v3.HTTPFault"), delay: { fixedDelay: "1m" } }),
+        () => problems("envoy.filters.http.fault", { "@type": url("fault.v3.HTTPFault"), delay: { fixedDelay: "1d" } }),
         "typedConfig.delay.fixedDelay",
       ],
       ["what is no JSON", () => inMutation(append({ key: "a", value: 5n })), `${at}.value`],

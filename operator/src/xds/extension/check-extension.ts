@@ -1,20 +1,22 @@
 import type { DescMessage, Message } from "@bufbuild/protobuf";
+import { reflect } from "@bufbuild/protobuf/reflect";
 import type { ExtensionProblem, ExtensionSpec, ExtensionResult } from "../../core/ir/index.ts";
-import { more, nearestName } from "../../core/lib/index.ts";
-import { defaultExtensionFilters, type KnownFilter, knownFilters } from "../../filters/index.ts";
-import { encode, typeUrl } from "../../core/proto/index.ts";
+import { fieldOf, more, nearestName, textOf } from "../../core/lib/index.ts";
+import { defaultExtensionFilters, type KnownFilter, knownFilters, unwrapped } from "../../filters/index.ts";
+import { encode, protoRegistry, typeNameOf, typeUrl } from "../../core/proto/index.ts";
 import { validateMessage } from "../validate/index.ts";
 import { ignoredFields } from "./ignored-fields.ts";
 import { isPlainObject } from "./json.ts";
 import { sizeProblem } from "./limits.ts";
 import { nestedProblem } from "./nested.ts";
 import { camelCase, fieldAt, placeWithin, spellPlace } from "./place.ts";
-import { type Finding, readJson, readType } from "./read-json.ts";
+import { type Finding, type Read, readJson, readType } from "./read-json.ts";
 import { createRegexReader, regexChecks } from "./regex-check.ts";
 import { removedHeadersCheck } from "./removed-headers.ts";
 import { sharedChecks } from "./shared-checks.ts";
 import { unavailableFilters } from "./unavailable-filters.ts";
 import { visitMessages } from "./visit.ts";
+import { holderOf, wrongTypeMessage } from "./wrong-type.ts";
 
 /**
  * Validates an HTTPFilter's Envoy configuration, as far as possible without Envoy, and encodes it for routes. The bytes
@@ -29,20 +31,23 @@ export function checkExtension(
 ): ExtensionResult {
   const known = knownFilters.get(filter);
   if (known === undefined || !allowed.includes(filter)) {
-    return { kind: "invalid", problems: [notAllowed(filter, known, allowed)] };
+    return { kind: "invalid", problems: [notAllowed({ filter, typedConfig }, known, allowed)] };
   }
   const result = readConfig(known, typedConfig);
   if (result.kind === "message") {
     const whole = known.server?.withStandIn(encode(known.perRoute, result.message)) ?? result.message;
     const findings = [...ruleFindings(known.perRoute, whole), ...codeFindings(known, result.message)];
-    if (findings.length > 0) return refuse(findings, typedConfig);
+    const placed = findings.map((each) => ({ ...each, place: each.place.slice(result.isHeld ? 1 : 0) }));
+    if (placed.length > 0) return refuse(placed, typedConfig);
     const value = encode(known.perRoute, result.message);
     return { kind: "valid", config: { typeUrl: typeUrl(known.perRoute), value } };
   }
   return refuse(result.findings, typedConfig);
 }
 
-function readConfig({ name, perRoute }: KnownFilter, typedConfig: unknown): ReturnType<typeof readJson> {
+/** `isHeld` is set if the author wrote the message for a filter chain, which is now a field of that for a route. */
+function readConfig(known: KnownFilter, typedConfig: unknown): Read & { readonly isHeld?: true } {
+  const { perRoute } = known;
   const invalid = (finding: Finding) => ({ kind: "invalid", findings: [finding] }) as const;
   if (typedConfig === undefined || typedConfig === null) {
     return invalid({ reason: "MissingField", place: [], message: "is missing" });
@@ -53,16 +58,24 @@ function readConfig({ name, perRoute }: KnownFilter, typedConfig: unknown): Retu
     return invalid({ reason: "InvalidValue", place: [], message: "must be an object with @type" });
   }
   const type = readType(typedConfig, []);
-  if (type.kind === "invalid") return invalid(type.finding);
-  if (type.desc.typeName !== perRoute.typeName) {
-    // People paste the message for a filter chain, which that for a route often has as a field.
-    const inner = perRoute.fields.find((field) => field.message?.typeName === type.desc.typeName);
-    const hint = inner === undefined ? "" : `; name that type, and put these fields below ${inner.jsonName}`;
-    const message = `${type.desc.typeName} is not what ${name} takes for a route: that is ${typeUrl(perRoute)}${hint}`;
-    return invalid({ reason: "WrongType", place: fieldAt([], "@type"), message });
+  const typeName = typeNameIn(typedConfig);
+  // An unknown type can be one of Envoy's that we have no use for. A known one with another prefix is only misspelled.
+  const isOfEnvoy = typeName.startsWith("envoy.") && protoRegistry().getMessage(typeName) === undefined;
+  if (type.kind === "invalid" && !(type.finding.reason === "UnknownType" && isOfEnvoy)) return invalid(type.finding);
+  if (typeName === perRoute.typeName) return readJson(perRoute, typedConfig);
+  const holder = holderOf(perRoute, typeName);
+  if (holder?.message === undefined) {
+    const reason = type.kind === "invalid" ? "UnknownType" : "WrongType";
+    return invalid({ reason, place: fieldAt([], "@type"), message: wrongTypeMessage(known, typeName, typedConfig) });
   }
-  return readJson(perRoute, typedConfig);
+  const inner = readJson(holder.message, typedConfig);
+  if (inner.kind === "invalid") return inner;
+  const outer = reflect(perRoute);
+  outer.set(holder, reflect(holder.message, inner.message));
+  return { kind: "message", message: outer.message, isHeld: true };
 }
+
+const typeNameIn = (typedConfig: unknown): string => typeNameOf(textOf(fieldOf(unwrapped(typedConfig), "@type")));
 
 /** Violations of the validation rules in Envoy's API. */
 function ruleFindings(desc: DescMessage, message: Message): readonly Finding[] {
@@ -119,20 +132,22 @@ function refuse(findings: readonly Finding[], typedConfig: unknown): ExtensionRe
   };
 }
 
-function notAllowed(filter: string, known: KnownFilter | undefined, allowed: readonly string[]): ExtensionProblem {
+function notAllowed({ filter, typedConfig }: ExtensionSpec, known: KnownFilter | undefined, allowed: readonly string[]): ExtensionProblem {
   const name = JSON.stringify(filter);
   const choice = allowed.filter((each) => knownFilters.has(each)).toSorted();
   const options = choice.length > 0 ? `allowed are ${choice.join(", ")}` : "it allows none";
   const message =
     known === undefined
-      ? `${name} cannot be used by an HTTPFilter${hintFor(filter)}`
+      ? `${name} cannot be used by an HTTPFilter${hintFor(filter, typeNameIn(typedConfig))}`
       : `${name} is not allowed; ${options}`;
   return { reason: "NotAllowed", path: "filter", message };
 }
 
-function hintFor(filter: string): string {
+function hintFor(filter: string, typeName: string): string {
   const why = unavailableFilters.get(filter);
   if (why !== undefined) return `: it ${why}`;
-  const meant = nearestName(filter, knownFilters.keys());
+  // An EnvoyFilter may give its filter any name, since Envoy goes by the type.
+  const ofType = knownFilters.values().find(({ perRoute }) => perRoute.typeName === typeName || holderOf(perRoute, typeName));
+  const meant = nearestName(filter, knownFilters.keys()) ?? ofType?.name;
   return meant === undefined ? "; docs/reference/filters lists those that can" : `; did you mean ${meant}?`;
 }

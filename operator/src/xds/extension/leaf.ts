@@ -1,9 +1,10 @@
 import { type DescField, type DescMessage, fromJson, type JsonValue, ScalarType } from "@bufbuild/protobuf";
 import { isWrapperDesc } from "@bufbuild/protobuf/wkt";
+import { inSeconds } from "./durations.ts";
 
 /** Messages that proto-JSON writes in a form of their own, not as an object of their fields. */
 const ownForm: ReadonlyMap<string, string> = new Map([
-  ["google.protobuf.Duration", 'a duration in seconds, such as "1.5s"'],
+  ["google.protobuf.Duration", 'a duration, such as "1.5s" or "250ms"'],
   ["google.protobuf.Timestamp", 'a time, such as "2026-01-31T08:00:00Z"'],
   ["google.protobuf.FieldMask", 'names of fields, such as "a,b.c"'],
   ["google.protobuf.Struct", "an object"],
@@ -41,7 +42,7 @@ export const isLeaf = ({ message }: DescField): boolean => message === undefined
  */
 export function leafProblem(field: DescField, value: JsonValue): string | undefined {
   if (typeof value === "string" && !value.isWellFormed()) return "must be valid Unicode";
-  return reads(field.parent, { [field.jsonName]: wrap(field, value) }) ? undefined : `must be ${formOf(field)}`;
+  return reads(field.parent, { [field.jsonName]: wrap(field, inSeconds(field.message, value)) }) ? undefined : `must be ${formOf(field)}`;
 }
 
 /** Says what is wrong with the key of a map. */

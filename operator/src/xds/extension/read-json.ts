@@ -3,6 +3,7 @@ import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { protoRegistry, typeNameOf, typeUrl } from "../../core/proto/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import { isTypedStruct, typeKeyOf, unwrapped } from "../../filters/index.ts";
+import { inSeconds } from "./durations.ts";
 import { isJson, isPlainObject, sortKeys } from "./json.ts";
 import { hasOwnForm, isLeaf, keyProblem, leafProblem } from "./leaf.ts";
 import { fieldAt, indexAt, keyAt, type Place, spellings } from "./place.ts";
@@ -23,7 +24,7 @@ export function readJson(desc: DescMessage, json: unknown): Read {
   try {
     return {
       kind: "message",
-      message: fromJson(desc, sortKeys(withoutType(withoutWrappers(json))), { registry: protoRegistry() }),
+      message: fromJson(desc, sortKeys(inSeconds(desc, withoutType(withoutWrappers(json)))), { registry: protoRegistry() }),
     };
   } catch (error) {
     // An error that the walk above does not detect.

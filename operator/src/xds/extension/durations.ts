@@ -1,0 +1,29 @@
+// Istio reads durations such as `250ms` and `1m`, which proto-JSON lacks. So the configurations that people paste have them.
+import type { DescMessage, JsonValue } from "@bufbuild/protobuf";
+import { AnySchema, DurationSchema } from "@bufbuild/protobuf/wkt";
+import { parseDurationMs, textOf } from "../../core/lib/index.ts";
+import { protoRegistry, typeNameOf } from "../../core/proto/index.ts";
+import { isPlainObject } from "./json.ts";
+import { spellings } from "./place.ts";
+
+/** Rewrites all durations in a message of the type `desc` in seconds. Everything else stays as it is. */
+export function inSeconds(desc: DescMessage | undefined, json: JsonValue): JsonValue {
+  if (desc === undefined) return json;
+  if (desc.typeName === DurationSchema.typeName) {
+    const ms = parseDurationMs(textOf(json));
+    return ms === undefined ? json : `${ms / 1000}s`;
+  }
+  if (!isPlainObject(json)) return json;
+  const own = desc.typeName === AnySchema.typeName ? protoRegistry().getMessage(typeNameOf(textOf(json["@type"]))) : desc;
+  // The keys of a Struct are the user's, and are no fields.
+  if (own === undefined || own.typeName.startsWith("google.protobuf.")) return json;
+  return mapValues(json, (value, key) => {
+    const field = own.fields.find((each) => spellings(each).includes(key));
+    const convert = (item: JsonValue) => inSeconds(field?.message, item);
+    if (Array.isArray(value)) return value.map(convert);
+    return field?.fieldKind === "map" && isPlainObject(value) ? mapValues(value, convert) : convert(value);
+  });
+}
+
+const mapValues = (object: Readonly<Record<string, JsonValue>>, change: (value: JsonValue, key: string) => JsonValue) =>
+  Object.fromEntries(Object.entries(object).map(([key, value]) => [key, change(value, key)]));

@@ -1,0 +1,31 @@
+// An EnvoyFilter for Istio often has two patches: one adds a filter to the chain, and one adjusts it for some routes.
+// An HTTPFilter is both at once, so people paste either half, and need to hear what to do with it.
+import type { DescField, DescMessage } from "@bufbuild/protobuf";
+import { typeUrl } from "../../core/proto/index.ts";
+import type { KnownFilter } from "../../filters/index.ts";
+
+/** The field of a filter's per-route message that holds the message for the chain, if `typeName` names that. */
+export const holderOf = (perRoute: DescMessage, typeName: string): DescField | undefined =>
+  perRoute.fields.find(
+    ({ fieldKind, message }) =>
+      fieldKind === "message" && message?.typeName === typeName && perRoute.typeName === `${typeName}PerRoute`,
+  );
+
+const maxFields = 8;
+
+/** Says how to get from a configuration of the type `typeName` to one that the filter takes. */
+export function wrongTypeMessage({ name, perRoute }: KnownFilter, typeName: string, config: object): string {
+  const wanted = typeUrl(perRoute);
+  if (/\.v2(alpha\d*)?\./.test(typeName)) return `${typeName} is of Envoy's API v2, which no longer exists; write ${wanted}`;
+  if (/PerRoute(Config)?$|\.route\.v3\.FilterConfig$/.test(typeName) && !perRoute.typeName.endsWith("PerRoute")) {
+    const text = JSON.stringify(config);
+    const start = `${typeName} adjusts another filter, but each HTTPFilter is a filter of its own`;
+    if (text.includes('"disabled":true'))
+      return `${start}: delete this one, and name the routes that skip the other HTTPFilter in its spec.except`;
+    const context = /context_?extensions/i.test(text) ? ". Send context extensions in grpcService.initialMetadata" : "";
+    return `${start}: write the whole ${wanted} with these settings, and attach it to the routes that need them${context}`;
+  }
+  const fields = perRoute.fields.filter(({ deprecated }) => !deprecated).map(({ jsonName }) => jsonName);
+  const some = [...fields.slice(0, maxFields), ...(fields.length > maxFields ? ["…"] : [])].join(", ");
+  return `${typeName} is not what ${name} takes; write ${wanted}${some && `, whose fields are ${some}`}`;
+}
