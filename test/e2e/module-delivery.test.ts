@@ -209,7 +209,10 @@ for (const delivery of ["Mirror", "Agent"] as const)
         assert.ok(rig.operator.log().includes(armHash));
         await restartProxy();
         const expected = { "x-greeting": "own", "x-greeting-config": '{"of":"route"}' };
-        assert.partialDeepStrictEqual((await eventually(rig.target, "/", () => true, { withinMs: 30_000 })).headers, expected);
+        assert.partialDeepStrictEqual(
+          (await eventually(rig.target, "/", () => true, { withinMs: 30_000 })).headers,
+          expected,
+        );
         const { bytes } = await buildModule("faulty", { NO_INIT: "" });
         await use(await rig.pushBuilds("unloadable", { arm64: forArm64(bytes), amd64: bytes }));
         await reports(/Programmed=False Rejected.*on amd64.*previous code keeps/);

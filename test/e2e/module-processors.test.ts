@@ -38,7 +38,9 @@ else
       (arm ??= await rig.startProxy({ folder: join(rig.folder, "arm"), nodeId: "arm", command: [emulated()] }));
 
     before(() =>
-      writeFile(emulated(), `#!/bin/sh\nexec qemu-aarch64 -L /usr/aarch64-linux-gnu '${armEnvoy}' "$@"\n`, { mode: 0o755 }),
+      writeFile(emulated(), `#!/bin/sh\nexec qemu-aarch64 -L /usr/aarch64-linux-gnu '${armEnvoy}' "$@"\n`, {
+        mode: 0o755,
+      }),
     );
     beforeEach(() => void tried.splice(0));
     after(() => arm?.stop());
@@ -90,7 +92,9 @@ else
       const module = await rig.pushBuilds("five", { amd64: await forAmd("five") });
       await rig.use(module);
       await answersBecome("five on amd64", "403");
-      await rig.reports(/IncompatiblePlatform: team-a\/gw \(Envoy 1\.40 on arm64\): .*traffic is denied in these Envoys/);
+      await rig.reports(
+        /IncompatiblePlatform: team-a\/gw \(Envoy 1\.40 on arm64\): .*traffic is denied in these Envoys/,
+      );
       await rig.use({ ...module, failStrategy: "FAIL_OPEN" });
       await answersBecome("five on amd64", "200");
     });

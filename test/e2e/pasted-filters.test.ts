@@ -54,7 +54,10 @@ describe("pasted filters", function () {
   it("work with the message for a filter chain", async () => {
     const post = (body: string) => ask("buffer", "/", { method: "POST", body });
     const answers = await Promise.all([ask("rbac"), ask("rbac", "/admin"), post("short"), post("too long")]);
-    assert.deepEqual(answers.map((each) => each.status), [200, 403, 200, 413]);
+    assert.deepEqual(
+      answers.map((each) => each.status),
+      [200, 403, 200, 413],
+    );
   });
 
   const httpService = { http_service: {} };

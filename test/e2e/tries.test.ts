@@ -299,7 +299,12 @@ describe("Requests that fail on their way, with real traffic", function () {
 
   it("fails no large gRPC call beside an endpoint that is down, whether or not the retry states a pause", async () => {
     const target = { port: defaultsPort, host: "calls.example.com" };
-    const call = { method: "POST", body: Buffer.alloc(4 * 2 ** 20), headers: { "transfer-encoding": "chunked" }, timeoutMs: 50_000 };
+    const call = {
+      method: "POST",
+      body: Buffer.alloc(4 * 2 ** 20),
+      headers: { "transfer-encoding": "chunked" },
+      timeoutMs: 50_000,
+    };
     async function expectNoFailure(): Promise<void> {
       for (let count = 0; count < 6; count++) assert.equal((await send(target, "/large/Send", call)).status, 200);
     }

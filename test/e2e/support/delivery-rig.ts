@@ -142,8 +142,7 @@ export function useDeliveryRig(delivery: "Mirror" | "Agent", options: Parameters
       };
     };
     const images = [];
-    for (const [architecture, library] of Object.entries(builds))
-      images.push(await image(architecture, library));
+    for (const [architecture, library] of Object.entries(builds)) images.push(await image(architecture, library));
     const { digest } = await pushIndex(registry, name, tag, images);
     return { url: `oci://${registry.host}/${name}:${tag}`, sha256: digest.slice("sha256:".length) };
   }

@@ -68,7 +68,8 @@ export const ratelimit = callingFilter({
 const nesting = "and nest the descriptors in the service's own files below `- key: filter`";
 
 function checkFields({ domain, rateLimits, stage, metadataNamespace }: RateLimit, report: Report): void {
-  if (rateLimits.length === 0) report(["rate_limits"], `is missing: no request would be counted${ofRoutePatch}, ${nesting}`, "MissingField");
+  if (rateLimits.length === 0)
+    report(["rate_limits"], `is missing: no request would be counted${ofRoutePatch}, ${nesting}`, "MissingField");
   if (domain.includes("_"))
     report(["domain"], "cannot contain _, with which the service joins the parts of a count's name", "NotSupported");
   rejectFields(report, { stage, metadata_namespace: metadataNamespace });

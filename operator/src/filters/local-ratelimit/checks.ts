@@ -26,7 +26,11 @@ function checkRateLimit(config: LocalRateLimit, report: Report): void {
   if (tokenBucket === undefined) report(["token_bucket"], `is missing${ofRoutePatch}`, "MissingField");
   else checkInterval(tokenBucket, ["token_bucket"], report);
   if (filterEnabled === undefined)
-    report(["filter_enabled"], `is missing: no request would be counted; set it and filterEnforced to ${always}`, "MissingField");
+    report(
+      ["filter_enabled"],
+      `is missing: no request would be counted; set it and filterEnforced to ${always}`,
+      "MissingField",
+    );
   const seen = new Set<string>();
   for (const [index, descriptor] of descriptors.entries()) {
     if (descriptor.tokenBucket !== undefined)

@@ -178,8 +178,6 @@ function compatibility(states: readonly ModuleState[]): DesiredCondition {
   if (pending !== undefined) return { type, status: "Unknown", reason: "Pending", message: progressOf(pending) };
   const [warning] = ready.flatMap((state) => state.warning ?? []);
   if (warning !== undefined) return isTrue(type, "NotEnforced", warning);
-  const versions = new Set(
-    ready.flatMap(({ proxies = [] }) => proxies.map(formatEnvoy)),
-  );
+  const versions = new Set(ready.flatMap(({ proxies = [] }) => proxies.map(formatEnvoy)));
   return isTrue(type, "Compatible", listed([...versions].toSorted()));
 }

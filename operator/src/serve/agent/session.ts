@@ -86,7 +86,12 @@ export function openSession(
   }
 
   function followAssignments(client: OperatorClient, node: Node): void {
-    const identity = { nodeId: node.id, nodeCluster: node.cluster, envoyVersion: envoyVersionOf(node), architecture: modules.architecture };
+    const identity = {
+      nodeId: node.id,
+      nodeCluster: node.cluster,
+      envoyVersion: envoyVersionOf(node),
+      architecture: modules.architecture,
+    };
     let isFirst = true;
     const onAssignments = (message: Buffer): void => {
       const assignments = parseAssignments(message);

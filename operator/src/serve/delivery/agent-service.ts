@@ -25,10 +25,7 @@ export type DeliveryParts = {
 };
 
 /** Sends an agent the assignments of its configuration, and records what it cannot get. */
-export function serveAgent(
-  call: Call,
-  { assignments, envoys, authorize, watchers }: DeliveryParts,
-): CallHandlers {
+export function serveAgent(call: Call, { assignments, envoys, authorize, watchers }: DeliveryParts): CallHandlers {
   let agent: EnvoyReport | undefined;
   let nodeId = "";
   let sent: Buffer | undefined;
@@ -55,7 +52,11 @@ export function serveAgent(
     if (authorization.kind === "refused") return call.end(status.permissionDenied, authorization.message);
     if (!configurationTraits(authorization.key).hasAgent)
       return call.end(status.permissionDenied, "nodes have no agent");
-    const seen = (agent ??= { proxy: authorization.key, envoyVersion: report.envoyVersion, ...readArchitecture(report.architecture) });
+    const seen = (agent ??= {
+      proxy: authorization.key,
+      envoyVersion: report.envoyVersion,
+      ...readArchitecture(report.architecture),
+    });
     nodeId = report.nodeId;
     const ids = [...(assignments.byProxy.get(seen.proxy)?.keys() ?? [])];
     const own = ids.flatMap((id) => report.failures.find((failure) => failure.order === id) ?? []);
@@ -78,11 +79,7 @@ export function serveAgent(
  * Otherwise, and for `file:` URLs, it downloads the operator's copy. Undefined while the operator is still fetching
  * that.
  */
-function assignmentFor(
-  { id, wanted }: Assignment,
-  envoy: EnvoyKind,
-  builds: Builds,
-): AgentAssignment | undefined {
+function assignmentFor({ id, wanted }: Assignment, envoy: EnvoyKind, builds: Builds): AgentAssignment | undefined {
   const [{ envoyVersion }, platform] = [envoy, platformOf(wanted, envoy)];
   const architecture = architectureOf(platform);
   const { architecture: _, ...policy } = { ...wanted.policy, envoyVersion };

@@ -7,7 +7,19 @@ import type {
   WantedModule,
 } from "../../modules/index.ts";
 import { formatReference, mirrorCluster, type Assignment, ownerOf, usableOf } from "../relay/index.ts";
-import { architectureOf, Builds, type ModuleRecord, onePerProcessor, type Platform, platformOf, type ProcessorBuild, recordId, usualArchitecture, type WantedBuild, withUsual } from "./builds.ts";
+import {
+  architectureOf,
+  Builds,
+  type ModuleRecord,
+  onePerProcessor,
+  type Platform,
+  platformOf,
+  type ProcessorBuild,
+  recordId,
+  usualArchitecture,
+  type WantedBuild,
+  withUsual,
+} from "./builds.ts";
 import type { ConnectedEnvoys, EnvoyReport } from "./connected-envoys.ts";
 import { assignmentsOf, distinct, fileId, isSameKind, isWaiting, settingsId, signedAs, type Slot } from "./slot.ts";
 
@@ -161,7 +173,10 @@ export class Assignments {
   #buildsOf(slot: Slot): readonly WantedBuild[] {
     const { wanted: current } = slot.current;
     const kinds = (current.proxies ?? []).flatMap((proxy) => this.#envoys.kinds(proxy));
-    const reported = withUsual(current, kinds.map((kind) => platformOf(current, kind)));
+    const reported = withUsual(
+      current,
+      kinds.map((kind) => platformOf(current, kind)),
+    );
     // Old platforms stay until the new ones are checked, so that a ready module does not become pending in between.
     const isChecked = reported.length > 0 && !this.#isPending(slot.current, reported);
     slot.platforms = isChecked ? reported : withUsual(current, [...reported, ...slot.platforms]);
@@ -222,7 +237,11 @@ export class Assignments {
           if (module === undefined || assignment.wanted.isCandidate) continue;
           const { sha256, acceptsRouteConfig, startsThreads, verifiedUnder } = module;
           const marks = { ...(startsThreads && { startsThreads }), ...(verifiedUnder && { verifiedUnder }) };
-          records.set(recordId(assignment.id, architecture, assignment.wanted), { sha256, acceptsRouteConfig, ...marks });
+          records.set(recordId(assignment.id, architecture, assignment.wanted), {
+            sha256,
+            acceptsRouteConfig,
+            ...marks,
+          });
         }
     return records;
   }
@@ -367,4 +386,3 @@ const mirrored = ({ id }: Assignment, module: Omit<ReadyModule, "source">): Read
   ...module,
   source: { kind: "http", cluster: mirrorCluster, url: formatReference({ order: id, sha256: module.sha256 }) },
 });
-

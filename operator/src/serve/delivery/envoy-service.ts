@@ -38,7 +38,11 @@ export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: E
   const { assignments, envoys, watchers } = parts;
   const { clock, conversions, databases, downloadFolder, isUsed } = options;
   const hasAgent = node.clientFeatures.includes(agentFeature);
-  let envoy: EnvoyReport = { proxy, envoyVersion: envoyVersionOf(node), ...readArchitecture(node.metadata?.["architecture"]) };
+  let envoy: EnvoyReport = {
+    proxy,
+    envoyVersion: envoyVersionOf(node),
+    ...readArchitecture(node.metadata?.["architecture"]),
+  };
   const canAsk = protocol === "delta" && !hasAgent && envoy.architecture === undefined;
   const question = canAsk ? new ProcessorQuestion(client.send, clock, begin) : undefined;
   const hasNative = () => assignments.proxies.get(proxy)?.hasNative === true;

@@ -4,9 +4,12 @@ import { isServed, type Life, needsRetrial, retrialId, withdrawalOf } from "./li
 import { pairsOf, withheldOverrides } from "./override-trials.ts";
 
 /** The states of two module files: the one that Envoys get now, and the one that is to be tried. */
-export type Files = { readonly serving: ModuleState | undefined; readonly candidate: ModuleState | undefined;
+export type Files = {
+  readonly serving: ModuleState | undefined;
+  readonly candidate: ModuleState | undefined;
   /** The processors whose build of the serving revision awaits its trial. */
-  readonly untried: readonly string[] };
+  readonly untried: readonly string[];
+};
 
 /** What only the status needs to know. */
 export type Notes = {

@@ -91,7 +91,10 @@ function publishedBy(replica: Delivery): Buffer | undefined {
 function createEnvoy(name: string) {
   const envoy = { name, runs: "none", all: 0, errors: 0, hungUntilMs: 0, disconnect, follow };
   const version = { case: "userAgentBuildVersion", value: { version: { majorNumber: 1, minorNumber: 40 } } } as const;
-  const node = { ...create(NodeSchema, { id: name, cluster: proxy, userAgentVersionType: version }), metadata: { architecture: ownArchitecture } };
+  const node = {
+    ...create(NodeSchema, { id: name, cluster: proxy, userAgentVersionType: version }),
+    metadata: { architecture: ownArchitecture },
+  };
   let relay: Relay | undefined;
   let got: Buffer | undefined;
   const request = (fields: object) =>

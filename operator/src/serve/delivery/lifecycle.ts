@@ -199,7 +199,9 @@ function edited(before: Life, { key, wanted, envoy }: LifeEvent & { readonly kin
   // The serving file may have moved to another URL, so update its revision from the wanted one.
   const next = { ...life, served: served.map((each) => (isWanted(life, each) ? { ...each, ...revision } : each)) };
   // A build that has failed on its processor gets another trial after an edit, like a withdrawn revision.
-  return edit === before.edit ? next : withProcessors(next, ({ processors }) => processors && withoutFailed(processors));
+  return edit === before.edit
+    ? next
+    : withProcessors(next, ({ processors }) => processors && withoutFailed(processors));
 }
 
 const withoutFailed = (verdicts: Verdicts): Verdicts =>

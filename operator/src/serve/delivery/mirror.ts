@@ -32,11 +32,9 @@ export async function findMirrored(
   if (reference === undefined) return undefined;
   const { order: id, sha256 } = reference;
   const isBuild = (platform: Platform) => usableOf(assignments.builds.state(id, platform))?.sha256 === sha256;
-  const isAllowed = assignments.byProxy
-    .entries()
-    .some(([proxy, own]) => {
-      const { wanted } = own.get(id) ?? {};
-      return wanted && isPeer(proxy) && envoys.kinds(proxy).some((kind) => isBuild(platformOf(wanted, kind)));
-    });
+  const isAllowed = assignments.byProxy.entries().some(([proxy, own]) => {
+    const { wanted } = own.get(id) ?? {};
+    return wanted && isPeer(proxy) && envoys.kinds(proxy).some((kind) => isBuild(platformOf(wanted, kind)));
+  });
   return isAllowed ? store.fileOf(sha256) : undefined;
 }

@@ -14,7 +14,13 @@ const fileOf = (build: string, architecture = "") => hash("sha256", `${build} ${
 /** The URL is the name of the build. */
 const wantedOf = (build: string, more: Partial<WantedModule> = {}): ReadonlyMap<string, WantedModule> => {
   const request = { kind: "native", use: "http", url: build, sha256: fileOf(build), requester: "X a/b" } as const;
-  const policy = { delivery: "Mirror", enforceEnvoyVersion: true, maxBytes: 1, envoyVersion: "1.40", architecture: "amd64" } as const;
+  const policy = {
+    delivery: "Mirror",
+    enforceEnvoyVersion: true,
+    maxBytes: 1,
+    envoyVersion: "1.40",
+    architecture: "amd64",
+  } as const;
   return new Map([["x", { request, policy, settings: "{}", proxies: [proxy], ...more }]]);
 };
 
@@ -25,7 +31,8 @@ function createStore(isDown: boolean): RunningModuleStore {
     const { request, policy, settings = "" } = wanted.get(key) ?? {};
     if (request === undefined) return undefined;
     if (isDown) return { kind: "failed", reason: "FetchFailed", message: "down" };
-    if (request.url === `no-${policy?.architecture}`) return { kind: "failed", reason: "IncompatiblePlatform", message: "" };
+    if (request.url === `no-${policy?.architecture}`)
+      return { kind: "failed", reason: "IncompatiblePlatform", message: "" };
     const sha256 = fileOf(request.url, policy?.architecture);
     return { kind: "ready", sha256, settings, acceptsRouteConfig: true, source: { kind: "file", path: "" } };
   };
@@ -47,7 +54,9 @@ describe("modules for Envoys on two processors", () => {
   afterEach(() => Promise.all(opened.map((each) => each.close())));
 
   const tryModule: TryModule = async ({ architecture, sha256, overrides }) => {
-    const build = ["one", "two", "bad", "no-node", "no-amd64", "no-arm64"].find((each) => fileOf(each, architecture) === sha256);
+    const build = ["one", "two", "bad", "no-node", "no-amd64", "no-arm64"].find(
+      (each) => fileOf(each, architecture) === sha256,
+    );
     tried.push([build, architecture, ...(overrides?.map(({ config }) => config) ?? [])].join(" "));
     if (architecture !== "arm64") return undefined;
     if (build === "no-node") throw new Error("no node takes its pod");
@@ -63,8 +72,20 @@ describe("modules for Envoys on two processors", () => {
 
   function connect(delivery: Delivery, architecture: string) {
     const version = { case: "userAgentBuildVersion", value: { version: { majorNumber: 1, minorNumber: 40 } } };
-    const node = { id: architecture, cluster: proxy, userAgentVersionType: version, clientFeatures: [], metadata: { architecture } };
-    const client = { proxy, node, protocol: "delta", send: () => undefined, reconnect: () => void (envoy.reconnects += 1) };
+    const node = {
+      id: architecture,
+      cluster: proxy,
+      userAgentVersionType: version,
+      clientFeatures: [],
+      metadata: { architecture },
+    };
+    const client = {
+      proxy,
+      node,
+      protocol: "delta",
+      send: () => undefined,
+      reconnect: () => void (envoy.reconnects += 1),
+    };
     const relay = delivery.serving.openRelay(client as Parameters<Delivery["serving"]["openRelay"]>[0]);
     const envoy = { reconnects: 0, gets: async () => (await relay.pass(Buffer.alloc(5))).kind };
     return envoy;
@@ -89,7 +110,9 @@ describe("modules for Envoys on two processors", () => {
   }
 
   const failures = (delivery: Delivery) =>
-    delivery.state("x")?.proxies?.map(({ architecture = "usual", failure }) => `${architecture} ${failure?.reason ?? "ok"}`);
+    delivery
+      .state("x")
+      ?.proxies?.map(({ architecture = "usual", failure }) => `${architecture} ${failure?.reason ?? "ok"}`);
 
   it("try each build before any serves, and name the usual one in the shared resources", async () => {
     const delivery = openWithBoth();
@@ -160,7 +183,9 @@ describe("modules for Envoys on two processors", () => {
     async function restart(next: Delivery, isKept: (field: string) => boolean): Promise<Delivery> {
       const earlier = openWithBoth();
       await use(earlier, "one");
-      const text = JSON.stringify(earlier.trials.records().get("x"), (name, value) => (isKept(name) ? value : undefined));
+      const text = JSON.stringify(earlier.trials.records().get("x"), (name, value) =>
+        isKept(name) ? value : undefined,
+      );
       next.trials.restore(new Map([["x", readTrialRecord(JSON.parse(text))]]));
       next.restore(earlier.records());
       tried = [];

@@ -234,13 +234,18 @@ export class Trials {
     };
     const [candidate, candidateJob] = [candidateKey(entry.key), `candidate ${life.edit} ${life.envoy}`];
     // A trial begins when the builds for all processors are there, so that none of them serves unless all have passed.
-    if (files.candidate?.kind === "ready" && (entry.jobs.has(candidateJob) || !this.#assignments.isFetching(candidate))) {
+    if (
+      files.candidate?.kind === "ready" &&
+      (entry.jobs.has(candidateJob) || !this.#assignments.isFetching(candidate))
+    ) {
       const build = { ...files.candidate, settings: revisionOf(life.wanted).settings };
       add(candidateJob, candidate, build, (load) => this.#tryCandidate(entry, build, load));
     }
     for (const build of configuredBuilds(files))
       if (untriedPairs(life, build).length > 0)
-        add(`overrides ${build.sha256}`, entry.key, build, (load) => judgeOverrides(untriedPairs(entry.life, build), verdictBy(load)));
+        add(`overrides ${build.sha256}`, entry.key, build, (load) =>
+          judgeOverrides(untriedPairs(entry.life, build), verdictBy(load)),
+        );
     const serving = usableOf(files.serving);
     if (serving && needsRetrial(life) && life.verdicts[retrialId(life)] === undefined)
       add(`retrial ${retrialId(life)}`, entry.key, serving, async function* (load) {

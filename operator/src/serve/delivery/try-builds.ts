@@ -41,8 +41,14 @@ export async function tryBuilds(
   for (let build = next(); build && tryModule && !signal.aborted; build = next()) {
     const { architecture, module } = build;
     const path = fileOf(module.sha256);
-    const candidate = { ...candidateOf(wanted, { ...module, settings }, path ?? ""), architecture, ...(overrides && { overrides }) };
-    const trial = path ? tryModule(candidate, signal, onWait) : Promise.reject(new Error("its file has left the cache"));
+    const candidate = {
+      ...candidateOf(wanted, { ...module, settings }, path ?? ""),
+      architecture,
+      ...(overrides && { overrides }),
+    };
+    const trial = path
+      ? tryModule(candidate, signal, onWait)
+      : Promise.reject(new Error("its file has left the cache"));
     const outcome = await verdictOf(trial, candidate);
     onWait("");
     const verdict = architecture === usualArchitecture(wanted) ? outcome : naming(architecture, outcome);

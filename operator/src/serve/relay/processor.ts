@@ -68,7 +68,9 @@ export class ProcessorQuestion {
   #send(): void {
     if (this.#state !== "due" || !this.#hasListeners) return;
     this.#state = "sent";
-    const module = { specifier: { case: "local", value: { specifier: { case: "filename", value: armLinker } } } } as const;
+    const module = {
+      specifier: { case: "local", value: { specifier: { case: "filename", value: armLinker } } },
+    } as const;
     const filter = packAny(DynamicModuleFilterSchema, { dynamicModuleConfig: { module, doNotClose: true } });
     void this.#probes.load(filter).then((error = "") => {
       this.#state = "answered";

@@ -140,11 +140,19 @@ describe("checkExtension()", () => {
 
     const authz = url("ext_authz.v3.ExtAuthzPerRoute");
     for (const [name, typedConfig, fix] of [
-      ["header_mutation", { "@type": url("header_mutation.v3.HeaderMutation") }, /HeaderMutationPerRoute, whose fields are mutations$/],
+      [
+        "header_mutation",
+        { "@type": url("header_mutation.v3.HeaderMutation") },
+        /HeaderMutationPerRoute, whose fields are mutations$/,
+      ],
       ["cors", { "@type": url("cors.v3.Cors") }, /CorsPolicy, whose fields are allowOriginStringMatch, /],
       ["cors", { "@type": "type.googleapis.com/envoy.config.filter.http.cors.v2.Cors" }, /API v2.*v3\.CorsPolicy$/],
       ["ext_authz", { "@type": authz, disabled: true }, /delete this one, .*spec\.except$/],
-      ["ext_authz", { "@type": authz, check_settings: { context_extensions: {} } }, /whole .*v3\.ExtAuthz .*initialMetadata$/],
+      [
+        "ext_authz",
+        { "@type": authz, check_settings: { context_extensions: {} } },
+        /whole .*v3\.ExtAuthz .*initialMetadata$/,
+      ],
       ["ratelimit", { "@type": url("ratelimit.v3.RateLimitPerRoute") }, /write the whole .*v3\.RateLimit /],
       ["jwt_authn", { "@type": url("jwt_authn.v3.PerRouteConfig"), disabled: true }, /spec\.except$/],
       ["any-name", { "@type": url("fault.v3.HTTPFault") }, /did you mean envoy\.filters\.http\.fault\?$/],

@@ -132,7 +132,11 @@ function refuse(findings: readonly Finding[], typedConfig: unknown): ExtensionRe
   };
 }
 
-function notAllowed({ filter, typedConfig }: ExtensionSpec, known: KnownFilter | undefined, allowed: readonly string[]): ExtensionProblem {
+function notAllowed(
+  { filter, typedConfig }: ExtensionSpec,
+  known: KnownFilter | undefined,
+  allowed: readonly string[],
+): ExtensionProblem {
   const name = JSON.stringify(filter);
   const choice = allowed.filter((each) => knownFilters.has(each)).toSorted();
   const options = choice.length > 0 ? `allowed are ${choice.join(", ")}` : "it allows none";
@@ -147,7 +151,9 @@ function hintFor(filter: string, typeName: string): string {
   const why = unavailableFilters.get(filter);
   if (why !== undefined) return `: it ${why}`;
   // An EnvoyFilter may give its filter any name, since Envoy goes by the type.
-  const ofType = knownFilters.values().find(({ perRoute }) => perRoute.typeName === typeName || holderOf(perRoute, typeName));
+  const ofType = knownFilters
+    .values()
+    .find(({ perRoute }) => perRoute.typeName === typeName || holderOf(perRoute, typeName));
   const meant = nearestName(filter, knownFilters.keys()) ?? ofType?.name;
   return meant === undefined ? "; docs/reference/filters lists those that can" : `; did you mean ${meant}?`;
 }

@@ -14,7 +14,8 @@ export function inSeconds(desc: DescMessage | undefined, json: JsonValue): JsonV
     return ms === undefined ? json : `${ms / 1000}s`;
   }
   if (!isPlainObject(json)) return json;
-  const own = desc.typeName === AnySchema.typeName ? protoRegistry().getMessage(typeNameOf(textOf(json["@type"]))) : desc;
+  const own =
+    desc.typeName === AnySchema.typeName ? protoRegistry().getMessage(typeNameOf(textOf(json["@type"]))) : desc;
   // The keys of a Struct are the user's, and are no fields.
   if (own === undefined || own.typeName.startsWith("google.protobuf.")) return json;
   return mapValues(json, (value, key) => {

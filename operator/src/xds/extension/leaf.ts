@@ -42,7 +42,9 @@ export const isLeaf = ({ message }: DescField): boolean => message === undefined
  */
 export function leafProblem(field: DescField, value: JsonValue): string | undefined {
   if (typeof value === "string" && !value.isWellFormed()) return "must be valid Unicode";
-  return reads(field.parent, { [field.jsonName]: wrap(field, inSeconds(field.message, value)) }) ? undefined : `must be ${formOf(field)}`;
+  return reads(field.parent, { [field.jsonName]: wrap(field, inSeconds(field.message, value)) })
+    ? undefined
+    : `must be ${formOf(field)}`;
 }
 
 /** Says what is wrong with the key of a map. */

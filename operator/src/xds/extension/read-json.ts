@@ -24,7 +24,9 @@ export function readJson(desc: DescMessage, json: unknown): Read {
   try {
     return {
       kind: "message",
-      message: fromJson(desc, sortKeys(inSeconds(desc, withoutType(withoutWrappers(json)))), { registry: protoRegistry() }),
+      message: fromJson(desc, sortKeys(inSeconds(desc, withoutType(withoutWrappers(json)))), {
+        registry: protoRegistry(),
+      }),
     };
   } catch (error) {
     // An error that the walk above does not detect.

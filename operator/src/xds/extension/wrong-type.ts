@@ -16,7 +16,8 @@ const maxFields = 8;
 /** Says how to get from a configuration of the type `typeName` to one that the filter takes. */
 export function wrongTypeMessage({ name, perRoute }: KnownFilter, typeName: string, config: object): string {
   const wanted = typeUrl(perRoute);
-  if (/\.v2(alpha\d*)?\./.test(typeName)) return `${typeName} is of Envoy's API v2, which no longer exists; write ${wanted}`;
+  if (/\.v2(alpha\d*)?\./.test(typeName))
+    return `${typeName} is of Envoy's API v2, which no longer exists; write ${wanted}`;
   if (/PerRoute(Config)?$|\.route\.v3\.FilterConfig$/.test(typeName) && !perRoute.typeName.endsWith("PerRoute")) {
     const text = JSON.stringify(config);
     const start = `${typeName} adjusts another filter, but each HTTPFilter is a filter of its own`;
