@@ -23,22 +23,23 @@ const mayNotFit = {
   treatMissingHeaderAsEmpty: true,
 } as const;
 
-/** The copy of a route for uploads, if it pauses before retries. A gRPC call never states its length, and keeps the pause. */
-export function uploadRoutes(built: RouteInit, { origin }: Route): readonly RouteInit[] {
-  if (built.action?.case !== "route" || origin.kind === "GRPCRoute") return [];
+/** Twice the largest message that gRPC's servers take by default. */
+const pausedCallBytes = 8n * 2n ** 20n;
+
+/** The copy of a route for uploads, if it pauses before retries. */
+export function uploadRoutes(built: RouteInit, { origin, action }: Route): readonly RouteInit[] {
+  if (built.action?.case !== "route") return [];
   const { retryPolicy } = built.action.value;
   if (!retryPolicy?.retryOn || retryPolicy.retryBackOff === atOnce.retryBackOff) return [];
+  const copy = { ...built, match: { ...built.match, headers: [...(built.match?.headers ?? []), hasBody, mayNotFit] } };
+  // A gRPC call never states its length, so no call would get the pause that its retry asks for. It gets room instead.
+  if (origin.kind === "GRPCRoute" && action.kind === "forward" && action.retry?.backoffMs !== undefined)
+    return (built.requestBodyBufferLimit ?? 0n) < pausedCallBytes ? [{ ...copy, requestBodyBufferLimit: pausedCallBytes }] : [];
   const { retryBackOff } = create(RetryPolicySchema, atOnce);
   const immediate = { ...create(RetryPolicySchema, retryPolicy), retryBackOff };
-  return [
-    {
-      ...built,
-      match: { ...built.match, headers: [...(built.match?.headers ?? []), hasBody, mayNotFit] },
-      action: { case: "route", value: { ...built.action.value, retryPolicy: immediate } },
-    },
-  ];
+  return [{ ...copy, action: { case: "route", value: { ...built.action.value, retryPolicy: immediate } } }];
 }
 
-/** Whether a route is such a copy. It differs from the next route only in its pauses. */
+/** Whether a route is such a copy. It differs from the next route only in its pauses or its buffer. */
 export const isForUploads = (match: RouteMatch | undefined): boolean =>
   match?.headers.at(-1)?.headerMatchSpecifier.case === "rangeMatch";
