@@ -18,7 +18,6 @@ for (const delivery of ["Mirror", "Agent"] as const)
     const rig = useDeliveryRig(delivery);
     const {
       hasAgent,
-      policy,
       greets,
       denies,
       reports,
@@ -140,7 +139,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
       it("keeps old code, or denies requests in a new Envoy, while neither the registry nor the operator gives it the file", async () => {
         const { module: cold, amdHash: sha256 } = await pushForBoth("cold");
         const warm = await pushForBoth("warm");
-        rig.operator.withheld.add(sha256).add(warm.amdHash);
+        rig.operator.failing.add(sha256).add(warm.amdHash);
         await use(cold);
         await greets("cold");
         await use(warm.module);
@@ -162,7 +161,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
           await reports(/Programmed=False FetchFailed.*traffic is denied/);
         } finally {
           await rig.registry.start();
-          rig.operator.withheld.clear();
+          rig.operator.failing.clear();
         }
         await greets("cold");
         await reports(/Programmed=True/);
@@ -171,19 +170,19 @@ for (const delivery of ["Mirror", "Agent"] as const)
     if (hasAgent)
       it("keeps running code whose file is deleted and cannot be fetched, through an edit of its stage", async () => {
         const { module, amdHash } = await pushForBoth("loaded");
-        rig.operator.withheld.add(amdHash);
+        rig.operator.failing.add(amdHash);
         await use(module);
         await greets("loaded");
         await rig.registry.stop();
         try {
           await rm(join(rig.folder, "pod/modules"), { recursive: true, maxRetries: 5 });
           assert.equal(await greetingBesideScript(), "loaded");
-          await reports(/Programmed=False FetchFailed.*cannot be reached.*previous code keeps running/);
+          await reports(/Programmed=False FetchFailed.*previous code keeps running/);
           await greets("loaded");
           await rig.operator.removeExtension("script");
         } finally {
           await rig.registry.start();
-          rig.operator.withheld.clear();
+          rig.operator.failing.clear();
         }
       });
   });

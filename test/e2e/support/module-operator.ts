@@ -26,6 +26,8 @@ export type ModuleOperator = {
   readonly withheld: Set<string>;
   /** The hash of each request for such a file. */
   readonly missed: readonly string[];
+  /** Hashes of the files for which the mirror answers 503. */
+  readonly failing: Set<string>;
   /** Advances the time of the delivery, but not its timers. */
   readonly skip: (ms: number) => void;
   /** From now on only `skip` advances that time. */
@@ -83,11 +85,12 @@ export async function startModuleOperator(
   }
   await lost?.close();
   const withheld = new Set<string>();
+  const failing = new Set<string>();
   const missed: string[] = [];
-  const findFile: Delivery["serving"]["findFile"] = (path, peer) =>
-    withheld.has(basename(path))
-      ? Promise.resolve(void missed.push(basename(path)))
-      : modules.serving.findFile(path, peer);
+  const findFile: Delivery["serving"]["findFile"] = async (path, peer) => {
+    if (failing.has(basename(path))) throw new Error("the test makes this download fail");
+    return withheld.has(basename(path)) ? void missed.push(basename(path)) : modules.serving.findFile(path, peer);
+  };
   const streams = new EventEmitter();
   const openRelay: Delivery["serving"]["openRelay"] = (client) => {
     streams.setMaxListeners(0).once("end", client.reconnect).emit("open");
@@ -116,6 +119,7 @@ export async function startModuleOperator(
     port: await plane.ads.listen(`127.0.0.1:${lost?.port ?? 0}`, identity.credentials),
     modules,
     withheld,
+    failing,
     missed,
     skip: (ms) => void (skippedMs += ms),
     // A whole number, because with a fraction (t + 10,000) - t can round to less than 10,000.

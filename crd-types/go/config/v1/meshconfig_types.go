@@ -213,7 +213,7 @@ type ModulePolicy struct {
 	// +kubebuilder:default=Mirror
 	Delivery ModuleDelivery `json:"delivery,omitempty"`
 
-	// Architecture is the processor for which the operator fetches dynamic modules. Agents fetch for their own.
+	// Architecture is the processor whose build of a dynamic module is always fetched. Each Envoy gets its own.
 	// Default: that of the operator.
 	//
 	// +optional

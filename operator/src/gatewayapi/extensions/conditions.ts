@@ -118,7 +118,7 @@ function obstacleOf(
   if (failure !== undefined)
     return {
       reason: failure.reason,
-      message: `${failure.message}; ${hasPrevious ? kept : instead}${runsElsewhere ? " in these Envoys" : ""}`,
+      message: `${failure.message}; ${hasPrevious ? kept : instead + (runsElsewhere ? " in these Envoys" : "")}`,
     };
   const pending = states.find((state) => state.kind === "pending");
   if (pending !== undefined) {

@@ -20,7 +20,8 @@ import { createModuleOrder } from "./module-order.ts";
 import { Assignments } from "./assignments.ts";
 import { ConnectedEnvoys, type EnvoyReport } from "./connected-envoys.ts";
 import { serveEnvoy } from "./envoy-service.ts";
-import { Trials, type TrialsOptions } from "./trials.ts";
+import type { TrialsOptions } from "./trials-options.ts";
+import { Trials } from "./trials.ts";
 
 export type DeliveryOptions = ModuleStoreOptions &
   TrialsOptions & {

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { NodeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { ModuleState, RunningModuleStore, WantedModule } from "../../modules/index.ts";
 import type { Peer } from "../ads/index.ts";
@@ -71,22 +73,10 @@ describe("modules for Envoys on two processors", () => {
   }
 
   function connect(delivery: Delivery, architecture: string) {
-    const version = { case: "userAgentBuildVersion", value: { version: { majorNumber: 1, minorNumber: 40 } } };
-    const node = {
-      id: architecture,
-      cluster: proxy,
-      userAgentVersionType: version,
-      clientFeatures: [],
-      metadata: { architecture },
-    };
-    const client = {
-      proxy,
-      node,
-      protocol: "delta",
-      send: () => undefined,
-      reconnect: () => void (envoy.reconnects += 1),
-    };
-    const relay = delivery.serving.openRelay(client as Parameters<Delivery["serving"]["openRelay"]>[0]);
+    const version = { case: "userAgentBuildVersion", value: { version: { majorNumber: 1, minorNumber: 40 } } } as const;
+    const node = create(NodeSchema, { id: architecture, cluster: proxy, userAgentVersionType: version, metadata: { architecture } });
+    const reconnect = () => void (envoy.reconnects += 1);
+    const relay = delivery.serving.openRelay({ proxy, node, protocol: "delta", send: () => undefined, reconnect });
     const envoy = { reconnects: 0, gets: async () => (await relay.pass(Buffer.alloc(5))).kind };
     return envoy;
   }

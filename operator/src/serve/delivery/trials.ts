@@ -1,8 +1,7 @@
-import { type Clock, compareText, type Logger, pause, systemClock } from "../../core/lib/index.ts";
+import { compareText, pause, systemClock } from "../../core/lib/index.ts";
 import type { ModuleState, ReadyModule, WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
-import type { TryModule } from "./candidate.ts";
-import { chooseFirst, type EnvoyPod, type Fleet, watchFirst } from "./first-envoys.ts";
+import { chooseFirst, type Fleet, watchFirst } from "./first-envoys.ts";
 import { configuredBuilds, type Files, type Notes, stateOf } from "./life-state.ts";
 import {
   blame,
@@ -24,24 +23,9 @@ import {
 import type { LastGood, Assignments } from "./assignments.ts";
 import { judgeOverrides, pairsOf, untriedPairs, verdictsFor } from "./override-trials.ts";
 import { idOf, type Served, type TrialRecord, type Withdrawal } from "./trial-record.ts";
+import type { TrialsOptions } from "./trials-options.ts";
 import { type BuildsOf, type Load, tryBuilds, verdictBy } from "./try-builds.ts";
 import { type Crash, isSameRuntime, type Runtime, CrashAttribution } from "./crash-attribution.ts";
-
-export type TrialsOptions = {
-  /** Runs the trial of a module. If undefined, Envoys get modules at once, and none is withdrawn. */
-  readonly tryModule?: TryModule;
-  /** The wall clock, in milliseconds since 1970. */
-  readonly nowMs?: () => number;
-  readonly clock?: Clock;
-  /** What only an operator in a cluster has. It is absent in standalone mode. */
-  readonly cluster?: {
-    /** The image of a class that names none. */
-    readonly defaultImage: string;
-    readonly isLeader: () => boolean;
-    readonly podsOf: (proxy: string) => readonly EnvoyPod[];
-  };
-  readonly logger: Logger;
-};
 
 /**
  * Work that an extension's state requires, such as a trial. It yields its results as events, and is aborted when the

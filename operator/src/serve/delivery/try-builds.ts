@@ -37,8 +37,9 @@ export async function tryBuilds(
   { tryModule, logger, fileOf, settings = "{}", buildsOf, signal, onWait }: Trial,
 ): Promise<Result> {
   const processors: Record<string, Verdict> = {};
+  if (tryModule === undefined) return { verdict: {}, processors };
   const next = () => buildsOf().find(({ architecture }) => processors[architecture] === undefined);
-  for (let build = next(); build && tryModule && !signal.aborted; build = next()) {
+  for (let build = next(); build && !signal.aborted; build = next()) {
     const { architecture, module } = build;
     const path = fileOf(module.sha256);
     const candidate = {

@@ -1,11 +1,11 @@
 // Envoy does not tell its processor, and a pod cannot read the labels of its node. So a probe asks Envoy to load the
 // dynamic linker of arm64 as a module. On arm64 that file is loaded already, and merely lacks a module's functions. On
 // x86-64 it cannot be opened, even if it exists. No code runs in either case, and the API server need not answer.
-import { fromBinary } from "@bufbuild/protobuf";
+import { create, fromBinary } from "@bufbuild/protobuf";
+import { anyPack } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { cannotOpen, type Clock, lacksModuleFunction } from "../../core/lib/index.ts";
-import { packAny } from "../../core/proto/index.ts";
 import { Probes } from "./probes.ts";
 import { readHead, typeUrls } from "./response.ts";
 
@@ -71,8 +71,8 @@ export class ProcessorQuestion {
     const module = {
       specifier: { case: "local", value: { specifier: { case: "filename", value: armLinker } } },
     } as const;
-    const filter = packAny(DynamicModuleFilterSchema, { dynamicModuleConfig: { module, doNotClose: true } });
-    void this.#probes.load(filter).then((error = "") => {
+    const filter = create(DynamicModuleFilterSchema, { dynamicModuleConfig: { module, doNotClose: true } });
+    void this.#probes.load(anyPack(DynamicModuleFilterSchema, filter)).then((error = "") => {
       this.#state = "answered";
       if (cannotOpen(error, armLinker)) this.#end("amd64");
       else this.#end(lacksModuleFunction(error) ? "arm64" : undefined);
