@@ -139,7 +139,6 @@ for (const delivery of ["Mirror", "Agent"] as const)
       it("keeps old code, or denies requests in a new Envoy, while neither the registry nor the operator gives it the file", async () => {
         const { module: cold, amdHash: sha256 } = await pushForBoth("cold");
         const warm = await pushForBoth("warm");
-        rig.operator.failing.add(sha256).add(warm.amdHash);
         await use(cold);
         await greets("cold");
         await use(warm.module);
@@ -147,6 +146,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
         await reports(/Programmed=True/);
         // The agent fetches replaced builds too, and must have finished.
         await until(() => existsSync(join(rig.folder, `pod/modules/${sha256}.so`)), 30_000);
+        rig.operator.failing.add(sha256).add(warm.amdHash);
         await rig.registry.stop();
         try {
           await rm(join(rig.folder, "pod/modules"), { recursive: true, maxRetries: 5 });
@@ -170,9 +170,9 @@ for (const delivery of ["Mirror", "Agent"] as const)
     if (hasAgent)
       it("keeps running code whose file is deleted and cannot be fetched, through an edit of its stage", async () => {
         const { module, amdHash } = await pushForBoth("loaded");
-        rig.operator.failing.add(amdHash);
         await use(module);
         await greets("loaded");
+        rig.operator.failing.add(amdHash);
         await rig.registry.stop();
         try {
           await rm(join(rig.folder, "pod/modules"), { recursive: true, maxRetries: 5 });

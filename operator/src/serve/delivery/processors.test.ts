@@ -74,7 +74,12 @@ describe("modules for Envoys on two processors", () => {
 
   function connect(delivery: Delivery, architecture: string) {
     const version = { case: "userAgentBuildVersion", value: { version: { majorNumber: 1, minorNumber: 40 } } } as const;
-    const node = create(NodeSchema, { id: architecture, cluster: proxy, userAgentVersionType: version, metadata: { architecture } });
+    const node = create(NodeSchema, {
+      id: architecture,
+      cluster: proxy,
+      userAgentVersionType: version,
+      metadata: { architecture },
+    });
     const reconnect = () => void (envoy.reconnects += 1);
     const relay = delivery.serving.openRelay({ proxy, node, protocol: "delta", send: () => undefined, reconnect });
     const envoy = { reconnects: 0, gets: async () => (await relay.pass(Buffer.alloc(5))).kind };

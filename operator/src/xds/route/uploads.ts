@@ -34,7 +34,9 @@ export function uploadRoutes(built: RouteInit, { origin, action }: Route): reado
   const copy = { ...built, match: { ...built.match, headers: [...(built.match?.headers ?? []), hasBody, mayNotFit] } };
   // A gRPC call never states its length, so no call would get the pause that its retry asks for. It gets room instead.
   if (origin.kind === "GRPCRoute" && action.kind === "forward" && action.retry?.backoffMs !== undefined)
-    return (built.requestBodyBufferLimit ?? 0n) < pausedCallBytes ? [{ ...copy, requestBodyBufferLimit: pausedCallBytes }] : [];
+    return (built.requestBodyBufferLimit ?? 0n) < pausedCallBytes
+      ? [{ ...copy, requestBodyBufferLimit: pausedCallBytes }]
+      : [];
   const { retryBackOff } = create(RetryPolicySchema, atOnce);
   const immediate = { ...create(RetryPolicySchema, retryPolicy), retryBackOff };
   return [{ ...copy, action: { case: "route", value: { ...built.action.value, retryPolicy: immediate } } }];
