@@ -19,7 +19,6 @@ const ofBackend = "rules[].backendRefs[].filters[]";
 const exceptions: readonly (readonly [kinds: RegExp, field: string, Verdict])[] = [
   [/^(GatewayClass|XMesh)$/, "description", "without effect"],
   [/^(TLS|TCP|UDP)Route$/, "rules[].name", "without effect"],
-  [/^BackendTLSPolicy$/, "options", "reported as unsupported"],
   [/^XBackendTrafficPolicy$/, "retryConstraint.budget.interval", "reported as unsupported"],
   [/^HTTPRoute$/, `${ofBackend}.cors`, "reported as unsupported"],
   [/^HTTPRoute$/, `${ofBackend}.externalAuth`, "reported as unsupported"],

@@ -78,6 +78,7 @@ listeners:
   - {name: tcp, port: 5433, protocol: TCP}
   - {name: udp, port: 54, protocol: UDP}
 tls.options: [{gatewright.dev/min-version: "1.3"}]
+BackendTLSPolicy.spec.options: [{gatewright.dev/min-version: "1.3"}]
 backendRequest: [1s]
 clientCertificateRef: [{name: cert}]
 frontend:
