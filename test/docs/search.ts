@@ -24,6 +24,21 @@ const phrases = {
   "access logs": "reference/telemetry",
   "no healthy upstream": "guides/troubleshooting",
   "migrate ingress-nginx": "guides/from-ingress-nginx",
+  "websocket timeout": "reference/connections",
+  "504 upstream request timeout": "guides/troubleshooting",
+  "static ip": "reference/addresses",
+  nodeport: "reference/addresses",
+  "daemonset hostnetwork": "reference/proxies",
+  "max body size": "reference/edge",
+  "413 request entity too large": "guides/troubleshooting",
+  "response headers too big": "reference/connections",
+  "skip tls verification": "reference/service-policy",
+  externalname: "reference/backends",
+  "lets encrypt": "guides/certificates",
+  "connection coalescing": "guides/several-certificates",
+  "upstream connect error": "guides/troubleshooting",
+  "escaped slashes": "reference/connections",
+  "migrate from ingress-nginx": "guides/from-ingress-nginx",
 };
 
 const site = path.resolve(import.meta.dirname, "../../release/site");
