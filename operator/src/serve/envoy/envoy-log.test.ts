@@ -36,6 +36,12 @@ describe("forwardLog()", () => {
     }
   });
 
+  it("hides the error by which Envoy tells its processor", async () => {
+    const linker = "/lib/ld-linux-aarch64.so.1";
+    const error = `Unable to load dynamic module ${linker}: ${linker}: cannot open shared object file`;
+    assert.deepEqual(await said(`[error][dynamic_modules] ${error}`), []);
+  });
+
   it("hides the errors that any client can cause with a large body", async () => {
     const lines = await said(
       "[error][http] content length exceeds maximum (20 > 16), client: 127.0.0.1:40454, target: /body",
