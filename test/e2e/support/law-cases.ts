@@ -79,18 +79,16 @@ const shuffled = <T>({ pick }: Drawer, all: readonly T[]): readonly T[] =>
 
 const onlyItsRule: Law = ({ pick, chance, some, httpFilter }) => {
   const except = [pick([{ path: { value: "/open" } }, { methods: ["GET"], path: { value: "/open/a" } }])];
-  const excepted = chance(0.5)
+  const excepted = chance(0.7)
     ? { at: pick(ofListener), spec: { ...login(), except } }
     : httpFilter(anyFilter, ofListener, { except });
   const match = pick([{}, { headers: [{ name: "x-kind", value: "hook" }] }]);
   // The page of laws lists a rewrite on the request's own rule as a case in which other rules matter.
   const filters = [excepted, ...some(2, places, /Rewrite$/)];
   const site = { filters, match: { path: { value: "/open/a" }, ...match } };
-  const last = pick([
-    rewrite({ type: "ReplaceFullPath", replaceFullPath: "/index.html" }),
-    rewrite({ type: "ReplacePrefixMatch", replacePrefixMatch: "/admin" }),
-    httpFilter(anyFilter, ofRule),
-  ]);
+  const last = chance(0.6)
+    ? rewrite({ type: "ReplaceFullPath", replaceFullPath: "/index.html" })
+    : pick([rewrite({ type: "ReplacePrefixMatch", replacePrefixMatch: "/admin" }), httpFilter(anyFilter, ofRule)]);
   const other = {
     path: pick(["/", "/open"]),
     filters: [...some(2, ofRoute, settings), { at: "rule's list", ...last } as const],
