@@ -23,7 +23,8 @@ const only = process.env["FUZZ_INPUT"]?.split(",");
 const perRound = 50;
 
 /** These headers differ from one request to the next. */
-const changing = /^(?:date|age|content-length|x-request-id|x-envoy-upstream-service-time|x-ratelimit-.*)$/;
+const changing =
+  /^(?:date|age|connection|content-length|transfer-encoding|x-request-id|x-envoy-upstream-service-time|x-ratelimit-.*)$/;
 
 const credentials = "access-control-allow-credentials";
 
@@ -41,6 +42,8 @@ function seenIn(
   { status, headers: { got, vary, "cache-status": cache, ...headers }, body }: Answer,
   site: string,
 ): Seen {
+  // A rule that is not served has no particular body.
+  if (status === 500 && got === undefined) return { status };
   const seen = {
     ...lasting(headers),
     status,

@@ -49,8 +49,8 @@ const rewrite = (path: object) => ({ entry: { type: "URLRewrite", urlRewrite: { 
 const loginNames = /^(?:basicAuth|apiKeyAuth|jwt|forwardAuth|ext_authz|externalAuth)$/;
 /** These keep requests from the backend, and would hide what a case is about. */
 const ending = /^(?:basicAuth|apiKeyAuth|jwt|directResponse|requestRedirect)$/;
-/** For cases that state their answers. A random `rbac` may refuse everybody. */
-const refusing = new RegExp(`${ending.source}|^rbac$`);
+/** For cases that state their answers. A random `rbac` may refuse everybody, and so does a second `cdn_loop`. */
+const refusing = new RegExp(`${ending.source}|^(?:rbac|cdn_loop)$`);
 const settings = /^(?:cors|cache|idleTimeout|pathRewrite|urlRewrite|directResponse|requestRedirect)$/;
 
 const origin = "https://shop.example.com";
