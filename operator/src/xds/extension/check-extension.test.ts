@@ -155,7 +155,6 @@ describe("checkExtension()", () => {
       ],
       ["ratelimit", { "@type": url("ratelimit.v3.RateLimitPerRoute") }, /write the whole .*v3\.RateLimit /],
       ["jwt_authn", { "@type": url("jwt_authn.v3.PerRouteConfig"), disabled: true }, /spec\.except$/],
-      ["any-name", { "@type": url("fault.v3.HTTPFault") }, /did you mean envoy\.filters\.http\.fault\?$/],
     ] as const)
       it(`says what to write for ${name} in place of ${JSON.stringify(typedConfig).split(".").at(-1)}`, () => {
         const result = checkExtension({ filter: `envoy.filters.http.${name}`, typedConfig }, everything);

@@ -31,7 +31,7 @@ export function checkExtension(
 ): ExtensionResult {
   const known = knownFilters.get(filter);
   if (known === undefined || !allowed.includes(filter)) {
-    return { kind: "invalid", problems: [notAllowed({ filter, typedConfig }, known, allowed)] };
+    return { kind: "invalid", problems: [notAllowed(filter, known, allowed)] };
   }
   const result = readConfig(known, typedConfig);
   if (result.kind === "message") {
@@ -132,28 +132,20 @@ function refuse(findings: readonly Finding[], typedConfig: unknown): ExtensionRe
   };
 }
 
-function notAllowed(
-  { filter, typedConfig }: ExtensionSpec,
-  known: KnownFilter | undefined,
-  allowed: readonly string[],
-): ExtensionProblem {
+function notAllowed(filter: string, known: KnownFilter | undefined, allowed: readonly string[]): ExtensionProblem {
   const name = JSON.stringify(filter);
   const choice = allowed.filter((each) => knownFilters.has(each)).toSorted();
   const options = choice.length > 0 ? `allowed are ${choice.join(", ")}` : "it allows none";
   const message =
     known === undefined
-      ? `${name} cannot be used by an HTTPFilter${hintFor(filter, typeNameIn(typedConfig))}`
+      ? `${name} cannot be used by an HTTPFilter${hintFor(filter)}`
       : `${name} is not allowed; ${options}`;
   return { reason: "NotAllowed", path: "filter", message };
 }
 
-function hintFor(filter: string, typeName: string): string {
+function hintFor(filter: string): string {
   const why = unavailableFilters.get(filter);
   if (why !== undefined) return `: it ${why}`;
-  // An EnvoyFilter may give its filter any name, since Envoy goes by the type.
-  const ofType = knownFilters
-    .values()
-    .find(({ perRoute }) => perRoute.typeName === typeName || holderOf(perRoute, typeName));
-  const meant = nearestName(filter, knownFilters.keys()) ?? ofType?.name;
+  const meant = nearestName(filter, knownFilters.keys());
   return meant === undefined ? "; docs/reference/filters lists those that can" : `; did you mean ${meant}?`;
 }
