@@ -31,6 +31,7 @@ export const longFiles: readonly string[] = [
   "test/e2e/isolation.property.test.ts",
   "test/e2e/filter-order.property.test.ts",
   "test/e2e/filter-laws.property.test.ts",
+  "test/e2e/shared-lists.test.ts",
   "test/e2e/bad-filters.test.ts",
   "test/e2e/authorities.test.ts",
   "test/e2e/mesh-handover.test.ts",

@@ -128,7 +128,7 @@ function initOf(
 export const isEncrypted = ({ tls, passthrough }: FilterChain): boolean => tls !== undefined || passthrough === true;
 
 function buildNetworkFilter(
-  { http, tcp, tls, mtls, isFromTrusted }: ListenerChain,
+  { http, tcp, tls, mtls, isFromTrusted, serverNames }: ListenerChain,
   { name, accessLog, clients, quic }: PlacedChain["place"],
   { routeTableName }: ChainContext,
   keyModuleFolder: string | undefined,
@@ -141,7 +141,8 @@ function buildNetworkFilter(
       configType: { case: "typedConfig", value: buildTcpProxy(tcp, { statPrefix, accessLog, clients, ...ofMtls }) },
     };
   const routeTable = routeTableName(http.routeTable);
-  const manager = buildHttpConnectionManager(http, {
+  const named = { ...http, hasExactName: serverNames.length === 1 && !serverNames[0]?.startsWith("*") };
+  const manager = buildHttpConnectionManager(named, {
     statPrefix,
     routeTable,
     accessLog,

@@ -20,7 +20,7 @@ export const resourceTypes = [
 /** An Envoy resource as it goes over the wire. */
 export type Encoded = Pick<
   Resource,
-  "version" | "typeUrl" | "body" | "isSentAlone" | "facts" | "variantAt" | "preferred"
+  "version" | "typeUrl" | "body" | "isSentAlone" | "facts" | "variantAt" | "preferred" | "compact"
 >;
 
 /** A resource that a proxy needs. */

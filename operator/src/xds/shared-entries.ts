@@ -1,15 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import { type Ir, parseUseKey, useKey } from "../core/ir/index.ts";
+import { type ConfigurationKey, type Ir, parseUseKey, useKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { entriesWithLimits, sharedEntries } from "./filters/index.ts";
+import { entriesWithLimits, listenerEntryName, sharedEntries } from "./filters/index.ts";
 import { type Encoded, encodeResource } from "./resource.ts";
 
 /**
  * The ECDS resources of the entries that all filter chains have, by `useKey`. Envoy creates their filters for each
  * chain, and backstops take memory. So an entry has no backstops until a limit of the proxy needs them.
  */
-export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<unknown>): Table<Encoded> {
+export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<unknown>) {
   const uses = graph.index("xds entry uses", ir.listeners, ({ proxy, filterChains }) =>
     filterChains.some(({ http }) => http) ? [...sharedEntries.keys()].map((name) => useKey(proxy, name)) : [],
   );
@@ -21,11 +21,17 @@ export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<un
     },
   });
   const limited = graph.index("xds limited entries", needs, (keys) => keys);
-  return graph.join("xds shared entries", {
+  // Hosts read this table, which changes only with the first limit and the last.
+  const withBackstops = graph.join("xds entries with backstops", { keysOf: [limited], compute: () => true });
+  const entries: Table<Encoded> = graph.join("xds shared entries", {
     keysOf: [uses],
-    compute: (key) => buildEntry(parseUseKey(key).name, limited.get(key) !== undefined),
+    compute: (key) => buildEntry(parseUseKey(key).name, withBackstops.get(key) ?? false),
     equal: Object.is,
   });
+  return {
+    entries,
+    hasListenerBackstops: (proxy: ConfigurationKey) => withBackstops.get(useKey(proxy, listenerEntryName)) ?? false,
+  };
 }
 
 /** Caches the encoded entries, which all proxies share. */

@@ -19,6 +19,7 @@ import { buildEndpoints } from "./endpoints.ts";
 import { chainKey, createFilterChains } from "./filter-chains.ts";
 import { createFilterSecrets, createTokenClusters } from "./filter-resources.ts";
 import { hasLimits, type Limit } from "./filters/index.ts";
+import { createListCandidates } from "./list-candidates.ts";
 import { buildListener } from "./listener.ts";
 import { createBlankResources } from "./mesh/index.ts";
 import { createProblems } from "./problems.ts";
@@ -31,7 +32,7 @@ import {
   type ResourceType,
   type XdsProblem,
 } from "./resource.ts";
-import { buildRouteTable, buildVirtualHost, withModuleFacts } from "./route/index.ts";
+import { buildRouteTable, buildVirtualHost, withListsOfHosts, withModuleFacts } from "./route/index.ts";
 import { buildGenericSecret, buildSecret } from "./secret.ts";
 import { createSharedEntries } from "./shared-entries.ts";
 import { createTableParts, type TableParts } from "./split/index.ts";
@@ -143,6 +144,10 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
     },
     (left, right) => left.use === right.use && equalBuilds(left, right),
   );
+  // Lists the hosts that have limits, so that the tables below need no entry for the other hosts.
+  const limitedHosts = graph.index("xds limited hosts", ir.virtualHosts, (host, key) => (hasLimits(host) ? [key] : []));
+  const { limitsIn, limitsOfHost } = createTableLimits(graph, ir, limitedHosts);
+  const { entries, hasListenerBackstops } = createSharedEntries(graph, ir, limitedHosts);
   const virtualHosts = builds(
     "virtualHost",
     [ir.virtualHosts],
@@ -150,7 +155,8 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
       const host = ir.virtualHosts.get(key);
       const table = host && ir.routeTables.get(host.routeTable);
       if (host === undefined || table === undefined || !needsHost(host.host)) return undefined;
-      return { ...buildVirtualHost(host, table.name, table.routeAttributes), table };
+      const hasBackstops = host.filters !== undefined && hasListenerBackstops(host.proxy);
+      return { ...buildVirtualHost(host, table.name, table.routeAttributes, hasBackstops), table };
     },
     (left, right) =>
       left.table.name === right.table.name &&
@@ -158,10 +164,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
       equalBuilds(left, right),
   );
   const extensionGroups = createExtensionGroups(graph, ir.listeners);
-  // Lists the hosts that have limits, so that the tables below need no entry for the other hosts.
-  const limitedHosts = graph.index("xds limited hosts", ir.virtualHosts, (host, key) => (hasLimits(host) ? [key] : []));
-  const { limitsIn, limitsOfHost } = createTableLimits(graph, ir, limitedHosts);
-  const entries = createSharedEntries(graph, ir, limitedHosts);
+  const candidatesIn = createListCandidates(graph, virtualHosts);
   const blank = createBlankResources(graph, ir.listeners);
   const modulesIn = createTableModules(graph, ir);
   const parts = createTableParts(graph, ir, virtualHosts, limitsOfHost, modulesIn);
@@ -173,7 +176,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
     const keys = table.discovery === "vhds" ? [] : [...(ir.virtualHostsOf.get(key) ?? [])].sort();
     const hosts = keys.flatMap((host) => virtualHosts.get(host)?.encoded ?? []);
     const modules = modulesIn(key);
-    const encoded = buildRouteTable(table, hosts, limitsIn(key), modules);
+    const encoded = withListsOfHosts(buildRouteTable(table, hosts, limitsIn(key), modules), candidatesIn(key));
     return { encoded: withModuleFacts(encoded, modules), problems: [] };
   }
 

@@ -9,6 +9,7 @@ import type { RequestKind } from "./requests.ts";
 export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budget>> = {
   plain: { figure: 2_700, margin: 1_400, why: "the protections of every request, and the empty entries of the chain" },
   guarded: { figure: 12_600, margin: 1_400, why: "rbac in a list, and the checks of path and method that guards need" },
+  behindListener: { figure: 16_700, margin: 1_400, why: "the same rbac in the entry for listeners" },
   withToken: { figure: 80_300, margin: 3_000, why: "jwt_authn with a cached token, between two scripts" },
   loggedIn: {
     figure: 218_200,
@@ -81,4 +82,13 @@ export const editBudgets: Readonly<Record<string, Budget>> = {
   oidc: inHost(4),
   pathRewrite: ofRoute,
   rbac: inRoutes(5),
+};
+
+const sent = (figure: number, why: string): Budget => ({ figure, margin: Math.round(figure / 50), why });
+
+/** The bytes that an Envoy gets for a table with 1,000 hosts, by where their login is. */
+export const tableBudgets = {
+  withoutLogin: sent(182_100, "a route for each host"),
+  ofGateway: sent(294_300, "the login once, and in each host its name"),
+  ofRules: sent(995_400, "the login once, and in each host its name, callback, logout and checks of path and method"),
 };

@@ -10,7 +10,8 @@ import { makeSigningKey } from "../../support/key-provider.ts";
 import { providerDocument } from "../filtered-hosts.ts";
 import { patience, startCountedGateway } from "./counted-gateway.ts";
 
-export type RequestKind = "bare" | "plain" | "guarded" | "withToken" | "loggedIn" | "traced" | "tracedWithParent";
+export type RequestKind =
+  "bare" | "plain" | "guarded" | "behindListener" | "withToken" | "loggedIn" | "traced" | "tracedWithParent";
 
 const cookiesOf = ({ headers }: Answer) =>
   [headers["set-cookie"] ?? []]
@@ -29,7 +30,12 @@ function manifests(port: number, backendPort: number, issuer: string): string {
     httpRoute(name, `${name}.test`, rules({ filters: refs, backendRefs: [{ name: "app", port: 80 }] }));
   const metadata = { name: "sso", namespace: "team-a" };
   return joinDocuments(
-    httpGateway(port),
+    `${httpGateway(port)}\n  - {name: guarded, port: ${port}, protocol: HTTP, hostname: listener.test}`,
+    typedFilter("of-listener", {
+      ...filters.guard,
+      targetRefs: [{ name: "gw", kind: "Gateway", group: "gateway.networking.k8s.io", sectionName: "guarded" }],
+    }),
+    route("listener"),
     service("app", [{ port: backendPort }]),
     JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata, stringData: { "client-secret": "secret" } }),
     route("plain"),
@@ -102,6 +108,7 @@ export async function countRequests(commit?: string, users = 1): Promise<Readonl
     bare: await countBare(),
     plain: await count("plain.test"),
     guarded: await count("guard.test"),
+    behindListener: await count("listener.test"),
     withToken: await count("token.test", { headers: bearer }),
     ...(users > 1 && { [`loggedIn, ${users} users`]: await count("login.test", { headers: sessions }) }),
     loggedIn: await count("login.test", { headers: sessions.slice(0, 1) }),

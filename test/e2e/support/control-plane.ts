@@ -47,7 +47,12 @@ export async function startControlPlane(
   options: Partial<ReconcilerOptions> = {},
   adsOptions: Partial<AdsServerOptions> = {},
 ): Promise<ControlPlane> {
-  const ads = createAdsServer({ logger: silentLogger, collections: scopeCollections, ...adsOptions });
+  const ads = createAdsServer({
+    logger: silentLogger,
+    collections: scopeCollections,
+    getsCompactForms: () => true,
+    ...adsOptions,
+  });
   const reconciler = createReconciler({
     logger: silentLogger,
     settings: {

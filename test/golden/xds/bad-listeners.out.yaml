@@ -41,6 +41,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.0
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
+                  disabled: true
                 - name: gatewright.listener
                   config_discovery:
                     config_source:
@@ -49,6 +57,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
+                - name: gatewright.shared.1
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
                   disabled: true
                 - name: envoy.filters.http.cors
                   typed_config:
@@ -66,6 +82,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.2
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
+                  disabled: true
                 - name: gatewright.route.list
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig

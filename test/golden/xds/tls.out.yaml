@@ -45,6 +45,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.0
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
+                  disabled: true
                 - name: gatewright.listener
                   config_discovery:
                     config_source:
@@ -53,6 +61,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
+                - name: gatewright.shared.1
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
                   disabled: true
                 - name: envoy.filters.http.cors
                   typed_config:
@@ -70,6 +86,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.2
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
+                  disabled: true
                 - name: gatewright.route.list
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
@@ -212,6 +236,47 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.0
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                    default_filter_chain:
+                      filters:
+                        - name: gatewright.shared.0/list
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                            extension_config:
+                              name: gatewright.shared.0/list
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                                default_filter_chain:
+                                  filters:
+                                    - name: gatewright.no-list
+                                      typed_config:
+                                        "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                                        abort:
+                                          http_status: 503
+                                          percentage:
+                                            numerator: 100
+                            xds_matcher:
+                              matcher_tree:
+                                input:
+                                  name: state
+                                  typed_config:
+                                    "@type": type.googleapis.com/envoy.extensions.matching.common_inputs.network.v3.FilterStateInput
+                                    key: gatewright.skipping
+                                exact_match_map:
+                                  map:
+                                    "true":
+                                      action:
+                                        name: skip
+                                        typed_config:
+                                          "@type": type.googleapis.com/envoy.extensions.filters.common.matcher.action.v3.SkipFilter
+                                    not false:
+                                      action:
+                                        name: skip
+                                        typed_config:
+                                          "@type": type.googleapis.com/envoy.extensions.filters.common.matcher.action.v3.SkipFilter
+                  disabled: true
                 - name: gatewright.listener
                   config_discovery:
                     config_source:
@@ -220,6 +285,47 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
+                - name: gatewright.shared.1
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                    default_filter_chain:
+                      filters:
+                        - name: gatewright.shared.1/list
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                            extension_config:
+                              name: gatewright.shared.1/list
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                                default_filter_chain:
+                                  filters:
+                                    - name: gatewright.no-list
+                                      typed_config:
+                                        "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                                        abort:
+                                          http_status: 503
+                                          percentage:
+                                            numerator: 100
+                            xds_matcher:
+                              matcher_tree:
+                                input:
+                                  name: state
+                                  typed_config:
+                                    "@type": type.googleapis.com/envoy.extensions.matching.common_inputs.network.v3.FilterStateInput
+                                    key: gatewright.skipping
+                                exact_match_map:
+                                  map:
+                                    "true":
+                                      action:
+                                        name: skip
+                                        typed_config:
+                                          "@type": type.googleapis.com/envoy.extensions.filters.common.matcher.action.v3.SkipFilter
+                                    not false:
+                                      action:
+                                        name: skip
+                                        typed_config:
+                                          "@type": type.googleapis.com/envoy.extensions.filters.common.matcher.action.v3.SkipFilter
                   disabled: true
                 - name: envoy.filters.http.cors
                   typed_config:
@@ -237,6 +343,29 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.2
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                    default_filter_chain:
+                      filters:
+                        - name: gatewright.shared.2/list
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                            extension_config:
+                              name: gatewright.shared.2/list
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                                default_filter_chain:
+                                  filters:
+                                    - name: gatewright.no-list
+                                      typed_config:
+                                        "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                                        abort:
+                                          http_status: 503
+                                          percentage:
+                                            numerator: 100
+                            xds_matcher: {}
+                  disabled: true
                 - name: gatewright.route.list
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
@@ -376,6 +505,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.0
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
+                  disabled: true
                 - name: gatewright.listener
                   config_discovery:
                     config_source:
@@ -384,6 +521,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
+                - name: gatewright.shared.1
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
                   disabled: true
                 - name: envoy.filters.http.cors
                   typed_config:
@@ -401,6 +546,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.2
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
+                  disabled: true
                 - name: gatewright.route.list
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
@@ -548,6 +701,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.0
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
+                  disabled: true
                 - name: gatewright.listener
                   config_discovery:
                     config_source:
@@ -556,6 +717,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
+                - name: gatewright.shared.1
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
                   disabled: true
                 - name: envoy.filters.http.cors
                   typed_config:
@@ -573,6 +742,14 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.2
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 421
+                      percentage:
+                        numerator: 100
+                  disabled: true
                 - name: gatewright.route.list
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig

@@ -89,6 +89,47 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.0
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                    default_filter_chain:
+                      filters:
+                        - name: gatewright.shared.0/list
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                            extension_config:
+                              name: gatewright.shared.0/list
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                                default_filter_chain:
+                                  filters:
+                                    - name: gatewright.no-list
+                                      typed_config:
+                                        "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                                        abort:
+                                          http_status: 503
+                                          percentage:
+                                            numerator: 100
+                            xds_matcher:
+                              matcher_tree:
+                                input:
+                                  name: state
+                                  typed_config:
+                                    "@type": type.googleapis.com/envoy.extensions.matching.common_inputs.network.v3.FilterStateInput
+                                    key: gatewright.skipping
+                                exact_match_map:
+                                  map:
+                                    "true":
+                                      action:
+                                        name: skip
+                                        typed_config:
+                                          "@type": type.googleapis.com/envoy.extensions.filters.common.matcher.action.v3.SkipFilter
+                                    not false:
+                                      action:
+                                        name: skip
+                                        typed_config:
+                                          "@type": type.googleapis.com/envoy.extensions.filters.common.matcher.action.v3.SkipFilter
+                  disabled: true
                 - name: gatewright.listener
                   config_discovery:
                     config_source:
@@ -97,6 +138,47 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
+                - name: gatewright.shared.1
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                    default_filter_chain:
+                      filters:
+                        - name: gatewright.shared.1/list
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                            extension_config:
+                              name: gatewright.shared.1/list
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                                default_filter_chain:
+                                  filters:
+                                    - name: gatewright.no-list
+                                      typed_config:
+                                        "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                                        abort:
+                                          http_status: 503
+                                          percentage:
+                                            numerator: 100
+                            xds_matcher:
+                              matcher_tree:
+                                input:
+                                  name: state
+                                  typed_config:
+                                    "@type": type.googleapis.com/envoy.extensions.matching.common_inputs.network.v3.FilterStateInput
+                                    key: gatewright.skipping
+                                exact_match_map:
+                                  map:
+                                    "true":
+                                      action:
+                                        name: skip
+                                        typed_config:
+                                          "@type": type.googleapis.com/envoy.extensions.filters.common.matcher.action.v3.SkipFilter
+                                    not false:
+                                      action:
+                                        name: skip
+                                        typed_config:
+                                          "@type": type.googleapis.com/envoy.extensions.filters.common.matcher.action.v3.SkipFilter
                   disabled: true
                 - name: envoy.filters.http.cors
                   typed_config:
@@ -114,6 +196,29 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.shared.2
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                    default_filter_chain:
+                      filters:
+                        - name: gatewright.shared.2/list
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                            extension_config:
+                              name: gatewright.shared.2/list
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                                default_filter_chain:
+                                  filters:
+                                    - name: gatewright.no-list
+                                      typed_config:
+                                        "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                                        abort:
+                                          http_status: 503
+                                          percentage:
+                                            numerator: 100
+                            xds_matcher: {}
+                  disabled: true
                 - name: gatewright.route.list
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig

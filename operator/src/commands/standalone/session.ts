@@ -79,7 +79,13 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     },
   });
   const methods = { ...modules.serving.methods, ...keyMethods((id) => providers.fetchKeys(id)) };
-  const ads = createAdsServer({ logger: quietly(logger), ...modules.serving, methods, collections: scopeCollections });
+  const ads = createAdsServer({
+    logger: quietly(logger),
+    ...modules.serving,
+    methods,
+    collections: scopeCollections,
+    getsCompactForms: () => true,
+  });
   const adsPath = join(folder, "ads.sock");
   const keeper = createFolderKeeper(folder);
   const keyModule = keyModuleFiles();

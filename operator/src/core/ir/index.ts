@@ -29,6 +29,7 @@ export type { ConfigurationKey as ProxyKey } from "./configuration.ts";
 export {
   configurationOfNodeCluster,
   nodeClusterOf,
+  runsTableLists,
   preferredListenersKey,
   discoveryOf,
   isOfEarlierChain,

@@ -1,4 +1,4 @@
-import type { ConfigurationKey } from "./configuration.ts";
+import { type ConfigurationKey, nodesConfiguration } from "./configuration.ts";
 import { parsePartName } from "./table-parts.ts";
 
 // Keys of the IR's tables. No Kubernetes name, host or port contains `|`, so it separates their parts.
@@ -86,10 +86,15 @@ export function parseUseKey(key: string): { readonly proxy: ConfigurationKey; re
 /**
  * The `node.cluster` with which Envoys connect to an operator. An operator of an earlier release does not know the
  * suffix, so it rejects the Envoy, which keeps its configuration. That is intended: such an operator would send guards
- * in a form that this Envoy's filter chains ignore (docs/adr/0038-earlier-chains-keep-their-tables.md).
+ * in a form that this Envoy's filter chains ignore (docs/adr/0038-earlier-chains-keep-their-tables.md), or take a table's
+ * lists of filters away from its hosts. The mesh has no such lists, and keeps its suffix.
  */
-export const nodeClusterOf = (key: ConfigurationKey): string => `${key}@shared-entries`;
+export const nodeClusterOf = (key: ConfigurationKey): string =>
+  `${key}@${key === nodesConfiguration ? "shared-entries" : "table-lists"}`;
+
+/** Whether all chains of an Envoy can run the lists of a route table, and no operator of an earlier release can get that Envoy. */
+export const runsTableLists = (nodeCluster: string): boolean => nodeCluster.endsWith("@table-lists");
 
 /** The inverse of `nodeClusterOf`. It also accepts Envoys of earlier releases, which have another suffix, or none. */
 export const configurationOfNodeCluster = (nodeCluster: string): ConfigurationKey =>
-  nodeCluster.replace(/@(?:shared-entries|fixed-chains)$/, "");
+  nodeCluster.replace(/@(?:table-lists|shared-entries|fixed-chains)$/, "");

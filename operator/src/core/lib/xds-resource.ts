@@ -37,6 +37,11 @@ export type Resource = {
    * rejected this form with an error that `cannotLoad` matches. `version` of the resource covers both forms.
    */
   readonly preferred?: Pick<Resource, "version" | "body"> & { readonly cannotLoad: RegExp };
+  /**
+   * A smaller form of a route table or virtual host, in which lists of filters stand once in the table. `lists` are the
+   * IDs of those that a table has for its separate hosts, or of those that a host can use.
+   */
+  readonly compact?: { readonly lists: readonly string[]; readonly bodyWith: (lists: readonly string[]) => Uint8Array };
   /** What the xDS builder tells the code that delivers modules about this resource. */
   readonly facts?: {
     /** The names of the filters that run dynamic modules, if the resource is a filter or a route table. Each build has its own name. */

@@ -58,6 +58,8 @@ export type AdsServerOptions = {
   readonly refusesOldEnvoys?: boolean;
   /** The adaptations for all clients with this `node.cluster`. They come after those of `adapt`. Default: none. */
   readonly adaptationsOf?: (nodeCluster: string) => readonly Adaptation[];
+  /** Whether the clients with this `node.cluster` get the compact forms of route tables and hosts. Default: none does. */
+  readonly getsCompactForms?: (nodeCluster: string) => boolean;
   /** The collections that preferred listeners refer to. Default: none, and clients get no preferred listeners. */
   readonly collections?: Collections;
   /** Finds the files that proxies download over the same connection, by path. Default: none. */
@@ -284,6 +286,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
         },
       },
       openPolicy: options.openPolicy,
+      getsCompactForms: options.getsCompactForms?.(node.cluster),
       adaptations: ownAdaptations,
       ownSecrets: options.openSecrets?.({ proxy: proxy.key, node: provenNode, onChange }),
       onAccepted: (type, resources, news) => {

@@ -14,10 +14,11 @@ import type { AppliedChange, Resource } from "./resource.ts";
 import { perType, resourceTypes, type ResourceType, traits, typeOfUrl } from "./resource-types.ts";
 import { Rollouts } from "./rollout.ts";
 import type { Searches } from "./searches.ts";
+import { SharedLists } from "./shared-lists.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { subscribeSotw } from "./sotw-subscription.ts";
 import type { StreamParts } from "./stream-parts.ts";
-import { type ResponseContent, type Form, TypeSession } from "./type-session.ts";
+import { type ResponseContent, formOf, TypeSession } from "./type-session.ts";
 import { type Desired, View } from "./view.ts";
 import { Warming } from "./warming.ts";
 
@@ -40,6 +41,8 @@ export type StreamOptions = {
   readonly openPolicy?: ((stream: PolicyStream) => Policy) | undefined;
   /** The collections that the client can subscribe to, and a function that sends members. Without them, it gets no preferred listeners. */
   readonly collections?: CollectionOptions | undefined;
+  /** Whether the client gets the compact forms of route tables and hosts. Default: false. */
+  readonly getsCompactForms?: boolean | undefined;
   /** Sends a response and returns its nonce. */
   readonly deliver: (content: ResponseContent) => string;
   /**
@@ -74,6 +77,7 @@ export class Stream {
   readonly #policy: Policy | undefined;
   readonly #preferred: PreferredListeners | undefined;
   readonly #collections: CollectionSession | undefined;
+  readonly #lists: SharedLists | undefined;
   /** When the last response of each type was sent. */
   readonly #sentAtMs = new Map<ResourceType, number>();
   /** Whether the client has got the whole configuration once, which takes the first rollout. */
@@ -103,6 +107,7 @@ export class Stream {
     );
     const hosts = new HostDiscovery(snapshot, view, sessions.route, sessions.virtualHost);
     this.#parts = { snapshot, view, sessions, hosts, warming, rollouts };
+    this.#lists = options.getsCompactForms ? new SharedLists(this.#parts, logger) : undefined;
     this.isSynced = rollouts.barrier();
     const resend = () => {
       this.#resendPreferred();
@@ -186,6 +191,7 @@ export class Stream {
     if (own !== undefined) return typeof own === "object" && this.#options.rejections.has(type, own) ? "leave" : own;
     const desired = type === "virtualHost" ? this.#parts.hosts.desired(name, have) : view.desired(type, name, have);
     if (typeof desired !== "object" || desired.version === have || !this.#canWait(type)) return desired;
+    if (type === "route" && this.#lists?.holds(desired)) return "leave";
     return this.#policy?.holds(type, desired, typeof have === "string" ? have : undefined) ? "leave" : desired;
   }
 
@@ -218,8 +224,7 @@ export class Stream {
     if (first || !answers || request.error !== undefined) this.#expect(type);
     if (answers) this.#answer(type, session, request.error);
     if ("subscribe" in request) {
-      if (first) this.#claimed(type, request.initialVersions);
-      const held = subscribeDelta(this.#parts, type, request, first);
+      const held = subscribeDelta(this.#parts, type, first ? this.#claimed(type, request) : request, first);
       if (held.length > 0) this.#accept(type, held);
     } else {
       subscribeSotw(this.#parts, type, request, first);
@@ -250,10 +255,12 @@ export class Stream {
     return this.#options.adaptations?.() ?? [];
   }
 
-  #claimed(type: ResourceType, versions: ReadonlyMap<string, string>): void {
-    if (type !== "route") return;
+  /** Notes what the client has when it connects. Returns its request with the versions of the published resources. */
+  #claimed(type: ResourceType, request: DeltaRequest): DeltaRequest {
     const { snapshot, onUnknownTable } = this.#options;
-    for (const name of versions.keys()) if (snapshot.get("route", name) === undefined) onUnknownTable?.(name);
+    for (const name of type === "route" ? request.initialVersions.keys() : [])
+      if (snapshot.get("route", name) === undefined) onUnknownTable?.(name);
+    return this.#lists ? { ...request, initialVersions: this.#lists.claimed(type, request.initialVersions) } : request;
   }
 
   /** Envoy's error, while the client cannot load the preferred form of its listeners. */
@@ -366,7 +373,12 @@ export class Stream {
     this.#catchUp();
     const { sessions, rollouts } = this.#parts;
     const isRolledOut = rollouts.barrier();
-    return () => this.#closed || (isRolledOut() && sessions.extension.lastDue() === 0 && !this.#policy?.isHolding());
+    return () => this.#closed || (isRolledOut() && sessions.extension.lastDue() === 0 && !this.#isHolding());
+  }
+
+  /** Whether the client still runs old resources, because new ones wait for others. */
+  #isHolding(): boolean {
+    return this.#policy?.isHolding() === true || this.#lists?.isHolding() === true;
   }
 
   close(): void {
@@ -420,11 +432,12 @@ export class Stream {
     if (snapshot.get(type, name)?.version === content?.version) view.unhide(type, name);
     else view.hide(type, name, content);
     sessions[type].touch(name, type === "virtualHost" ? hosts.given(name, seen) : seen);
+    if (type === "virtualHost") this.#lists?.revealed(name);
   }
 
   #removeClusters(clusters: ReadonlySet<string>): void {
     const { view, sessions, warming, rollouts } = this.#parts;
-    if (this.#runsOldContent() || this.#policy?.isHolding()) {
+    if (this.#runsOldContent() || this.#isHolding()) {
       for (const name of clusters) rollouts.retire(name);
       return;
     }
@@ -459,7 +472,11 @@ export class Stream {
     const { sessions, rollouts, warming } = this.#parts;
     for (const type of resourceTypes) {
       if (!rollouts.maySend(type)) continue;
-      const sent = sessions[type].send((content) => this.#options.deliver(this.#preferred?.apply(content) ?? content));
+      if (type === "virtualHost") this.#lists?.review();
+      const sent = sessions[type].send((shared) => {
+        const content = this.#lists?.apply(shared) ?? shared;
+        return this.#options.deliver(this.#preferred?.apply(content) ?? content);
+      });
       if (sent === undefined) continue;
       this.#sentAtMs.set(type, this.#now());
       if (type === "cluster") warming.sent(sent);
@@ -468,24 +485,10 @@ export class Stream {
 
   #answer(type: ResourceType, session: TypeSession, error: string | undefined): void {
     this.#collections?.resume();
-    if (error !== undefined) {
-      if (type === "listener" && this.#preferred?.fallsBack(error)) {
-        const names = [...session.underWay()];
-        session.postponed();
-        // Envoy keeps the listeners that it had, so it must also be told if one has been removed meanwhile.
-        for (const name of names) if (session.wants(name)) session.know(name, uncertain);
-        return;
-      }
-      const mayRetry = this.#canWait(type) && session.resourcesUnderWay().length > 0;
-      if (mayRetry && this.#policy?.postpones(type, session.resourcesUnderWay(), error)) return session.postponed();
-      this.#options.onNack(type, error);
-      // Stop waiting for the rejected clusters to warm, since some of them may never be sent again.
-      if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);
-      session.rejected(error);
-      return;
-    }
+    if (error !== undefined) return this.#answerRejection(type, session, error);
     const { hosts, warming } = this.#parts;
     const { resources, removed } = session.accepted();
+    this.#lists?.accepted(type);
     if (type === "listener") this.#preferred?.accepted();
     if (type === "endpoint") for (const name of [...resources.map((one) => one.name), ...removed]) warming.done(name);
     this.#accept(type, resources);
@@ -493,6 +496,23 @@ export class Stream {
       hosts.delivered(
         resources.map(({ name }) => name).filter((name) => session.names.has(name) && !session.awaits(name)),
       );
+  }
+
+  #answerRejection(type: ResourceType, session: TypeSession, error: string): void {
+    if (type === "listener" && this.#preferred?.fallsBack(error)) {
+      const names = [...session.underWay()];
+      session.postponed();
+      // Envoy keeps the listeners that it had, so it must also be told if one has been removed meanwhile.
+      for (const name of names) if (session.wants(name)) session.know(name, uncertain);
+      return;
+    }
+    const mayRetry = this.#canWait(type) && session.resourcesUnderWay().length > 0;
+    const isTemporary = mayRetry && this.#policy?.postpones(type, session.resourcesUnderWay(), error) === true;
+    if (this.#lists?.fallsBack(type, isTemporary) === true || isTemporary) return session.postponed();
+    this.#options.onNack(type, error);
+    // Stop waiting for the rejected clusters to warm, since some of them may never be sent again.
+    if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);
+    session.rejected(error);
   }
 
   #accept(type: ResourceType, resources: readonly Resource[]): void {
@@ -534,8 +554,3 @@ export class Stream {
 
 /** Whether no new connection can be using this version of a route table. */
 const isUnused = (table: Resource | undefined): boolean => table === undefined || table.isDraining === true;
-
-function formOf(protocol: Protocol, type: ResourceType): Form {
-  if (protocol === "delta") return "delta";
-  return traits[type].wildcard ? "whole" : "partial";
-}

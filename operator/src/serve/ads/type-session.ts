@@ -1,7 +1,7 @@
 import { Bisection } from "./bisection.ts";
 import { inFlight, type Have, absent, toldAbsent, uncertain, awaiting } from "./have.ts";
 import type { Resource } from "./resource.ts";
-import type { ResourceType } from "./resource-types.ts";
+import { type ResourceType, traits } from "./resource-types.ts";
 import type { OwnSearch, RunningSearch, Searches } from "./searches.ts";
 import type { Desired } from "./view.ts";
 
@@ -10,6 +10,11 @@ import type { Desired } from "./view.ts";
  * since the state-of-the-world protocol treats missing clusters and listeners as removed.
  */
 export type Form = "delta" | "partial" | "whole";
+
+export function formOf(protocol: "delta" | "sotw", type: ResourceType): Form {
+  if (protocol === "delta") return "delta";
+  return traits[type].wildcard ? "whole" : "partial";
+}
 
 /** A response before it is encoded. */
 export type ResponseContent = {

@@ -14,7 +14,10 @@ export type HttpFilterInit = Init<typeof HttpFilterSchema>;
  * Builds the chain entries for one row of `chainOrder` in `order.ts`. They must not depend on routes, HTTPFilters or
  * filters of listeners: open connections keep their original chain but still get new routes.
  */
-export type ChainBuilder = (http: HttpConnectionManager, listener: string) => readonly HttpFilterInit[];
+export type ChainBuilder = (
+  http: HttpConnectionManager & { readonly hasExactName?: boolean },
+  listener: string,
+) => readonly HttpFilterInit[];
 
 /** An entry that does nothing unless a route or a virtual host configures it. */
 export const disabledEntry = (name: string, value: Any): HttpFilterInit => ({

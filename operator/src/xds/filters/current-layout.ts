@@ -39,9 +39,9 @@ const alwaysFit = 6;
 
 /**
  * Puts the filters of routes into lists. It uses slots instead if a request may
- * change its route, or if some requests skip a filter.
+ * change its route, or if some requests skip a filter. `hasBackstops` says whether the entry for listeners has any.
  */
-export function currentLayout(host: VirtualHost): Layout {
+export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
   // A request also changes its route when it leaves the temporary one that gives a listener's filter its buffer.
   const reroutes = mayReroute(host) || (host.filters ?? []).some(needsBuffer);
   const counting = reroutes ? countingLimits(host.filters ?? []) : [];
@@ -55,7 +55,7 @@ export function currentLayout(host: VirtualHost): Layout {
   const stepsOfShare = sharesOf(host, reroutes);
   const hostExcess = ofHost.length > alwaysFit ? excessOf(stepsOfListener(ofHost), false) : undefined;
   const ofListener = (steps: readonly FilterStep[], marks: readonly FilterStep[]) =>
-    inListsOfListener(reroutes ? choosingRoute(steps, marks) : [...steps, ...marks]);
+    inListsOfListener(reroutes ? choosingRoute(steps, marks) : [...steps, ...marks], hasBackstops);
   const ofUpgrades = host.filters?.some(treatsUpgradesApart) && stepsOfHost(host.filters).map(asForUpgrades);
   return {
     listener: (filters) => merged(corsOfListener(filters), ofListener(stepsOfHost(filters), markIfBuffered(filters))),

@@ -5,18 +5,19 @@ import { dotSegmentsEntry } from "./dot-segments.ts";
 import { routerEntry } from "./router.ts";
 import { earlyEntry, listenerEntry, routeEntries } from "./sections.ts";
 import { stageEntry } from "./stages.ts";
+import { tableEntries, tableEntry } from "./table-lists.ts";
 
 /** The order of HTTP filters, the only place that knows it. Requests pass from top to bottom, responses from bottom to top. */
 const chainOrder: readonly { readonly build: ChainBuilder; readonly reason: string }[] = [
   { build: dotSegmentsEntry, reason: "all later filters see the path that the backend will serve" },
   { build: stageEntry("authn"), reason: "extensions prepare the credentials that any later filter checks" },
-  {
-    build: listenerEntry,
-    reason: "a route is chosen after them, and all that follows goes by the route",
-  },
+  { build: tableEntry(tableEntries.beforeListener), reason: "it runs the start of a listener's filters" },
+  { build: listenerEntry, reason: "a route is chosen after them, and all that follows goes by the route" },
+  { build: tableEntry(tableEntries.afterListener), reason: "it runs the end of a listener's filters" },
   { build: corsEntry, reason: "answers preflights, which carry no credentials, before a filter that asks for some" },
   { build: earlyEntry, reason: "a Service or a rule authenticates requests for the extensions that follow" },
   { build: stageEntry("authz"), reason: "extensions see who is authenticated, and prepare what later guards check" },
+  { build: tableEntry(tableEntries.beforeRules), reason: "it runs the start of a route's list" },
   {
     build: routeEntries,
     reason: "after all that the product adds itself, so that none of it can be cheated",

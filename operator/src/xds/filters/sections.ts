@@ -2,7 +2,7 @@
 // backstops for rate limits (`backstop.ts`). A route puts its filters into an entry of the chain in one of two ways: as
 // a list of any length, or by filling the fixed slots that the entry contains.
 // docs/adr/0016-filter-chains-never-change.md
-import { create } from "@bufbuild/protobuf";
+import { create, fromBinary } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import {
@@ -11,7 +11,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { filtersOfRoute, type VirtualHost } from "../../core/ir/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
-import { packAny } from "../../core/proto/index.ts";
+import { packAny, typeUrl } from "../../core/proto/index.ts";
 import { backstopNames, buildBackstops, maxCharges, splitAtBackstops } from "./backstop.ts";
 import {
   type ChainBuilder,
@@ -71,6 +71,9 @@ const listenerSection: Section = {
   last: { name: "gatewright.listener", slots: [] },
 };
 
+export const listenerEntryName = listenerSection.last.name;
+/** The names of a listener's lists, in the order in which they run. */
+export const listenerParts = [listenerSection.first.name, listenerSection.middle.name, listenerEntryName];
 export const listEntry = routeLists.first.name;
 export const slotEntry = routeSection.first.name;
 export const slotNames = Object.values(routeSection).flatMap(({ slots }) => slots);
@@ -138,16 +141,24 @@ function tierOf(entry: Part, tier: number): readonly NamedFilter[] {
  * Wraps filters in a container that can stand inside another. Envoy rejects a `filter_chain` filter directly inside
  * another one.
  */
-function nested(name: string, filters: readonly NamedFilter[], xdsMatcher: MatcherInit = {}): NamedFilter {
+export function nested(name: string, filters: readonly NamedFilter[], xdsMatcher: MatcherInit = {}): NamedFilter {
   const extensionConfig = { name, typedConfig: containing(filters) };
   return { name, typedConfig: packAny(ExtensionWithMatcherSchema, { extensionConfig, xdsMatcher }) };
 }
 
-const containing = (filters: readonly NamedFilter[]) =>
+export const containing = (filters: readonly NamedFilter[]) =>
   packAny(FilterChainConfigSchema, filters.length === 0 ? {} : { defaultFilterChain: { filters: [...filters] } });
 
-const list = (filters: readonly NamedFilter[]) =>
+export const list = (filters: readonly NamedFilter[]) =>
   packAny(FilterChainConfigPerRouteSchema, { filterChain: { filters: [...filters] } });
+
+/** The inverse of `list`. Other configurations of an entry have no filters. */
+export const filtersIn = (config: Any | undefined) =>
+  config?.typeUrl === typeUrl(FilterChainConfigPerRouteSchema)
+    ? (fromBinary(FilterChainConfigPerRouteSchema, config.value).filterChain?.filters ?? []).map(
+        ({ name, typedConfig }) => ({ name, typedConfig }),
+      )
+    : [];
 
 /** Cuts off the tiers of slots that no route of a virtual host needs. `used` has the names that these routes configure. */
 export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {
@@ -175,35 +186,43 @@ function divide(section: Section, steps: readonly FilterStep[], endsLast = false
  * Puts steps into a route's lists. This works only if requests keep their route, since Envoy takes a list from the
  * route that it selects first.
  */
-export const inLists = (steps: readonly FilterStep[]): Placed => listsOf(routeLists, divide(routeLists, steps));
-
-export function inListsOfListener(steps: readonly FilterStep[]): Placed {
-  if (steps.some(({ exception }) => exception)) return inSkippingLists(steps);
-  const parts = divide(listenerSection, steps);
-  return listsOf(listenerSection, parts.used.length > 0 ? parts : { ...parts, first: [], last: steps });
+export function inLists(steps: readonly FilterStep[]): Placed {
+  const { first, middle, last, used } = divide(routeLists, steps);
+  if (last.length === 0) return listOf(routeLists.first, first);
+  const cuts = cutsOf([...(middle.length === 0 ? [routeLists.middle.name] : []), ...idleBackstops(used)]);
+  return listsOf(routeLists, { first, middle, last: [cuts, ...last] });
 }
+
+/** `hasBackstops` says whether the listener's entry has any. Its parts need no cuts, since they are free while empty. */
+export function inListsOfListener(steps: readonly FilterStep[], hasBackstops: boolean): Placed {
+  const isSkipping = steps.some(({ exception }) => exception);
+  const { used, ...divided } = divide(listenerSection, steps, isSkipping);
+  const { last, ...parts } = isSkipping
+    ? skipping(divided)
+    : used.length > 0
+      ? divided
+      : { ...divided, first: [], last: steps };
+  return merged(
+    enabled(listenerEntryName),
+    listsOf(listenerSection, { ...parts, last: [cutsOf(hasBackstops ? idleBackstops(used) : []), ...last] }),
+    { configs: isSkipping ? switchConfigs : {}, limits: [] },
+  );
+}
+
+type Parts = { readonly [part in keyof Section]: readonly FilterStep[] };
 
 /** Only the filters of `first` and `middle` can be skipped, so `last` gets no step with an exception. */
-function inSkippingLists(steps: readonly FilterStep[]): Placed {
-  const divided = divide(listenerSection, steps, true);
-  const parts = divided.last.some(({ exception }) => exception)
-    ? { ...divided, middle: divided.last, last: [] }
-    : divided;
-  const lists = { ...parts, first: withSwitches(parts.first), middle: withSwitches(parts.middle) };
-  return merged(listsOf(listenerSection, lists), { configs: switchConfigs, limits: [] });
+function skipping({ first, middle, last }: Parts): Parts {
+  const moves = last.some(({ exception }) => exception);
+  return { first: withSwitches(first), middle: withSwitches(moves ? last : middle), last: moves ? [] : last };
 }
 
-function listsOf(section: Section, { first, middle, last, used }: ReturnType<typeof divide>): Placed {
-  // The first part of a listener is inside the entry of its last, which only a list of its own enables.
-  if (last.length === 0 && (section !== listenerSection || first.length === 0)) return listOf(section.first, first);
-  const idle = [
-    ...(first.length === 0 && section === listenerSection ? [section.first.name] : []),
-    ...(middle.length === 0 ? [section.middle.name] : []),
-    ...backstopNames.filter((name) => !used.includes(name)),
-  ];
-  const cuts = { filters: idle.map((name) => doNothing(name)) };
-  return merged(listOf(section.first, first), listOf(section.middle, middle), listOf(section.last, [cuts, ...last]));
-}
+const idleBackstops = (used: readonly string[]) => backstopNames.filter((name) => !used.includes(name));
+
+const cutsOf = (names: readonly string[]): FilterStep => ({ filters: names.map((name) => doNothing(name)) });
+
+const listsOf = (section: Section, parts: Parts): Placed =>
+  merged(...partNames.map((part) => listOf(section[part], parts[part])));
 
 function listOf(entry: Part, steps: readonly FilterStep[]): Placed {
   const filters = steps.flatMap(({ filters: own, limit }) =>

@@ -1,11 +1,9 @@
 // Envoy builds the filters of each route separately, and builds them all again for any edit of the table. So the filters
-// that routes have in common move to their virtual host: docs/adr/0131-routes-share-filters-in-their-host.md
-import { fromBinary } from "@bufbuild/protobuf";
+// that routes have in common move to their virtual host: docs/adr/0131-shared-filters-stand-once.md
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { Route, VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { FilterChainConfigPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { switchedOff, switchedOn } from "./chain.ts";
-import { inListEntry, inSlotEntry, listEntry, slotEntry, slotNames } from "./sections.ts";
+import { filtersIn, inListEntry, inSlotEntry, listEntry, slotEntry, slotNames } from "./sections.ts";
 import { idleSlot } from "./slots.ts";
 
 /** Sharing must save so many bytes of filters, since it makes the other routes of the host a little dearer. */
@@ -25,7 +23,7 @@ export function shareFilters(host: VirtualHost): void {
 const hasFilters = ({ typedPerFilterConfig: configs }: Holder): boolean => listEntry in configs || slotEntry in configs;
 
 /** Either a route holds the filters of its requests, or its weighted clusters do. */
-function holdersOf(route: Route): readonly Holder[] {
+export function holdersOf(route: Route): readonly Holder[] {
   const to = route.action.case === "route" ? route.action.value.clusterSpecifier : undefined;
   return to?.case === "weightedClusters" && to.value.clusters.some(hasFilters) ? to.value.clusters : [route];
 }
@@ -62,11 +60,7 @@ function bestStart(lists: readonly List[], length: number): Start {
  * the entry off, and has its own list in the next entry.
  */
 function shareList(host: Holder, holders: readonly Holder[]): void {
-  const lists = holders.map((holder): List => {
-    const list = holder.typedPerFilterConfig[listEntry];
-    const filters = list && fromBinary(FilterChainConfigPerRouteSchema, list.value).filterChain?.filters;
-    return { holder, filters: filters?.map(({ name, typedConfig }) => ({ name, typedConfig })) ?? [] };
-  });
+  const lists = holders.map((holder): List => ({ holder, filters: filtersIn(holder.typedPerFilterConfig[listEntry]) }));
   const start = bestStart(lists, 0);
   if (start.savedBytes < leastSavedBytes) return;
   Object.assign(host.typedPerFilterConfig, inListEntry(start.filters));

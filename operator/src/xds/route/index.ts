@@ -1,5 +1,6 @@
-export { buildRouteTable, withModuleFacts } from "./table.ts";
-export { buildVirtualHost } from "./virtual-host.ts";
+export { type Candidate, candidateOf, CompactForm, type EncodedHost, keyOfOffer } from "./compact.ts";
+export { buildRouteTable, withListsOfHosts, withModuleFacts } from "./table.ts";
+export { buildVirtualHost, type HostBuild } from "./virtual-host.ts";
 export { buildMatch } from "./match.ts";
 export { ambiguousPathRoute } from "./parameter-routes.ts";
 export { needsPin } from "./pin.ts";

@@ -23,6 +23,8 @@ export type FilteredHost = { readonly typedPerFilterConfig: FilterConfigs; reado
 /** The name of the route that an upgrade has until it has passed the filters of its listener. */
 const upgradeRoute = "upgrade";
 
+export const catchAllRoute = "none";
+
 /**
  * Settings for a virtual host whose listener has filters or early extensions. Envoy enables chain entries by a
  * request's initial route. So we add a catch-all route, which gives every request an initial route. And if requests may
@@ -38,7 +40,7 @@ export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layo
     // The catch-all answers 404. With CORS on the listener, it does so by forwarding to a missing cluster, because the
     // CORS filter ignores requests that are not to be forwarded.
     {
-      name: "none",
+      name: catchAllRoute,
       match: everyPath,
       action: corsFilter in own || skippableCors in own ? { case: "route", value: toNowhere } : notFound,
     },
@@ -86,7 +88,7 @@ function namesOf({ action, typedPerFilterConfig = {} }: RouteInit): readonly str
   );
 }
 
-const everyPath = { pathSpecifier: { case: "prefix", value: "/" } } as const;
+export const everyPath = { pathSpecifier: { case: "prefix", value: "/" } } as const;
 
 const unfiltered: NonNullable<RouteInit["match"]> = {
   dynamicMetadata: [

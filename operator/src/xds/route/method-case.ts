@@ -8,8 +8,10 @@ import type { RouteInit } from "./route-init.ts";
 
 const lowerCase = { matchPattern: { case: "safeRegex", value: { regex: ".*[a-z].*" } } } as const;
 
+export const methodCaseRoute = "ambiguous-method";
+
 const refusal: RouteInit = {
-  name: "ambiguous-method",
+  name: methodCaseRoute,
   match: {
     pathSpecifier: { case: "prefix", value: "/" },
     headers: [{ name: ":method", headerMatchSpecifier: { case: "stringMatch", value: lowerCase } }],

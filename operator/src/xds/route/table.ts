@@ -6,6 +6,8 @@ import type { RouteTable } from "../../core/ir/index.ts";
 import { type FilterConfigs, type Limit, tableLimits } from "../filters/index.ts";
 import { adsConfigSource, encode, typeUrl } from "../../core/proto/index.ts";
 import { type Encoded, encodedBody } from "../resource.ts";
+import { contentVersion } from "../version.ts";
+import { type Candidate, candidatesAmong, chooseLists, CompactForm, type EncodedHost } from "./compact.ts";
 
 /** The protobuf field number of `virtual_hosts` in RouteConfiguration. */
 const virtualHostsField = RouteConfigurationSchema.field.virtualHosts.number;
@@ -22,7 +24,7 @@ const announcing = (authority: string) => ({
 /** Assembles a route table from its encoded virtual hosts. Reusing their bytes makes an edit cheap. */
 export function buildRouteTable(
   { name, discovery, http3Authority }: Pick<RouteTable, "name" | "discovery" | "http3Authority">,
-  hosts: readonly Pick<Encoded, "body">[],
+  hosts: readonly EncodedHost[],
   limits: readonly Limit[],
   modules: FilterConfigs,
   removedRequestHeaders: readonly string[] = [],
@@ -41,9 +43,34 @@ export function buildRouteTable(
     typedPerFilterConfig: { ...tableLimits(limits), ...modules },
     ...(discovery === "vhds" ? { vhds: { configSource: adsConfigSource() } } : {}),
   });
-  const writer = new BinaryWriter().raw(encode(RouteConfigurationSchema, head));
-  for (const { body } of hosts) writer.tag(virtualHostsField, WireType.LengthDelimited).bytes(body);
-  return encodedBody(typeUrl(RouteConfigurationSchema), writer.finish());
+  const start = encode(RouteConfigurationSchema, head);
+  const encoded = encodedBody(
+    typeUrl(RouteConfigurationSchema),
+    withHosts(
+      start,
+      hosts.map(({ body }) => body),
+    ),
+  );
+  const { ids, encodeLists } = chooseLists(candidatesAmong(hosts));
+  if (ids.length === 0) return encoded;
+  const compactHost = ({ body, compact }: EncodedHost) =>
+    compact?.lists.some((id) => ids.includes(id)) ? compact.bodyWith(ids) : body;
+  const bodyWith = () => withHosts(Buffer.concat([start, encodeLists()]), hosts.map(compactHost));
+  return { ...encoded, compact: new CompactForm([], bodyWith) };
+}
+
+function withHosts(start: Uint8Array, hosts: readonly Uint8Array[]): Uint8Array {
+  const writer = new BinaryWriter().raw(start);
+  for (const body of hosts) writer.tag(virtualHostsField, WireType.LengthDelimited).bytes(body);
+  return writer.finish();
+}
+
+/** Adds a compact form to a table whose hosts are separate resources. Its version covers both forms. */
+export function withListsOfHosts(table: Encoded, candidates: readonly Candidate[]): Encoded {
+  const { ids, encodeLists } = chooseLists(candidates);
+  if (ids.length === 0) return table;
+  const version = contentVersion(Buffer.from([table.version, ...ids].join()));
+  return { ...table, version, compact: new CompactForm(ids, () => Buffer.concat([table.body, encodeLists()])) };
 }
 
 /** Tells the code that delivers modules which of them a route table runs. */

@@ -1,10 +1,18 @@
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
-import { currentLayout, type Layout, routeFlagsOf, shareFilters, withoutUnusedSlots } from "../filters/index.ts";
+import {
+  canShareLists,
+  currentLayout,
+  type Layout,
+  routeFlagsOf,
+  shareFilters,
+  withoutUnusedSlots,
+} from "../filters/index.ts";
 import { admitting } from "../mesh/index.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
+import { type EncodedHost, withOffers } from "./compact.ts";
 import { dotSegmentsCheck } from "./dot-segments.ts";
 import { withRoomForPages } from "./error-pages.ts";
 import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
@@ -17,11 +25,25 @@ import { buildFailing, buildRoute, codeViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
 import { keepCorsWhole } from "./whole-cors.ts";
 
+export type HostBuild = Build & { readonly encoded: EncodedHost | undefined };
+
 /** Builds one host with all its routes. `tableName` is the name of its route table in Envoy. */
-export function buildVirtualHost(host: VirtualHost, tableName: string, routeAttributes: readonly string[] = []): Build {
-  const { message, problems } = layOutHost(host, tableName, currentLayout(host), routeAttributes);
+export function buildVirtualHost(
+  host: VirtualHost,
+  tableName: string,
+  routeAttributes: readonly string[] = [],
+  hasBackstops = true,
+): HostBuild {
+  const layout = currentLayout(host, hasBackstops);
+  const { message, problems } = layOutHost(host, tableName, layout, routeAttributes);
   shareFilters(message);
-  return { encoded: encodeResource(VirtualHostSchema, message), problems };
+  const encoded = encodeResource(VirtualHostSchema, message);
+  // An early extension can move a request to another host, which would not disarm the check of its list.
+  const mayShare = canShareLists(host.proxy) && host.rerouting !== "early";
+  return {
+    encoded: mayShare ? withOffers(encoded, message, !layout.reroutes && host.rerouting === undefined) : encoded,
+    problems,
+  };
 }
 
 /** Envoy's message for a host, in which each route still has its own copy of its filters. */

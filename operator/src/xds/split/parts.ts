@@ -15,8 +15,8 @@ import {
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { FilterConfigs, Limit } from "../filters/index.ts";
-import type { Build, Encoded } from "../resource.ts";
-import { buildRouteTable, withModuleFacts } from "../route/index.ts";
+import type { Encoded } from "../resource.ts";
+import { buildRouteTable, CompactForm, type EncodedHost, type HostBuild, withModuleFacts } from "../route/index.ts";
 import { hostCheckConfig, needsHostCheck, withHostCheck } from "./host-check.ts";
 import { keyHeader } from "./key-module.ts";
 
@@ -29,15 +29,18 @@ export type TableParts = {
   readonly assemble: (
     part: Pick<RouteTable, "name" | "http3Authority">,
     source: string,
-    hosts: readonly Pick<Encoded, "body">[],
+    hosts: readonly EncodedHost[],
     limits: readonly Limit[],
   ) => Encoded;
 };
 
 /** An encoded virtual host as a part has it. */
-export const asInPart = (host: VirtualHost, { body }: Pick<Encoded, "body">): Pick<Encoded, "body"> => ({
-  body: needsHostCheck(host) ? withHostCheck(body) : body,
-});
+export function asInPart(host: VirtualHost, encoded: EncodedHost): EncodedHost {
+  if (!needsHostCheck(host)) return encoded;
+  const { body, compact, offers = [] } = encoded;
+  const inPart = compact && new CompactForm(compact.lists, (ids) => withHostCheck(compact.bodyWith(ids)));
+  return { body: withHostCheck(body), offers, ...(inPart && { compact: inPart }) };
+}
 
 const isWhole = (name: string): boolean => parsePartName(name)?.key === wholeKey;
 
@@ -45,7 +48,7 @@ const isWhole = (name: string): boolean => parsePartName(name)?.key === wholeKey
 export function createTableParts(
   graph: Graph,
   ir: Pick<Ir, "routeTables" | "virtualHosts" | "virtualHostsOf">,
-  builds: Table<Build & { readonly table: RouteTable }>,
+  builds: Table<HostBuild & { readonly table: RouteTable }>,
   limitsOfHost: (key: string) => readonly Limit[],
   modulesIn: (table: string) => FilterConfigs,
 ): TableParts {

@@ -1,3 +1,4 @@
+import { runsTableLists } from "../../../core/ir/index.ts";
 import { findClusterDomain, systemClock } from "../../../core/lib/index.ts";
 import { createIssuedKeys, type IssuedKeys } from "../../../mesh/keys/index.ts";
 import {
@@ -87,6 +88,7 @@ export async function createPipeline(
     openSecrets: meshKeys.open,
     collections: scopeCollections,
     adaptationsOf: adaptationsForRelease,
+    getsCompactForms: runsTableLists,
     ...modules.serving,
     methods: {
       ...modules.serving.methods,

@@ -1,0 +1,143 @@
+// Envoy builds the filters of each host separately, and builds them all again for any edit of the table. So a list that
+// many hosts have stands once in their route table, and each of these hosts only switches it on:
+// docs/adr/0131-shared-filters-stand-once.md
+import { create } from "@bufbuild/protobuf";
+import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
+import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
+import { type ConfigurationKey, configurationTraits, parseRouteTableKey } from "../../core/ir/index.ts";
+import { packAny } from "../../core/proto/index.ts";
+import { buildRespond, type NamedFilter } from "../../filters/index.ts";
+import { contentVersion } from "../version.ts";
+import { backstopNames } from "./backstop.ts";
+import { type ChainBuilder, disabledEntry, doNothing, type FilterConfigs, switchedOff, switchedOn } from "./chain.ts";
+import { containing, filtersIn, list, listEntry, listenerParts, nested } from "./sections.ts";
+import { holdersOf } from "./sharing.ts";
+import { skipWhileSwitched, switchConfigs } from "./skipping.ts";
+
+/** The entries that run a list of the table: before and after the listener's entry, and before the lists of rules. */
+export const tableEntries = { beforeListener: "0", afterListener: "1", beforeRules: "2" } as const;
+
+type Entry = (typeof tableEntries)[keyof typeof tableEntries];
+
+/** A list's ID is its entry, and then the hash of its filters. */
+const entryName = (id: string): string => `gatewright.shared.${id[0]}`;
+
+/** The table has its list under this name. Under the entry's own, it would switch the entry on for all hosts. */
+const innerName = (id: string): string => `${entryName(id)}/list`;
+
+/** A table of the mesh has a single host, so its chains need no such entries. */
+export const canShareLists = (proxy: ConfigurationKey): boolean => configurationTraits(proxy).discoversHosts;
+
+// Two filters refuse the requests of a host whose list the table lacks. The first is part of the entry, and any list
+// replaces it. The second starts each list and is named after it, and only the hosts of that list disarm it.
+const refusing = (name: string): NamedFilter => ({ ...buildRespond({ status: 503 }), name });
+const noList = "gatewright.no-list";
+const checkName = (id: string): string => `gatewright/${id}`;
+const disarmed = packAny(HTTPFaultSchema, {});
+
+/**
+ * A chain with an exact server name serves one host, and a port can have thousands of such chains. So they get a small
+ * entry that answers 421. It runs only for a connection that was open when its listener got a wider hostname.
+ */
+export function tableEntry(entry: Entry): ChainBuilder {
+  const matcher = entry === tableEntries.beforeRules ? {} : skipWhileSwitched;
+  const built = disabledEntry(entryName(entry), containing([nested(innerName(entry), [refusing(noList)], matcher)]));
+  const misdirected = disabledEntry(entryName(entry), create(AnySchema, buildRespond({ status: 421 }).typedConfig));
+  return ({ routeTable, hasExactName }) =>
+    canShareLists(parseRouteTableKey(routeTable).proxy) ? [hasExactName ? misdirected : built] : [];
+}
+
+/** What a table needs to run a list. */
+export const inTable = (id: string, filters: readonly NamedFilter[]): FilterConfigs => ({
+  [innerName(id)]: list([refusing(checkName(id)), ...filters]),
+  ...switchConfigs,
+});
+
+/** A list of a host that could stand in its table instead. */
+export type MovableList = {
+  /** One for each entry that can run the list. */
+  readonly ids: readonly string[];
+  readonly filters: readonly NamedFilter[];
+  /** How much smaller the host gets. */
+  readonly savedBytes: number;
+  /** Whether the list starts with the filter `first`. */
+  readonly hasFirst: boolean;
+  /** Changes the host, so that it runs the table's list with this ID. */
+  readonly move: (id: string) => void;
+};
+
+/** What a host needs to name a list of the table, and what the table adds to the list. */
+const referenceBytes = 350;
+
+/** `first` is a filter that a list should start with, if all requests of the host pass that list before any other. */
+export function movableLists(host: VirtualHost, first: NamedFilter | undefined): readonly MovableList[] {
+  const configs = host.typedPerFilterConfig;
+  return [...ofListener(host), ...ofRules(host)].flatMap(({ entries, remove, ...found }) => {
+    const start = entries.includes(tableEntries.beforeListener) ? first : undefined;
+    const filters = [{ ...(start ?? doNothing()), name: noList }, ...found.filters];
+    const { value } = list(filters);
+    if (found.filters.length === 0 || value.length <= referenceBytes) return [];
+    const hash = contentVersion(value);
+    const move = (id: string) => {
+      remove(id);
+      Object.assign(configs, { [entryName(id)]: switchedOn, [checkName(id)]: disarmed });
+    };
+    return {
+      ids: entries.map((entry) => entry + hash),
+      filters,
+      savedBytes: value.length - referenceBytes,
+      hasFirst: start !== undefined,
+      move,
+    };
+  });
+}
+
+type Found = {
+  readonly entries: readonly Entry[];
+  readonly filters: readonly NamedFilter[];
+  readonly remove: (id: string) => void;
+};
+
+const isCut = ({ name }: NamedFilter): boolean => backstopNames.some((each) => each === name);
+
+/** Backstops stay in the listener's entry. So if there are limits, only the lists before and after them can move. */
+function ofListener({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly Found[] {
+  const { beforeListener, afterListener } = tableEntries;
+  const parts = listenerParts
+    .map((name) => ({ name, filters: filtersIn(configs[name]).filter((filter) => !isCut(filter)) }))
+    .filter(({ filters }) => filters.length > 0);
+  const [first, last] = [parts[0], parts.at(-1)];
+  // The route for upgrades replaces filters of the host's lists, which works only within one entry.
+  const isReplaced = () => routes.some((route) => listenerParts.some((name) => name in route.typedPerFilterConfig));
+  if (first === undefined || last === undefined || isReplaced()) return [];
+  const drop = (names: readonly string[]) => {
+    for (const name of [...names, ...Object.keys(switchConfigs)]) delete configs[name];
+  };
+  if (first === last)
+    return [{ entries: [beforeListener, afterListener], filters: first.filters, remove: () => drop(listenerParts) }];
+  const found = (entry: Entry, { name, filters }: typeof first): Found => ({
+    entries: [entry],
+    filters,
+    remove: () => {
+      const cuts = filtersIn(configs[name]).filter(isCut);
+      drop([name]);
+      if (name === listenerParts.at(-1)) configs[name] = cuts.length > 0 ? list(cuts) : switchedOn;
+    },
+  });
+  return [found(beforeListener, first), found(afterListener, last)];
+}
+
+/** The list that `shareFilters` has moved from the routes to the host. */
+function ofRules({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly Found[] {
+  const isOff = (config: Any | undefined) =>
+    config?.typeUrl === switchedOff.typeUrl && Buffer.compare(config.value, switchedOff.value) === 0;
+  const remove = (id: string) => {
+    delete configs[listEntry];
+    for (const { typedPerFilterConfig: own } of routes.flatMap(holdersOf))
+      if (isOff(own[listEntry])) own[entryName(id)] = switchedOff;
+  };
+  return listEntry in configs
+    ? [{ entries: [tableEntries.beforeRules], filters: filtersIn(configs[listEntry]), remove }]
+    : [];
+}

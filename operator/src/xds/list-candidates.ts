@@ -1,0 +1,28 @@
+import { parseVirtualHostKey, type RouteTable } from "../core/ir/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
+import { type Candidate, candidateOf, type HostBuild, keyOfOffer } from "./route/index.ts";
+
+/** Returns the lists of filters that many separate hosts of a route table have, by the table's key. */
+export function createListCandidates(
+  graph: Graph,
+  hosts: Table<HostBuild & { readonly table: RouteTable }>,
+): (routeTable: string) => readonly Candidate[] {
+  const offering = graph.index("xds hosts by list", hosts, ({ encoded, table }, key) =>
+    (table.discovery === "vhds" ? (encoded?.offers ?? []) : []).map(
+      (offer) => `${keyOfOffer(offer)} ${parseVirtualHostKey(key).routeTable}`,
+    ),
+  );
+  const candidates = graph.map("xds shared lists", {
+    from: offering,
+    compute: (keys, list) => {
+      const [first = ""] = keys;
+      const offer = hosts.get(first)?.encoded?.offers?.find((each) => list.startsWith(`${keyOfOffer(each)} `));
+      return candidateOf(offer, keys.size);
+    },
+    equal: (left, right) => left.rank === right.rank,
+  });
+  const byTable = graph.index("xds shared lists of tables", candidates, (_, list) => [
+    list.slice(list.indexOf(" ") + 1),
+  ]);
+  return (routeTable) => [...(byTable.get(routeTable) ?? [])].flatMap((list) => candidates.get(list) ?? []);
+}

@@ -1,0 +1,117 @@
+// The compact forms of hosts and route tables, in which lists of filters that many hosts have stand once, in the table:
+// docs/adr/0131-shared-filters-stand-once.md
+import { create, fromBinary } from "@bufbuild/protobuf";
+import {
+  RouteMatchSchema,
+  type VirtualHost,
+  VirtualHostSchema,
+} from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
+import { compareText, deepEqual } from "../../core/lib/index.ts";
+import { encode } from "../../core/proto/index.ts";
+import { buildRespond, inTable, movableLists, type NamedFilter } from "../filters/index.ts";
+import type { Encoded } from "../resource.ts";
+import { catchAllRoute, everyPath } from "./listener-filters.ts";
+import { methodCaseRoute } from "./method-case.ts";
+
+/** A list that a host would leave to its table. */
+export type Offer = {
+  readonly ids: readonly string[];
+  readonly savedBytes: number;
+  readonly host: { readonly body: Uint8Array; readonly keepsRoute: boolean };
+  /** Which of the host's lists it is. */
+  readonly index: number;
+};
+
+export type EncodedHost = Pick<Encoded, "body" | "compact"> & { readonly offers?: readonly Offer[] };
+
+/**
+ * Compiling the expression that refuses methods in lower case would be half of a host's cost, so a shared list refuses
+ * them instead. But if a filter can make Envoy select the route again, only the route sees the request's final method.
+ */
+function listsOf(host: VirtualHost, keepsRoute: boolean) {
+  const route = keepsRoute ? host.routes.find(({ name }) => name === methodCaseRoute) : undefined;
+  return movableLists(host, route && buildRespond({ status: 400 }, route.match?.headers));
+}
+
+/** A compact form, whose bytes are built only when an Envoy is to get them. Forms with the same lists compare as equal. */
+export class CompactForm {
+  readonly lists: readonly string[];
+  readonly #build: (ids: readonly string[]) => Uint8Array;
+  #last: { readonly ids: string; readonly body: Uint8Array } | undefined;
+
+  constructor(lists: readonly string[], build: (ids: readonly string[]) => Uint8Array) {
+    this.lists = lists;
+    this.#build = build;
+  }
+
+  bodyWith(ids: readonly string[]): Uint8Array {
+    if (this.#last?.ids !== ids.join()) this.#last = { ids: ids.join(), body: this.#build(ids) };
+    return this.#last.body;
+  }
+}
+
+/** Adds its compact form to an encoded host. It keeps only the host's bytes in memory, and not its message. */
+export function withOffers(encoded: Encoded, message: VirtualHost, keepsRoute: boolean): Encoded & EncodedHost {
+  const host = { body: encoded.body, keepsRoute };
+  const offers = listsOf(message, keepsRoute).map(({ ids, savedBytes }, index) => ({ ids, savedBytes, host, index }));
+  if (offers.length === 0) return encoded;
+  const lists = offers.flatMap(({ ids }) => ids);
+  return { ...encoded, offers, compact: new CompactForm(lists, (ids) => compactHost(host, ids)) };
+}
+
+const filtersOf = ({ host: { body, keepsRoute }, index }: Offer): readonly NamedFilter[] =>
+  listsOf(fromBinary(VirtualHostSchema, body), keepsRoute)[index]?.filters ?? [];
+
+function compactHost({ body, keepsRoute }: Offer["host"], inItsTable: readonly string[]): Uint8Array {
+  const host = fromBinary(VirtualHostSchema, body);
+  for (const { ids, hasFirst, move } of listsOf(host, keepsRoute)) {
+    const id = ids.find((each) => inItsTable.includes(each));
+    if (id === undefined) continue;
+    move(id);
+    if (hasFirst) host.routes = host.routes.filter(({ name }) => name !== methodCaseRoute);
+  }
+  // Envoy builds each route again for any edit, even the catch-all behind a rule that takes every request.
+  const all = create(RouteMatchSchema, everyPath);
+  if (host.routes.at(-1)?.name === catchAllRoute && deepEqual(host.routes.at(-2)?.match, all)) host.routes.pop();
+  return encode(VirtualHostSchema, host);
+}
+
+/** A list must save a table so many bytes, since the checks of a shared list make each of its requests a little dearer. */
+const leastSavedBytes = 32_768;
+
+/** An offer that enough hosts make. Its rank grows only when the saving doubles, so that few edits change a table's choice. */
+export type Candidate = { readonly offer: Offer; readonly rank: number };
+
+export function candidateOf(offer: Offer | undefined, hosts: number): Candidate | undefined {
+  const saved = (hosts - 1) * (offer?.savedBytes ?? 0);
+  return offer && saved >= leastSavedBytes ? { offer, rank: Math.floor(Math.log2(saved)) } : undefined;
+}
+
+export const keyOfOffer = ({ ids }: Offer): string => ids.join();
+
+export const candidatesAmong = (hosts: readonly EncodedHost[]): readonly Candidate[] =>
+  [
+    ...Map.groupBy(
+      hosts.flatMap(({ offers = [] }) => offers),
+      keyOfOffer,
+    ).values(),
+  ].flatMap((same) => candidateOf(same[0], same.length) ?? []);
+
+/** Gives each entry of the chain to the list that saves most. Returns their IDs, and the bytes that add them to an encoded table. */
+export function chooseLists(candidates: readonly Candidate[]) {
+  const chosen = new Map<string, Offer>();
+  const ranked = candidates.toSorted(
+    (left, right) => right.rank - left.rank || compareText(keyOfOffer(left.offer), keyOfOffer(right.offer)),
+  );
+  for (const { offer } of ranked) {
+    const id = offer.ids.find(([entry]) => !chosen.keys().some((taken) => taken[0] === entry));
+    if (id !== undefined) chosen.set(id, offer);
+  }
+  const encodeLists = () => {
+    const configs = [...chosen].flatMap(([id, offer]) => Object.entries(inTable(id, filtersOf(offer))));
+    const typedPerFilterConfig = Object.fromEntries(configs);
+    return encode(RouteConfigurationSchema, create(RouteConfigurationSchema, { typedPerFilterConfig }));
+  };
+  return { ids: [...chosen.keys()].toSorted(), encodeLists };
+}
