@@ -44,8 +44,9 @@ const keyOf = (edition: number | "all") => ({ "x-key": `key-of-${edition}` });
 
 /** The guard is so large that four hosts share it. */
 function guardOf({ on, edition }: State): string {
-  const principals = [keyOf("all")["x-key"], keyOf(edition)["x-key"], ..."uvwxyz"].map((value) => ({
-    header: { name: "x-key", stringMatch: { exact: value.length > 1 ? value : value.repeat(2_000) } },
+  const padding = Array.from({ length: 6 }, (_, digit) => String(digit).repeat(2_000));
+  const principals = [keyOf("all")["x-key"], keyOf(edition)["x-key"], ...padding].map((exact) => ({
+    header: { name: "x-key", stringMatch: { exact } },
   }));
   const rbac = { rules: { action: "ALLOW", policies: { keys: { permissions: [{ any: true }], principals } } } };
   return typedFilter("guard", {
@@ -231,7 +232,9 @@ describe("a list of filters that many hosts share", function () {
     ads.publish(proxy, states[0] ?? []);
     await eventually(at("a"), "/", ({ status }) => status === 403);
     const load = startLoad(at("b"), "/admin", { connections: 2 });
-    started.defer(async () => void (await load.stop()));
+    started.defer(async () => {
+      await load.stop();
+    });
     const indexes = [0, 1, 2, 3];
     for (const [table, host] of indexes.flatMap((one) => indexes.map((other) => [one, other] as const))) {
       ads.publish(proxy, [...formOf(table, "route"), ...formOf(host, "virtualHost")]);

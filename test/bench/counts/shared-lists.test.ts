@@ -1,4 +1,4 @@
-// What an Envoy is sent for many hosts behind one login. `npm run bench -- filters` measures what an edit then costs it.
+// What an Envoy is sent for many hosts behind one login.
 import { Sensitive } from "../../../operator/src/core/lib/index.ts";
 import { createTranslation } from "../../../operator/src/gatewayapi/index.ts";
 import { checkExtension, createXdsTables } from "../../../operator/src/xds/index.ts";
