@@ -119,7 +119,7 @@ export function describeObjects(lab: () => FaultLab): void {
         };
         const copies = async () => {
           const all = await lab().lab.kubectl(["get", "secrets", "--output=name", `--namespace=${systemNamespace}`]);
-          return String(all).match(/gatewright-certificates-/g)?.length ?? 0;
+          return all.match(/gatewright-certificates-/g)?.length ?? 0;
         };
         await areRefused();
         // The listener `ok` serves its last usable certificate, also with new operators and a new Envoy.
