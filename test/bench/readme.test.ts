@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { readme, withFigures } from "./readme.ts";
+import { claims, published, readme, withFigures } from "./readme.ts";
 
 describe("the figures of the README", () => {
   let page = "";
@@ -8,6 +8,15 @@ describe("the figures of the README", () => {
 
   it("are those of the published results; `npm run bench -- pages` writes them", async () => {
     assert.equal(page, await withFigures(page));
+  });
+
+  it("stand on the pages that the README links to", async () => {
+    for (const { page: name, figures } of await claims()) {
+      assert.ok(page.includes(`(docs/performance/${name}`), name);
+      const text = (await readFile(published(name), "utf8")).replaceAll("*", "");
+      for (const figure of figures)
+        assert.ok(text.includes(`| ${figure.replaceAll("*", "")} `), `docs/performance/${name} lacks ${figure}`);
+    }
   });
 
   it("are corrected where they differ", async () => {

@@ -26,31 +26,47 @@ async function mediansIn(name: string, routes: number) {
 
 const peer = "envoy-gateway";
 
-/** Each text has `{}` for each of its figures. */
-async function claims(): Promise<readonly (readonly [text: string, ...figures: string[]])[]> {
+/** `text` has `{}` for each of its figures, and the README links to `page` for them. */
+export type Claim = { readonly page: string; readonly text: string; readonly figures: readonly string[] };
+
+export async function claims(): Promise<readonly Claim[]> {
   const change = await mediansIn("results.json", 10_000);
   const largeChange = await mediansIn("results.json", 100_000);
   const traffic = await mediansIn("traffic-results.json", 10_000);
   const scale = await mediansIn("scale-results.json", 100_000);
   /** A row of the table. Less is better, and the peer's wins are bold. */
-  const row = (label: string, of: (side: SideName) => number, format: (value: number) => string) => {
+  const row = (page: string, label: string, of: (side: SideName) => number, format: (value: number) => string) => {
     const [ours, theirs] = [format(of("ours")), format(of(peer))];
-    return [`${label} | {} | {} |`, ours, of(peer) < of("ours") && ours !== theirs ? `**${theirs}**` : theirs] as const;
+    const isBeaten = of(peer) < of("ours") && ours !== theirs;
+    return { page, text: `${label} | {} | {} |`, figures: [ours, isBeaten ? `**${theirs}**` : theirs] };
   };
-  const ratio = (value: number) => value.toFixed(2);
+  const ofChanges = (label: string, workload: string, figure: string, format = ms) =>
+    row("README.md", label, (side) => change(workload, figure, side), format);
+  const ofRequests = (label: string, workload: string) =>
+    row(
+      "traffic.md",
+      label,
+      (side) => traffic(workload, "cpuRatio", side),
+      (value) => value.toFixed(2),
+    );
   return [
-    row("time until it is served", (side) => change("W2 new route", "p50Ms", side), ms),
-    row("CPU of the control plane", (side) => change("W2 new route", "sideCpuMs", side), ms),
-    row("memory of the control plane", (side) => change("W12", "sidePeakMiB", side), mebibytes),
-    row("10,000 routes: start", (side) => change("W10", "coldStartMs", side), ms),
-    row("relative to a bare Envoy", (side) => traffic("http1", "cpuRatio", side), ratio),
-    row("with an external processor", (side) => traffic("externalProcessor", "cpuRatio", side), ratio),
-    row("verifies the ID token by default", (side) => traffic("oidc", "cpuRatio", side), ratio),
-    [
-      "with 100,000, it takes {}, or {} with",
-      ...(["null", "ours-split"] as const).map((side) => ms(largeChange("W2 changed route", "p50Ms", side))),
-    ],
-    ["The operator then needs {}", mebibytes(scale("start", "sideMiB"))],
+    ofChanges("time until it is served", "W2 new route", "p50Ms"),
+    ofChanges("CPU of the control plane", "W2 new route", "sideCpuMs"),
+    ofChanges("memory of the control plane", "W12", "sidePeakMiB", mebibytes),
+    ofChanges("10,000 routes: start", "W10", "coldStartMs"),
+    ofRequests("relative to a bare Envoy", "http1"),
+    ofRequests("with an external processor", "externalProcessor"),
+    ofRequests("verifies the ID token by default", "oidc"),
+    {
+      page: "scale.md",
+      text: "with 100,000, it takes {}, and the operator needs {}",
+      figures: [ms(scale("route", "ms")), mebibytes(scale("start", "sideMiB"))],
+    },
+    {
+      page: "README.md",
+      text: "the change takes [{}]",
+      figures: [ms(largeChange("W2 changed route", "p50Ms", "ours-split"))],
+    },
   ];
 }
 
@@ -58,9 +74,9 @@ const figurePattern = String.raw`\**[\d.]+(?: (?:ms|s|MiB))?\**`;
 
 /** The README with the figures of the results. Fails if it lacks one of the rows or sentences. */
 export async function withFigures(page: string): Promise<string> {
-  return (await claims()).reduce((filled, [text, ...figures]) => {
+  return (await claims()).reduce((filled, { text, figures }) => {
     const parts = text.split("{}");
-    const pattern = new RegExp(parts.map((part) => part.replaceAll("|", "\\|")).join(figurePattern));
+    const pattern = new RegExp(parts.map((part) => part.replaceAll(/[|[\]]/g, "\\$&")).join(figurePattern));
     if (!pattern.test(filled)) throw new Error(`README.md lacks "${text}"; see test/bench/readme.ts`);
     return filled.replace(pattern, parts.map((part, index) => part + (figures[index] ?? "")).join(""));
   }, page);
