@@ -20,6 +20,8 @@ export type Comparison = {
   readonly routes: number;
   /** A smaller number of routes with which each turn is repeated, to show how costs grow. */
   readonly fewerRoutes?: number;
+  /** Its figures do not depend on other work on the machine, so the page does not warn of any. */
+  readonly ignoresLoad?: true;
   /** About how long a turn takes. */
   readonly seconds: (side: SideName) => number;
   /** Builds what the turns need while there is a network, and returns the function that measures one. */
@@ -39,7 +41,7 @@ Needs Linux, and root or unprivileged user namespaces. If you stop a run and sta
   --sources     measure the sources of this checkout, not the packages built from its commit
   --out FOLDER  where results are kept (default test/bench/out/${name})
   --fresh       delete existing results
-  --report      measure nothing; write the results into docs/performance/${name}.md
+  --report      measure nothing; write the results into docs/performance/${name}.md. --out may then be a list
   --help        print this help
 `;
 
@@ -105,7 +107,7 @@ const countsOf = ({ routes, fewerRoutes }: Comparison): readonly number[] =>
   fewerRoutes === undefined ? [routes] : [fewerRoutes, routes];
 
 async function writePage(comparison: Comparison, out: string): Promise<number> {
-  const results = await readResults([out]);
+  const results = await readResults(out.split(","));
   if (results.some(({ cells }) => cells.some((cell) => !countsOf(comparison).includes(cell.routes)))) {
     console.error(`${out} has results of a smoke run, which do not belong on the page`);
     return 1;
@@ -117,10 +119,11 @@ async function writePage(comparison: Comparison, out: string): Promise<number> {
   return 0;
 }
 
-export async function fillPage({ name, labels, parts }: Comparison, results: readonly Results[]): Promise<void> {
+export async function fillPage(comparison: Comparison, results: readonly Results[]): Promise<void> {
+  const { name, labels, parts, ignoresLoad } = comparison;
   const page = published(`${name}.md`);
   const generated = {
-    circumstances: formatCircumstances(results, labels),
+    circumstances: formatCircumstances(results, labels, ignoresLoad),
     ...parts(results.flatMap(({ cells }) => cells)),
   };
   await writeFile(page, fillParts(await readFile(page, "utf8"), generated));

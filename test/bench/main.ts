@@ -15,6 +15,7 @@ import { benchEndpoints } from "./endpoints.ts";
 import { failover } from "./failover/index.ts";
 import { benchFilterEdits } from "./filter-edits.ts";
 import { benchImport } from "./import.ts";
+import { instructions } from "./instructions/index.ts";
 import { listenerSets } from "./listener-sets.ts";
 import { benchModules } from "./modules.ts";
 import { benchMesh } from "./mesh.ts";
@@ -40,6 +41,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- import\`: \`gatewright import\` of 5,000 Ingresses, and a replay of 10,000 log lines.
 \`npm run bench -- conversion --help\`: whether imported manifests of Envoy Gateway answer as they do there.
 \`npm run bench -- traffic --help\`: requests, also while things change. \`npm run bench -- listener-sets --help\`: 2,500 ListenerSets.
+\`npm run bench -- instructions --help\`: the instructions of requests, beside Envoy Gateway.
 \`npm run bench -- scale --help\`: 100,000 routes and 50,000 endpoints. \`npm run bench -- failover --help\`: a primary dies and returns.
 \`npm run bench -- public --help\`: the tests of gateway-api-bench, beside Envoy Gateway and Traefik.
 \`npm run bench -- throughput --help\`: the most requests that two workers answer, beside the same peers.
@@ -61,7 +63,7 @@ CPU times are those of the scheduler and steady on a busy machine; wall times ar
 const [verb, ...verbArgs] = process.argv.slice(2);
 if (verb === "cluster") process.exit(await benchCluster(verbArgs));
 if (verb === "conversion") process.exit(await compareConversion(verbArgs));
-const comparisons = [traffic, listenerSets, scale, failover, publicBenchmark, throughput];
+const comparisons = [traffic, instructions, listenerSets, scale, failover, publicBenchmark, throughput];
 if (verb === "pages") process.exit(await writePages(comparisons));
 const comparison = comparisons.find(({ name }) => name === verb);
 if (comparison !== undefined) process.exit(await runComparison(comparison, verbArgs));

@@ -24,11 +24,11 @@ export async function askUntil(
   name: string,
   accept: (answer: Answer) => boolean,
   expected: (answer: Answer) => boolean,
-  { withinMs = 120_000, everyMs = 5, sinceMs = performance.now() } = {},
+  { withinMs = 120_000, everyMs = 5, sinceMs = performance.now(), path = "/" } = {},
 ): Promise<Asked> {
   let wrong = 0;
   for (;;) {
-    const answer = await ask(name).catch(() => undefined);
+    const answer = await ask(name, path).catch(() => undefined);
     if (answer !== undefined && accept(answer)) return { ms: performance.now() - sinceMs, wrong };
     if (answer === undefined || !expected(answer)) wrong++;
     if (performance.now() - sinceMs > withinMs)

@@ -46,7 +46,7 @@ function usual(side: SideName, routes: number, round: number): readonly string[]
   const always = round === 1 && isCreated(side, routes) ? ["W1", "W2", "W4"] : ["W2", "W4"];
   if (routes === allAt && round > 1) return side === "null" ? [] : ["W10"];
   if (side === "null") return routes > mostCreated ? [...always, "W10"] : always;
-  if (routes === allAt) return [...always, "W3", "W5", "W6", "W7", "W8-checked", "W12", "W10", "W11"];
+  if (routes === allAt) return [...always, "W3", "W5", "W6", "W7", "W15", "W8-checked", "W12", "W10", "W11"];
   // Other routes would hide what the hosts with a login cost.
   if (routes === 1) return [...always, "W14", "W12", "W10"];
   return routes > mostCreated ? [...always, "W12", "W10"] : always;

@@ -45,8 +45,8 @@ export async function probeNew(session: Session, probes: number): Promise<Figure
   };
 }
 
-/** A header of one route changes, again and again, each on another route. */
-export async function probeChange(session: Session, count: number, changes: number): Promise<Figures> {
+/** A header of one route changes, again and again, each on another of the first `count` routes. */
+export async function probeChange(session: Session, count: number, changes: number, path = "/"): Promise<Figures> {
   const { writer } = session;
   const times: number[] = [];
   let wrong = 0;
@@ -54,7 +54,7 @@ export async function probeChange(session: Session, count: number, changes: numb
     const name = routeName((at * 7919) % count);
     const sinceMs = performance.now();
     const written = writer.merge(route(name, { version }));
-    const asked = await askUntil(name, ({ headers }) => headers[versionHeader] === version, isOk, { sinceMs });
+    const asked = await askUntil(name, ({ headers }) => headers[versionHeader] === version, isOk, { sinceMs, path });
     await written;
     times.push(asked.ms);
     wrong += asked.wrong;

@@ -144,6 +144,15 @@ export const groups: readonly Group[] = [
   },
   { title: "A changed route beside 100 hosts with a login", rows: [...seen("W14"), ...costs("W14")] },
   {
+    title: "Behind a Gateway's login",
+    rows: [
+      ...seen("W15"),
+      ...costs("W15"),
+      { title: "bytes to a new Envoy", workload: "W15", figure: "startBytes", format: bytes },
+      { title: "Envoy's memory", workload: "W15", figure: "envoyMiB", format: mebibytes },
+    ],
+  },
+  {
     title: "A new route beside an invalid one",
     rows: [
       ...seen("W8 checked"),

@@ -23,7 +23,6 @@ const median = (source: FigureSource, [, workload, figure, , routes]: Shown, sid
 const newRoute: Shown = ["new route: latency", "W2 new route", "p50Ms", ms, many];
 const newRouteCpu: Shown = ["new route: CPU", "W2 new route", "sideCpuMs", ms, many];
 const endpoint: Shown = ["changed endpoint: latency", "W4", "p50Ms", ms, many];
-const startAt = (routes: number): Shown => ["cold start", "W10", "coldStartMs", ms, routes];
 const memory: Shown = ["peak memory", "W12", "sidePeakMiB", mebibytes, many];
 const errors: Shown = ["failed requests during changes", "W3", "wrong", count, few];
 
@@ -31,18 +30,19 @@ const figures: readonly Shown[] = [
   newRoute,
   newRouteCpu,
   ["new route: bytes", "W2 new route", "bytes", bytes, many],
-  ["changed route: CPU", "W2 changed route", "sideCpuMs", ms, many],
+  ["changed route: latency", "W2 changed route", "p50Ms", ms, 10 * many],
   endpoint,
   ["changed endpoint: CPU", "W4", "sideCpuMs", ms, many],
-  startAt(many),
+  ["cold start", "W10", "coldStartMs", ms, many],
   memory,
   ["Envoy's memory", "W12", "envoyMiB", mebibytes, many],
-  startAt(few),
   ["all statuses written", "W1", "statusesMs", ms, few],
   errors,
   ["rotated certificate: latency", "W6 certificate", "p50Ms", ms, few],
   ["edited filter: latency", "W7", "p50Ms", ms, few],
   ["changed route beside 100 hosts with a login: Envoy's CPU", "W14", "envoyCpuMs", ms, 1],
+  ["changed route behind a Gateway's login: Envoy's CPU", "W15", "envoyCpuMs", ms, few],
+  ["behind a Gateway's login: Envoy's memory", "W15", "envoyMiB", mebibytes, few],
 ];
 
 /** The main figures: medians of the rounds, a column for each side. */
@@ -93,10 +93,10 @@ const targets: readonly (readonly [Shown, Limit])[] = [
   [withSplitTables(10 * many), { side: "ours-split", of: "null", times: 0.05 }],
   [endpoint, { plus: 15 }],
   [errors, { plus: 0 }],
-  [
-    ["Envoy's CPU for a change beside 100 hosts with a login ÷ without", "W14", "envoyCpuRatio", count, 1],
-    { plus: 20 },
-  ],
+  [["Envoy's CPU for a change beside 100 hosts with a login ÷ without", "W14", "envoyCpuRatio", count, 1], { plus: 3 }],
+  [["Envoy's CPU for a change behind a Gateway's login ÷ without", "W15", "envoyCpuRatio", count, few], { plus: 1.5 }],
+  [["… bytes to a new Envoy", "W15", "startBytesRatio", count, few], { plus: 1.5 }],
+  [["… Envoy's memory", "W15", "envoyMiBRatio", count, few], { plus: 1.15 }],
 ];
 
 export function formatTargets(source: FigureSource): string {
@@ -118,7 +118,7 @@ export function formatTargets(source: FigureSource): string {
 }
 
 /** Date, machine, versions and disturbance of each run. */
-export function formatCircumstances(results: readonly Results[], names = labels): string {
+export function formatCircumstances(results: readonly Results[], names = labels, ignoresLoad = false): string {
   const nameOf = ({ side, routes, round }: Results["cells"][number]) =>
     `${names[side]} with ${routesText(routes)} in round ${round}`;
   const listOf = (cells: Results["cells"]) => (cells.length > 12 ? "too many to name" : cells.map(nameOf).join(", "));
@@ -126,7 +126,7 @@ export function formatCircumstances(results: readonly Results[], names = labels)
     .map(({ machine, cells }) => {
       const { processor, cores, memoryGiB, linux, date, versions, command } = machine;
       const rounds = new Set(cells.map(({ round }) => round)).size;
-      const disturbed = cells.filter(({ foreignShare }) => foreignShare > mostForeign);
+      const disturbed = cells.filter(({ foreignShare }) => !ignoresLoad && foreignShare > mostForeign);
       const failed = cells.filter(({ failure }) => failure !== undefined);
       const minutes = Math.round(cells.reduce((sum, { seconds }) => sum + seconds, 0) / 60);
       const shares = cells.map(({ foreignShare }) => 100 * foreignShare);

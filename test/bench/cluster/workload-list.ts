@@ -5,7 +5,7 @@ import { churn } from "./churn.ts";
 import { filterEdit } from "./filter-edit.ts";
 import { fleet } from "./fleet.ts";
 import { idle } from "./idle.ts";
-import { besideLogins } from "./logins.ts";
+import { behindGatewayLogin, besideLogins } from "./logins.ts";
 import { poison } from "./poison.ts";
 import { probeChange, probeEndpoints, probeNew } from "./probes.ts";
 import { restart } from "./restart.ts";
@@ -46,6 +46,7 @@ export const workloads: readonly Workload[] = [
   rotation,
   filterEdit,
   besideLogins,
+  behindGatewayLogin,
   badFilter,
   poison,
   fleet,

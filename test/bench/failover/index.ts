@@ -93,15 +93,16 @@ const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
 
 function formatEvents(cells: readonly Cell[]): string {
   const outcomes = cells.flatMap((cell) => cell.outcomes);
-  const lines = Object.entries(events).flatMap(([name, { title }]) =>
-    setups.map((setup, index) => {
-      const found = outcomes.filter(({ workload }) => workload === `${setup.name} ${name}`);
-      const text = (figure: string, format = count) =>
-        formatSpread(spreadOf(found.flatMap(({ figures }) => figures[figure] ?? [])), format);
-      return [index === 0 ? title : "", setup.title, text("failed"), text("slow"), text("settledMs", seconds)];
-    }),
+  const textOf = (name: string) => {
+    const found = outcomes.filter(({ workload }) => workload === name);
+    const text = (figure: string, format = count) =>
+      formatSpread(spreadOf(found.flatMap(({ figures }) => figures[figure] ?? [])), format);
+    return [text("failed"), text("slow"), text("settledMs", seconds)].filter((part) => part !== "").join(", ");
+  };
+  const lines = Object.entries(events).map(([name, { title }]) =>
+    [title].concat(setups.map((setup) => textOf(`${setup.name} ${name}`))),
   );
-  return table(["", "", "failed", "slower than 1 s", "until the switch"], lines, 2);
+  return table(["", ...setups.map(({ title }) => title)], lines);
 }
 
 export const failover: Comparison = {

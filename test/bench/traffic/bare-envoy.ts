@@ -50,9 +50,9 @@ export async function startUnpinnedEnvoy(
 }
 
 /** A listener like its first, for an Envoy that also serves a Gateway. */
-export const bareResources = (port: number, backendPort: number) => ({
+export const bareResources = (port: number, backendPort: number, backendAddress = "127.0.0.1") => ({
   listeners: [listener(port, allTo("bare"))],
-  clusters: [cluster("bare", "127.0.0.1", backendPort)],
+  clusters: [cluster("bare", backendAddress, backendPort)],
 });
 
 const bareRoute = (backend: string, version = "0") => ({

@@ -9,7 +9,7 @@ import { grpcService, podPort } from "./objects.ts";
 import { manyUsers, type SteadyName } from "./scenarios.ts";
 import { answerOf, applied, hasStatus, patience, untilBackendGets } from "./serve.ts";
 import { serveCollector, serveIdentityProvider, serveRateLimits } from "./servers.ts";
-import { measureSteady, type Rig } from "./steady.ts";
+import type { Rig } from "./steady.ts";
 
 type Context = {
   readonly session: Session;
@@ -52,7 +52,9 @@ const rows: readonly (readonly [SteadyName, (context: Context) => Promise<unknow
   ["globalRateLimit", globalRateLimit],
   ["externalProcessor", externalProcessor],
   ["accessLog", accessLog],
-  ["routeMetrics", routeMetrics],
+  ["routeMetrics", (context) => routeMetrics(context, false)],
+  ["onlyErrors", onlyErrors],
+  ["routeMetricsOnlyErrors", (context) => routeMetrics(context, true)],
   ["tracing", tracing],
 ];
 
@@ -120,8 +122,16 @@ async function accessLog({ session, name, turnOn, measure }: Context) {
   await measure();
 }
 
-async function routeMetrics({ session, dialect, name, turnOn, measure }: Context) {
-  await turnOn(dialect.routeMetrics(name));
+async function onlyErrors({ session, dialect, name, turnOn, measure }: Context) {
+  await turnOn(dialect.onlyErrors ?? {});
+  const isInEffect = async () => (await listenersOf(session)).includes('"dynamic_stats": false');
+  if (dialect.onlyErrors) await until("Envoy counts only errors", isInEffect, patience);
+  await answerOf(name, "answers", hasStatus(200));
+  await measure();
+}
+
+async function routeMetrics({ session, dialect, name, turnOn, measure }: Context, countsOnlyErrors: boolean) {
+  await turnOn(dialect.routeMetrics(name, countsOnlyErrors));
   const counted = async () => {
     const text = await session.envoy().admin(`/stats?type=Counters&filter=[.]route[.][^.]*${name}`);
     return Math.max(0, ...[...text.matchAll(/: (\d+)$/gm)].map(([, count]) => Number(count)));
@@ -156,13 +166,21 @@ async function resetParameters(session: Session): Promise<void> {
   await until("Envoy has no telemetry", isReset, patience);
 }
 
+/** How requests are measured. */
+export type Meter = Pick<Rig, "attempt"> & {
+  /** Returns the number of requests. */
+  readonly measure: (scenario: SteadyName, host: string, headers: NonNullable<Job["headers"]>) => Promise<number>;
+  /** The rows that it measures. Default: all. */
+  readonly only?: readonly SteadyName[];
+};
+
 export async function measureFeatures(
-  rig: Rig,
+  meter: Meter,
   given: Pick<Context, "session" | "dialect" | "isProtected">,
 ): Promise<void> {
   const { session } = given;
-  for (const [scenario, row] of rows)
-    await rig.attempt(scenario, async () => {
+  for (const [scenario, row] of rows.filter(([name]) => meter.only?.includes(name) ?? true))
+    await meter.attempt(scenario, async () => {
       await using started = new AsyncDisposableStack();
       const name = scenario.toLowerCase();
       const turnOn = async ({ objects = [], parameters, ...reference }: Setup) => {
@@ -171,8 +189,7 @@ export async function measureFeatures(
         started.defer(() => resetParameters(session));
         await replace(session, parameters);
       };
-      const measure: Context["measure"] = (headers = []) =>
-        measureSteady(rig, scenario, { hosts: [hostOf(name)], headers });
+      const measure: Context["measure"] = (headers = []) => meter.measure(scenario, hostOf(name), headers);
       await row({ ...given, name, started, turnOn, measure });
     });
 }

@@ -114,6 +114,12 @@ function targetsOf(cells: readonly Cell[]): readonly Target[] {
       cpuOf("manyRoutes"),
     ],
     ["… with 1 % tracing; the limit is what Envoy Gateway needs", ratio, cpuOf("tracing", peer), cpuOf("tracing")],
+    [
+      "CPU of a request with `backendResponseMetrics: false` ÷ Envoy Gateway with its defaults",
+      ratio,
+      1.01,
+      quotient(cpuOf("onlyErrors"), cpuOf("onlyErrors", peer)),
+    ],
     ["CPU of a logged-in request with 300 users ÷ with one", ratio, 1.05, quotient(cpuOf("oidcUsers"), cpuOf("oidc"))],
     [
       `CPU of each kind of request ÷ Envoy Gateway with the same protections; the highest is ${dearest?.title ?? "unknown"}`,

@@ -18,6 +18,8 @@ export const steadyTitles = {
   externalProcessor: "`externalProcessor`",
   accessLog: "an access log",
   routeMetrics: "metrics by route",
+  onlyErrors: "no feature, and `backendResponseMetrics: false`",
+  routeMetricsOnlyErrors: "metrics by route, and `backendResponseMetrics: false`",
   tracing: "1 % tracing",
   someRoutes: "1,000 routes",
   manyRoutes: "10,000 routes",

@@ -23,8 +23,8 @@ export async function serve(session: Session, objects: readonly KubernetesObject
 
 export const hasStatus = (wanted: number) => (answer: Answer) => answer.status === wanted;
 
-/** Short, so that a row that fails leaves time for the others. */
-export const patience = { withinMs: 30_000 } as const;
+/** Enough for an Envoy under Valgrind, but a row that fails still leaves time for the others. */
+export const patience = { withinMs: 120_000 } as const;
 
 type Request = { readonly path?: string; readonly from?: string; readonly headers?: Readonly<Record<string, string>> };
 

@@ -12,7 +12,7 @@ import { cores, pinEnvoy, pinProcesses } from "./cores.ts";
 import type { Dialect } from "./dialects/dialect.ts";
 import { envoyGateway } from "./dialects/envoy-gateway.ts";
 import { ours } from "./dialects/ours.ts";
-import { measureFeatures } from "./features.ts";
+import { measureFeatures, type Meter } from "./features.ts";
 import { grpcObjects, hostsOf, podPort } from "./objects.ts";
 import { protect } from "./protections.ts";
 import { protectedName, type SteadyName, timedRows } from "./scenarios.ts";
@@ -128,7 +128,8 @@ async function measureOneRoute(rig: Rig, session: Session, dialect: Dialect, isP
   // The servers that this process starts inherit its cores.
   await pinProcesses([process.pid], cores.others);
   pinned.defer(() => pinProcesses([process.pid], cores.all));
-  await measureFeatures(rig, { session, dialect, isProtected });
+  const measure: Meter["measure"] = (name, host, headers) => measureSteady(rig, name, { hosts: [host], headers });
+  await measureFeatures({ attempt: rig.attempt, measure }, { session, dialect, isProtected });
 }
 
 /** An API server that stores statuses would take the cores of the client and the worker. */

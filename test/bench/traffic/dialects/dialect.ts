@@ -16,7 +16,11 @@ export type Dialect = {
   readonly oidc: (route: string, isProtected: boolean) => Setup;
   readonly globalRateLimit: (route: string) => Setup;
   readonly externalProcessor: (route: string) => Setup;
-  readonly routeMetrics: (route: string) => Setup;
+  readonly routeMetrics: (route: string, onlyErrors: boolean) => Setup;
+  /** Counts only the errors of backends. An implementation without such a setting keeps its defaults. */
+  readonly onlyErrors?: Setup;
+  /** A login for all routes of the Gateway, which lets requests for `openPath` of the route `open` pass. */
+  readonly gatewayLogin: (open: string) => readonly KubernetesObject[];
   readonly tracing: (route: string) => Setup;
   /** Where it looks for the rate limit service, and the settings with which it deploys one. */
   readonly rateLimitService: (session: Pick<Session, "bed">) => Promise<{
@@ -32,6 +36,7 @@ export type Dialect = {
 export const issuer = "https://id.example.com";
 export const clientId = "app";
 export const callbackPath = "/oauth2/callback";
+export const openPath = "/healthz";
 
 /** The Services of ../servers.ts, and the Secret of the client. The collector is in the namespace of the class's parameters. */
 export const identityProvider = { name: "id", port: 80 } as const;

@@ -39,26 +39,32 @@ const tokens = {
   audiences: [clientId],
   remoteJWKS: { uri: `${providerUrl}/keys`, backendRefs: [identityProvider] },
 };
+const oidc = {
+  provider: {
+    issuer,
+    authorizationEndpoint: `${issuer}/authorize`,
+    tokenEndpoint: `${providerUrl}/token`,
+    backendRefs: [identityProvider],
+  },
+  clientID: clientId,
+  clientSecret,
+  redirectURL: `%REQ(x-forwarded-proto)%://%REQ(:authority)%${callbackPath}`,
+  cookieNames: { idToken: "IdToken" },
+};
 
 export const envoyGateway: Dialect = {
   jwt: (route) => ofRoute("SecurityPolicy", route, { jwt: { providers: [tokens] } }),
   oidc: (route, isProtected) =>
     ofRoute("SecurityPolicy", route, {
-      oidc: {
-        provider: {
-          issuer,
-          authorizationEndpoint: `${issuer}/authorize`,
-          tokenEndpoint: `${providerUrl}/token`,
-          backendRefs: [identityProvider],
-        },
-        clientID: clientId,
-        clientSecret,
-        redirectURL: `%REQ(x-forwarded-proto)%://%REQ(:authority)%${callbackPath}`,
-        cookieNames: { idToken: "IdToken" },
-      },
+      oidc,
       // Its login alone does not verify the ID token.
       ...(isProtected && { jwt: { providers: [{ ...tokens, extractFrom: { cookies: ["IdToken"] } }] } }),
     }),
+  // A route's own policy replaces that of the Gateway.
+  gatewayLogin: (open) => [
+    policy("SecurityPolicy", { kind: "HTTPRoute", name: open }, { authorization: { defaultAction: "Allow" } }),
+    ofGateway("SecurityPolicy", { oidc }),
+  ],
   globalRateLimit: (route) =>
     trafficOf(route, { rateLimit: { global: { rules: [{ limit: { requests: requestsPerDay, unit: "Day" } }] } } }),
   externalProcessor: (route) =>

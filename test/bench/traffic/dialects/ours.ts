@@ -1,4 +1,4 @@
-import { namespace } from "../../cluster/objects.ts";
+import { gatewayName, namespace } from "../../cluster/objects.ts";
 import {
   callbackPath,
   clientId,
@@ -7,6 +7,7 @@ import {
   type Dialect,
   identityProvider,
   issuer,
+  openPath,
   processor,
   requestsPerDay,
   serverTimeout,
@@ -31,20 +32,23 @@ const telemetry = (settings: object): Setup => ({
 });
 
 const keys = { issuer, keysURL: `${issuer}/keys`, backendRef: identityProvider };
+const oidc = {
+  ...keys,
+  authorizationEndpoint: `${issuer}/authorize`,
+  tokenEndpoint: `${issuer}/token`,
+  clientID: clientId,
+  clientSecretFrom: clientSecret,
+  callbackPath,
+};
 
 export const ours: Dialect = {
   jwt: (route) => filter(route, { jwt: { providers: [{ name: "main", audiences: [clientId], ...keys }] } }),
-  oidc: (route) =>
-    filter(route, {
-      oidc: {
-        ...keys,
-        authorizationEndpoint: `${issuer}/authorize`,
-        tokenEndpoint: `${issuer}/token`,
-        clientID: clientId,
-        clientSecretFrom: clientSecret,
-        callbackPath,
-      },
-    }),
+  oidc: (route) => filter(route, { oidc }),
+  gatewayLogin: () => {
+    const targetRefs = [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: gatewayName }];
+    const except = [{ path: { type: "Exact", value: openPath } }];
+    return filter("gateway-login", { targetRefs, oidc, except }).objects ?? [];
+  },
   globalRateLimit: (route) =>
     filter(route, {
       globalRateLimit: {
@@ -56,7 +60,8 @@ export const ours: Dialect = {
       },
     }),
   externalProcessor: (route) => filter(route, { externalProcessor: { backendRef: processor, timeout: serverTimeout } }),
-  routeMetrics: () => telemetry({ routeMetrics: true }),
+  routeMetrics: (_, onlyErrors) => telemetry({ routeMetrics: true, backendResponseMetrics: !onlyErrors }),
+  onlyErrors: telemetry({ backendResponseMetrics: false }),
   tracing: () =>
     telemetry({ tracing: { mode: "Enabled", provider: { backendRef: collector }, samplingRate: { numerator: 1 } } }),
   rateLimitService: () =>
