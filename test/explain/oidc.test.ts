@@ -36,6 +36,9 @@ describe("an HTTPFilter with oidc", () => {
     assert.match(await explain(["http://a.io/app"]), /no session: 401.* answer 401/);
     assert.match(await explain(["http://a.io/oauth2/sso/logout"]), /ends the session.* answer 302/);
     assert.match(await explain(["http://a.io/oauth2/sso/callback"]), /completes a login/);
+    const known = await explain(["http://a.io/app", "-H", "Cookie: oidc-session=1"]);
+    assert.match(known, /requires a session.*Service team-a\/app/);
+    assert.doesNotMatch(known, /has no token/);
   });
 
   it("says in explain which requests need no session", async () => {

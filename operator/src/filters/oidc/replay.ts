@@ -1,5 +1,9 @@
 import { OAuth2Schema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/oauth2/v3/oauth_pb";
 import { type FilterReplay, headerOf, matchesAll, matchesString, splitPath, unpack } from "../../core/replay/index.ts";
+import { idTokenHeader } from "./form.ts";
+
+/** The real cookies' names contain a hash, so a user who wants to see what lies behind a login sends this one. */
+const standIn = "oidc-session=";
 
 /** What `explain` says of a login. It never verifies a session. */
 export const replayLogin: FilterReplay = (packed, request) => {
@@ -22,9 +26,11 @@ export const replayLogin: FilterReplay = (packed, request) => {
   const [status, details, answer] = isNavigation
     ? ([302, "oauth.missing_credentials", "302 to the provider's login"] as const)
     : ([401, "oauth.unauthorized", "401 (a browser that opens a page is sent to the login)"] as const);
-  if (!headerOf(request, "cookie").includes(`${config?.credentials?.cookieNames?.oauthHmac.replace(/hmac$/, "")}`))
+  const prefix = `${config?.credentials?.cookieNames?.oauthHmac.replace(/hmac$/, "")}`;
+  if (![prefix, standIn].some((name) => headerOf(request, "cookie").includes(name)))
     return { text: `the request has no session: ${answer}`, response: { status, details } };
-  request.unsettled.add("cookie");
+  // The verifier that follows needs the session's ID token.
+  for (const name of ["cookie", idTokenHeader]) request.unsettled.add(name);
   if (config?.forwardBearerToken) request.unsettled.add("authorization");
   return {
     text: "requires a session",
