@@ -38,6 +38,30 @@ describe("two stages", () => {
     for (const { text } of [Exposure.of(site), RoutingDiff.between([], site)]) assert.doesNotMatch(text, /Secret/);
   });
 
+  it("name the hostname as the cause of lost and new requests, although a weight differs too", () => {
+    const app = strictApp();
+    const siteOf = (stage: string, weight: number) => {
+      const backends = [weight, 10].map((each, at) => gw.Backend.fromServiceName(`v${at}`, { port: 80, weight: each }));
+      const hostnames = [`${stage}.example.com`];
+      return new gw.HttpRoute(stageIn(app, stage), "site", { parents, hostnames, rules: [{ backends }] });
+    };
+    const { changes } = RoutingDiff.between(siteOf("staging", 10), siteOf("production", 90));
+    const fields = changes.flatMap(({ causes }) => causes.map(({ field }) => field));
+    assert.deepEqual(new Set(fields), new Set(["spec.hostnames[0]"]));
+  });
+
+  it("can be followed behind a login, with a cookie that stands for a session", () => {
+    const site = withPlaceholders(stageIn(strictApp(), "production"), "shop.example.com");
+    const clientSecretFrom = gw.Secret.fromName("client");
+    const filter = gw.FilterConfig.oidc({ issuer: "https://id.example.com", clientID: "shop", clientSecretFrom });
+    new gw.HttpFilter(site.chart, "login", { metadata: { name: "login" }, targets: [site], filter });
+    const routing = Routing.of(site);
+    routing.request("https://shop.example.com").expect({ status: 401 });
+    const known = routing.request("https://shop.example.com", { headers: { cookie: "oidc-session=1" } });
+    assert.deepEqual([known.status, known.backends.length], [undefined, 1]);
+    assert.match(known.alternatives.join(), /401/);
+  });
+
   function withGeneratedNames(chart: Chart, selected: "front" | "admin") {
     const deploy = (id: string) => new kplus.Deployment(chart, id, { containers: [{ image: id }] });
     const selector = { front: deploy("front"), admin: deploy("admin") }[selected];

@@ -84,6 +84,17 @@ export function createCauseFinder(versions: Pair<Version>, changed: readonly Ref
     return field === undefined ? [] : [placeOf(after, { ...ref, field })];
   }
 
+  /** If a rule has kept its matches and yet lost or gained requests, the edit of its route's hostnames or parents. */
+  function causeOfReach(ref: Ref, side: 0 | 1): Change["causes"] {
+    const specs = versions.map((version) => fieldsOf(fieldOf(objectIn(version, ref), "spec")));
+    const matchesOf = (at: number) => listOf(specs[at]?.["rules"]).map((rule) => fieldOf(rule, "matches"));
+    const own = matchesOf(side)[Number(/^spec\.rules\[(\d+)\]/.exec(ref.field ?? "")?.[1])];
+    if (!matchesOf(1 - side).some((other) => deepEqual(other, own))) return [];
+    const [earlier, later] = specs.map(({ hostnames, parentRefs }) => ({ hostnames, parentRefs }));
+    const field = firstDifference(earlier, later, "spec");
+    return field === undefined ? [] : [placeOf(after, { ...ref, field })];
+  }
+
   /** The filters and backends that only this handling has, and what they refer to. */
   function partsOf(own: Handling, other: Handling | undefined): readonly Ref[] {
     const usedBy = (handling: Handling | undefined) =>
@@ -122,6 +133,7 @@ export function createCauseFinder(versions: Pair<Version>, changed: readonly Ref
       targetsOf(ref).flatMap(({ from, to }) => (from.field?.startsWith(ref.field ?? "spec.rules") ? to : []));
     // The first of these that finds an edit is the most specific.
     const searches = [
+      () => (rules.length === 1 ? rules.flatMap((ref) => causeOfReach(ref, handlings[0]?.rule ? 0 : 1)) : []),
       () => (rules.length === 1 ? ofSides((side) => [handlings[side]?.rule?.ref ?? []].flat()) : []),
       () =>
         ofSides((side) => {
