@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ApiObject } from "cdk8s";
+import { ApiObject, JsonPatch } from "cdk8s";
 import { Findings } from "./assertions.ts";
 import * as gw from "./index.ts";
 import { chartIn, login, named, serve, strictApp } from "./testing/apps.ts";
@@ -55,6 +55,33 @@ describe("a route that two controllers serve", () => {
       shop.theirs({ ...(target === "a selector" ? selecting("site") : at(shop[target])), basicAuth });
       assert.deepEqual(shop.findings(), ["shop/theirs lost-guard"]);
       shop.ours({ targets: [shop.site] });
+      assert.deepEqual(shop.findings(), []);
+    });
+
+  const allowOrigins = ["https://shop.io"];
+  const settings: Record<string, (shop: ReturnType<typeof createShop>) => () => unknown> = {
+    "the CORS filter": ({ site, theirs }) => {
+      theirs({ ...at(site), cors: { allowOrigins } });
+      return () =>
+        site.addJsonPatch(JsonPatch.add("/spec/rules/0/filters", [{ type: "CORS", cors: { allowOrigins } }]));
+    },
+    "an HTTPFilter": ({ site, theirs, ours }) => {
+      theirs({ ...at(site), compression: [{ type: "Gzip" }] }, "BackendTrafficPolicy");
+      return () => ours({ targets: [site], filter: gw.FilterConfig.compression() });
+    },
+    "a ServicePolicy": ({ site, front, theirs }) => {
+      theirs({ ...at(site), circuitBreaker: { maxConnections: 10 } }, "BackendTrafficPolicy");
+      const spec = { ...at(front), circuitBreaker: { maxConnections: 10 } };
+      return () =>
+        new ApiObject(site.chart, "ours", { apiVersion: "config.aether.io/v1", kind: "ServicePolicy", spec });
+    },
+  };
+  for (const [substitute, addTheirs] of Object.entries(settings))
+    it(`gets a warning for the other controller's setting only until ${substitute} takes its place`, () => {
+      const shop = createShop();
+      const addOurs = addTheirs(shop);
+      assert.deepEqual(shop.findings(), ["shop/theirs no-effect"]);
+      addOurs();
       assert.deepEqual(shop.findings(), []);
     });
 

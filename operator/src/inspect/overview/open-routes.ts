@@ -51,7 +51,9 @@ export function lossOf(
     guards.filter((guard) => (isAnyEnough ? [ways.flat()] : ways).some((way) => !hasSubstitute(guard, way)));
   const reached = policy.isNamedByRules ? routesNaming(policy, served) : reachedBy(policy, served, isOurs);
   const open = reached.filter((each) => lacking(each).length > 0);
-  const concerned = guards.length > 0 ? open : reached;
+  const isReplaced = ({ ways }: Reached) =>
+    !policy.isNamedByRules && substitutes.every((setting) => ways.every((way) => hasSubstitute(setting, way)));
+  const concerned = guards.length > 0 ? open : reached.filter((each) => !isReplaced(each));
   if (concerned.length === 0) return { message, isGuardLost: false };
   const rest = concerned.length > maxNamed ? ` and ${concerned.length - maxNamed} more` : "";
   const named =
@@ -201,7 +203,7 @@ const refusesAll = ({ spec: { rbac } }: HTTPFilter): boolean =>
   rbac?.action === "DENY" &&
   listOf(rbac.policies).some((each) => Object.keys(fieldsOf(each)).join() === "name");
 
-/** Returns a function that tells whether one of some places has a substitute for a guard of the policy. */
+/** Returns a function that tells whether one of some places has a substitute for a guard or setting of the policy. */
 function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
   const { TrafficExtension: extensions, Gateway: gateways } = store.objects;
   const all = filtersIn(store);
@@ -242,7 +244,27 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
       : matchesSelector(labelSelectorOf(fieldsOf(selector)), labels);
   }
 
-  return ({ forms = [] }: Substitute, places: readonly Place[]): boolean => {
+  /** Whether the rule, one of its filters, a ServicePolicy of its backends or a MeshConfig has this setting. */
+  function shows(sign: string, places: readonly Place[]): boolean {
+    const { ServicePolicy: policies, MeshConfig: configs } = store.objects;
+    const [{ rule, key = "" } = {}] = places;
+    const backends = listOf(fieldOf(rule, "backendRefs")).map((backend) => fieldOf(backend, "name"));
+    const isOfBackend = (name: string) =>
+      namespaceOf(name) === namespaceOf(key) &&
+      policies.get(name)?.spec.targetRefs?.some((target) => backends.includes(target.name));
+    const holders = [
+      rule,
+      ...listOf(fieldOf(rule, "filters")),
+      ...all.filter((filter) => places.some((place) => appliesAt(filter, place))).map(({ spec }) => spec),
+      ...[...configs.keys()].map((name) => configs.get(name)?.spec),
+    ];
+    return sign === "ServicePolicy"
+      ? [...policies.keys()].some(isOfBackend)
+      : holders.some((holder) => fieldOf(holder, sign) !== undefined);
+  }
+
+  return ({ forms, signs = [] }: Substitute, places: readonly Place[]): boolean => {
+    if (forms === undefined) return signs.some((sign) => shows(sign, places));
     const fits = (filter: HTTPFilter) => {
       const { spec } = filter;
       // An imported filter only audits, or has exceptions, where the policy did the same.

@@ -6,6 +6,8 @@ export type Substitute = {
   readonly text: string;
   /** For a guard: the typed forms, Envoy's filters, or other settings that can take its place. */
   readonly forms?: readonly string[];
+  /** For a setting: the fields or kinds that show a substitute on a rule's way. Nothing tells whether it does the same. */
+  readonly signs?: readonly string[];
 };
 
 const filter = (form: string, ...others: readonly string[]): Substitute => ({
@@ -35,17 +37,20 @@ const table: Readonly<Record<string, Readonly<Record<string, Substitute>>>> = {
     extAuth: forwardAuth,
     authorization: rbac,
     csrf: filter("csrf"),
-    cors: { text: "the CORS filter" },
+    cors: { text: "the CORS filter", signs: ["cors"] },
     "*": anyGuard,
   },
   "gateway.envoyproxy.io/BackendTrafficPolicy": {
     rateLimit,
     requestBuffer: bodyLimit,
-    "*": { text: "a ServicePolicy, an HTTPFilter or routeDefaults of a MeshConfig" },
+    "*": {
+      text: "a ServicePolicy, an HTTPFilter or routeDefaults of a MeshConfig",
+      signs: ["ServicePolicy", "routeDefaults", "timeouts", "retry", "compression", "errorPages", "fault"],
+    },
   },
   "gateway.envoyproxy.io/ClientTrafficPolicy": {
     "tls.clientValidation": clientCA,
-    "*": { text: "clients of a MeshConfig" },
+    "*": { text: "clients of a MeshConfig", signs: ["clients"] },
   },
   "gateway.envoyproxy.io/EnvoyExtensionPolicy": {
     lua: filter("lua"),
@@ -73,9 +78,9 @@ const table: Readonly<Record<string, Readonly<Record<string, Substitute>>>> = {
     rateLimit,
     "buffering.maxRequestBodyBytes": bodyLimit,
     plugin: extension,
-    inFlightReq: { text: "circuitBreaker of a ServicePolicy" },
-    compress: { text: "an HTTPFilter with compression" },
-    errors: { text: "an HTTPFilter with errorPages" },
+    inFlightReq: { text: "circuitBreaker of a ServicePolicy", signs: ["ServicePolicy"] },
+    compress: { text: "an HTTPFilter with compression", signs: ["compression"] },
+    errors: { text: "an HTTPFilter with errorPages", signs: ["errorPages"] },
     "*": { text: "a filter of the rule, or an HTTPFilter" },
   },
   "traefik.io/TLSOption": { clientAuth: clientCA, "*": { text: "the listener's tls.options" } },
