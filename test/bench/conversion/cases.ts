@@ -96,7 +96,7 @@ function adapted(value: unknown, key: string): unknown {
   return isKeySet ? JSON.stringify({ keys: [signingKey.jwk] }) : value;
 }
 
-function withKnownUser(object: KubernetesObject): KubernetesObject {
+export function withKnownUser(object: KubernetesObject): KubernetesObject {
   const users = decoded(textAt(object, "data", ".htpasswd"));
   if (users === "") return object;
   const line = `${object.metadata.name}:{SHA}${createHash("sha1").update(password).digest("base64")}`;

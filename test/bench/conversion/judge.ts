@@ -25,6 +25,11 @@ export type Judgement = {
 const effects: readonly (readonly [topic: RegExp, difference: RegExp])[] = [
   // Its notes say that more requests share a count, which explains no request that passes.
   [/^rateLimit/, /^outcome: .* → 429|^response x-ratelimit-/],
+  [/^order$/, /^outcome: \d+ from none.* → \d+ from none|^body|^response (?:content-type|www-authenticate)/],
+  [/^rateLimit\.local/, /^body:  → local_rate_limited|^response content-type:  → text\/plain/],
+  [/^cors$/, /^outcome: 200 from none → \d+ from none/],
+  [/^requestBuffer/, /^body: Payload Too Large|^outcome: \d+ from none: fault filter abort → 413/],
+  [/^extAuth\.http\.headersToBackend/, /^request [^:]*: (?:forged|client) → $/],
   [/^retry/, /^attempts|^outcome: (?:200|5\d\d) from .* → (?:200|5\d\d) from (?!none)/],
   [/^timeout/, /^outcome: (?:408|504)/],
   [/^circuitBreaker/, /^outcome: 503 from none: .*overflow/],

@@ -16,8 +16,10 @@ import { envoyGateway, moduleFolder } from "../cluster/sides/envoy-gateway.ts";
 import { type Case, type LeftOut, readCases } from "./cases.ts";
 import type { Observation } from "./client.ts";
 import { startEnvoyGateway } from "./envoy-gateway.ts";
+import { mapScalars } from "./fields.ts";
 import { judge } from "./judge.ts";
 import { observeOurs } from "./ours.ts";
+import { pairCases } from "./pairs.ts";
 import { type Probe, probesOf } from "./probes.ts";
 import { formatCase, formatTotals, type Outcome } from "./report.ts";
 import { type StandIns, startStandIns } from "./stand-ins.ts";
@@ -32,21 +34,31 @@ Sends the same requests through Envoy Gateway, and through what \`gatewright imp
 Exits with 1 if the answers differ and the import's report does not say so. With NAMEs, only manifests whose names contain one of them run.
 
   --tests FOLDER  test/e2e of a checkout of Envoy Gateway (default: that of its Go module ${lastWithTests})
-  --reuse         take Envoy Gateway's answers from an earlier run, unless the requests have changed
+  --pairs N       in place of these manifests, compare N random pairs of a Gateway's and a route's policy, and some known ones
+  --seed N        of the random pairs (default: 1)
+  --reuse         take Envoy Gateway's answers from an earlier run, unless the manifests or requests have changed
   --named         also print the differences that the report names
   --help          print this help
 `;
 
 export async function compareConversion(args: readonly string[]): Promise<number> {
   const flag = { type: "boolean", default: false } as const;
-  const options = { tests: { type: "string" }, reuse: flag, named: flag, help: flag } as const;
+  const text = { type: "string" } as const;
+  const options = { tests: text, pairs: text, seed: text, reuse: flag, named: flag, help: flag };
   const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
   if (values.help) {
     console.log(usage);
     return 0;
   }
+  const [count, seed] = [Number(values.pairs ?? 0), Number(values.seed ?? 1)];
+  if (![count, seed].every((each) => Number.isInteger(each) && each >= 0)) {
+    console.error("--pairs and --seed take a whole number");
+    return 2;
+  }
+  const isWanted = (name: string) => positionals.length === 0 || positionals.some((part) => name.includes(part));
   // The new network reaches nothing outside, so downloads come first.
-  const tests = values.tests ?? path.join(await moduleFolder(lastWithTests), "test/e2e");
+  const tests =
+    values.pairs === undefined ? (values.tests ?? path.join(await moduleFolder(lastWithTests), "test/e2e")) : undefined;
   await envoyGateway(console.error);
   await buildPrograms([...bedPrograms, testPrograms.rateLimit], { report: console.error });
   await envoyBinary();
@@ -56,17 +68,19 @@ export async function compareConversion(args: readonly string[]): Promise<number
   // Clients and stand-ins may have any address.
   await mustRun(["ip", "route", "add", "local", "default", "dev", "lo"]);
 
-  const all = await readCases(
-    tests,
-    (name) => positionals.length === 0 || positionals.some((part) => name.includes(part)),
-  );
+  const pairs = tests === undefined ? pairCases(count, seed).filter(({ name }) => isWanted(name)) : [];
+  const all = tests === undefined ? pairs : await readCases(tests, isWanted);
   if (all.length === 0) {
-    console.error(`no manifest in ${tests} has such a name`);
+    console.error("no manifest has such a name");
     return 2;
   }
   const folder = await mkdtemp(path.join(tmpdir(), "conversion-"));
   const leftOut = all.filter((one) => "reason" in one);
-  const cases = new Map(all.filter((one) => "objects" in one).map((one) => [one, probesOf(one)]));
+  const cases = new Map(
+    all
+      .filter((one) => "objects" in one)
+      .map((one) => [one, probesOf(one, pairs.find((pair) => pair === one)?.variants)]),
+  );
   const standIns = await startStandIns([...cases.keys()], folder);
   const outcomes: Outcome[] = [];
   const theirs = await observeTheirs(cases, { standIns, folder, leftOut, outcomes, reuses: values.reuse });
@@ -93,6 +107,10 @@ export async function compareConversion(args: readonly string[]): Promise<number
   return outcomes.some(({ failure, requests }) => failure || requests.some(({ kind }) => kind === "unnamed")) ? 1 : 0;
 }
 
+/** The key that signs tokens is new in each run. */
+const withoutKeys = ({ objects }: Case) =>
+  mapScalars(objects, (value) => (String(value).includes('"keys"') ? "" : value));
+
 type Run = {
   readonly standIns: StandIns;
   readonly folder: string;
@@ -109,7 +127,10 @@ async function observeTheirs(
 ) {
   const fileOf = (one: Case) => {
     const labels = cases.get(one)?.map(({ label }) => label);
-    const hash = createHash("sha256").update(JSON.stringify(labels)).digest("hex").slice(0, 12);
+    const hash = createHash("sha256")
+      .update(JSON.stringify([labels, withoutKeys(one)]))
+      .digest("hex")
+      .slice(0, 12);
     return path.join(results, "envoy-gateway", `${one.name}.${hash}.json`);
   };
   const observed = new Map<Case, readonly Observation[]>();

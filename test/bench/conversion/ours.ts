@@ -67,10 +67,12 @@ async function runImport(one: Case, folder: string) {
     return (JSON.parse(io.written()) as Report).notes;
   }
   let notes = await run();
-  const answers = notes.flatMap((note) => answerTo(note, one));
-  if (answers.length > 0) {
-    await writeFile(decisions, answers.join(""));
-    notes = await run();
+  // An answer can raise a new question.
+  for (const answers = new Set<string>(); ; notes = await run()) {
+    const known = answers.size;
+    for (const answer of notes.flatMap((note) => answerTo(note, one))) answers.add(answer);
+    if (answers.size === known) break;
+    await writeFile(decisions, [...answers].join(""));
   }
   const texts = await readAll(out);
   return {
@@ -83,6 +85,8 @@ async function runImport(one: Case, folder: string) {
 function answerTo({ question, object, topic }: Entry, one: Case): readonly string[] {
   if (question === undefined) return [];
   if (question.choices["except"]) return [`${question.id}: except\n`];
+  // A route of another namespace needs the Secret of the policy that it merges with.
+  if (question.choices["deny"] && topic.includes("/") && question.choices["grant"]) return [`${question.id}: grant\n`];
   if (question.choices["ISSUER"]) return [`${question.id}: ${usualIssuer}\n`];
   const isRetargeted = ofKind(one.objects, "BackendTLSPolicy").some(
     (policy) => serviceBehind(policy, one)?.backend === object,

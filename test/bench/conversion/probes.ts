@@ -31,8 +31,7 @@ type Place = {
   readonly rule: unknown;
 };
 
-export function probesOf(one: Case): readonly Probe[] {
-  const variants = variantsOf(one);
+export function probesOf(one: Case, variants = variantsOf(one)): readonly Probe[] {
   const certificates = keyPairsOf(one).map(
     (certificate): Variant => ({ label: `certificate ${certificate.name}`, certificate }),
   );

@@ -195,7 +195,7 @@ const cors: Derive = (value) =>
       },
     ]);
 
-const burst = (variant: Variant, count: number): readonly Variant[] =>
+export const burst = (variant: Variant, count: number): readonly Variant[] =>
   Array.from({ length: count }, (_, index) => ({ ...variant, label: `${variant.label}, number ${index + 1}` }));
 
 /** For each rule, two clients that it selects exceed its limit. Rules without selectors come last, since they stop all clients. */
