@@ -271,6 +271,41 @@ describe("import from Envoy Gateway, of objects as the API server stores them", 
     assert.equal(withPatches(slashes, patch("http_filters/0", {})).states[0], "EnvoyPatchPolicy team-a/web: blocked");
   });
 
+  it("says so if a route's guard runs after one of the Gateway that it used to precede", () => {
+    const reportOf = (above: object, own: object) =>
+      imported(
+        route("a"),
+        policy("SecurityPolicy", "web", above),
+        policy("SecurityPolicy", "a", { mergeType: "JSONMerge", ...own }),
+      ).report;
+    const [login, server] = [{ basicAuth: { users: { name: "a" } } }, { extAuth: http("auth") }];
+    assert.match(
+      reportOf(login, server),
+      /^a order: differs, extAuth runs after basicAuth of SecurityPolicy team-a\/web/m,
+    );
+    assert.doesNotMatch(reportOf(server, login), / order: /);
+  });
+
+  it("counts a request for each global rule of a policy, also if one of them refuses it", () => {
+    const limit = (requests: number, more: object = {}) => ({ limit: { requests, unit: "Day" }, ...more });
+    const byMethod = { clientSelectors: [{ methods: [{ value: "PUT" }] }] };
+    const rules = [limit(1, byMethod), limit(2, { ...byMethod, shadowMode: true }), limit(22)];
+    const { filters } = imported(route("a"), policy("BackendTrafficPolicy", "a", { rateLimit: { global: { rules } } }));
+    assert.deepEqual(
+      filters.map((filter) => find(filter, "requestsPerUnit")),
+      [[1, 22], [2]],
+    );
+  });
+
+  it("names the headers that a replaced login still removes", () => {
+    const { report } = imported(
+      route("a"),
+      policy("SecurityPolicy", "web", { basicAuth: { users: { name: "a" }, forwardUsernameHeader: "x-user" } }),
+      policy("SecurityPolicy", "a", {}),
+    );
+    assert.match(report, /^a skipped-login: differs, .* x-user,/m);
+  });
+
   it("counts no policy as ready that has a field which differs", () => {
     const stateOf = (spec: object) => imported(route("a"), policy("SecurityPolicy", "a", spec)).states.at(-1);
     assert.deepEqual(

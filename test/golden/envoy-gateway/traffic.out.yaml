@@ -326,7 +326,7 @@ notes:
   - "BackendTrafficPolicy upload backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add a
     route"
   - "BackendTrafficPolicy all compressor[].type: differs, compression; Envoy prefers Brotli, uses Zstd only if it knows the length, and
-    passes Accept-Encoding on"
+    passes Accept-Encoding on. Its own refusals get no Vary"
   - "BackendTrafficPolicy all compressor[].brotli: differs, the library's default settings apply"
   - "BackendTrafficPolicy all retry.numRetries: same, routeDefaults of the Gateway"
   - "BackendTrafficPolicy all retry.retryOn.triggers[]: differs, failed connections are always retried, and resets only for safe methods"
@@ -342,10 +342,12 @@ notes:
   - "BackendTrafficPolicy upload timeout.http.requestTimeout: same, routeDefaults of the Gateway"
   - "BackendTrafficPolicy upload timeout.http.streamIdleTimeout: same, idleTimeout for a route, and clients.streamIdleTimeout for a Gateway"
   - "BackendTrafficPolicy upload timeout.tcp.connectTimeout: same, connectTimeout"
-  - "BackendTrafficPolicy upload requestBuffer.limit: differs, buffer; LimitOnly is left out, and WebSockets still work"
-  - "BackendTrafficPolicy upload requestBuffer.mode: differs, buffer; LimitOnly is left out, and WebSockets still work"
+  - "BackendTrafficPolicy upload requestBuffer.limit: differs, buffer; LimitOnly is left out, and WebSockets still work. A 413 has another
+    text, and comes before an injected fault"
+  - "BackendTrafficPolicy upload requestBuffer.mode: differs, buffer; LimitOnly is left out, and WebSockets still work. A 413 has another
+    text, and comes before an injected fault"
   - "BackendTrafficPolicy upload rateLimit.local.rules[].limit.requests: differs, a local limit; on a Gateway it has one count for all
-    routes, where each rule had its own"
+    routes, where each rule had its own. The typed form sets no X-RateLimit-* headers"
   - "BackendTrafficPolicy upload rateLimit.local.rules[].limit.unit: same, a rate limit"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].clientSelectors[].headers[].name: same, a rate limit"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].clientSelectors[].headers[].type: same, a rate limit"

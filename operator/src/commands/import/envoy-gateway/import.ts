@@ -19,6 +19,7 @@ import { readPolicies } from "./policies.ts";
 import { noteConfigurationFiles, shapesLoadBalancer } from "./proxies.ts";
 import { attachFile, attachScript, copyRoute } from "./routes.ts";
 import { securityConverters } from "./security.ts";
+import { noteStackedPolicies } from "./stacked-policies.ts";
 import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology, type Route } from "./topology.ts";
 import { backendTrafficConverters, clientTrafficConverters, extensionConverters } from "./traffic.ts";
 import { createVerdicts } from "./verdicts.ts";
@@ -106,6 +107,7 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   // Gateways come first, since their settings can close a policy.
   for (const gateway of gateways) addGateway(placing, gateway, client, backend);
   for (const policies of [security, backend, client, extensions]) placeFilters(placing, policies);
+  noteStackedPolicies(placing, [security, backend]);
   for (const route of routes) if (route.isCopied) copyRoute(conversion, route);
   for (const route of routes) noteHeaderCommands(conversion, route.rules);
   noteTrustBundles(conversion);

@@ -317,7 +317,7 @@ function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Lis
           placing.notes.add(
             { source: own, topic: "cors" },
             "differs",
-            "preflights must pass the guards of the Gateway first",
+            "preflights must pass the guards of the Gateway first, and the refusals of these lack its Access-Control-* headers",
           );
       }
   return above;

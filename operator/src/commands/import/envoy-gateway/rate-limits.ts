@@ -164,19 +164,30 @@ function localLimits(field: Field): readonly Filter[] {
   return [filterOf(field, "local-limit", opaque("local_ratelimit", "LocalRateLimit", config))];
 }
 
-function globalLimit({ options }: Conversion, field: Field, rule: Field): Filter {
+/** A request that one rule refuses still counts for the others, so the rules that are enforced share one filter. */
+function globalLimits(conversion: Conversion, field: Field): readonly Filter[] {
+  const groups = Map.groupBy(rulesIn(field, "global"), (rule) => (isShadow(rule) ? rule : "enforced"));
+  return [...groups.values()].flatMap(([rule, ...others]) =>
+    rule ? globalLimit(conversion, field, rule, others) : [],
+  );
+}
+
+function globalLimit({ options }: Conversion, field: Field, rule: Field, others: readonly Field[]): Filter {
+  const rules = [rule, ...others];
   const purpose = `global-limit-${Number(rule.path.at(-1)) + 1}`;
-  const form = typed(rule);
-  const rateLimitHeaders = rule.at("xRateLimitHeaders").text !== "Off";
+  const form = others.length === 0 ? typed(rule) : undefined;
+  const rateLimitHeaders = rules.some((each) => each.at("xRateLimitHeaders").text !== "Off");
   if (form !== undefined) return filterOf(field, purpose, { globalRateLimit: { ...form, rateLimitHeaders } });
-  const limit = { rateLimit: { requestsPerUnit: requestsOf(rule), unit: rule.at("limit.unit").text?.toUpperCase() } };
   const config = {
     domain: "gatewright",
     enableXRatelimitHeaders: rateLimitHeaders ? "DRAFT_VERSION_03" : undefined,
     enableRetryAfterHeader: true,
     disableXEnvoyRatelimitedHeader: true,
     filterEnforced: rule.at("shadowMode").isTrue ? { defaultValue: { numerator: 0 } } : undefined,
-    rateLimits: [{ actions: descriptorOf(rule).actions, limit }],
+    rateLimits: rules.map((each) => ({
+      actions: descriptorOf(each).actions,
+      limit: { rateLimit: { requestsPerUnit: requestsOf(each), unit: each.at("limit.unit").text?.toUpperCase() } },
+    })),
   };
   return filterOf(field, purpose, {
     ...opaque("ratelimit", "RateLimit", config),
@@ -187,5 +198,12 @@ function globalLimit({ options }: Conversion, field: Field, rule: Field): Filter
 export function rateLimit(conversion: Conversion, field: Field): readonly Filter[] {
   for (const rule of ["local", "global"].flatMap((scope) => field.at(`${scope}.rules`).items))
     for (const selector of rule.at("clientSelectors").items) checkExtensions(conversion, selector.at("headers"));
-  return [...localLimits(field), ...rulesIn(field, "global").map((rule) => globalLimit(conversion, field, rule))];
+  // Envoy Gateway writes the same descriptor for each method.
+  for (const rule of rulesIn(field, "local").filter((each) => selected(each, "methods").length > 1))
+    conversion.notes.add(
+      rule.at("clientSelectors").subject,
+      "differs",
+      "its methods share one count; with such a rule, Envoy Gateway 1.10 answers 404 for the whole listener",
+    );
+  return [...localLimits(field), ...globalLimits(conversion, field)];
 }

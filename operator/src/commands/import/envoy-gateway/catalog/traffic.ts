@@ -40,7 +40,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   ),
   differs(
     "rateLimit.local.rules[].limit.requests",
-    "a local limit; on a Gateway it has one count for all routes, where each rule had its own",
+    "a local limit; on a Gateway it has one count for all routes, where each rule had its own. The typed form sets no X-RateLimit-* headers",
   ),
   differs(
     "rateLimit.global.rules[].limit.requests",
@@ -62,12 +62,12 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   refused(`${limit}.{cost.*,limit.fromMetadata.*}`, "write the opaque form of ratelimit, with hitsAddend or limit"),
   differs(
     "requestBuffer.{limit,mode=BufferAndLimit|LimitOnly}",
-    "buffer; LimitOnly is left out, and WebSockets still work",
+    "buffer; LimitOnly is left out, and WebSockets still work. A 413 has another text, and comes before an injected fault",
   ),
 
   differs(
     "{compression,compressor}[].type=Gzip|Brotli|Zstd",
-    "compression; Envoy prefers Brotli, uses Zstd only if it knows the length, and passes Accept-Encoding on",
+    "compression; Envoy prefers Brotli, uses Zstd only if it knows the length, and passes Accept-Encoding on. Its own refusals get no Vary",
   ),
   same("{compression,compressor}[].minContentLength", "minSize"),
   differs("{compression,compressor}[].{gzip,brotli,zstd}.*", "the library's default settings apply"),

@@ -1,0 +1,76 @@
+// Envoy Gateway gives a request one list of filters. Here it passes those of its Gateway, and then those of its route.
+import { describe, type Filter } from "./conversion.ts";
+import type { Placing } from "./placement.ts";
+import type { Policies } from "./policies.ts";
+import { isGuard } from "./verdicts.ts";
+
+/** The features that can refuse a request, in the order in which Envoy Gateway runs them. */
+const refusing = [
+  "faultInjection",
+  "csrf",
+  "extAuth",
+  "apiKeyAuth",
+  "basicAuth",
+  "oidc",
+  "jwt",
+  "requestBuffer",
+  "authorization",
+  "rateLimit",
+];
+
+const turnOf = ({ field }: Filter): number => refusing.indexOf(field.feature);
+
+const isGlobalLimit = ({ purpose }: Filter): boolean => purpose.startsWith("global-limit");
+
+const without = (filters: readonly Filter[], others: readonly Filter[]): readonly Filter[] =>
+  filters.filter(({ key }) => !others.some((other) => other.key === key));
+
+/** The headers in which a login names the user to the backend. */
+const headersOf = ({ field }: Filter): readonly string[] => [
+  ...["forwardUsernameHeader", "forwardClientIDHeader"].flatMap((name) => field.at(name).text ?? []),
+  ...field.at("http.headersToBackend").texts,
+  ...field
+    .at("providers")
+    .items.flatMap((provider) => provider.at("claimToHeaders").items)
+    .flatMap((copy) => copy.at("header").text ?? []),
+];
+
+/** Notes what differs for the routes that have a policy below one of their Gateway. */
+export function noteStackedPolicies({ routes, notes }: Placing, kinds: readonly Policies[]): void {
+  for (const route of routes)
+    for (const listener of route.listeners.filter(({ isHttp }) => isHttp))
+      for (const rule of route.rules) {
+        const parts = kinds.map(({ filtersOf, above, chain }) => {
+          const [upper, policies] = [filtersOf([above(listener) ?? []].flat()), chain(route, rule, listener)];
+          const wanted = filtersOf(policies);
+          const lacking = without(upper, wanted);
+          // Guards are replaced together.
+          const skipped = lacking.some(({ field }) => isGuard(field))
+            ? upper.filter((each) => isGuard(each.field) || lacking.includes(each))
+            : lacking;
+          const first = without(upper, skipped);
+          return { policy: policies.at(-1), first, later: without(wanted, first), lacking };
+        });
+        for (const { policy: source, later, lacking } of parts) {
+          for (const early of parts.flatMap(({ first }) => first))
+            for (const { field } of later.filter((each) => turnOf(each) >= 0 && turnOf(each) < turnOf(early)))
+              notes.add(
+                { source, topic: "order" },
+                "differs",
+                `${field.feature} runs after ${early.field.feature} of ${describe(early.field.source)}, not before it, so a request that both refuse gets the other answer`,
+              );
+          if ([parts.flatMap(({ first }) => first), later].every((filters) => filters.some(isGlobalLimit)))
+            notes.add(
+              { source, topic: "rateLimit.global" },
+              "differs",
+              "a request that a global limit of the Gateway refuses does not count for this policy's limits",
+            );
+          for (const header of new Set(lacking.flatMap(headersOf)).difference(new Set(later.flatMap(headersOf))))
+            notes.add(
+              { source, topic: "skipped-login" },
+              "differs",
+              `the backend never gets a client's own ${header}, since the login of the Gateway removes it also where it is skipped`,
+            );
+        }
+      }
+}
