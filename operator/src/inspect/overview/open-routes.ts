@@ -247,10 +247,10 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
   /** Whether the rule, one of its filters, a ServicePolicy of its backends or a MeshConfig has this setting. */
   function shows(sign: string, places: readonly Place[]): boolean {
     const { ServicePolicy: policies, MeshConfig: configs } = store.objects;
-    const [{ rule, key = "" } = {}] = places;
+    const [rule, namespace] = [places[0]?.rule, namespaceOf(places[0]?.key ?? "")];
     const backends = listOf(fieldOf(rule, "backendRefs")).map((backend) => fieldOf(backend, "name"));
     const isOfBackend = (name: string) =>
-      namespaceOf(name) === namespaceOf(key) &&
+      namespaceOf(name) === namespace &&
       policies.get(name)?.spec.targetRefs?.some((target) => backends.includes(target.name));
     const holders = [
       rule,
