@@ -5,7 +5,7 @@ import { existsSync, statSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { createRunFolder, openOutputPipe, removeRunFolder } from "./run-folder.ts";
+import { createFolderKeeper, createRunFolder, openOutputPipe, removeRunFolder } from "./run-folder.ts";
 
 describe("createRunFolder()", () => {
   it("creates a folder that only the user can access", async () => {
@@ -23,6 +23,16 @@ describe("createRunFolder()", () => {
       await removeRunFolder(folder);
     }
     await rm(base, { recursive: true });
+  });
+});
+
+describe("createFolderKeeper()", () => {
+  it("does not bring a removed folder back once it is closed", async () => {
+    const folder = await createRunFolder();
+    const keeper = createFolderKeeper(folder);
+    await removeRunFolder(folder);
+    await Promise.all([keeper.check(), keeper.close()]);
+    assert(!existsSync(folder));
   });
 });
 

@@ -41,6 +41,7 @@ export type FolderKeeper = {
   /** Runs `restore` now and with each later check. It must create its file only if that is missing. */
   readonly keep: (restore: () => Promise<void>) => Promise<void>;
   readonly check: () => Promise<void>;
+  /** After this call, no further step begins. */
   readonly close: () => Promise<void>;
 };
 
@@ -50,8 +51,9 @@ const checkEveryMs = 2_000;
 export function createFolderKeeper(folder: string): FolderKeeper {
   const steps = [() => restoreRunFolder(folder)];
   let idle = Promise.resolve();
+  let isClosed = false;
   function check(): Promise<void> {
-    const checked = steps.reduce((before, step) => before.then(step), idle);
+    const checked = steps.reduce((before, step) => before.then(() => (isClosed ? undefined : step())), idle);
     // A failure is ignored here. If it lasts, the next start of an Envoy reports it.
     idle = checked.catch(() => undefined);
     return checked;
@@ -64,6 +66,7 @@ export function createFolderKeeper(folder: string): FolderKeeper {
       return check();
     },
     close: () => {
+      isClosed = true;
       clearInterval(timer);
       return idle;
     },

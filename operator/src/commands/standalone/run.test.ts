@@ -163,7 +163,7 @@ describe("gatewright standalone", function () {
       )
     );
     process.kill("SIGINT");
-    assert.equal(await exitOf(process), 0);
+    assert.equal(await exitOf(process), 0, output);
     assert.equal(await endless, "cut");
     assert.deepEqual(await leftovers(), []);
   });

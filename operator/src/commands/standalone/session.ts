@@ -62,7 +62,7 @@ export type Session = {
   readonly settled: () => Promise<void>;
   /** Drains and stops everything. */
   readonly close: () => Promise<void>;
-  /** Kills all Envoys at once. */
+  /** Kills all Envoys at once, and stops restoring the folder, so that it can be removed. */
   readonly kill: () => void;
 };
 
@@ -192,7 +192,10 @@ export async function startSession(options: SessionOptions): Promise<Session> {
       await modules.close();
       display.close();
     },
-    kill: fleet.kill,
+    kill: () => {
+      fleet.kill();
+      void keeper.close();
+    },
   };
 }
 
