@@ -29,7 +29,7 @@ const kinds = [
   { spec: specOf(brokenGuard), says: "permissions" },
   { spec: specOf(["lua", "LuaPerRoute", {}]), says: "runs code in the proxy" },
   { spec: specOf(["rbac", "Nothing", {}]), says: "@type" },
-  { spec: specOf(["rbac", "RBAC", {}]), says: "RBACPerRoute" },
+  { spec: specOf(["cors", "Cors", {}]), says: "CorsPolicy" },
   { spec: { basicAuth: { usersFrom: { name: "no-such-secret" } } }, says: "no-such-secret" },
   ...refusedCases.map(({ filter, typedConfig, path }) => ({
     spec: { filter, typedConfig, ...serverOf(filter) },
