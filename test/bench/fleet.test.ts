@@ -73,9 +73,15 @@ describe("a fleet", function () {
   });
 
   it("is sent what it refuses at most once each", async () => {
-    await plane.call("change", { edition: "bad", refused: mark });
+    // The first rejection withdraws the route, which all proxies accept. Those whose turn comes later may never get it.
+    await change({ edition: "bad", refused: mark });
     await change({ edition: "good", from: 1 });
-    // The first rejection withdraws the route, so proxies whose turn comes later may never get it.
     assert.equal((await clients.call("refusals", undefined)).most, 1);
+  });
+
+  it("is sent what it refuses three times if that comes with another change: with it, alone, and after it", async () => {
+    await change({ edition: "mixed", from: 2, count: 2, refused: mark });
+    await change({ edition: "good", from: 4 });
+    assert.equal((await clients.call("refusals", undefined)).most, 3);
   });
 });
