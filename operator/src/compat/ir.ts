@@ -124,7 +124,6 @@ export {
   /** @deprecated */ originalDestination,
   /** @deprecated */ ownFolders,
   /** @deprecated */ ownKeyName,
-  /** @deprecated */ ownLabels,
   /** @deprecated */ ownPorts,
   /** @deprecated */ parseCapturedRouteTable,
   /** @deprecated */ parseConfigurationKey,
@@ -202,6 +201,7 @@ export {
   /** @deprecated */ withoutBuildSuffix,
   /** @deprecated */ withTelemetry,
 } from "../core/ir/index.ts";
+export { /** @deprecated */ ownLabels } from "../core/lib/index.ts";
 export {
   /** @deprecated */ accessGuards,
   /** @deprecated */ authenticationFilters,

@@ -2,7 +2,8 @@
 // for a Gateway, or that we overwrite.
 import { type MeshConfig, MeshConfigReasonInvalid, type Proxy } from "@gatewright/crd-types/config/v1";
 import { labelValueViolations, qualifiedNameViolations } from "@gatewright/crd-types/schema";
-import { ownFolders, ownLabels } from "../core/ir/index.ts";
+import { ownFolders } from "../core/ir/index.ts";
+import { ownLabels } from "../core/lib/index.ts";
 import type { Problem } from "./problem.ts";
 
 export const proxyProblems = ({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] => [

@@ -1,5 +1,5 @@
-import { ownLabels, type Proxy } from "../../core/ir/index.ts";
-import { controllerAnnotation } from "../../core/lib/index.ts";
+import type { Proxy } from "../../core/ir/index.ts";
+import { controllerAnnotation, ownLabels } from "../../core/lib/index.ts";
 import { infraName, labelValue } from "./names.ts";
 
 /** Marks all objects that the operator creates. */

@@ -178,7 +178,7 @@ export {
   withLists,
 } from "./way.ts";
 export { hostOf, membersOf } from "./cluster.ts";
-export { ownFolders, ownLabels, ownPorts } from "./proxy.ts";
+export { ownFolders, ownPorts } from "./proxy.ts";
 export type { RetryBudget } from "./traffic-policy.ts";
 export {
   type AccessLog,

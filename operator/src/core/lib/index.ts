@@ -86,6 +86,9 @@ export { isEnvoyTooOld, oldestEnvoy, testedEnvoy, tooOldWords } from "./envoy-ve
 export { trimmed } from "./few.ts";
 export { normalizeHtpasswd } from "./htpasswd.ts";
 export { createSharing } from "./sharing.ts";
+export { ownLabels } from "./own-labels.ts";
+export { remembering } from "./remembering.ts";
+export { whyUnselected } from "./unselected.ts";
 export { createRivals } from "./rivals.ts";
 export { type DatabaseKind, databaseKinds, type Lookup, lookupScript } from "./databases.ts";
 export { type Adaptation, type Amendment, appending, preferring } from "./xds-resource.ts";

@@ -16,13 +16,13 @@ import {
   GrpcService_EnvoyGrpcSchema,
   GrpcServiceSchema,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/grpc_service_pb";
+import { remembering } from "../../core/lib/index.ts";
 import type { ExtensionConfig, RequestFilter, Server } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { checkChangeable, checkCommands, checkEach, type MessageCheck, type Report } from "./checks.ts";
 import type { KnownFilter } from "./envoy-filter.ts";
 import { type Built, type HeaderUse, serverOf } from "./filter.ts";
 import { type FixedHeaders, patternOf } from "./fixed-headers.ts";
-import { remembering } from "./remembering.ts";
 import type { Traits } from "./traits.ts";
 
 type Definition<Desc extends DescMessage> = Pick<KnownFilter, "name" | "does" | "traits" | "checks" | "refusals"> & {

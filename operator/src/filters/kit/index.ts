@@ -14,7 +14,6 @@ export * from "./path-parameters.ts";
 export * from "./prepared.ts";
 export * from "./provider-calls.ts";
 export * from "./messages.ts";
-export * from "./remembering.ts";
 export * from "./spellings.ts";
 export * from "./typed-form.ts";
 export * from "./typed-struct.ts";

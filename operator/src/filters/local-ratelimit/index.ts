@@ -7,6 +7,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { ExtensionConfig, RequestFilter } from "../../core/ir/index.ts";
 import { mayAnswer, unpack } from "../../core/replay/index.ts";
+import { remembering } from "../../core/lib/index.ts";
 import {
   buildDigest,
   envoyFilter,
@@ -15,7 +16,6 @@ import {
   keyPartOf,
   keyTraits,
   mergeLimitHeaders,
-  remembering,
   type Traits,
 } from "../kit/index.ts";
 import { rateLimitChecks } from "./checks.ts";

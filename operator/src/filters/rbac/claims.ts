@@ -2,7 +2,8 @@ import { fromBinary, isMessage } from "@bufbuild/protobuf";
 import { RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { MetadataMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/metadata_pb";
-import { claimsNamespace, remembering, type Traits } from "../kit/index.ts";
+import { remembering } from "../../core/lib/index.ts";
+import { claimsNamespace, type Traits } from "../kit/index.ts";
 
 const textOf = (message: unknown): string =>
   JSON.stringify(message, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));

@@ -1,7 +1,7 @@
 // Policies match the country and the network of a client by headers, which exist only while the filter runs.
 import type { RBAC } from "@gatewright/crd-types/config/v1";
-import { databaseKinds, type DatabaseKind, type Lookup } from "../../core/lib/index.ts";
-import { type FormProblem, remembering } from "../kit/index.ts";
+import { databaseKinds, type DatabaseKind, type Lookup, remembering } from "../../core/lib/index.ts";
+import type { FormProblem } from "../kit/index.ts";
 
 const headerOf = (kind: DatabaseKind): string => `x-gatewright-${kind}`;
 

@@ -5,7 +5,8 @@ import { PermissionSchema, PrincipalSchema } from "@gatewright/crd-types/proto/e
 import { HeaderMatcherSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
-import { normalName, remembering, type Traits } from "../kit/index.ts";
+import { remembering } from "../../core/lib/index.ts";
+import { normalName, type Traits } from "../kit/index.ts";
 import { resultsReadBy } from "./places.ts";
 
 /** A part of a request that a policy looks at. `presence` and `value` are those of a header. */

@@ -13,7 +13,7 @@ import {
   type PodAddress,
 } from "../../core/ir/index.ts";
 import type { Adaptation, Resource } from "../../core/lib/index.ts";
-import { remembering } from "../../filters/index.ts";
+import { remembering } from "../../core/lib/index.ts";
 import { boundAddress } from "../bound-address.ts";
 import { encode, type Init, packAny } from "../../core/proto/index.ts";
 import { action, byValue, type OnMatch } from "../filters/index.ts";

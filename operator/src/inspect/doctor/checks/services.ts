@@ -1,21 +1,10 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Pod, Service } from "@gatewright/crd-types/core/v1";
+import { ownLabels, whyUnselected } from "../../../core/lib/index.ts";
 import { keyOf } from "../../../core/store/index.ts";
 import type { Check } from "../cluster-facts.ts";
 import { pathOf } from "../reader.ts";
 import { error, ok, orOk } from "../result.ts";
-
-type Labels = Readonly<Record<string, string>>;
-
-/** Says why a Service selects none of the pods with these labels. Undefined if it selects one, or if there is none. */
-function whyUnselected({ spec }: Service, pods: readonly Labels[]): string | undefined {
-  if (pods.length === 0) return undefined;
-  const selector = Object.entries(spec?.selector ?? {});
-  if (selector.length === 0) return "it has no selector";
-  const lacking = pods.map((labels) => selector.filter(([key, value]) => labels[key] !== value));
-  if (lacking.some(({ length }) => length === 0)) return undefined;
-  return `its selector has ${[...new Set(lacking.flat().map((entry) => entry.join("=")))].join(", ")}`;
-}
 
 /** Envoys keep their open connections to the operator, so a broken Service shows only when they connect again. */
 export const checkOperatorService: Check = async ({ reader, installation, namespace }) => {
@@ -25,7 +14,7 @@ export const checkOperatorService: Check = async ({ reader, installation, namesp
   const name = `Service ${namespace}/gatewright`;
   const [effect, advice] = ["Envoys cannot connect", "apply install.yaml or upgrade the Helm release again"];
   if (service === undefined) return [error(`${name} does not exist, so ${effect}`, advice)];
-  const why = whyUnselected(service, [deployment.spec?.template.metadata?.labels ?? {}]);
+  const why = whyUnselected(service.spec?.selector, [deployment.spec?.template.metadata?.labels ?? {}]);
   return [
     why === undefined
       ? ok(`${name} selects the operator's pods`)
@@ -33,9 +22,8 @@ export const checkOperatorService: Check = async ({ reader, installation, namesp
   ];
 };
 
-const gatewayLabel = "gateway.networking.k8s.io/gateway-name";
 const ofEnvoys = {
-  query: { labelSelector: "app.kubernetes.io/managed-by=gatewright,app.kubernetes.io/component=proxy" },
+  query: { labelSelector: `${ownLabels.managedBy}=gatewright,${ownLabels.component}=proxy` },
 };
 
 /** The operator leaves additions to its objects, and one more label in a selector cuts off all requests. */
@@ -46,14 +34,14 @@ export const checkGatewayServices: Check = async ({ reader, served }) => {
     reader.list<Service>(pathOf(kinds.Service), ofEnvoys),
     reader.list<Pod>(pathOf(kinds.Pod), ofEnvoys),
   ]);
-  const gatewayOf = ({ metadata }: Pod | Service) => `${metadata.namespace}/${metadata.labels?.[gatewayLabel]}`;
+  const gatewayOf = ({ metadata }: Pod | Service) => `${metadata.namespace}/${metadata.labels?.[ownLabels.gateway]}`;
   const envoys = Map.groupBy(pods, gatewayOf);
   const problems = services.flatMap((service) => {
     const { namespace, ownerReferences = [] } = service.metadata;
     if (!ownerReferences.some(({ kind, name }) => kind === "Gateway" && gateways.has(`${namespace}/${name}`)))
       return [];
     const labels = (envoys.get(gatewayOf(service)) ?? []).map(({ metadata }) => metadata.labels ?? {});
-    const why = whyUnselected(service, labels);
+    const why = whyUnselected(service.spec?.selector, labels);
     return why === undefined
       ? []
       : error(
