@@ -230,6 +230,8 @@ export type RulesView = {
   readonly remarks?: readonly { readonly field: string; readonly message: string }[];
   /** The HTTPFilters that target the route, or rules that it has. Never empty. */
   readonly targetedBy?: readonly TargetingFilter[];
+  /** Set if a guard names a rule that the route lacks. */
+  readonly missesGuard?: true;
   /** The backends of a TCPRoute or TLSRoute. */
   readonly tcp?: TcpProxy;
   /** Like `tcp`, for a listener that terminates TLS. There, policies decide about TLS to the backend. */

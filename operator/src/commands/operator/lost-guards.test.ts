@@ -65,6 +65,16 @@ describe("createLostGuards()", () => {
     assert.deepEqual(counts, ["0 0", "0 0", "1 1", "1 0"]);
   });
 
+  it("tells of a public route whose guarded rule loses its name, until the guard is deleted", () => {
+    const own = guard("a", { targetRefs: [{ kind: "HTTPRoute", name: "shop", sectionName: "admin" }] });
+    const admin = { ...rule(), matches: [{ path: { value: "/admin" } }] };
+    const open = (...rules: readonly object[]) => route([rule(), ...rules], { "gatewright.dev/public": "true" });
+    const named = open({ ...admin, name: "admin" });
+    const { counts, notes } = follow(own, open(), named, open(), named, open(admin), "HTTPFilter team-a/a");
+    assert.deepEqual(counts, ["0 0", "0 0", "0 0", "0 0", "0 0", "1 1", "1 0"]);
+    assert.match(notes.join(), /is now open to strangers\. A guard names a rule that the route lacks/);
+  });
+
   it("tells of a rule that forwards again without its missing guard, until the route is deleted", () => {
     const { counts } = follow(guard("a"), route([rule("a")]), "HTTPFilter team-a/a", route(), "HTTPRoute team-a/shop");
     assert.deepEqual(counts, ["0 0", "0 0", "0 0", "1 1", "1 0"]);

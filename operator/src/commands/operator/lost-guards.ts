@@ -57,30 +57,35 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
     const before = memories.get(route);
     const after = new Map<string, Memory>();
     const losses = new Set<string>();
+    // A label excuses no loss while a guard still asks for a rule, as when an older CRD has dropped the names of rules.
+    const missesGuard = rules.get(route)?.missesGuard === true;
     for (const parent of attachments.get(route)?.parents ?? []) {
       const all = guards?.accessAt(route, parent) ?? [];
       if (before === undefined && !all.some(({ kind }) => kind === "guarded")) continue;
       for (const [listener, own] of Map.groupBy(all, (each) => each.listener)) {
         const id = `${parent.parent} ${listener}`;
-        const memory = remember(before?.get(id), own);
+        const memory = remember(before?.get(id), own, missesGuard);
         if (memory.counts.guarded > 0) after.set(id, memory);
         if (!memory.isLost || before?.get(id)?.isLost) continue;
-        const fields = own.flatMap(({ kind, rule }) => (kind === "unguarded" ? `spec.rules[${rule}]` : []));
+        const fields = own.flatMap(({ kind, rule }) => (isOpen(kind) ? `spec.rules[${rule}]` : []));
         const fate = guards?.closuresAt(route, parent).length ? "closed" : "open to strangers";
         losses.add(`${listed(fields)} at listener ${listener} of Gateway ${parent.gateway} is now ${fate}`);
       }
     }
     if (after.size > 0) memories.set(route, after);
     else memories.delete(route);
-    if (losses.size > 0) tell(route, listed([...losses], "; "));
+    if (losses.size > 0) tell(route, listed([...losses], "; "), missesGuard);
   }
 
-  function tell(route: string, losses: string): void {
+  function tell(route: string, losses: string, missesGuard: boolean): void {
     const { kind, key } = parseRouteKey(route);
     const object = store.objects[kind].get(key);
     if (object === undefined) return;
     const { uid = "", resourceVersion = "" } = object.metadata;
-    const note = `a rule has lost its last guard: ${losses}. If that is meant, give the route the label ${publicLabel}: "true"`;
+    const advice = missesGuard
+      ? "A guard names a rule that the route lacks, as the route's status says"
+      : `If that is meant, give the route the label ${publicLabel}: "true"`;
+    const note = `a rule has lost its last guard: ${losses}. ${advice}`;
     events.tell(
       { apiVersion: object.apiVersion, kind, key, uid, resourceVersion },
       { type: "Warning", action: "FindGuards", reason: "GuardLost", note },
@@ -105,11 +110,14 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
   };
 }
 
-function remember(before: Memory | undefined, rules: readonly RuleAccess[]): Memory {
+const isOpen = (kind: RuleAccess["kind"]): boolean => kind === "unguarded" || kind === "declared";
+
+function remember(before: Memory | undefined, rules: readonly RuleAccess[], missesGuard: boolean): Memory {
   const counts = { guarded: 0, unguarded: 0, declared: 0, "no-backend": 0 };
   for (const { kind } of rules) counts[kind]++;
   if (before === undefined || counts.guarded >= before.counts.guarded) return { counts, isLost: false };
-  if (counts.unguarded > before.counts.unguarded) return { ...before, isLost: true };
+  const open = ({ unguarded, declared }: Counts) => unguarded + (missesGuard ? declared : 0);
+  if (open(counts) > open(before.counts)) return { ...before, isLost: true };
   // A rule that answers 500 because its guard is missing may forward again, without one.
   return { counts: counts["no-backend"] > before.counts["no-backend"] ? before.counts : counts, isLost: false };
 }

@@ -32,7 +32,7 @@ export type RuleAccess = {
   readonly listener: string;
   readonly routeTable: string;
 } & (
-  | /** `declared`: the route is labelled as public, or solves a challenge. `no-backend`: the rule forwards nothing. */
+  | /** `declared`: no guard, but the route is labelled as public, or solves a challenge. `no-backend`: the rule forwards nothing. */
   { readonly kind: "guarded" | "declared" | "no-backend" }
   /** `remarks` say why the filters on its way do not count. */
   | { readonly kind: "unguarded"; readonly remarks: readonly string[] }
@@ -124,9 +124,9 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
         const place = { rule, listener, routeTable };
         const forwarding = routes.map(({ route }) => route).filter((route) => backendsOf(route).length > 0);
         if (forwarding.length === 0) return { ...place, kind: "no-backend" };
-        if (isPublic || (labels[solverLabel] === "true" && forwarding.every(solvesChallenge)))
-          return { ...place, kind: "declared" };
-        return { ...place, ...ofRule(forwarding, own, gateway) };
+        const access = ofRule(forwarding, own, gateway);
+        const isDeclared = isPublic || (labels[solverLabel] === "true" && forwarding.every(solvesChallenge));
+        return { ...place, ...(isDeclared && access.kind === "unguarded" ? { kind: "declared" } : access) };
       });
     });
   };
@@ -135,9 +135,9 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
 function ofConnections({ tcp, reencrypted, udp }: RulesView, listener: ListenerGuards | undefined, isPublic: boolean) {
   const forwards = udp?.cluster !== undefined || [tcp, reencrypted].some((each) => each?.backends.length);
   if (!forwards) return { kind: "no-backend" } as const;
-  if (isPublic) return { kind: "declared" } as const;
-  const isGuarded = listener?.guardsConnections === true || admitsFew((udp ?? tcp)?.addressLists);
-  return isGuarded ? ({ kind: "guarded" } as const) : ({ kind: "unguarded", remarks: [] } as const);
+  if (listener?.guardsConnections === true || admitsFew((udp ?? tcp)?.addressLists))
+    return { kind: "guarded" } as const;
+  return isPublic ? ({ kind: "declared" } as const) : ({ kind: "unguarded", remarks: [] } as const);
 }
 
 /** cert-manager puts this label on the routes that it creates for HTTP-01 challenges. */

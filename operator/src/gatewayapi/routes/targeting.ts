@@ -9,9 +9,10 @@ export const isMet = ({ rule }: TargetingFilter, rules: readonly Named[]): boole
 export function targetedBy(
   rules: readonly Named[],
   targeting: readonly TargetingFilter[],
-): Pick<RulesView, "targetedBy"> {
+): Pick<RulesView, "targetedBy" | "missesGuard"> {
   const met = targeting.filter((each) => isMet(each, rules));
-  return met.length === 0 ? {} : { targetedBy: met };
+  const missesGuard = missedRules(rules, targeting).length > 0;
+  return { ...(met.length > 0 && { targetedBy: met }), ...(missesGuard && { missesGuard }) };
 }
 
 /** Tells a route's author of the guards that name a rule which the route lacks, as after a renaming. */
