@@ -62,7 +62,8 @@ export const appliedBy = (
 
 /** Why no Envoy of a Gateway, or of the mesh, runs. Undefined if one does, or if that is not known. */
 export function absentEnvoys(inputs: Pick<Inputs, "meshNodes" | "proxyStates">, gateway: string): string | undefined {
-  if (configurationTraits(gateway).parentKind === "Gateway")
-    return inputs.proxyStates.get(gateway)?.kind === "pending" ? `no Envoy of Gateway ${gateway} is ready` : undefined;
-  return appliesNowhere(inputs) ? programmedOnNodes(inputs)?.message : undefined;
+  if (configurationTraits(gateway).parentKind !== "Gateway")
+    return appliesNowhere(inputs) ? programmedOnNodes(inputs)?.message : undefined;
+  const state = inputs.proxyStates.get(gateway);
+  return state?.kind === "pending" && !state.hasReadyEnvoy ? `no Envoy of Gateway ${gateway} is ready` : undefined;
 }

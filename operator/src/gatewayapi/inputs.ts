@@ -198,8 +198,8 @@ export type EnvoyFaults = {
 
 export type ProxyState =
   | ({ readonly kind: "ready" } & EnvoyFaults)
-  /** The proxy is not ready yet, and `message` says what it waits for. */
-  | ({ readonly kind: "pending"; readonly message: string } & EnvoyFaults);
+  /** The proxy is not ready yet, and `message` says what it waits for. Envoys may run all the same. */
+  | ({ readonly kind: "pending"; readonly message: string; readonly hasReadyEnvoy?: true } & EnvoyFaults);
 
 export type MeshNodes =
   /** `message` says what is missing. */

@@ -10,6 +10,7 @@ import {
   type StatusWriter,
 } from "../../../cluster/writer/kubernetes/index.ts";
 import { systemClock } from "../../../core/lib/index.ts";
+import { tellChangedAddresses } from "../address-events.ts";
 import { instanceOf } from "../election.ts";
 import type { EnvoyHealth } from "../envoy-health/envoy-health.ts";
 import type { OperatorOptions } from "../options.ts";
@@ -36,6 +37,9 @@ export function createWriters(
   const { isLeader } = replica.election;
   const { logger, controllerName } = options;
   const common = { api, logger, isLeader, clock: systemClock };
+  const now = () => new Date();
+  const events = createEventRecorder({ ...common, controllerName, instance: instanceOf(options), now });
+  const tellAddresses = tellChangedAddresses(reconciler.store, events);
   const applier = createApplier({
     ...common,
     controllerName,
@@ -51,17 +55,18 @@ export function createWriters(
     // A Gateway whose class does not exist (`unclaimed`) counts too, because it may still be ours.
     isOurs: (gateway) =>
       reconciler.statuses.get(`Gateway ${gateway}`) !== undefined || reconciler.unclaimed.get(gateway) !== undefined,
-    onPlacement: reconciler.place,
+    onPlacement: (gateway, placement) => {
+      reconciler.place(gateway, placement);
+      tellAddresses(gateway, placement);
+    },
     onState: health.setState,
     onEnvoys: health.setEnvoys,
-    onPods: (events) => {
-      pods.observe(events);
-      for (const crash of crashesIn(events, () => reconciler.ir.proxies.keys(), runtimeOf))
+    onPods: (changes) => {
+      pods.observe(changes);
+      for (const crash of crashesIn(changes, () => reconciler.ir.proxies.keys(), runtimeOf))
         modules.trials.crashed(crash);
     },
   });
-  const now = () => new Date();
-  const events = createEventRecorder({ ...common, controllerName, instance: instanceOf(options), now });
   const statuses = createStatusWriter({
     ...common,
     now,

@@ -420,6 +420,21 @@ describe("createApplier()", () => {
     assert.deepEqual(writes(), ["PATCH deployments"], "after a long pause it reverts at once again");
   });
 
+  it("is pending while a Service selects none of the ready pods", async () => {
+    const { api, applier, states } = await open(object("v1", "Service", { spec: { selector: labels } }), deployment());
+    api.put(paths.deployment, { ...api.get(paths.deployment), status: { readyReplicas: 1 } });
+    const ready = { conditions: [{ type: "Ready", status: "True" }] };
+    api.put("/api/v1/namespaces/shop/pods/web-1", object("v1", "Pod", { metadata: { name: "web-1" }, status: ready }));
+    await applier.settled();
+    assert.equal(message(states.get(gateway)), "ready");
+    api.put(paths.service, { ...api.get(paths.service), spec: { selector: { ...labels, team: "a" } } });
+    await applier.settled();
+    assert.match(
+      message(states.get(gateway)) ?? "",
+      /^Service web-gatewright selects no Envoy.*its selector has team=a$/,
+    );
+  });
+
   it("keeps a workload until one of the other kind has enough available pods", async () => {
     const { api, applier, states } = await open(deployment({ replicas: 3 }));
     /** Returns whether both exist afterwards. */

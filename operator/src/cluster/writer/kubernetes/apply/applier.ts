@@ -194,7 +194,7 @@ export function createApplier(options: ApplierOptions): Applier {
 
   function tell(gateway: string): void {
     if (!wants.has(gateway)) return;
-    const { services, workloads, troubles, readyPods, envoys, mountPaths } = observed.partsOf(gateway);
+    const { services, strayServices, workloads, troubles, readyPods, envoys, mountPaths } = observed.partsOf(gateway);
     const before = told.get(gateway);
     const unusableAddresses = refused.get(gateway);
     const hasHostPorts = workloads.some((each) => each.hasHostPorts);
@@ -206,7 +206,7 @@ export function createApplier(options: ApplierOptions): Applier {
       ...(mountPaths && { mountPaths }),
       publicUdp: publicUdpOf(services),
     };
-    const state = proxyStateOf(workloads, troubles, problems.get(gateway));
+    const state = proxyStateOf(workloads, troubles, problems.get(gateway) ?? strayServices[0]);
     told.set(gateway, { placement, state });
     if (before === undefined || !samePlacement(before.placement, placement)) options.onPlacement(gateway, placement);
     if (before === undefined || !deepEqual(before.state, state)) options.onState(gateway, state);

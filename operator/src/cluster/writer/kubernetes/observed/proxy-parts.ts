@@ -1,7 +1,7 @@
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { Pod, PodSpec, Secret, Service } from "@gatewright/crd-types/core/v1";
 import { isOlder, type ObjectEvent, type RawObject } from "../../../kubernetes/index.ts";
-import { compareText, deepEqual } from "../../../../core/lib/index.ts";
+import { compareText, deepEqual, whyUnselected } from "../../../../core/lib/index.ts";
 import {
   controllerOf,
   gatewayLabel,
@@ -47,6 +47,8 @@ export type ProxyParts = {
   readonly secret?: Secret;
   /** Problems of pods. */
   readonly troubles: readonly string[];
+  /** Says which Services select none of the ready pods, as after an admission policy has added to their selectors. */
+  readonly strayServices: readonly string[];
   readonly readyPods: readonly ReadyPod[];
   readonly envoys: ObservedEnvoys;
   /**
@@ -61,6 +63,7 @@ export type ReadyPod = { readonly node: string; readonly hostPorts: readonly num
 type PodFacts = {
   readonly trouble: string | undefined;
   readonly ready: ReadyPod | undefined;
+  readonly labels: Readonly<Record<string, string>>;
   readonly envoy: EnvoyPodState | undefined;
   readonly mountPaths: readonly string[] | undefined;
 };
@@ -141,6 +144,7 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
     const facts = {
       trouble: podFailure(pod),
       ready: isReady(pod) ? readyPodOf(pod) : undefined,
+      labels: pod.metadata.labels ?? {},
       envoy: envoyPodStateOf(key, pod),
       mountPaths: mountPathsOf(pod),
     };
@@ -166,8 +170,14 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
     ];
     const [secret] = parts("Secret");
     const members = [...(pods.get(groupOf(deployments[0] ?? daemonSets[0]) ?? "")?.values() ?? [])];
+    const services = parts("Service").filter(isService);
+    const readyLabels = members.flatMap(({ ready, labels }) => (ready ? labels : []));
     return {
-      services: parts("Service").filter(isService),
+      services,
+      strayServices: services.flatMap(({ metadata, spec }) => {
+        const why = whyUnselected(spec?.selector, readyLabels);
+        return why === undefined ? [] : `Service ${metadata.name} selects no Envoy, so no client can connect: ${why}`;
+      }),
       workloads: [...deployments.map(ofDeployment), ...daemonSets.map(ofDaemonSet)].toSorted((left, right) =>
         compareText(left.createdAt, right.createdAt),
       ),

@@ -28,6 +28,13 @@ describe("proxyStateOf()", () => {
     assert.deepEqual(proxyStateOf([], []), { kind: "pending", message: "the proxies are being deployed" });
   });
 
+  it("knows that Envoys run although an object cannot be applied", () => {
+    const spec = { selector: {}, template: { metadata: {} } };
+    const status = { readyReplicas: 1 };
+    const running = ofDeployment({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status });
+    assert.deepEqual(proxyStateOf([running], [], "no"), { kind: "pending", message: "no", hasReadyEnvoy: true });
+  });
+
   it("is pending while an object cannot be applied, and truncates the message", () => {
     assert.equal(stateOf(1, { readyReplicas: 1 }, [], "exceeded quota"), "exceeded quota");
     assert.equal(stateOf(1, {}, ["x".repeat(5_000)]).length, 401);

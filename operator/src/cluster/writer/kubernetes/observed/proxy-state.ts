@@ -7,14 +7,15 @@ const maxLength = 400;
 
 /**
  * The state of a Gateway's proxies for its status. `workloads` are in order of age. `troubles` come from `podFailure`; `problem` says why an object
- * could not be applied.
+ * could not be applied, or does not work.
  */
 export function proxyStateOf(
   workloads: readonly Workload[],
   troubles: readonly string[],
   problem?: string,
 ): ProxyState {
-  const pending = (message: string): ProxyState => ({ kind: "pending", message: cut(message) });
+  const envoys = workloads.some(({ ready }) => ready > 0) && ({ hasReadyEnvoy: true } as const);
+  const pending = (message: string): ProxyState => ({ kind: "pending", message: cut(message), ...envoys });
   if (problem !== undefined) return pending(problem);
   const [newest, previous] = workloads.toReversed();
   if (newest?.wanted === undefined && previous === undefined) return pending("the proxies are being deployed");

@@ -1,0 +1,30 @@
+import type { EventRecorder } from "../../cluster/writer/index.ts";
+import { listed, type Placement } from "../../gatewayapi/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
+
+/**
+ * Gives a Gateway an event when it has addresses again and none is an earlier one, as after its Service was deleted. Its
+ * status is then as green as before, while DNS may still send clients elsewhere. Returns the function to call with each
+ * new placement.
+ */
+export function tellChangedAddresses(
+  store: Reconciler["store"],
+  events: Pick<EventRecorder, "tell">,
+): (gateway: string, placement: Pick<Placement, "addresses"> | undefined) => void {
+  const known = new Map<string, { readonly uid: string; readonly addresses: readonly string[] }>();
+  return (key, placement) => {
+    const object = store.objects.Gateway.get(key);
+    if (placement === undefined || object === undefined) return void known.delete(key);
+    const addresses = placement.addresses.map(({ value }) => value);
+    if (addresses.length === 0) return;
+    const { uid = "", resourceVersion = "" } = object.metadata;
+    const before = known.get(key);
+    known.set(key, { uid, addresses });
+    if (before?.uid !== uid || before.addresses.some((each) => addresses.includes(each))) return;
+    const note = `the Gateway has moved from ${listed(before.addresses)} to ${listed(addresses)}; update the DNS records and firewalls that name it`;
+    events.tell(
+      { apiVersion: object.apiVersion, kind: "Gateway", key, uid, resourceVersion },
+      { type: "Warning", action: "FindAddresses", reason: "AddressChanged", note },
+    );
+  };
+}
