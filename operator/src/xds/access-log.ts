@@ -7,6 +7,7 @@ import { StdoutAccessLogSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import type { AccessLog, Collector } from "../core/ir/index.ts";
 import { compareText } from "../core/lib/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
+import { textFormat } from "../filters/index.ts";
 import { buildLogFilter } from "./log-filter.ts";
 
 const details = "response.code_details";
@@ -70,10 +71,8 @@ function loggerOf(
     };
     return ["open_telemetry", packAny(OpenTelemetryAccessLogConfigSchema, config)];
   }
-  const accessLogFormat = {
-    case: "logFormat",
-    value: { format: json ? jsonFormat(json) : textFormat(format) },
-  } as const;
+  const line = format.endsWith("\n") ? format : `${format}\n`;
+  const accessLogFormat = { case: "logFormat", value: { format: json ? jsonFormat(json) : textFormat(line) } } as const;
   return path === "stdout"
     ? ["stdout", packAny(StdoutAccessLogSchema, { accessLogFormat })]
     : ["file", packAny(FileAccessLogSchema, { path, accessLogFormat })];
@@ -87,11 +86,6 @@ export const collectorService = ({ cluster, authority, headers }: Collector): In
   timeout: durationFromMs(10_000),
   initialMetadata: headers.map(({ name, value }) => ({ key: name, value })),
 });
-
-const textFormat = (format: string) => {
-  const inlineString = format.endsWith("\n") ? format : `${format}\n`;
-  return { case: "textFormatSource", value: { specifier: { case: "inlineString", value: inlineString } } } as const;
-};
 
 /** Sorts the members, because equal configuration must give equal bytes. */
 const sorted = (members: NonNullable<AccessLog["json"]>) =>

@@ -2,7 +2,7 @@
 // the choice of the filter chain decides instead: gatewayapi/filters/address-lists.ts
 import { hash } from "node:crypto";
 import { type AddressList, type AddressRange, withMappedRanges } from "../core/ir/index.ts";
-import { parseIpRange } from "../core/lib/index.ts";
+import { parseIpRange, remembering } from "../core/lib/index.ts";
 import { allOf, anyOf, clientIsIn, not, type Predicate } from "./filters/index.ts";
 
 /** Ranges that cover all addresses together. The narrowest range that has an address decides about it. */
@@ -27,13 +27,11 @@ function containment(ranges: readonly AddressRange[]): (bits: string) => boolean
 
 const everybody = ["0.0.0.0", "::"].map((address) => ({ address, prefixLength: 0 }));
 
-/** All hosts of a TLS listener share the listener's lists. */
-const known = new WeakMap<readonly AddressList[], Verdicts>();
-
-/** Combines lists. Two ranges are either apart or nested, so all addresses with the same narrowest range fare alike. */
-export function verdictsOf(lists: readonly AddressList[]): Verdicts {
-  const earlier = known.get(lists);
-  if (earlier !== undefined) return earlier;
+/**
+ * Combines lists, once for all hosts of a TLS listener. Two ranges are either apart or nested, so all addresses with the
+ * same narrowest range fare alike.
+ */
+export const verdictsOf = remembering((lists: readonly AddressList[]): Verdicts => {
   const stated = lists.map(({ action, ranges, except }) => ({
     action,
     ranges: withMappedRanges(ranges),
@@ -48,10 +46,8 @@ export function verdictsOf(lists: readonly AddressList[]): Verdicts {
   const [admitted, refused]: [AddressRange[], AddressRange[]] = [[], []];
   for (const [bits, range] of new Map(all.map((each) => [bitsOf(each), each])))
     (tests.every((admits) => admits(bits)) ? admitted : refused).push(range);
-  const verdicts = { admitted, refused, version: hash("sha256", JSON.stringify([admitted, refused])).slice(0, 16) };
-  known.set(lists, verdicts);
-  return verdicts;
-}
+  return { admitted, refused, version: hash("sha256", JSON.stringify([admitted, refused])).slice(0, 16) };
+});
 
 /** Whether all lists admit the sender of a datagram. Each list must admit somebody. */
 export const admitsSender = (lists: readonly AddressList[]): Predicate =>

@@ -16,7 +16,6 @@ import { ApiConfigSource_ApiType, ApiVersion } from "@gatewright/crd-types/proto
 import type { OverloadManagerSchema } from "@gatewright/crd-types/proto/envoy/config/overload/v3/overload_pb";
 import { DownstreamConnectionsConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/downstream_connections/v3/downstream_connections_pb";
 import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/fixed_heap/v3/fixed_heap_pb";
-import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import { defaultHeapBytes, maxModuleBytes, maxRegexProgramSize } from "../core/ir/index.ts";
 import { type AdsIdentity, adsTransportSocket } from "./ads-identity.ts";
 import { type CapturePoint, captureListener, originalDestinationCluster, portsApartFromClients } from "./mesh/index.ts";
@@ -25,7 +24,7 @@ import { adminPaths, adminUpstream, type DrainHook, probeListener } from "./prob
 import { adsConfigSource, type Init, messageToJson, packAny } from "../core/proto/index.ts";
 import { addProviderCalls, providerCallStatistics } from "./provider-calls.ts";
 import { readableMessage } from "./readable.ts";
-import { typed } from "./typed-config.ts";
+import { speakingHttp, typed } from "./typed-config.ts";
 
 /** A Unix socket's path, or an IP address or host name and a port. */
 export type SocketLocation = { readonly path: string } | { readonly address: string; readonly port: number };
@@ -207,21 +206,19 @@ function adsUpstream({ ads, identity, prefersIPv6 = false }: BootstrapOptions): 
       clusterName: adsCluster,
       endpoints: [{ lbEndpoints: [{ hostIdentifier: { case: "endpoint", value: { address: address(ads) } } }] }],
     },
-    typedExtensionProtocolOptions: {
-      "envoy.extensions.upstreams.http.v3.HttpProtocolOptions": packAny(HttpProtocolOptionsSchema, {
-        upstreamProtocolOptions: {
-          case: "explicitHttpConfig",
-          value: {
-            protocolConfig: {
-              case: "http2ProtocolOptions",
-              // If the operator's machine dies, nothing closes the connection. Without keepalive Envoy would wait for
-              // hours.
-              value: { connectionKeepalive: { interval: durationFromMs(30_000), timeout: durationFromMs(5_000) } },
-            },
+    typedExtensionProtocolOptions: speakingHttp({
+      upstreamProtocolOptions: {
+        case: "explicitHttpConfig",
+        value: {
+          protocolConfig: {
+            case: "http2ProtocolOptions",
+            // If the operator's machine dies, nothing closes the connection. Without keepalive Envoy would wait for
+            // hours.
+            value: { connectionKeepalive: { interval: durationFromMs(30_000), timeout: durationFromMs(5_000) } },
           },
         },
-      }),
-    },
+      },
+    }),
   };
 }
 

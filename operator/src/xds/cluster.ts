@@ -3,19 +3,20 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { HealthStatus } from "@gatewright/crd-types/proto/envoy/config/core/v3/health_check_pb";
 import { ClusterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/clusters/composite/v3/cluster_pb";
-import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
+import type { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import { type Cluster, maxHeaders, membersOf, statsNameOf } from "../core/ir/index.ts";
 import { aggregate } from "./aggregate.ts";
 import { dnsDiscovery } from "./dns-discovery.ts";
 import { loadAssignment } from "./endpoints.ts";
 import { attemptsOf, retryPolicyOf } from "./failover.ts";
+import { speakingHttp } from "./typed-config.ts";
 import { upstreamFilters } from "./upstream-filters/index.ts";
 import { keepingHeaderCase } from "./header-case.ts";
 import { tcpKeepalive } from "./keepalive.ts";
 import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { upstreamSocket } from "./upstream-socket.ts";
 import { adsConfigSource, encode, type Init, packAny, typeUrl } from "../core/proto/index.ts";
-import { type Build, type Encoded, encodedBody, type ProblemDetail } from "./resource.ts";
+import { type Build, type Encoded, encodedBody, type ProblemDetail, withFields } from "./resource.ts";
 import { toPod } from "./mesh/index.ts";
 import { alsoIfUnreached, receiverRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
 
@@ -87,9 +88,8 @@ export type BackendSettings = { readonly idleTimeoutMs?: number; readonly keepsH
  * A copy of the cluster for a proxy with settings of its own. The appended fields override the earlier
  * ones, so other proxies can still share the original.
  */
-export function withSettings({ body }: Encoded, cluster: Cluster, settings: BackendSettings): Encoded {
-  const options = create(ClusterSchema, { typedExtensionProtocolOptions: httpOptions(cluster, settings) });
-  return encodedBody(typeUrl(ClusterSchema), Buffer.concat([body, encode(ClusterSchema, options)]));
+export function withSettings(encoded: Encoded, cluster: Cluster, settings: BackendSettings): Encoded {
+  return withFields(encoded, ClusterSchema, { typedExtensionProtocolOptions: httpOptions(cluster, settings) });
 }
 
 /**
@@ -102,8 +102,7 @@ export function withWriteTimeout(encoded: Encoded, { protocol, keepaliveMs }: Cl
   if (protocol !== "tcp" || keepaliveMs === 0 || process.platform !== "linux") return encoded;
   const value = { case: "intValue", value: BigInt(writeTimeoutMs) } as const;
   const socketOptions = [{ description: "TCP_USER_TIMEOUT", level: 6n, name: 18n, value }];
-  const options = encode(ClusterSchema, create(ClusterSchema, { upstreamBindConfig: { socketOptions } }));
-  return encodedBody(typeUrl(ClusterSchema), Buffer.concat([encoded.body, options]));
+  return withFields(encoded, ClusterSchema, { upstreamBindConfig: { socketOptions } });
 }
 
 const writeTimeoutMs = 30_000;
@@ -123,7 +122,8 @@ function sharedPart(cluster: Cluster): Uint8Array {
   let part = isShared ? sharedParts.get(key) : undefined;
   if (part === undefined) {
     const settings = create(ClusterSchema, {
-      ...common,
+      // Drop an endpoint as soon as Kubernetes removes it, even if it passes Envoy's health check.
+      ignoreHealthOnHostRemoval: true,
       perConnectionBufferLimitBytes: cluster.traffic?.buffers?.connectionBytes ?? defaultBufferBytes,
       ...trafficSettings(cluster),
       commonLbConfig: lbConfigOf(cluster),
@@ -156,23 +156,8 @@ const lbConfigOf = ({ keepsSessions, hasSessions, label, priorities }: Cluster) 
  */
 const defaultBufferBytes = 32_768;
 
-const common = {
-  // Drop an endpoint as soon as Kubernetes removes it, even if it passes Envoy's health check.
-  ignoreHealthOnHostRemoval: true,
-} satisfies ClusterInit;
-
-const httpOptions = (
-  cluster: Cluster,
-  settings: BackendSettings = {},
-): NonNullable<ClusterInit["typedExtensionProtocolOptions"]> =>
-  cluster.protocol === "tcp" || cluster.protocol === "udp"
-    ? {}
-    : {
-        "envoy.extensions.upstreams.http.v3.HttpProtocolOptions": packAny(
-          HttpProtocolOptionsSchema,
-          protocolOptions(cluster, settings),
-        ),
-      };
+const httpOptions = (cluster: Cluster, settings: BackendSettings = {}) =>
+  cluster.protocol === "tcp" || cluster.protocol === "udp" ? {} : speakingHttp(protocolOptions(cluster, settings));
 
 function protocolOptions(
   cluster: Cluster,

@@ -1,25 +1,20 @@
-import { create } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import { originalDestination } from "../core/ir/index.ts";
-import { encode, type Init, typeUrl } from "../core/proto/index.ts";
-import { type Encoded, encodedBody } from "./resource.ts";
+import type { Init } from "../core/proto/index.ts";
+import { type Encoded, encodeResource, withFields } from "./resource.ts";
 
 /**
  * Builds the table that a mesh node's open connections use after their route table has lost its routes: a copy of
  * `successor`, or else a table that forwards to the Service's cluster IP.
  */
 export function buildDrainingTable(name: string, successor: Encoded | undefined): Encoded {
+  const table = successor ?? encodeResource(RouteConfigurationSchema, passThrough);
   // If an encoded message has a field twice, the last value counts. So appending the name replaces it.
-  const body = Buffer.concat([successor?.body ?? encodeTable(passThrough), encodeTable({ name })]);
-  return encodedBody(typeUrl(RouteConfigurationSchema), body);
+  return withFields(table, RouteConfigurationSchema, { name });
 }
 
-type TableInit = Init<typeof RouteConfigurationSchema>;
-
-const encodeTable = (table: TableInit) => encode(RouteConfigurationSchema, create(RouteConfigurationSchema, table));
-
-const passThrough: TableInit = {
+const passThrough: Init<typeof RouteConfigurationSchema> = {
   virtualHosts: [
     {
       name: originalDestination,

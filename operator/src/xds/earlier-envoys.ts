@@ -1,25 +1,19 @@
 // What the Envoys that release 0.1.0 has started get until their pods are replaced: docs/adr/0038-earlier-chains-keep-their-tables.md
 import { fromBinary } from "@bufbuild/protobuf";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
-import type { Adaptation, Resource } from "../core/lib/index.ts";
+import { type Adaptation, remembering, type Resource } from "../core/lib/index.ts";
 import { encodeResource } from "./resource.ts";
 
 /** The adaptations for the Envoys with this `node.cluster`, whose suffix tells which release has started them. */
 export const adaptationsForRelease = (nodeCluster: string): readonly Adaptation[] =>
   nodeCluster.includes("@") && !nodeCluster.endsWith("@fixed-chains") ? [] : [withoutKeepalive];
 
-/** Caches the variant of each listener, so that it is decoded once for all such Envoys. */
-const listeners = new WeakMap<Resource, Resource>();
-
 /** Envoy replaces the socket of a listener whose keepalive changes, which resets the connections that it has not accepted yet. */
 const withoutKeepalive: Adaptation = {
   type: "listener",
-  apply: (listener) => {
-    const known = listeners.get(listener);
-    if (known !== undefined) return known;
+  // Each listener is decoded once for all such Envoys.
+  apply: remembering((listener: Resource): Resource => {
     const { tcpKeepalive, ...rest } = fromBinary(ListenerSchema, listener.body);
-    const variant = tcpKeepalive ? { name: listener.name, ...encodeResource(ListenerSchema, rest) } : listener;
-    listeners.set(listener, variant);
-    return variant;
-  },
+    return tcpKeepalive ? { name: listener.name, ...encodeResource(ListenerSchema, rest) } : listener;
+  }),
 };

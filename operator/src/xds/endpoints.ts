@@ -18,15 +18,14 @@ type Settings = Partial<Pick<Cluster, "label" | "traffic" | "protocol" | "priori
 
 /** The endpoints of a cluster. Omits invalid IP addresses, for which Envoy would reject the whole cluster. */
 export function buildEndpoints({ cluster, addresses }: Endpoints, settings: Settings = {}): Build {
-  const usable = addresses.filter(isUsable);
-  const build: Build = { encoded: withHints(cluster, usable, settings), problems: [] };
+  const encoded = withHints(cluster, addresses.filter(isUsable), settings);
   const unusable = addresses.filter((address) => !isUsable(address));
-  if (unusable.length === 0) return build;
+  if (unusable.length === 0) return { encoded, problems: [] };
   const violations = unusable.map(({ address, port }) => ({
     path: "",
     message: `${address}:${port} is no IP address and port`,
   }));
-  return { ...build, problems: [{ type: "endpoint", resource: cluster, effect: "left-out", violations }] };
+  return { encoded, problems: [{ type: "endpoint", resource: cluster, effect: "left-out", violations }] };
 }
 
 /**
@@ -88,12 +87,9 @@ export function loadAssignment(
 
 function byZone(addresses: readonly EndpointAddress[], { label, traffic }: Settings) {
   const checkedPort = traffic?.healthCheck?.port;
-  const zones = new Map<string, Init<typeof LbEndpointSchema>[]>();
-  for (const { address, port, zone = "", weight, isDraining } of addresses) {
-    const members = zones.get(zone) ?? [];
-    zones.set(zone, members);
+  function endpointOf({ address, port, weight, isDraining }: EndpointAddress): Init<typeof LbEndpointSchema> {
     const socketAddress = { address, portSpecifier: { case: "portValue", value: port } } as const;
-    members.push({
+    return {
       hostIdentifier: {
         case: "endpoint",
         value: {
@@ -104,10 +100,11 @@ function byZone(addresses: readonly EndpointAddress[], { label, traffic }: Setti
       ...(label !== undefined && { metadata: labelMetadata(label) }),
       ...(weight !== undefined && { loadBalancingWeight: weight }),
       ...(isDraining && { healthStatus: HealthStatus.DRAINING }),
-    });
+    };
   }
+  const zones = Map.groupBy(addresses, ({ zone = "" }) => zone);
   return [...zones.keys()].toSorted().map((zone) => ({
     ...(zone === "" ? {} : { locality: { zone } }),
-    lbEndpoints: zones.get(zone) ?? [],
+    lbEndpoints: zones.get(zone)?.map(endpointOf) ?? [],
   }));
 }

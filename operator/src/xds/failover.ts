@@ -14,6 +14,7 @@ import { PreviousPrioritiesConfigSchema } from "@gatewright/crd-types/proto/envo
 import { type Cluster, type FailoverMember, membersOf, type WeightedBackend } from "../core/ir/index.ts";
 import { packAny } from "../core/proto/index.ts";
 import { atOnce, defaultRetryPolicy, type PolicyInit } from "./retry-policy.ts";
+import { typed } from "./typed-config.ts";
 
 /**
  * How many attempts each member (the primary or a standby) gets before the request goes to the next. There are several,
@@ -52,8 +53,7 @@ export function withStandbys(policy: PolicyInit, backends: readonly WeightedBack
 
 function nextPriorityAfter(attempts: number): PolicyInit {
   const value = packAny(PreviousPrioritiesConfigSchema, { updateFrequency: attempts });
-  const name = "envoy.retry_priorities.previous_priorities";
-  return { retryPriority: { name, configType: { case: "typedConfig", value } } };
+  return { retryPriority: typed("envoy.retry_priorities.previous_priorities", value) };
 }
 
 /**

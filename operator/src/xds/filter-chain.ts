@@ -1,4 +1,3 @@
-import { create } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { FilterChainSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
@@ -46,7 +45,7 @@ export function buildFilterChain(placed: PlacedChain, context: ChainContext): Ch
   const violations = chainViolations(placed.chain, context);
   if (violations.length > 0) return { encoded: undefined, violations };
   const build = (keyModuleFolder?: string) =>
-    encodeResource(FilterChainSchema, create(FilterChainSchema, initOf(placed, context, keyModuleFolder)));
+    encodeResource(FilterChainSchema, initOf(placed, context, keyModuleFolder));
   const folder = placed.chain.http && context.keyModuleFolder(placed.chain.http.routeTable);
   return { encoded: build(), ...(folder !== undefined && { split: build(folder) }), violations };
 }

@@ -1,4 +1,3 @@
-import { create } from "@bufbuild/protobuf";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import type { ListenerFilterSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
@@ -33,7 +32,7 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
   if (listener.udp !== undefined) return buildOf(ListenerSchema, buildUdpListener(listener, listener.udp));
   const { chains, problems } = fittingChains(listener, chainOf);
   if (chains.length === 0) return { encoded: undefined, problems };
-  const head = create(ListenerSchema, {
+  const head = encodeResource(ListenerSchema, {
     name: listener.name,
     statPrefix: listener.name,
     address: boundAddress(listener.bind),
@@ -48,7 +47,7 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
     ...receiving(listener),
     ...(listener.quic && overQuic(listener)),
   });
-  return { encoded: inBothForms(encodeResource(ListenerSchema, head), chains), problems };
+  return { encoded: inBothForms(head, chains), problems };
 }
 
 type Chain = { readonly encoded: Encoded; readonly split: Encoded | undefined };

@@ -5,6 +5,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/accesslog/v3/accesslog_pb";
 import type { AccessLog } from "../core/ir/index.ts";
 import type { Init } from "../core/proto/index.ts";
+import { matchingText } from "../filters/index.ts";
 
 type Filter = Init<typeof AccessLogFilterSchema>;
 
@@ -14,10 +15,7 @@ export const statusAtLeast = (status: number): Filter => ({
   filterSpecifier: { case: "statusCodeFilter", value: atLeast(status) },
 });
 
-const grpcContent = {
-  case: "stringMatch",
-  value: { matchPattern: { case: "prefix", value: "application/grpc" } },
-} as const;
+const grpcContent = matchingText("prefix", "application/grpc");
 
 /**
  * Matches failed gRPC calls. It tests the content type, because Envoy infers a gRPC status for other requests too, such

@@ -11,6 +11,7 @@ import { LuaPerRouteSchema, LuaSchema } from "@gatewright/crd-types/proto/envoy/
 import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/router/v3/router_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
+import { inlineSource } from "../filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { typed } from "./typed-config.ts";
@@ -71,9 +72,7 @@ end
 `;
 
 const script = (source: string) => ({
-  [luaFilter]: packAny(LuaPerRouteSchema, {
-    override: { case: "sourceCode", value: { specifier: { case: "inlineString", value: source } } },
-  }),
+  [luaFilter]: packAny(LuaPerRouteSchema, { override: { case: "sourceCode", value: inlineSource(source) } }),
 });
 
 function drainRoute(hook: DrainHook): Init<typeof RouteSchema> {

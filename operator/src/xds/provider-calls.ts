@@ -11,14 +11,14 @@
 // because one huge header or many cancellations close a shared one. Discovery does not say how a client must send its
 // secret, so the script tries the body and then Basic. Envoys of earlier releases would reject an internal listener
 // from xDS, so it is in the bootstrap, and an aggregate cluster lets those call the provider directly.
-import { create, fromJson, type JsonObject } from "@bufbuild/protobuf";
+import { fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/envoy/config/bootstrap/v3/bootstrap_pb";
 import { Cluster_LbPolicy, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
-import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
-import { packAny, protoRegistry } from "../core/proto/index.ts";
+import { protoRegistry } from "../core/proto/index.ts";
 import { luaFiles, type NamedFilter, providerCalls, type TokenCluster } from "../filters/index.ts";
 import { aggregate } from "./aggregate.ts";
 import { type Encoded, encodeResource } from "./resource.ts";
+import { speakingHttp } from "./typed-config.ts";
 import { chainOf } from "./upstream-filters/index.ts";
 
 const typed = (type: string, fields: JsonObject = {}): JsonObject => ({
@@ -170,15 +170,14 @@ export function addProviderCalls(bootstrap: Bootstrap): Bootstrap {
   return bootstrap;
 }
 
-const optionsWith = (own: readonly NamedFilter[]) => ({
-  [HttpProtocolOptionsSchema.typeName]: packAny(HttpProtocolOptionsSchema, {
+const optionsWith = (own: readonly NamedFilter[]) =>
+  speakingHttp({
     upstreamProtocolOptions: {
       case: "explicitHttpConfig",
       value: { protocolConfig: { case: "httpProtocolOptions", value: {} } },
     },
     httpFilters: chainOf(own),
-  }),
-});
+  });
 
 /**
  * Builds the cluster through which a filter gets tokens: an aggregate of the internal listener's cluster and the
@@ -186,15 +185,12 @@ const optionsWith = (own: readonly NamedFilter[]) => ({
  * listener, so those Envoys call the provider directly.
  */
 export function buildTokenCluster({ name, provider, filters: own }: TokenCluster): Encoded {
-  return encodeResource(
-    ClusterSchema,
-    create(ClusterSchema, {
-      name,
-      lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED,
-      ...aggregate([providerCalls, provider]),
-      ...(own && { typedExtensionProtocolOptions: optionsWith(own()) }),
-    }),
-  );
+  return encodeResource(ClusterSchema, {
+    name,
+    lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED,
+    ...aggregate([providerCalls, provider]),
+    ...(own && { typedExtensionProtocolOptions: optionsWith(own()) }),
+  });
 }
 
 /**

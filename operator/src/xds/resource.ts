@@ -1,4 +1,4 @@
-import type { DescMessage, MessageShape } from "@bufbuild/protobuf";
+import { create, type DescMessage, type MessageInitShape } from "@bufbuild/protobuf";
 import type { ConfigurationKey, Origin } from "../core/ir/index.ts";
 import { deepEqual, type Resource, type ResourceType } from "../core/lib/index.ts";
 import { encode, typeUrl } from "../core/proto/index.ts";
@@ -62,11 +62,16 @@ export type Build = {
 export const equalBuilds = (left: Build, right: Build): boolean =>
   left.encoded?.version === right.encoded?.version && deepEqual(left.problems, right.problems);
 
-export const equalResources = (left: ProxyResource, right: ProxyResource): boolean => left.version === right.version;
-
-export function encodeResource<Desc extends DescMessage>(schema: Desc, message: MessageShape<Desc>): Encoded {
-  return encodedBody(typeUrl(schema), encode(schema, message));
+export function encodeResource<Desc extends DescMessage>(schema: Desc, message: MessageInitShape<Desc>): Encoded {
+  return encodedBody(typeUrl(schema), encode(schema, create(schema, message)));
 }
+
+/** A copy of a resource with more fields. Protobuf merges concatenated messages, so the resource need not be decoded. */
+export const withFields = <Desc extends DescMessage>(
+  resource: Encoded,
+  schema: Desc,
+  fields: MessageInitShape<Desc>,
+): Encoded => encodedBody(resource.typeUrl, Buffer.concat([resource.body, encode(schema, create(schema, fields))]));
 
 export const encodedBody = (url: string, body: Uint8Array): Encoded => ({
   version: contentVersion(body),
@@ -75,7 +80,7 @@ export const encodedBody = (url: string, body: Uint8Array): Encoded => ({
 });
 
 /** A resource without problems. */
-export const buildOf = <Desc extends DescMessage>(schema: Desc, message: MessageShape<Desc>): Build => ({
+export const buildOf = <Desc extends DescMessage>(schema: Desc, message: MessageInitShape<Desc>): Build => ({
   encoded: encodeResource(schema, message),
   problems: [],
 });

@@ -3,6 +3,7 @@ import type { RetryPolicySchema } from "@gatewright/crd-types/proto/envoy/config
 import { PreviousHostsPredicateSchema } from "@gatewright/crd-types/proto/envoy/extensions/retry/host/previous_hosts/v3/previous_hosts_pb";
 import { type RetryPolicy, unreachedHeader } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
+import { typed } from "./typed-config.ts";
 
 export type PolicyInit = Init<typeof RetryPolicySchema>;
 
@@ -20,12 +21,7 @@ const stated = [...unseen, "retriable-status-codes", "unavailable"];
  * favors one that refuses connections. So Envoy may need many picks to find another endpoint, and gets up to 1,000.
  */
 const otherEndpoint: PolicyInit = {
-  retryHostPredicate: [
-    {
-      name: "envoy.retry_host_predicates.previous_hosts",
-      configType: { case: "typedConfig", value: packAny(PreviousHostsPredicateSchema, {}) },
-    },
-  ],
+  retryHostPredicate: [typed("envoy.retry_host_predicates.previous_hosts", packAny(PreviousHostsPredicateSchema, {}))],
   hostSelectionRetryMaxAttempts: 1_000n,
 };
 

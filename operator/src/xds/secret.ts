@@ -1,22 +1,20 @@
-import { create } from "@bufbuild/protobuf";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
 import type { TlsCertificate } from "../core/ir/index.ts";
 import type { Sensitive } from "../core/lib/index.ts";
 import type { Init } from "../core/proto/index.ts";
+import { inlineSource } from "../filters/index.ts";
 import { type Build, buildOf } from "./resource.ts";
 
-export const inline = (value: string) => ({ specifier: { case: "inlineString", value } }) as const;
-
 export const secretOf = (name: string, type: NonNullable<Init<typeof SecretSchema>["type"]>): Build =>
-  buildOf(SecretSchema, create(SecretSchema, { name, type }));
+  buildOf(SecretSchema, { name, type });
 
 /** One resource per Secret, so that an invalid one does not affect others. */
 export const buildSecret = ({ name, certificateChain, privateKey }: TlsCertificate): Build =>
   secretOf(name, {
     case: "tlsCertificate",
-    value: { certificateChain: inline(certificateChain), privateKey: inline(privateKey.reveal()) },
+    value: { certificateChain: inlineSource(certificateChain), privateKey: inlineSource(privateKey.reveal()) },
   });
 
 /** A password or key of a filter. */
 export const buildGenericSecret = (name: string, value: Sensitive): Build =>
-  secretOf(name, { case: "genericSecret", value: { secret: inline(value.reveal()) } });
+  secretOf(name, { case: "genericSecret", value: { secret: inlineSource(value.reveal()) } });

@@ -1,4 +1,3 @@
-import { create } from "@bufbuild/protobuf";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import { type ConfigurationKey, type Ir, parseUseKey, useKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
@@ -39,9 +38,9 @@ const built = new Map<string, Encoded>();
 
 function buildEntry(name: string, hasBackstops: boolean): Encoded {
   const key = `${name} ${hasBackstops}`;
-  const message = () =>
-    create(TypedExtensionConfigSchema, { name, typedConfig: sharedEntries.get(name)?.(hasBackstops) });
-  const encoded = built.get(key) ?? encodeResource(TypedExtensionConfigSchema, message());
+  const encoded =
+    built.get(key) ??
+    encodeResource(TypedExtensionConfigSchema, { name, typedConfig: sharedEntries.get(name)?.(hasBackstops) });
   built.set(key, encoded);
   return encoded;
 }

@@ -27,7 +27,6 @@ import {
   type Build,
   type Encoded,
   equalBuilds,
-  equalResources,
   type ProxyResource,
   type ResourceType,
   type XdsProblem,
@@ -84,7 +83,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
         const encoded = encodedOf(name, key);
         return encoded && { proxy, type, name, ...encoded };
       },
-      equal: equalResources,
+      equal: (left, right) => left.version === right.version,
     });
 
   const { bundles, uses: bundleUses } = createTrustBundles(graph, ir);

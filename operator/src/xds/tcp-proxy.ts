@@ -14,14 +14,9 @@ import {
 import { buildAccessLog } from "./access-log.ts";
 import { ageJitter } from "./connection-age.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
+import { nowhere } from "./unresolved-backend.ts";
 
 type ProxyInit = Init<typeof TcpProxySchema>;
-
-/**
- * The cluster for an unresolved backend. No real cluster can have this name, so Envoy closes the connections that are
- * sent to it.
- */
-const nowhere = "unresolved-backend";
 
 const backoffOptions = { baseInterval: durationFromMs(5), maxInterval: durationFromMs(200) };
 

@@ -6,8 +6,9 @@ import { hash } from "node:crypto";
 import type { CertificateValidationContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import type { CommonTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import { adsConfigSource, type Init } from "../core/proto/index.ts";
+import { inlineSource } from "../filters/index.ts";
 import type { Build } from "./resource.ts";
-import { inline, secretOf } from "./secret.ts";
+import { secretOf } from "./secret.ts";
 
 const mark = "trust|";
 const names = new Map<string, string>();
@@ -28,7 +29,7 @@ export function trustBundleName(pem: string): string {
 }
 
 export const buildTrustBundle = (name: string, pem: string): Build =>
-  secretOf(name, { case: "validationContext", value: { trustedCa: inline(pem) } });
+  secretOf(name, { case: "validationContext", value: { trustedCa: inlineSource(pem) } });
 
 /** The peer's certificate must be issued by these CAs and satisfy `rules`. */
 export const validatedBy = (

@@ -1,4 +1,11 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
+import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
+import { type Init, packAny } from "../core/proto/index.ts";
 
 /** Envoy's shape for a filter, socket or other extension with its configuration. */
 export const typed = (name: string, value: Any) => ({ name, configType: { case: "typedConfig", value } }) as const;
+
+/** The `typedExtensionProtocolOptions` of a cluster that speaks HTTP. */
+export const speakingHttp = (options: Init<typeof HttpProtocolOptionsSchema>): Record<string, Any> => ({
+  [HttpProtocolOptionsSchema.typeName]: packAny(HttpProtocolOptionsSchema, options),
+});

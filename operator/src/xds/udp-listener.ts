@@ -13,12 +13,7 @@ import { boundAddress } from "./bound-address.ts";
 import { buildAccessLog } from "./access-log.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { typed } from "./typed-config.ts";
-
-/**
- * The cluster for an unresolved backend. No real cluster can have this name, so Envoy drops the datagrams that are sent
- * to it.
- */
-const nowhere = "unresolved-backend";
+import { nowhere } from "./unresolved-backend.ts";
 
 /** The largest datagram that there can be. By default Envoy drops those above 1,500 bytes. */
 const anySize = { maxRxDatagramSize: 65_535n };

@@ -1,17 +1,13 @@
-import { parseQuantity } from "../../core/lib/index.ts";
-import type { TypedForm } from "../kit/index.ts";
-
-/** `maxSize` in bytes. A Kubernetes quantity may be a string or a number. */
-const bytesOf = ({ maxSize }: { readonly maxSize: string | number }): number => parseQuantity(String(maxSize)) ?? 0;
+import { bytesOfSize, type TypedForm } from "../kit/index.ts";
 
 export const form: TypedForm<"bodyLimit"> = {
   field: "bodyLimit",
-  problem: (spec) =>
-    Number.isSafeInteger(bytesOf(spec)) && bytesOf(spec) > 0
+  problem: ({ maxSize }) =>
+    Number.isSafeInteger(bytesOfSize(maxSize)) && bytesOfSize(maxSize) > 0
       ? undefined
-      : { field: "maxSize", message: `${spec.maxSize} is not a whole number of bytes above 0, such as 8Mi` },
-  config: (spec) => ({
+      : { field: "maxSize", message: `${maxSize} is not a whole number of bytes above 0, such as 8Mi` },
+  config: ({ maxSize }) => ({
     "@type": "type.googleapis.com/envoy.extensions.filters.http.body_size_limit.v3.BodySizeLimit",
-    maxRequestBytes: bytesOf(spec),
+    maxRequestBytes: bytesOfSize(maxSize),
   }),
 };

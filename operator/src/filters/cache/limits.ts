@@ -1,6 +1,5 @@
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
-import { parseQuantity } from "../../core/lib/index.ts";
-import type { ClassSettings, FormProblem } from "../kit/index.ts";
+import { bytesOfSize, type ClassSettings, type FormProblem } from "../kit/index.ts";
 
 /**
  * The size limits of the cache in each worker thread of an Envoy: for all entries together, and for the body of one.
@@ -9,14 +8,11 @@ export type CacheLimits = { readonly maxBytes: number; readonly maxBodyBytes: nu
 
 const mebibyte = 1024 ** 2;
 
-/** A size in bytes. A Kubernetes quantity may be a string or a number. */
-const sizeOf = (quantity: string | number): number => parseQuantity(String(quantity)) ?? 0;
-
 export function limitsIn({ cache }: MeshConfigSpec): ClassSettings<CacheLimits> {
   const problems: FormProblem[] = [];
   function bytesOf(field: "maxSize" | "maxResponseSize", byDefault: number, max: number, range: string): number {
     const stated = cache?.[field];
-    const bytes = stated === undefined ? byDefault : sizeOf(stated);
+    const bytes = stated === undefined ? byDefault : bytesOfSize(stated);
     if (stated === undefined || (bytes >= (field === "maxSize" ? mebibyte : 1024) && bytes <= max))
       return Math.floor(bytes);
     problems.push({ field: `cache.${field}`, message: `${stated} is not a size from ${range}; the default applies` });

@@ -1,6 +1,7 @@
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
 import { packAny } from "../../core/proto/index.ts";
 import type { NamedFilter } from "./filter.ts";
+import { textFormat } from "./messages.ts";
 
 /**
  * A filter that stores a text in the request's filter state. `key` must begin with `gatewright.`, which HTTPFilters
@@ -15,11 +16,7 @@ export function formatFilterState(
   { omitEmptyValues = false, clearRouteCache = false } = {},
 ): NamedFilter {
   const onRequestHeaders = Object.entries(formats).map(([key, format]) => {
-    const source = { specifier: { case: "inlineString", value: format } } as const;
-    const value = {
-      case: "formatString",
-      value: { format: { case: "textFormatSource", value: source }, omitEmptyValues },
-    } as const;
+    const value = { case: "formatString", value: { format: textFormat(format), omitEmptyValues } } as const;
     return { key: { case: "objectKey", value: key }, factoryKey: "envoy.string", value } as const;
   });
   return {

@@ -15,6 +15,13 @@ export const byRegex = (regex: string) => ({ matchPattern: { case: "safeRegex", 
 export const headerByRegex = (name: string, regex: string) =>
   ({ name, headerMatchSpecifier: { case: "stringMatch", value: byRegex(regex) } }) as const;
 
+export const matchingText = (how: "exact" | "prefix", value: string) =>
+  ({ case: "stringMatch", value: { matchPattern: { case: how, value } } }) as const;
+
+export const inlineSource = (value: string) => ({ specifier: { case: "inlineString", value } }) as const;
+
+export const textFormat = (text: string) => ({ case: "textFormatSource", value: inlineSource(text) }) as const;
+
 export const removeHeader = (value: string): Mutation => ({ action: { case: "remove", value } });
 
 export const removeOnMatch = <const M extends Init<typeof StringMatcherSchema>>(keyMatcher: M) =>

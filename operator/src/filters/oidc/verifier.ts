@@ -73,17 +73,12 @@ function providersOf(
     .map((provider, index) => [index === 0 ? name : `${name}-${index}`, provider]);
 }
 
-const matching = (headers: NonNullable<MatchInit["headers"]>): MatchInit => ({
-  pathSpecifier: { case: "prefix", value: "/" },
-  headers,
-});
-
 function requiring(providers: Providers, headers: MatchInit["headers"] = []): Init<typeof RequirementRuleSchema> {
   const requirements = providers.map(([value]) => ({ requiresType: { case: "providerName", value } }) as const);
   const [only] = requirements;
   const any = { requiresType: { case: "requiresAny", value: { requirements } } } as const;
   return {
-    match: matching(headers),
+    match: { pathSpecifier: { case: "prefix", value: "/" }, headers },
     requirementType: { case: "requires", value: only && requirements.length === 1 ? only : any },
   };
 }

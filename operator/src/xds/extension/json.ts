@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
+import type { JsonValue } from "@bufbuild/protobuf";
 
 /** A mapping, as parsers of YAML and JSON give it. */
 export function isPlainObject(value: unknown): value is { readonly [key: string]: unknown } {
@@ -24,12 +24,6 @@ export function isJson(value: unknown): value is JsonValue {
 export function sortKeys(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return value.map(sortKeys);
   if (typeof value !== "object" || value === null) return value;
-  return sortObject(value);
+  const keys = Object.keys(value).toSorted();
+  return Object.fromEntries(keys.map((key) => [key, sortKeys(value[key] ?? null)]));
 }
-
-const sortObject = (value: JsonObject): JsonObject =>
-  Object.fromEntries(
-    Object.keys(value)
-      .sort()
-      .map((key): [string, JsonValue] => [key, sortKeys(value[key] ?? null)]),
-  );

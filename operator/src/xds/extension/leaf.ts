@@ -33,9 +33,6 @@ const scalarForms: { readonly [type in ScalarType]: string } = {
 
 export const hasOwnForm = (message: DescMessage): boolean => ownForm.has(message.typeName) || isWrapperDesc(message);
 
-/** Whether a field, or an item of it, is one value and not an object of fields. */
-export const isLeaf = ({ message }: DescField): boolean => message === undefined || hasOwnForm(message);
-
 /**
  * Describes the expected value if this one is invalid for the field. We ask the protobuf library, so that every value
  * that passes here can be parsed later.

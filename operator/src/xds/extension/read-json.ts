@@ -5,7 +5,7 @@ import { messageOf } from "../../core/lib/index.ts";
 import { isTypedStruct, typeKeyOf, unwrapped } from "../../filters/index.ts";
 import { inSeconds } from "./durations.ts";
 import { isJson, isPlainObject, sortKeys } from "./json.ts";
-import { hasOwnForm, isLeaf, keyProblem, leafProblem } from "./leaf.ts";
+import { hasOwnForm, keyProblem, leafProblem } from "./leaf.ts";
 import { fieldAt, indexAt, keyAt, type Place, spellings } from "./place.ts";
 import type { ExtensionProblemReason } from "../../core/ir/index.ts";
 
@@ -94,7 +94,7 @@ function readField(field: DescField, value: unknown, place: Place, findings: Fin
 function readItem(field: DescField, value: unknown, place: Place, findings: Finding[]): void {
   const { message } = field;
   if (message?.typeName === AnySchema.typeName) readAny(value, place, findings);
-  else if (message !== undefined && !isLeaf(field)) readMessage(message, value, place, findings);
+  else if (message !== undefined && !hasOwnForm(message)) readMessage(message, value, place, findings);
   else {
     const problem = isJson(value) ? leafProblem(field, value) : "is no JSON value";
     if (problem !== undefined) findings.push({ reason: "InvalidValue", place, message: problem });

@@ -57,12 +57,11 @@ export const sharedChecks = (place: FormatPlace): readonly MessageCheck[] => [
   ),
   dataSourceCheck,
   checkEach(SubstitutionFormatStringSchema, (format, report) => checkFormat(format, report, place)),
-  checkEach(StringMatcherSchema, ({ matchPattern, ignoreCase }, report) => {
-    if (matchPattern.case === "safeRegex" && ignoreCase) report(["ignore_case"], caseOfRegex);
-  }),
-  checkEach(XdsStringMatcherSchema, ({ matchPattern, ignoreCase }, report) => {
-    if (matchPattern.case === "safeRegex" && ignoreCase) report(["ignore_case"], caseOfRegex);
-  }),
+  ...[StringMatcherSchema, XdsStringMatcherSchema].map((schema) =>
+    checkEach(schema, ({ matchPattern, ignoreCase }, report) => {
+      if (matchPattern.case === "safeRegex" && ignoreCase) report(["ignore_case"], caseOfRegex);
+    }),
+  ),
   checkEach(DurationSchema, ({ seconds, nanos }, report) => {
     if (seconds < 0n || nanos < 0) report([], "must not be negative");
     if (seconds > maxSeconds) report([], `is too long; the longest is ${maxSeconds}s`);

@@ -22,16 +22,10 @@ function walk(node: ReflectMessage, place: Place, visit: Visitor): void {
     if (field.message === undefined || !node.isSet(field)) continue;
     const at = fieldAt(place, field.name);
     if (field.fieldKind === "message") walk(node.get(field), at, visit);
-    else if (field.fieldKind === "list") {
-      const list = node.get(field);
-      for (let index = 0; index < list.size; index++) {
-        const item = list.get(index);
-        if (isReflectMessage(item)) walk(item, indexAt(at, index), visit);
+    else
+      for (const [key, item] of node.get(field).entries()) {
+        const inner = field.fieldKind === "list" ? indexAt(at, Number(key)) : keyAt(at, String(key));
+        if (isReflectMessage(item)) walk(item, inner, visit);
       }
-    } else if (field.fieldKind === "map") {
-      for (const [key, item] of node.get(field)) {
-        if (isReflectMessage(item)) walk(item, keyAt(at, String(key)), visit);
-      }
-    }
   }
 }

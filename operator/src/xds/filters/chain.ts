@@ -7,6 +7,7 @@ import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import type { HttpConnectionManager } from "../../core/ir/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
 import { adsConfigSource, type Init, packAny, typeUrl } from "../../core/proto/index.ts";
+import { typed } from "../typed-config.ts";
 import type { Limit } from "./limits.ts";
 
 export type HttpFilterInit = Init<typeof HttpFilterSchema>;
@@ -21,11 +22,7 @@ export type ChainBuilder = (
 ) => readonly HttpFilterInit[];
 
 /** An entry that does nothing unless a route or a virtual host configures it. */
-export const disabledEntry = (name: string, value: Any): HttpFilterInit => ({
-  name,
-  disabled: true,
-  configType: { case: "typedConfig", value },
-});
+export const disabledEntry = (name: string, value: Any): HttpFilterInit => ({ ...typed(name, value), disabled: true });
 
 /** An entry whose configuration comes by ECDS, in the resource of its name. */
 export const discoveredEntry = (name: string, schema: DescMessage = FilterChainConfigSchema): HttpFilterInit => ({

@@ -1,7 +1,8 @@
 export { discoveredEntry, type FilterConfigs, switchedOff, switchedOn } from "./chain.ts";
 export { dotSegments, dotSegmentsFilter } from "./dot-segments.ts";
 export { locks, matchesExceptions, reroutingFilter } from "./exceptions.ts";
-export { formatFilterState, setFilterState } from "../../filters/index.ts";
+export { buildRespond, formatFilterState, maxPageBytes, setFilterState } from "../../filters/index.ts";
+export type { NamedFilter } from "../../filters/index.ts";
 export { type Limit, tableLimits } from "./limits.ts";
 export { corsFilter, routerFilter, skippableCors } from "./names.ts";
 export { buildHttpFilters } from "./order.ts";
@@ -20,13 +21,9 @@ export {
 export { routeFlagsOf } from "./route-flags.ts";
 export { shareFilters } from "./sharing.ts";
 export { canShareLists, inTable, movableLists } from "./table-lists.ts";
-export { backendFiltersOf, filtersOfBackends } from "./steps.ts";
-export { maxPageBytes } from "../../filters/index.ts";
-export { buildRequestFilter } from "./steps.ts";
-export { buildRespond } from "../../filters/index.ts";
+export { backendFiltersOf, buildRequestFilter, filtersOfBackends } from "./steps.ts";
 export { stageName } from "./stages.ts";
 export { upgradeTypes } from "./upgrades.ts";
-export type { NamedFilter } from "../../filters/index.ts";
 export { filtersOfRoute, filtersOfRule } from "../../core/ir/index.ts";
 export { countingMark } from "./counting-route.ts";
 export * from "./predicates.ts";

@@ -1,6 +1,5 @@
 import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
 import {
   type BackendFilters,
   filtersOfHost,
@@ -9,8 +8,7 @@ import {
   type Route,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { isEnvoyFilter, type NamedFilter } from "../../filters/index.ts";
-import { packAny } from "../../core/proto/index.ts";
+import { formatFilterState, isEnvoyFilter, type NamedFilter } from "../../filters/index.ts";
 import type { FilterConfigs, Placed } from "./chain.ts";
 import type { Limit } from "./limits.ts";
 import { corsFilter, skippableCors } from "./names.ts";
@@ -78,7 +76,4 @@ export function corsOfListener(filters: readonly RequestFilter[]): Placed {
  * A filter that makes Envoy select the route again. Envoy selects one when the request arrives, and keeps it unless a
  * filter clears the route cache.
  */
-export const chooseRoute: NamedFilter = {
-  name: "envoy.filters.http.set_filter_state",
-  typedConfig: packAny(ConfigSchema, { clearRouteCache: true }),
-};
+export const chooseRoute: NamedFilter = formatFilterState({}, { clearRouteCache: true });

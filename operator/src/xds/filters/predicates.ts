@@ -34,11 +34,13 @@ export const headerMatches = (headerName: string, regex: string, inputName = "he
     value: { matchPattern: { case: "safeRegex", value: { engineType: { case: "googleRe2", value: {} }, regex } } },
   });
 
+const equalTo = (value: string) => ({ case: "valueMatch", value: { matchPattern: { case: "exact", value } } }) as const;
+
+export const headerIs = (headerName: string, value: string, inputName: string): Predicate =>
+  single(inputName, packAny(HttpRequestHeaderMatchInputSchema, { headerName }), equalTo(value));
+
 export const stateIsTrue = (key: string): Predicate =>
-  single("state", packAny(FilterStateInputSchema, { key }), {
-    case: "valueMatch",
-    value: { matchPattern: { case: "exact", value: "true" } },
-  });
+  single("state", packAny(FilterStateInputSchema, { key }), equalTo("true"));
 
 /** Whether the client, as trusted proxies name it, has one of these addresses. */
 export function clientIsIn(ranges: readonly AddressRange[]): Predicate {

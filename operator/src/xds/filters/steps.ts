@@ -59,25 +59,17 @@ function stepsOfFilter(filter: RequestFilter): readonly FilterStep[] {
   const { before, after, last, beforeWaits, afterWaits, ...built } = buildFilter(filter);
   const { counter, origin, isEarly } = filter;
   const ofAll = traitsOf(filter).limit === "global" && ({ needsBackend: true } as const);
+  const early = origin && isEarly && { early: origin };
   const step: FilterStep = {
     ...built,
     ...(mayWait(filter) && { waits: true }),
     ...ofAll,
     ...(traitsOf(filter).authenticates && { authenticates: true }),
     ...(origin && counter !== undefined && { limit: { counter, origin } }),
-    ...(origin && isEarly && { early: origin }),
+    ...early,
   };
   return withExceptions(filter, [
-    ...(before
-      ? [
-          {
-            filters: before,
-            ...(beforeWaits && { waits: beforeWaits }),
-            ...ofAll,
-            ...(step.early && { early: step.early }),
-          },
-        ]
-      : []),
+    ...(before ? [{ filters: before, ...(beforeWaits && { waits: beforeWaits }), ...ofAll, ...early }] : []),
     step,
     ...(after ? [{ filters: after, ...(afterWaits && { waits: afterWaits }), ...ofAll }] : []),
     ...(last ? [{ filters: [last], ...ofAll, ...(asksForKeys(filter) && { waits: true as const }) }] : []),

@@ -11,7 +11,7 @@ import { CelSchema } from "@gatewright/crd-types/proto/envoy/extensions/formatte
 import { RawBufferSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/raw_buffer/v3/raw_buffer_pb";
 import { callerFilter, clientHeader, type NodePod } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { mutatingRequest, removeHeader, writeHeader } from "../../filters/index.ts";
+import { mutatingRequest, removeHeader, textFormat, writeHeader } from "../../filters/index.ts";
 import { discoveredEntry } from "../filters/index.ts";
 import { typed } from "../typed-config.ts";
 
@@ -35,10 +35,7 @@ const formatted = (
   formatters: readonly { name: string; typedConfig: Any }[] = [],
 ): NonNullable<Init<typeof FilterStateValueSchema>["value"]> => ({
   case: "formatString",
-  value: {
-    format: { case: "textFormatSource", value: { specifier: { case: "inlineString", value: text } } },
-    formatters: [...formatters],
-  },
+  value: { format: textFormat(text), formatters: [...formatters] },
 });
 
 /**

@@ -7,12 +7,11 @@ import {
 import type { BindConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/address_pb";
 import type { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { OriginalSrcSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/original_src/v3/original_src_pb";
-import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import { originalDestination, passedOnChain } from "../../core/ir/index.ts";
 import { boundAddress } from "../bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildTcpProxy } from "../tcp-proxy.ts";
-import { typed } from "../typed-config.ts";
+import { speakingHttp, typed } from "../typed-config.ts";
 
 /** Where a node's Envoy receives captured connections: one address for each IP family that the node has. */
 export type CapturePoint = {
@@ -45,16 +44,13 @@ export const captureListener = ({
     {
       name: passedOnChain,
       filters: [
-        {
-          name: "envoy.filters.network.tcp_proxy",
-          configType: {
-            case: "typedConfig",
-            value: buildTcpProxy(
-              { backends: [{ cluster: originalDestination, weight: 1 }], failingWeight: 0 },
-              { statPrefix: "captured", accessLog: undefined, clients: undefined },
-            ),
-          },
-        },
+        typed(
+          "envoy.filters.network.tcp_proxy",
+          buildTcpProxy(
+            { backends: [{ cluster: originalDestination, weight: 1 }], failingWeight: 0 },
+            { statPrefix: "captured", accessLog: undefined, clients: undefined },
+          ),
+        ),
       ],
     },
   ],
@@ -67,15 +63,13 @@ export const originalDestinationCluster = (): Init<typeof ClusterSchema> => ({
   lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED,
   // This cluster takes the last requests of draining connections. Each gets a new connection, for which kube-proxy
   // chooses a current endpoint.
-  typedExtensionProtocolOptions: {
-    "envoy.extensions.upstreams.http.v3.HttpProtocolOptions": packAny(HttpProtocolOptionsSchema, {
-      commonHttpProtocolOptions: { maxRequestsPerConnection: 1 },
-      upstreamProtocolOptions: {
-        case: "useDownstreamProtocolConfig",
-        value: { httpProtocolOptions: {}, http2ProtocolOptions: {} },
-      },
-    }),
-  },
+  typedExtensionProtocolOptions: speakingHttp({
+    commonHttpProtocolOptions: { maxRequestsPerConnection: 1 },
+    upstreamProtocolOptions: {
+      case: "useDownstreamProtocolConfig",
+      value: { httpProtocolOptions: {}, http2ProtocolOptions: {} },
+    },
+  }),
 });
 
 /**

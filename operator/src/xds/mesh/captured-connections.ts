@@ -1,4 +1,4 @@
-import { create, fromBinary } from "@bufbuild/protobuf";
+import { fromBinary } from "@bufbuild/protobuf";
 import { StringValueSchema } from "@bufbuild/protobuf/wkt";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { SourceIPInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
@@ -12,12 +12,11 @@ import {
   nodesConfiguration,
   type PodAddress,
 } from "../../core/ir/index.ts";
-import type { Adaptation, Resource } from "../../core/lib/index.ts";
-import { remembering } from "../../core/lib/index.ts";
+import { type Adaptation, remembering, type Resource } from "../../core/lib/index.ts";
 import { boundAddress } from "../bound-address.ts";
-import { encode, type Init, packAny } from "../../core/proto/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
 import { action, byValue, type OnMatch } from "../filters/index.ts";
-import { encodedBody } from "../resource.ts";
+import { withFields } from "../resource.ts";
 
 /**
  * The fields of a listener that takes captured connections, as all nodes share them. A matcher selects the filter
@@ -50,12 +49,8 @@ export function withPods(listener: Resource, pods: readonly PodAddress[]): Resou
     const own = consumerChain(namespace);
     return [address, toChain(chains.includes(own) ? own : others, `pod ${incarnation}`)] as const;
   });
-  const addition = create(ListenerSchema, {
-    filterChainMatcher: byValue("source-ip", packAny(SourceIPInputSchema, {}), entries),
-  });
-  // Protobuf merges concatenated messages, so the listener need not be decoded.
-  const body = Buffer.concat([listener.body, encode(ListenerSchema, addition)]);
-  return { name: listener.name, ...encodedBody(listener.typeUrl, body) };
+  const filterChainMatcher = byValue("source-ip", packAny(SourceIPInputSchema, {}), entries);
+  return { name: listener.name, ...withFields(listener, ListenerSchema, { filterChainMatcher }) };
 }
 
 export const addingPods = (pods: readonly PodAddress[]): Adaptation => ({

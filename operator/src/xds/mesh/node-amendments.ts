@@ -1,7 +1,7 @@
 // Three resources differ from node to node: the cluster that prefetches keys, the filter that identifies callers, and
 // the receiver's listener. All nodes share a blank form of each, and each node gets an amendment, which Envoy merges
 // with it.
-import { create, type DescMessage, type MessageInitShape } from "@bufbuild/protobuf";
+import type { DescMessage } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
@@ -33,9 +33,6 @@ import { prefetchingSocket } from "./mtls-sockets.ts";
 
 const keysCluster = "gatewright-keys";
 
-const encoded = <Desc extends DescMessage>(schema: Desc, init: MessageInitShape<Desc>): Encoded =>
-  encodeResource(schema, create(schema, init));
-
 /** The blank cluster and filter, by `useKey`. They exist while the receiver's listener does. */
 export function createBlankResources(graph: Graph, listeners: Table<Listener>) {
   function blank(name: string, build: (trustDomain: string) => Encoded): Table<Encoded> {
@@ -50,14 +47,14 @@ export function createBlankResources(graph: Graph, listeners: Table<Listener>) {
   }
   return {
     cluster: blank(keysCluster, (trustDomain) =>
-      encoded(ClusterSchema, {
+      encodeResource(ClusterSchema, {
         name: keysCluster,
         connectTimeout: durationFromMs(1_000),
         transportSocket: prefetchingSocket(trustDomain, []),
       }),
     ),
     extension: blank(callerFilter, () =>
-      encoded(TypedExtensionConfigSchema, { name: callerFilter, typedConfig: buildCallerIdentity([]) }),
+      encodeResource(TypedExtensionConfigSchema, { name: callerFilter, typedConfig: buildCallerIdentity([]) }),
     ),
   };
 }
@@ -66,14 +63,18 @@ export const buildAmendments = (node: MeshNode): readonly Amendment[] => [
   {
     type: "cluster",
     name: keysCluster,
-    ...encoded(ClusterSchema, { transportSocket: prefetchingSocket(node.trustDomain, keysOfNode(node)) }),
+    ...encodeResource(ClusterSchema, { transportSocket: prefetchingSocket(node.trustDomain, keysOfNode(node)) }),
   },
   {
     type: "extension",
     name: callerFilter,
-    ...encoded(TypedExtensionConfigSchema, { typedConfig: buildCallerIdentity(node.pods) }),
+    ...encodeResource(TypedExtensionConfigSchema, { typedConfig: buildCallerIdentity(node.pods) }),
   },
-  { type: "listener", name: receiverName, ...encoded(ListenerSchema, { filterChainMatcher: receiverMatcher(node) }) },
+  {
+    type: "listener",
+    name: receiverName,
+    ...encodeResource(ListenerSchema, { filterChainMatcher: receiverMatcher(node) }),
+  },
 ];
 
 const tree = (input: DescMessage, entries: readonly (readonly [string, OnMatch])[]) =>

@@ -21,6 +21,7 @@ import {
 } from "../../core/ir/index.ts";
 import { removeSpellings, writeHeader } from "../../filters/index.ts";
 import type { FilterConfigs } from "../filters/index.ts";
+import { nowhere } from "../unresolved-backend.ts";
 import { composeChanges, headerEdit, splitHost } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
 import { retries } from "./tries.ts";
@@ -28,12 +29,6 @@ import type { Init } from "../../core/proto/index.ts";
 
 type ActionInit = Init<typeof RouteActionSchema>;
 type WeightInit = Init<typeof WeightedCluster_ClusterWeightSchema>;
-
-/**
- * The cluster for an unresolved backend. No real cluster can have this name, because ours contain a `/`, so its
- * requests get a 500.
- */
-const nowhere = "unresolved-backend";
 
 /** Gives the configuration of filters for one share of the requests. */
 export type ShareConfigs = (backend?: BackendFilters) => FilterConfigs;

@@ -5,6 +5,7 @@ import {
   WeightedClusterSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { VirtualHost } from "../../core/ir/index.ts";
+import { matchingText } from "../../filters/index.ts";
 import {
   corsFilter,
   countingMark,
@@ -105,15 +106,7 @@ const unfiltered: NonNullable<RouteInit["match"]> = {
  */
 const countingRoute = (cluster: string): RouteInit => ({
   name: "counting",
-  match: {
-    ...everyPath,
-    filterState: [
-      {
-        key: countingMark.key,
-        matcher: { case: "stringMatch", value: { matchPattern: { case: "exact", value: countingMark.value } } },
-      },
-    ],
-  },
+  match: { ...everyPath, filterState: [{ key: countingMark.key, matcher: matchingText("exact", countingMark.value) }] },
   action: { case: "route", value: { clusterSpecifier: { case: "cluster", value: cluster } } },
 });
 

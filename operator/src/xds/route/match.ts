@@ -11,7 +11,7 @@ import {
   type ValueMatch,
 } from "../../core/ir/index.ts";
 import { regexProblem } from "../../core/lib/index.ts";
-import { byRegex, type MatchInit } from "../../filters/index.ts";
+import { byRegex, matchingText, type MatchInit } from "../../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { hasLetteredCode, wholePathPattern } from "./regex.ts";
@@ -25,7 +25,7 @@ export function buildMatch({ path, method, headers, queryParams, marks }: RouteM
     pathSpecifier: pathMatch(path),
     headers: matchers,
     queryParameters: queryParams.map(queryParamMatch),
-    ...(marks && { filterState: marks.map((key) => ({ key, matcher: exact("true") })) }),
+    ...(marks && { filterState: marks.map((key) => ({ key, matcher: matchingText("exact", "true") })) }),
   };
 }
 
@@ -35,7 +35,7 @@ export function buildMatch({ path, method, headers, queryParams, marks }: RouteM
  * https://fetch.spec.whatwg.org/#cors-preflight-request
  */
 export function buildPreflightMatch({ method, ...match }: RouteMatch): MatchInit {
-  const asked = method === undefined ? present : exact(method);
+  const asked = method === undefined ? present : matchingText("exact", method);
   return {
     ...buildMatch(match),
     headers: [
@@ -69,7 +69,6 @@ export const ofOrigin = (match: MatchInit, origin: Init<typeof StringMatcherSche
 });
 
 const present = { case: "presentMatch", value: true } as const;
-const exact = (value: string) => ({ case: "stringMatch", value: { matchPattern: { case: "exact", value } } }) as const;
 
 /** Validates the regular expressions of a match. Envoy compiles them when it loads a route; its field rules do not cover them. */
 export function matchViolations({ path, headers, queryParams }: RouteMatch): readonly ProblemDetail[] {

@@ -2,7 +2,7 @@
 // its Service, would not run. So a route with such a filter stores its name with the request. A copy of the route comes
 // before all routes and matches that name, which pins the request to its route.
 import { filtersOfRoute, type Route } from "../../core/ir/index.ts";
-import { traitsOf } from "../../filters/index.ts";
+import { matchingText, traitsOf } from "../../filters/index.ts";
 import { type NamedFilter, setFilterState } from "../filters/index.ts";
 import { buildMatch } from "./match.ts";
 import { answering, everyPath, type RouteInit } from "./route-init.ts";
@@ -14,9 +14,7 @@ const pinOf = ({ origin, name }: Route): string => `${prefix}${origin.kind} ${na
 export const needsPin = (route: Route): boolean =>
   filtersOfRoute(route).some((filter) => traitsOf(filter).reselectsRoute);
 
-const pinned = (how: "exact" | "prefix", value: string) => [
-  { key, matcher: { case: "stringMatch", value: { matchPattern: { case: how, value } } } } as const,
-];
+const pinned = (how: "exact" | "prefix", value: string) => [{ key, matcher: matchingText(how, value) }];
 
 /** The filters that pin a request to its route, if it needs that. They run before the filters of the rule. */
 export const pinFilters = (route: Route): readonly NamedFilter[] =>

@@ -6,15 +6,12 @@ import {
   type RouteMatch,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Route } from "../../core/ir/index.ts";
-import { routeBufferBytes } from "../../filters/index.ts";
+import { matchingText, routeBufferBytes } from "../../filters/index.ts";
 import { atOnce } from "../retry-policy.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /** Of the methods that are in use, those with a body start with P: POST, PUT and PATCH. */
-const hasBody = {
-  name: ":method",
-  headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: "prefix", value: "P" } } },
-} as const;
+const hasBody = { name: ":method", headerMatchSpecifier: matchingText("prefix", "P") };
 
 const mayNotFit = {
   name: "content-length",

@@ -10,15 +10,14 @@ import {
 import { isInEveryPart, type VirtualHost } from "../../core/ir/index.ts";
 import { encode, packAny } from "../../core/proto/index.ts";
 import { needsPin } from "../route/index.ts";
+import { typed } from "../typed-config.ts";
 
 const name = "gatewright.host-check";
 
-export const hostCheckEntry = () =>
-  ({
-    name,
-    disabled: true,
-    configType: { case: "typedConfig", value: packAny(RBACSchema, { rules: {}, rulesStatPrefix: "host_check" }) },
-  }) as const;
+export const hostCheckEntry = () => ({
+  ...typed(name, packAny(RBACSchema, { rules: {}, rulesStatPrefix: "host_check" })),
+  disabled: true,
+});
 
 /** Whether a host's requests need the check. Those of a wildcard host find the same host in every part. */
 export const needsHostCheck = ({ host, filters, rerouting, routes }: VirtualHost): boolean =>

@@ -1,6 +1,5 @@
 // Envoy finds the part for a key in a scope (SRDS). Each table has a collection of scopes of its own, so a listener waits for
 // exactly its parts, and Envoy drops them with the last connection that uses them.
-import { create } from "@bufbuild/protobuf";
 import { ScopedRouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/scoped_route_pb";
 import { parsePartName, partKeys, partName, wholeKey } from "../../core/ir/index.ts";
 import type { CollectionLayout, Collections } from "../../core/lib/index.ts";
@@ -16,12 +15,12 @@ export const collectionOf = (table: string): string => scopeName(table, "*");
 
 function buildScope(table: string, key: string, part: string) {
   const name = scopeName(table, key);
-  const scope = create(ScopedRouteConfigurationSchema, {
+  const scope = encodeResource(ScopedRouteConfigurationSchema, {
     name,
     routeConfigurationName: partName(table, part),
     key: { fragments: [{ type: { case: "stringKey", value: key } }] },
   });
-  return { name, ...encodeResource(ScopedRouteConfigurationSchema, scope) };
+  return { name, ...scope };
 }
 
 const layoutOf = (table: string, parts: readonly string[], partFor: (key: string) => string): CollectionLayout => ({

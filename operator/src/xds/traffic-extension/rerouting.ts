@@ -5,7 +5,7 @@ import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { formatFilterState, locks, type NamedFilter, reroutingFilter } from "../filters/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { anyMarkKey, removingHeaders } from "../../filters/index.ts";
+import { anyMarkKey, matchingText, removingHeaders } from "../../filters/index.ts";
 import { forMarked } from "./marked.ts";
 
 /** The name of all filters of the check, and the namespace of its metadata. */
@@ -83,10 +83,7 @@ export const checkLocks = (): readonly NamedFilter[] =>
 /** Records `formats` for the request's present route, and denies the request unless all CEL `conditions` hold. */
 function denyUnless(conditions: readonly string[], formats: Readonly<Record<string, string>>): readonly NamedFilter[] {
   const key = "gatewright.stayed";
-  const matcher = {
-    case: "stringMatch",
-    value: { matchPattern: { case: "exact", value: "true".repeat(conditions.length) } },
-  } as const;
+  const matcher = matchingText("exact", "true".repeat(conditions.length));
   const stayed = {
     permissions: [{ rule: { case: "any", value: true } } as const],
     principals: [{ identifier: { case: "filterState", value: { key, matcher } } } as const],

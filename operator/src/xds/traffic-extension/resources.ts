@@ -1,4 +1,3 @@
-import { create } from "@bufbuild/protobuf";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import {
@@ -66,12 +65,11 @@ function groupOf({ name: listener, extensions = [] }: Listener, name: string): E
  */
 export function buildExtensionGroup(name: string, group: ExtensionGroup): Encoded | undefined {
   if (group.extensions.some(({ code }) => code.kind === "pending")) return undefined;
-  const message = create(TypedExtensionConfigSchema, { name, typedConfig: configOf(group) });
   const modules = group.extensions.flatMap(({ origin, code }) =>
     code.kind === "native" ? [nativeName(extensionName(origin), code)] : [],
   );
   return {
-    ...encodeResource(TypedExtensionConfigSchema, message),
+    ...encodeResource(TypedExtensionConfigSchema, { name, typedConfig: configOf(group) }),
     ...(group.extensions.some(({ code }) => code.kind === "lua" || "file" in code) && { isSentAlone: true }),
     ...(modules.length > 0 && { facts: { modules } }),
   };

@@ -3,7 +3,6 @@
 // members, and each runs only for the endpoints that have its member's label: xds/failover.ts.
 import { SkipFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/matcher/action/v3/skip_action_pb";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
-import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
 import type { FailoverMember } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import {
@@ -16,7 +15,7 @@ import {
   removeHeader,
   writeHeader,
 } from "../../filters/index.ts";
-import { action, not, type Predicate, when } from "../filters/index.ts";
+import { action, headerIs, not, type Predicate, when } from "../filters/index.ts";
 
 /** The metadata of a member's endpoints. */
 export const labelMetadata = (label: string) => ({ filterMetadata: { gatewright: { backend: label } } });
@@ -41,13 +40,7 @@ export const unless = (predicate: Predicate, filter: NamedFilter): NamedFilter =
   }),
 });
 
-function onlyFor(label: string, filter: NamedFilter): NamedFilter {
-  const hasLabel = {
-    input: { name: "label", typedConfig: packAny(HttpRequestHeaderMatchInputSchema, { headerName: header }) },
-    matcher: { case: "valueMatch", value: { matchPattern: { case: "exact", value: label } } },
-  } as const;
-  return unless(not({ matchType: { case: "singlePredicate", value: hasLabel } }), filter);
-}
+const onlyFor = (label: string, filter: NamedFilter) => unless(not(headerIs(header, label, "label")), filter);
 
 const switchMember = luaFiles("kit/switch-member.lua");
 

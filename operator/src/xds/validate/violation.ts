@@ -22,19 +22,8 @@ export function createViolation(segments: readonly Segment[], rule: string, mess
 }
 
 export function formatPath(segments: readonly Segment[]): string {
-  let text = "";
-  for (const segment of segments) {
-    switch (segment.kind) {
-      case "field":
-        text += text === "" ? segment.name : `.${segment.name}`;
-        break;
-      case "index":
-        text += `[${segment.index}]`;
-        break;
-      case "key":
-        text += `[${JSON.stringify(segment.key)}]`;
-        break;
-    }
-  }
-  return text;
+  return segments.reduce((text, segment) => {
+    if (segment.kind === "field") return text === "" ? segment.name : `${text}.${segment.name}`;
+    return `${text}[${segment.kind === "index" ? segment.index : JSON.stringify(segment.key)}]`;
+  }, "");
 }
