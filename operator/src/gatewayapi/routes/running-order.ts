@@ -11,6 +11,7 @@ import {
   type Route,
   type RouteExtension,
   seenFrom,
+  type Way,
   withLists,
 } from "../../core/ir/index.ts";
 import { decidesByClaims, isLoginServer, isOf, sessionPersistence, traitsOf } from "../../filters/index.ts";
@@ -57,34 +58,37 @@ export function inRunningOrder(route: Route, ofListener: Filters, settingsOf: ()
   const checks = backendsOf(route).map(checksOf);
   const isCommon = (guard: RequestFilter) => checks.every((own) => settlesClaims(own, guard));
   const ofServices = stated.filter((each) => decidesByClaims(traitsOf(each))).every(isCommon) ? checks.flat() : [];
-  const ordered = withRuleFilters(
-    route,
-    inOrder("rule", { targeting, written }, [...ofListener, ...ofServices]),
-    session,
-  );
+  const ofRule = inOrder("rule", { targeting, written }, [...ofListener, ...ofServices]);
+  const ordered = withRuleFilters(route, ofRule, session);
   const rule = filtersOfRule(ordered);
   const listener = ofListener.map((filter) => seenFrom(route.origin, filter));
   const repeated = withSecondVerdicts(rule, listener);
   return mapBackends(repeated.length === rule.length ? ordered : withRuleFilters(ordered, repeated), (backend) => {
     if (backend.filters === undefined) return backend;
     const lists = listsOfBackend(backend.filters);
-    const serviceChecks = inOrder("backend", { targeting: lists.serviceChecks }, listener);
-    const way = { ...lists, listener, serviceChecks, rule };
-    const backendRef = inOrder(
-      "backend",
-      { written: lists.backendRef },
-      filtersBefore({ ...lists, listener, rule: stated }, "backendRef"),
-    );
-    const isOfService = (guard: RequestFilter) => serviceChecks.includes(guard);
-    // The rule's list serves all backends, so a Service's guard is repeated among the Service's own last filters.
-    const ofService = withSecondVerdicts([...rule, ...backendRef], filtersBefore(way, "rule"), isOfService);
-    return withLists(backend, {
-      serviceChecks: withSecondVerdicts(serviceChecks, listener),
-      backendRef: withSecondVerdicts(backendRef, filtersBefore(way, "backendRef"), (guard) => !isOfService(guard)),
-      serviceChanges: [
-        ...ofService.filter(({ isRepeated }) => isRepeated),
-        ...inOrder("backend", { targeting: lists.serviceChanges }, []),
-      ],
-    });
+    const beforeRef = filtersBefore({ ...lists, listener, rule: stated }, "backendRef");
+    const way = {
+      listener,
+      serviceChecks: inOrder("backend", { targeting: lists.serviceChecks }, listener),
+      rule,
+      backendRef: inOrder("backend", { written: lists.backendRef }, beforeRef),
+      serviceChanges: inOrder("backend", { targeting: lists.serviceChanges }, []),
+    };
+    return withLists(backend, withRepeatedGuards(way));
   });
+}
+
+/**
+ * The lists of a backend, with the guards that must run twice. A guard follows the login that has set its header, except
+ * that of a Service: the rule's list serves all backends, so that guard is repeated among the Service's own last filters.
+ */
+function withRepeatedGuards(way: Way): Omit<Way, "listener" | "rule"> {
+  const { listener, serviceChecks, rule, backendRef, serviceChanges } = way;
+  const isOfService = (guard: RequestFilter) => serviceChecks.includes(guard);
+  const ofService = withSecondVerdicts([...rule, ...backendRef], filtersBefore(way, "rule"), isOfService);
+  return {
+    serviceChecks: withSecondVerdicts(serviceChecks, listener),
+    backendRef: withSecondVerdicts(backendRef, filtersBefore(way, "backendRef"), (guard) => !isOfService(guard)),
+    serviceChanges: [...ofService.filter(({ isRepeated }) => isRepeated), ...serviceChanges],
+  };
 }
