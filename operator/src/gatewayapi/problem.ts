@@ -60,6 +60,12 @@ export const below = (base: string, { parts, ...problem }: Problem): Problem => 
     : { parts: parts.map((part) => below(base, part)) }),
 });
 
+/** What a problem says of an object that is referred to, but does not exist. */
+export const absent = (kind: string, key: string): { readonly subject: Subject; readonly message: string } => ({
+  subject: { kind, key, trouble: "missing" },
+  message: `${kind} ${key} does not exist`,
+});
+
 /** The problem of an object that depends on the HTTPFilter `key`, which cannot be used. */
 export const unusableFilter = (key: string, message: string): Problem => ({
   reason: "InvalidFilter",

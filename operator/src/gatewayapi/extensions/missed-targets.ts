@@ -1,6 +1,6 @@
 import type { PolicyTargetReference } from "@gatewright/crd-types/extensions/v1alpha1";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import type { Problem } from "../problem.ts";
+import { absent, type Problem } from "../problem.ts";
 import { isSupportedTarget } from "../refs/index.ts";
 import { labelsOf, names, type Selecting, type Target } from "./selection.ts";
 
@@ -25,11 +25,9 @@ export const missedTargets = (object: Selecting, sites: readonly Target[], store
 function missOf(ref: PolicyTargetReference, namespace: string, { objects }: Store, atGateways: boolean) {
   const kind = ref.kind === "Service" || ref.kind === "Gateway" ? ref.kind : "GatewayClass";
   const key = kind === "GatewayClass" ? ref.name : objectKey(namespace, ref.name);
-  return objects[kind].get(key) === undefined
-    ? { subject: { kind, key, trouble: "missing" } as const, message: `${kind} ${key} does not exist` }
-    : {
-        message: `${kind} ${key} ${atGateways && kind === "Service" ? "gets requests from no Gateway, and " : ""}${unserved[kind]}`,
-      };
+  if (objects[kind].get(key) === undefined) return absent(kind, key);
+  const unused = atGateways && kind === "Service" ? "gets requests from no Gateway, and " : "";
+  return { message: `${kind} ${key} ${unused}${unserved[kind]}` };
 }
 
 /** Why an object selects nothing, for the case that no entry of `targetRefs` has a problem that explains it. */

@@ -9,29 +9,17 @@ import {
 import { isAbsolutePath, normalPath, normalPathRegex, regexProblem } from "../../core/lib/index.ts";
 import { type FormProblem, ignoringParameters, isUnambiguousPath } from "../../filters/index.ts";
 
+type Stated = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
+
 /** The requests that skip an HTTPFilter, or the first mistake among them. The paths of `oidc.publicPaths` are such requests too. */
 export function translateExceptions(spec: HTTPFilterSpec, namespace = ""): readonly FilterException[] | FormProblem {
-  const stated = [
-    ...(spec.except ?? []).map((entry, index) => ({
-      entry,
-      field: `spec.except[${index}].path.value`,
-      isPublicPath: false,
-    })),
-    ...(spec.oidc?.publicPaths ?? []).map((path, index) => ({
-      entry: { path },
-      field: `spec.oidc.publicPaths[${index}].value`,
-      isPublicPath: true,
-    })),
+  const [except, publicPaths] = [spec.except ?? [], spec.oidc?.publicPaths ?? []];
+  const stated: readonly Stated[] = [
+    ...except.map((entry, index) => ({ ...entry, field: `spec.except[${index}].path.value`, isPublicPath: false })),
+    ...publicPaths.map((path, index) => ({ path, field: `spec.oidc.publicPaths[${index}].value`, isPublicPath: true })),
   ];
   const exceptions: FilterException[] = [];
-  for (const { entry, field, isPublicPath } of stated) {
-    const {
-      hostnames,
-      methods,
-      clientCIDRs,
-      routes,
-      path: statedPath,
-    }: NonNullable<HTTPFilterSpec["except"]>[number] = entry;
+  for (const { hostnames, methods, clientCIDRs, routes, path: statedPath, field, isPublicPath } of stated) {
     const path = statedPath && translatePath(statedPath);
     if (typeof path === "string") return { field, message: path };
     exceptions.push({

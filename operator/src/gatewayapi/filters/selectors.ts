@@ -11,15 +11,8 @@ export type Selection = { readonly filter: string; readonly field: string };
 
 type Condition = NonNullable<TargetSelector["matchExpressions"]>[number];
 
-const operators: Readonly<Record<string, { readonly hasValues: boolean }>> = {
-  In: { hasValues: true },
-  NotIn: { hasValues: true },
-  Exists: { hasValues: false },
-  DoesNotExist: { hasValues: false },
-};
-
 const isWellFormed = ({ operator, values = [] }: Condition): boolean =>
-  Object.hasOwn(operators, operator) && operators[operator]?.hasValues === values.length > 0;
+  (values.length > 0 ? ["In", "NotIn"] : ["Exists", "DoesNotExist"]).includes(operator);
 
 /** The first mistake in an HTTPFilter's selectors that its schema does not find. */
 export function selectorProblem({ targetSelectors = [] }: HTTPFilterSpec): FormProblem | undefined {

@@ -2,7 +2,7 @@ import type { KeyReference } from "@gatewright/crd-types/config/v1";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { standInProvider, type ValueReader } from "../../filters/index.ts";
 import { entryBytes, entryNames, entryText } from "../entry-text.ts";
-import type { Problem } from "../problem.ts";
+import { absent, type Problem } from "../problem.ts";
 import { grantProblem, type Grants } from "../refs/index.ts";
 
 /** A `ValueReader`, with the problems that it has recorded while reading Secrets and ConfigMaps. */
@@ -27,13 +27,7 @@ export function createValueReader(
       return undefined;
     }
     const object = kind === "Secret" ? Secret.get(key) : ConfigMap.get(key);
-    if (object === undefined)
-      problems.push({
-        reason: "RefNotFound",
-        field,
-        subject: { kind, key, trouble: "missing" },
-        message: `${kind} ${key} does not exist`,
-      });
+    if (object === undefined) problems.push({ reason: "RefNotFound", field, ...absent(kind, key) });
     return object;
   }
 

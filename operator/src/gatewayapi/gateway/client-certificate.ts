@@ -10,26 +10,22 @@ import type { Grants } from "../refs/index.ts";
 import { resolveCertificates } from "./certificate-refs.ts";
 import type { CertificateTables } from "./certificates.ts";
 
-/** The client certificate that a Gateway presents to backends. */
-export type ClientCertificate = {
-  /** The certificate's name in the IR's `secrets` table. Undefined: the Gateway presents none. */
-  readonly name?: string;
-  /** Why the reference is not resolved. Without a `name`, backends that require a certificate reject the Gateway. */
-  readonly problem?: Problem;
-};
-
+/**
+ * The client certificate that a Gateway presents to backends, and why its reference is not resolved. Without a
+ * certificate, backends that require one reject the Gateway.
+ */
 export function resolveClientCertificate(
   { metadata, spec }: Gateway,
   grants: Grants,
   tables: CertificateTables,
-): ClientCertificate {
+): { readonly clientCertificate?: string; readonly problem?: Problem } {
   const ref = spec.tls?.backend?.clientCertificateRef;
   if (ref === undefined) return {};
   const owner = { kind: "Gateway", namespace: metadata.namespace ?? "" } as const;
   const found = clientCertificateOf(owner, ref, grants, tables);
-  if (typeof found === "string") return { name: found };
+  if (typeof found === "string") return { clientCertificate: found };
   const { kept, ...problem } = found;
-  return { ...(kept !== undefined && { name: kept }), problem };
+  return { ...(kept !== undefined && { clientCertificate: kept }), problem };
 }
 
 const fields = { Gateway: "spec.tls.backend.clientCertificateRef", XBackend: "spec.tls.clientCertificateRef" } as const;

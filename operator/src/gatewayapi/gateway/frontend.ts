@@ -51,19 +51,18 @@ export const indexFrontendAuthorities = (graph: Graph, gateways: Table<Gateway>)
   graph.index("frontendAuthorities", gateways, (gateway) => frontendAuthorityRefs(gateway).map(authorityKey));
 
 export const frontendAuthorityRefs = (gateway: Gateway): readonly AuthorityRef[] =>
-  statedBy(gateway).flatMap((validation) => refsOf(validation, gateway, ""));
+  statedBy(gateway).flatMap((validation) => refsOf(validation, gateway.metadata.namespace ?? "", ""));
 
 export function resolveFrontend(gateway: Gateway, grants: Grants, authorities: Authorities): Frontend {
   const { default: fallback, perPort = [] } = gateway.spec.tls?.frontend ?? {};
+  const owner = { kind: "Gateway", namespace: gateway.metadata.namespace ?? "", grants, authorities };
   const view = (config: TLSConfig | undefined, field: string) =>
-    config?.validation && viewOf(config.validation, `spec.tls.frontend.${field}`, { gateway, grants, authorities });
+    config?.validation && viewOf(config.validation, `spec.tls.frontend.${field}`, owner);
   return {
     fallback: view(fallback, "default"),
     perPort: new Map(perPort.map(({ port, tls }, index) => [port, view(tls, `perPort[${index}].tls`)])),
   };
 }
-
-type Context = { readonly gateway: Gateway; readonly grants: Grants; readonly authorities: Authorities };
 
 /**
  * Says in a problem's message that its field belongs to the Gateway, since listeners of a ListenerSet report it too.
@@ -73,18 +72,10 @@ const ofGateway = ({ field = "", message, ...problem }: Problem): Problem => ({
   message: `${field} of the Gateway: ${message}`,
 });
 
-function viewOf(
-  validation: FrontendTLSValidation,
-  field: string,
-  { gateway, grants, authorities }: Context,
-): FrontendView {
-  const owner = { kind: "Gateway", namespace: gateway.metadata.namespace ?? "", grants, authorities };
+function viewOf(validation: FrontendTLSValidation, field: string, owner: ClientsOwner): FrontendView {
+  const refs = refsOf(validation, owner.namespace, `${field}.validation`);
   const accept = validation.mode === AllowInsecureFallback ? "any" : "valid";
-  const { clients, problems, warnings } = resolveClients(
-    refsOf(validation, gateway, `${field}.validation`),
-    accept,
-    owner,
-  );
+  const { clients, problems, warnings } = resolveClients(refs, accept, owner);
   const problem = joinProblems(problems.map(ofGateway));
   const unresolved = problem && { unresolved: problem };
   if (clients === undefined)
@@ -101,7 +92,12 @@ function viewOf(
 }
 
 /** The Gateway or ListenerSet that refers to the CAs of clients. */
-export type ClientsOwner = { readonly kind: string; readonly namespace: string } & Omit<Context, "gateway">;
+export type ClientsOwner = {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly grants: Grants;
+  readonly authorities: Authorities;
+};
 
 /** Resolves the CAs of clients. Without a usable one, `clients` is undefined. */
 export function resolveClients(
@@ -139,8 +135,8 @@ function statedBy({ spec }: Gateway): readonly FrontendTLSValidation[] {
 }
 
 /** The references to CAs. Unlike those of a policy, they may name another namespace. */
-const refsOf = (validation: OverlaidValidation, { metadata }: Gateway, field: string): readonly AuthorityRef[] =>
-  authorityRefsIn(validation, metadata.namespace ?? "", field, true);
+const refsOf = (validation: OverlaidValidation, namespace: string, field: string): readonly AuthorityRef[] =>
+  authorityRefsIn(validation, namespace, field, true);
 
 const authorityReasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
   "unknown-kind": ListenerReasonInvalidCACertificateKind,

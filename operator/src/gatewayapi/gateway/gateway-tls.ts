@@ -50,11 +50,9 @@ export function createGatewayTls(
         field: `Gateway ${key}: ${each.field}`,
       }));
       if (gateway.spec.tls === undefined && unread.length === 0) return undefined;
-      const { name, problem } = resolveClientCertificate(gateway, grants, certificates);
       return {
         frontend: resolveFrontend(gateway, grants, authorities),
-        ...(name !== undefined && { clientCertificate: name }),
-        ...(problem !== undefined && { problem }),
+        ...resolveClientCertificate(gateway, grants, certificates),
         ...(unread.length > 0 && { unread }),
         conditions: insecureFrontendCondition(gateway),
       };

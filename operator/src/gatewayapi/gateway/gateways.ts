@@ -14,14 +14,13 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, reasonsOf, repeats, verdict } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import { parentKey } from "../listener-parents.ts";
-import type { Inputs, Placement } from "../inputs.ts";
+import type { Inputs } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import type { ClassView, DesiredCondition, GatewayView, ListenerView } from "../views.ts";
 import { unsupportedAddress } from "./address-requests.ts";
 import type { ConflictsOf } from "./claims.ts";
 import { defaultConditions } from "./default-gateways.ts";
 import type { GatewayTlsView } from "./gateway-tls.ts";
-import type { CheckedListener } from "./listener.ts";
 import { portsOf } from "./listener-ports.ts";
 import { isServing, viewListener } from "./listener-view.ts";
 import { type GatewayParameters, ignoredParameters } from "./parameters.ts";
@@ -81,64 +80,40 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
     compute: (gateway, key): GatewayView | undefined => {
       const gatewayClass = classes.get(gateway.spec.gatewayClassName);
       if (gatewayClass === undefined) return undefined;
-      return viewGateway(key, gateway, {
-        listeners: stated.get(parentKey("Gateway", key))?.listeners ?? [],
-        conflicts: conflictsOf(parentKey("Gateway", key)),
-        tls: gatewayTls.get(key),
-        ...validateGateway(gateway, {
-          gatewayClass,
-          parameters: parameters.get(key),
-          before: inputs.inEffect?.deployments.get(key),
-          statedClass: inputs.store.objects.Gateway.get(key)?.spec.gatewayClassName,
-        }),
-        placement: inputs.placements.get(key),
-        asDefault: defaultConditions(gateway, gatewayClass),
+      const { problem, note, serves, waits } = validateGateway(gateway, {
+        gatewayClass,
+        parameters: parameters.get(key),
+        before: inputs.inEffect?.deployments.get(key),
+        statedClass: inputs.store.objects.Gateway.get(key)?.spec.gatewayClassName,
       });
+      const checked = stated.get(parentKey("Gateway", key))?.listeners ?? [];
+      const conflicts = conflictsOf(parentKey("Gateway", key));
+      const tls = gatewayTls.get(key);
+      const proxy = configurationOf(key);
+      const placement = inputs.placements.get(key);
+      const listeners = checked.map((each) =>
+        viewListener(each, { proxy, id: each.name, conflict: conflicts.get(each.name), placement, serves }),
+      );
+      return {
+        key,
+        proxy,
+        namespace: gateway.metadata.namespace ?? "",
+        name: gateway.metadata.name ?? "",
+        generation: gateway.metadata.generation ?? 0,
+        className: gateway.spec.gatewayClassName,
+        listeners,
+        served: serves,
+        ...(waits && { waits }),
+        ports: portsOf(checked, conflicts),
+        conditions: [
+          acceptedCondition(problem, listeners, ({ accepted }) => accepted, note),
+          resolvedRefsCondition(listeners, tls?.problem),
+          ...(tls?.conditions ?? []),
+          ...defaultConditions(gateway, gatewayClass),
+        ],
+      };
     },
   });
-}
-
-type GatewayParts = {
-  readonly listeners: readonly CheckedListener[];
-  readonly conflicts: ReadonlyMap<string, Problem>;
-  readonly tls: GatewayTlsView | undefined;
-  readonly placement: Placement | undefined;
-  readonly asDefault: readonly DesiredCondition[];
-} & GatewayValidation;
-
-function viewGateway(
-  key: string,
-  gateway: Gateway,
-  { listeners, conflicts, tls, problem, note, serves, waits, placement, asDefault }: GatewayParts,
-): GatewayView {
-  const proxy = configurationOf(key);
-  const views = listeners.map((listener) =>
-    viewListener(listener, {
-      proxy,
-      id: listener.name,
-      conflict: conflicts.get(listener.name),
-      placement,
-      serves,
-    }),
-  );
-  return {
-    key,
-    proxy,
-    namespace: gateway.metadata.namespace ?? "",
-    name: gateway.metadata.name ?? "",
-    generation: gateway.metadata.generation ?? 0,
-    className: gateway.spec.gatewayClassName,
-    listeners: views,
-    served: serves,
-    ...(waits && { waits }),
-    ports: portsOf(listeners, conflicts),
-    conditions: [
-      acceptedCondition(problem, views, ({ accepted }) => accepted, note),
-      resolvedRefsCondition(views, tls?.problem),
-      ...(tls?.conditions ?? []),
-      ...asDefault,
-    ],
-  };
 }
 
 type GatewayValidation = {

@@ -95,26 +95,17 @@ export function createListenerGroups(
   const gatewayKeys = graph.index("gatewayParents", gateways, (_, key) => [parentKey("Gateway", key)]);
   const setKeys = graph.index("listenerSetParents", sets, (_, key) => [parentKey("ListenerSet", key)]);
 
-  function ofGateway(gateway: string): ListenerGroup | undefined {
-    const view = gateways.get(gateway);
-    if (view === undefined) return undefined;
-    const { proxy, namespace, listeners, ports } = view;
-    return { gateway, proxy, namespace, listeners, ports };
-  }
-
-  function ofSet(key: string): ListenerGroup | undefined {
-    const view = sets.get(key);
-    if (view === undefined) return undefined;
-    const { gateway, namespace, listeners, ports, closed } = view;
-    const group = { gateway, proxy: configurationOf(gateway), namespace, listeners, ports };
-    return closed === undefined ? group : { ...group, closed };
-  }
-
   return graph.join<ListenerGroup>("listenerGroups", {
     keysOf: [gatewayKeys, setKeys],
     compute: (parent) => {
       const { kind, key } = parseParentKey(parent);
-      return kind === "Gateway" ? ofGateway(key) : ofSet(key);
+      const set = kind === "ListenerSet" ? sets.get(key) : undefined;
+      const view = kind === "Gateway" ? gateways.get(key) : set;
+      if (view === undefined) return undefined;
+      const { gateway = key, closed } = set ?? {};
+      const { namespace, listeners, ports } = view;
+      const group = { gateway, proxy: configurationOf(gateway), namespace, listeners, ports };
+      return closed === undefined ? group : { ...group, closed };
     },
   });
 }

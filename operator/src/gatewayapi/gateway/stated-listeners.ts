@@ -43,62 +43,29 @@ export function createStatedListeners(
   { store }: Inputs,
   { own, admissions, grants, certificates, authorities, filterTables, gatewayTls, backendLimits }: StatedSources,
 ): Table<StatedListeners> {
-  const tablesFor = (gateway: string) => ({
-    ...certificates,
-    ...filterTables,
-    authorities,
-    listenerBackends: backendsWithin(filterTables.listenerBackends, backendLimits.get(gateway)),
-  });
   const { ListenerSet } = store.objects;
   const gateways = graph.index("ownGatewayParents", own, (_, key) => [parentKey("Gateway", key)]);
   const admitted = graph.index("admittedListenerSets", admissions, ({ refusal }, key) =>
     refusal === undefined ? [parentKey("ListenerSet", key)] : [],
   );
 
-  function ofGateway(key: string): StatedListeners | undefined {
-    const gateway = own.get(key);
-    if (gateway === undefined) return undefined;
-    const owner = {
-      kind: "Gateway",
-      namespace: gateway.metadata.namespace ?? "",
-      gateway: key,
-      gatewayTls: gatewayTls.get(key),
-    } as const;
-    const tables = tablesFor(key);
-    return {
-      gateway: key,
-      precedence: "0",
-      listeners: gateway.spec.listeners.map((listener, index) =>
-        checkListener(listener, owner, grants, tables, unreadFieldsOf(gateway, ["listeners", index])),
-      ),
-    };
-  }
-
-  function ofSet(key: string): StatedListeners | undefined {
-    const set = ListenerSet.get(key);
-    const admission = admissions.get(key);
-    if (set === undefined || admission === undefined) return undefined;
-    const { namespace = "" } = set.metadata;
-    const { gateway } = admission;
-    const owner = { kind: "ListenerSet", namespace, set: key, gateway, gatewayTls: gatewayTls.get(gateway) } as const;
-    const tables = tablesFor(gateway);
-    return {
-      gateway,
-      precedence: `1 ${createdAt(set)} ${key}`,
-      listeners: set.spec.listeners.map((listener, index) =>
-        checkListener(listener, owner, grants, tables, [
-          ...unreadFieldsOf(set, ["listeners", index]),
-          ...(owner.gatewayTls?.unread ?? []),
-        ]),
-      ),
-    };
-  }
-
   return graph.join<StatedListeners>("statedListeners", {
     keysOf: [gateways, admitted],
     compute: (parent) => {
       const { kind, key } = parseParentKey(parent);
-      return kind === "Gateway" ? ofGateway(key) : ofSet(key);
+      const isSet = kind === "ListenerSet";
+      const object = isSet ? ListenerSet.get(key) : own.get(key);
+      const gateway = isSet ? admissions.get(key)?.gateway : key;
+      if (object === undefined || gateway === undefined) return undefined;
+      const { namespace = "" } = object.metadata;
+      const owner = { kind, namespace, ...(isSet && { set: key }), gateway, gatewayTls: gatewayTls.get(gateway) };
+      const listenerBackends = backendsWithin(filterTables.listenerBackends, backendLimits.get(gateway));
+      const tables = { ...certificates, ...filterTables, authorities, listenerBackends };
+      const inherited = isSet ? (owner.gatewayTls?.unread ?? []) : [];
+      const listeners = object.spec.listeners.map((listener, index) =>
+        checkListener(listener, owner, grants, tables, [...unreadFieldsOf(object, ["listeners", index]), ...inherited]),
+      );
+      return { gateway, precedence: isSet ? `1 ${createdAt(object)} ${key}` : "0", listeners };
     },
   });
 }

@@ -1,7 +1,7 @@
 import type { RouteSettings } from "../../modules/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
-import type { Problem } from "../problem.ts";
+import { absent, type Problem } from "../problem.ts";
 import { grantProblem, type Grants } from "./grants.ts";
 
 type Overrider = { readonly kind: "HTTPFilter" | "EnvoyFilter"; readonly namespace: string };
@@ -40,12 +40,7 @@ export function overrideProblem(
   const forbidden = overrideGrantProblem(key, from, grants);
   if (forbidden !== undefined) return forbidden;
   const spec = store.objects[kind].get(key)?.spec;
-  if (spec === undefined)
-    return {
-      reason: "RefNotFound",
-      subject: { kind, key, trouble: "missing" },
-      message: `${kind} ${key} does not exist`,
-    };
+  if (spec === undefined) return { reason: "RefNotFound", ...absent(kind, key) };
   if (spec.dynamicModule === undefined || spec.dynamicModule.type === "NETWORK")
     return { reason: "Invalid", message: `${kind} ${key} has no dynamic module of type HTTP` };
   const states = [...(modules?.get(key)?.values() ?? [])];

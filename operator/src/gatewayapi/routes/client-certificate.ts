@@ -31,19 +31,13 @@ export const presentingTarget = <T extends Pick<WeightedBackend, "cluster" | "up
 
 /** A route for a proxy that presents this certificate to backends. */
 export function presentingRoute(route: Route, certificate: string | undefined): Route {
-  const { action } = route;
   if (certificate === undefined) return route;
-  const present = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(target: T): T =>
-    presentingTarget(target, certificate);
-  return mapRouteFilters(
-    action.kind === "forward"
-      ? {
-          ...route,
-          action: { ...action, backends: action.backends.map(present), mirrors: action.mirrors.map(present) },
-        }
-      : route,
-    (list) => presentingFilters(list, certificate),
-  );
+  const own = mapRouteFilters(route, (list) => presentingFilters(list, certificate));
+  const { action } = own;
+  if (action.kind !== "forward") return own;
+  const backends = action.backends.map((each) => presentingTarget(each, certificate));
+  const mirrors = action.mirrors.map((each) => presentingTarget(each, certificate));
+  return { ...own, action: { ...action, backends, mirrors } };
 }
 
 /**

@@ -21,7 +21,7 @@ import { isPreciseHostname } from "../../core/lib/index.ts";
 import { translateMirror } from "./mirror.ts";
 import { translatePathChange } from "./path-change.ts";
 import { translateRedirect } from "./redirect.ts";
-import type { FoundFilter, FoundSetting, References } from "./references.ts";
+import type { FoundFilter, FoundSetting, References, Unresolved } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 import { mostSpecificOf } from "./specific-settings.ts";
 
@@ -111,8 +111,8 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
       report.refuse(at, `${filter.type} cannot be repeated`, "IncompatibleFilters");
     seen.add(filter.type);
     const before = { ...collected, requests: [...collected.requests] };
-    if (level === "rule") applyToRule(filter, at, collected, context);
-    else applyToBackend(filter, at, collected, context);
+    if (level === "rule" || types[filter.type].isForBackends) apply(filter, at, collected, context);
+    else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
     if (filters.length > 1) entries.push(...entriesOf(filter, report.place(at), before, collected));
   }
   if (entries.length > 1 && collected.requests.length > targeting.length)
@@ -189,7 +189,7 @@ function isWellFormed(filter: HTTPRouteFilter, at: string, report: RuleReport): 
   return strangers.length === 0 && filter[payload] !== undefined;
 }
 
-function applyToRule(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
+function apply(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
   const { report, references, matches } = context;
   const { requestRedirect, requestMirror, cors, externalAuth, extensionRef } = filter;
   if (requestRedirect !== undefined)
@@ -199,37 +199,23 @@ function applyToRule(filter: HTTPRouteFilter, at: string, collected: Collected, 
     const mirror = translateMirror(requestMirror, `${at}.requestMirror`, references, report);
     if (mirror !== undefined) collected.mirrors.push(mirror);
   }
-  if (externalAuth !== undefined) authorize(externalAuth, `${at}.externalAuth`, collected, context);
-  if (extensionRef !== undefined) extend(extensionRef, at, collected, context);
+  if (externalAuth !== undefined) {
+    const auth = translateExternalAuth(externalAuth, references, "ruleAuthorization");
+    if (auth.kind === "filter") collected.requests.push(auth.filter);
+    else if (auth.kind === "refused") report.refuse(`${at}.externalAuth.${auth.field}`, auth.message);
+    else block(collected, auth, `${at}.externalAuth.backendRef`, report);
+  }
+  if (extensionRef !== undefined) {
+    const target = references.filter(extensionRef);
+    if (target.kind === "unresolved") block(collected, target, `${at}.extensionRef`, report);
+    else add(target, `${at}.extensionRef`, `${context.rule} ${at}`, collected, context);
+  }
   rewrite(filter, at, collected, context);
 }
 
-function authorize(
-  externalAuth: NonNullable<HTTPRouteFilter["externalAuth"]>,
-  at: string,
-  collected: Collected,
-  { report, references }: FilterContext,
-): void {
-  const filter = translateExternalAuth(externalAuth, references, "ruleAuthorization");
-  if (filter.kind === "filter") collected.requests.push(filter.filter);
-  else if (filter.kind === "refused") report.refuse(`${at}.${filter.field}`, filter.message);
-  else {
-    collected.blocked = true;
-    report.unresolve(`${at}.backendRef`, filter);
-  }
-}
-
-function extend(
-  ref: NonNullable<HTTPRouteFilter["extensionRef"]>,
-  at: string,
-  collected: Collected,
-  context: FilterContext,
-): void {
-  const target = context.references.filter(ref);
-  if (target.kind !== "unresolved")
-    return add(target, `${at}.extensionRef`, `${context.rule} ${at}`, collected, context);
+function block(collected: Collected, problem: Unresolved, field: string, report: RuleReport): void {
   collected.blocked = true;
-  context.report.unresolve(`${at}.extensionRef`, target);
+  report.unresolve(field, problem);
 }
 
 /** Adds a filter that targets the rule. If it is unusable, a guard closes the rule, and any other filter is left out. */
@@ -246,9 +232,8 @@ function attach(
   }
   // The filter's own status says that the route is served without it.
   if (!isGuard) return;
-  collected.blocked = true;
   const message = `HTTPFilter ${filter}, which guards the rule, cannot be used; requests are answered 500`;
-  context.report.unresolve("", { ...found, message });
+  block(collected, { ...found, message }, "", context.report);
 }
 
 /** `counted` names the requests that count together in a limit. */
@@ -342,14 +327,6 @@ function withRedirectPath(collected: Collected, field: string, report: RuleRepor
   if (redirect === undefined || path?.kind !== "regex") return collected;
   if (redirect.path !== undefined) report.refuse(field, pathChangedTwice, "IncompatibleFilters");
   return { ...collected, redirect: { ...redirect, path } };
-}
-
-function applyToBackend(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
-  const { report } = context;
-  const { extensionRef } = filter;
-  if (extensionRef !== undefined) extend(extensionRef, at, collected, context);
-  else if (types[filter.type].isForBackends) rewrite(filter, at, collected, context);
-  else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
 }
 
 /** Translates header modifiers and URLRewrite, which work both on a rule and on a backendRef. */

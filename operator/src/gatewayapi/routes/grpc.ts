@@ -38,10 +38,8 @@ export function translateGrpcMethod(
   field: string,
   report: RuleReport,
 ): PathMatch | undefined {
-  if (type !== "Exact" && type !== "RegularExpression") {
-    report.refuse(`${field}.type`, `${JSON.stringify(type)} is not supported`);
-    return undefined;
-  }
+  if (type !== "Exact" && type !== "RegularExpression")
+    return report.refuse(`${field}.type`, `${JSON.stringify(type)} is not supported`);
   const problemOf = type === "Exact" ? nameProblem : expressionProblem;
   // Validate service and method separately: two invalid expressions might combine into a valid one with another
   // meaning. An empty service or method matches everything.
@@ -54,8 +52,7 @@ export function translateGrpcMethod(
   const path = type === "Exact" ? exactPath(service, method) : regexPath(service, method);
   const problem = path.kind === "regex" ? expressionProblem(path.value) : undefined;
   if (problem === undefined) return path;
-  report.refuse(field, problem);
-  return undefined;
+  return report.refuse(field, problem);
 }
 
 function exactPath(service: string, method: string): PathMatch {

@@ -60,10 +60,7 @@ function translatePath(
     case "PathPrefix": {
       const normal = normalPath(value);
       const problem = pathProblem(normal);
-      if (problem !== undefined) {
-        report.refuse(`${field}.value`, `${JSON.stringify(value)} ${problem}`);
-        return undefined;
-      }
+      if (problem !== undefined) return report.refuse(`${field}.value`, `${JSON.stringify(value)} ${problem}`);
       // A slash at the end of a prefix has no meaning.
       return type === "Exact"
         ? { kind: "exact", value: normal }
@@ -72,12 +69,10 @@ function translatePath(
     case "RegularExpression": {
       const problem = regexProblem(value, maxRegexProgramSize);
       if (problem === undefined) return { kind: "regex", value: normalPathRegex(value) };
-      report.refuse(`${field}.value`, problem);
-      return undefined;
+      return report.refuse(`${field}.value`, problem);
     }
     default:
-      report.refuse(`${field}.type`, `${JSON.stringify(type)} is not supported`);
-      return undefined;
+      return report.refuse(`${field}.type`, `${JSON.stringify(type)} is not supported`);
   }
 }
 
@@ -125,16 +120,13 @@ function translateValue(
   switch (type) {
     case "Exact":
       if (value !== "" && isHeaderValue(value)) return { name, kind: "exact", value };
-      report.refuse(`${field}.value`, value === "" ? "is empty" : "has control characters");
-      return undefined;
+      return report.refuse(`${field}.value`, value === "" ? "is empty" : "has control characters");
     case "RegularExpression": {
       const problem = regexProblem(value, maxRegexProgramSize);
       if (problem === undefined) return { name, kind: "regex", value };
-      report.refuse(`${field}.value`, problem);
-      return undefined;
+      return report.refuse(`${field}.value`, problem);
     }
     default:
-      report.refuse(`${field}.type`, `${JSON.stringify(type)} is not supported`);
-      return undefined;
+      return report.refuse(`${field}.type`, `${JSON.stringify(type)} is not supported`);
   }
 }

@@ -13,29 +13,22 @@ export function translatePathChange(
   const { type, replaceFullPath, replacePrefixMatch } = modifier;
   switch (type) {
     case "ReplaceFullPath": {
-      if (replaceFullPath === undefined || replacePrefixMatch !== undefined) {
-        report.refuse(field, "ReplaceFullPath needs replaceFullPath and no other field");
-        return undefined;
-      }
+      if (replaceFullPath === undefined || replacePrefixMatch !== undefined)
+        return report.refuse(field, "ReplaceFullPath needs replaceFullPath and no other field");
       const value = absolute(replaceFullPath, `${field}.replaceFullPath`, report);
       return value === undefined ? undefined : { kind: "fullPath", value };
     }
     case "ReplacePrefixMatch": {
-      if (replacePrefixMatch === undefined || replaceFullPath !== undefined) {
-        report.refuse(field, "ReplacePrefixMatch needs replacePrefixMatch and no other field");
-        return undefined;
-      }
+      if (replacePrefixMatch === undefined || replaceFullPath !== undefined)
+        return report.refuse(field, "ReplacePrefixMatch needs replacePrefixMatch and no other field");
       const isPrefix = matches.length === 1 && (matches[0]?.path?.type ?? "PathPrefix") === "PathPrefix";
-      if (!isPrefix) {
-        report.refuse(field, "ReplacePrefixMatch needs exactly one match in its rule, of type PathPrefix");
-        return undefined;
-      }
+      if (!isPrefix)
+        return report.refuse(field, "ReplacePrefixMatch needs exactly one match in its rule, of type PathPrefix");
       const value = absolute(replacePrefixMatch, `${field}.replacePrefixMatch`, report);
       return value === undefined ? undefined : { kind: "prefix", value: value.replace(/(?<=.)\/+$/, "") };
     }
     default:
-      report.refuse(`${field}.type`, `${JSON.stringify(type)} is not supported`);
-      return undefined;
+      return report.refuse(`${field}.type`, `${JSON.stringify(type)} is not supported`);
   }
 }
 
@@ -47,8 +40,7 @@ export const encodedForUrl = (text: string): string =>
 function absolute(text: string, field: string, report: RuleReport): string | undefined {
   const path = text === "" ? "/" : encodedForUrl(text);
   if (isAbsolutePath(path)) return path;
-  report.refuse(field, `${JSON.stringify(text)} is not an absolute path: ${faultOf(path)}`);
-  return undefined;
+  return report.refuse(field, `${JSON.stringify(text)} is not an absolute path: ${faultOf(path)}`);
 }
 
 function faultOf(path: string): string {

@@ -31,7 +31,7 @@ import {
   type Unresolved,
   usedBy,
 } from "../backends/index.ts";
-import { describeProblems, type Subject, unusableFilter } from "../problem.ts";
+import { absent, describeProblems, unusableFilter } from "../problem.ts";
 import {
   type FilterNeed,
   filtersAt,
@@ -100,12 +100,7 @@ type Tables = {
   readonly serviceFilters?: Table<ServiceFilters>;
 };
 
-const unresolved = (reason: string, message: string, subject?: Subject): Unresolved => ({
-  kind: "unresolved",
-  reason,
-  ...(subject && { subject }),
-  message,
-});
+const unresolved = (reason: string, message: string): Unresolved => ({ kind: "unresolved", reason, message });
 
 /** Resolves the references of one object, whose kind is `ownerKind`. */
 export function createReferences(
@@ -129,12 +124,7 @@ export function createReferences(
 
   function resolveFilter(key: string): FoundFilter | Unresolved {
     const filter = filters.get(key);
-    if (filter === undefined)
-      return unresolved("FilterNotFound", `HTTPFilter ${key} does not exist`, {
-        kind: "HTTPFilter",
-        key,
-        trouble: "missing",
-      });
+    if (filter === undefined) return { kind: "unresolved", reason: "FilterNotFound", ...absent("HTTPFilter", key) };
     if (filter.kind === "invalid")
       return {
         kind: "unresolved",

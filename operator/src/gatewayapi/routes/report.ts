@@ -20,8 +20,8 @@ export type RuleProblems = {
 export type RuleReport = RuleProblems & {
   /** The path of a rule's field in its object. */
   readonly place: (field: string) => string;
-  /** `field` is relative to the rule: `filters[0].requestRedirect.path`. */
-  readonly refuse: (field: string, message: string, reason?: RejectionReason) => void;
+  /** `field` is relative to the rule: `filters[0].requestRedirect.path`. A refused part translates to undefined. */
+  readonly refuse: (field: string, message: string, reason?: RejectionReason) => undefined;
   readonly unresolve: (field: string, problem: Problem) => void;
   readonly remark: (field: string, message: string) => void;
   /** The lists of filters whose order may matter. Whether it does depends on the class. */
@@ -45,7 +45,8 @@ export function createRuleReport(index: number, unread: readonly UnreadField[] =
     lists,
     place,
     list: (list) => lists.push(list),
-    refuse: (field, message, reason = "UnsupportedValue") => invalid.push({ reason, field: place(field), message }),
+    refuse: (field, message, reason = "UnsupportedValue") =>
+      void invalid.push({ reason, field: place(field), message }),
     unresolve: (field, { reason, subject, message }) =>
       unresolved.push({ reason, field: place(field), ...(subject && { subject }), message }),
     remark: (field, message) => remarks.push({ field: place(field), message }),

@@ -153,8 +153,7 @@ function ownActionOf(
 function translateSession(rule: HTTPRouteRule, owner: string, report: RuleReport): SessionPersistence | undefined {
   const session = rule.sessionPersistence && parseSession(rule.sessionPersistence, owner, "sessionPersistence");
   if (session === undefined || "carrier" in session) return session;
-  report.refuse(session.field ?? "", session.message);
-  return undefined;
+  return report.refuse(session.field ?? "", session.message);
 }
 
 /**

@@ -1,5 +1,4 @@
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { trimmed } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import { clusterVariant } from "../backends/index.ts";
@@ -12,44 +11,34 @@ import type { HttpRouteKind } from "./unavailable.ts";
 import { failRule, translateRule } from "./rule.ts";
 import { missedRules, targetedBy } from "./targeting.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
-import { type MaybeUnread, unreadFieldsOf } from "../../core/store/index.ts";
+import { unreadFieldsOf } from "../../core/store/index.ts";
 
 /** The API server's default for a route without rules. */
 const defaultRules: readonly HTTPRouteRule[] = [{}];
 
-/** An HTTPRoute or GRPCRoute, with its rules in HTTP form. */
-export type RuledRoute = MaybeUnread & {
-  readonly kind: HttpRouteKind;
-  readonly metadata: ObjectMeta;
-  readonly rules: readonly HTTPRouteRule[] | undefined;
-};
+type RuledRoute = Extract<RouteObject, { kind: HttpRouteKind }>;
 
-type HttpRouteObject = Extract<RouteObject, { kind: HttpRouteKind }>;
-
-export const isRuled = (route: RouteObject): route is HttpRouteObject =>
+export const isRuled = (route: RouteObject): route is RuledRoute =>
   route.kind === "HTTPRoute" || route.kind === "GRPCRoute";
 
-export const ruledRoute = (route: HttpRouteObject): RuledRoute => ({
-  kind: route.kind,
-  metadata: route.object.metadata,
-  unread: unreadFieldsOf(route.object),
-  rules: route.kind === "GRPCRoute" ? httpRulesOf(route.object) : route.object.spec.rules,
-});
+/** The rules of an HTTPRoute or GRPCRoute, in HTTP form. */
+const rulesOf = (route: RuledRoute): readonly HTTPRouteRule[] =>
+  (route.kind === "GRPCRoute" ? httpRulesOf(route.object) : route.object.spec.rules) ?? defaultRules;
 
 export function translateRules(
   route: RuledRoute,
   references: References,
   targeting: readonly TargetingFilter[] = [],
 ): RulesView {
-  const { kind } = route;
-  const { namespace = "", name = "" } = route.metadata;
-  const rules = route.rules ?? defaultRules;
+  const { kind, object } = route;
+  const { namespace = "", name = "" } = object.metadata;
+  const rules = rulesOf(route);
   const translated = rules.map((rule, index) =>
     translateRule(
       rule,
       { kind, namespace, route: name, index },
       references,
-      unreadFieldsOf(route, ["rules", index]),
+      unreadFieldsOf(object, ["rules", index]),
       targeting,
     ),
   );
@@ -60,7 +49,7 @@ export function translateRules(
   const conditions = conditionsOfRules(translated);
   const remarks = [...(conditions.remarks ?? []), ...missedRules(rules, targeting)];
   return {
-    createdAt: createdAt(route),
+    createdAt: createdAt(object),
     rules: rules.map((rule, index) => ruleView(rule, translated[index] ?? { routes: [] })),
     clusters: trimmed([...clusterNames].flatMap((cluster) => references.cluster(cluster) ?? ownCluster(cluster) ?? [])),
     ...(weighted.length > 0 && { weighted }),
@@ -72,15 +61,16 @@ export function translateRules(
 
 /** The rules of a route that Envoy rejected. It keeps its hosts, and every request that it matches gets a 500. */
 export function failRules(route: RuledRoute, rejection: string, targeting: readonly TargetingFilter[] = []): RulesView {
-  const { kind } = route;
-  const { namespace = "", name = "" } = route.metadata;
+  const { kind, object } = route;
+  const { namespace = "", name = "" } = object.metadata;
+  const rules = rulesOf(route);
   return {
-    createdAt: createdAt(route),
-    rules: (route.rules ?? defaultRules).map((rule, index) =>
+    createdAt: createdAt(object),
+    rules: rules.map((rule, index) =>
       ruleView(rule, { routes: failRule(rule, { kind, namespace, route: name, index }) }),
     ),
     clusters: [],
-    ...targetedBy(route.rules ?? defaultRules, targeting),
+    ...targetedBy(rules, targeting),
     resolvedRefs: { kind: "ok" },
     accepted: { kind: "problem", reason: "Rejected", message: `Envoy rejected the configuration: ${rejection}` },
   };

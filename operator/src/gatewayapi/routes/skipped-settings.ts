@@ -37,20 +37,13 @@ const gateOfCors = (filter: RequestFilter): RequestFilter | undefined => {
   return origin && except && traitsOf(filter).isCors && gateOf({ origin, except }, "cors");
 };
 
-/** The gates of the CORS filters of a route and its backends, by their marks. */
-const corsGatesOf = (route: Route): ReadonlyMap<string, RequestFilter> =>
-  new Map(
-    filtersOfRoute(route)
-      .flatMap((filter) => gateOfCors(filter) ?? [])
-      .map((gate) => [markOf(gate), gate]),
-  );
-
 /**
  * A route after its copies for the requests that skip CORS filters. A route with too many of them stays as it is, and
  * is refused when it is built.
  */
 export function withCorsCopies(route: Route): readonly Route[] {
-  const gates = [...corsGatesOf(route).values()];
+  const all = filtersOfRoute(route).flatMap((filter) => gateOfCors(filter) ?? []);
+  const gates = [...new Map(all.map((gate) => [markOf(gate), gate])).values()];
   if (gates.length === 0 || gates.length > maxExceptedSettings) return [route];
   return [...combinationsOf(gates).map((skips) => skipping(skips, withoutCors(skips, route))), withoutCors([], route)];
 }

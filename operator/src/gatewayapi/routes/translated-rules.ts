@@ -7,7 +7,7 @@ import type { RouteObject, RouteObjects } from "../route-objects.ts";
 import type { FilterView, RulesView, TargetingFilter } from "../views.ts";
 import { failConnections, translateConnections, withConnectionGuards } from "./connections.ts";
 import { createReferences } from "./references.ts";
-import { failRules, isRuled, ruledRoute, translateRules } from "./rules.ts";
+import { failRules, isRuled, translateRules } from "./rules.ts";
 
 export type RuleSources = {
   /** Keys of the routes that refer to a Gateway of ours. */
@@ -42,8 +42,8 @@ export const createRules = (
       const references = referencesOf();
       if (isRuled(route))
         return rejection === undefined
-          ? translateRules(ruledRoute(route), references, filtersAt?.(key))
-          : failRules(ruledRoute(route), rejection, filtersAt?.(key));
+          ? translateRules(route, references, filtersAt?.(key))
+          : failRules(route, rejection, filtersAt?.(key));
       const reencrypting = kind === "TLSRoute" ? referencesOf("reencrypt") : undefined;
       const view =
         rejection === undefined

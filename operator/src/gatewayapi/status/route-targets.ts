@@ -17,7 +17,7 @@ import {
 } from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { listed } from "../messages.ts";
-import type { Problem } from "../problem.ts";
+import { absent, type Problem } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import { isServed } from "./backend-tls.ts";
 import type { StatusSources } from "./sources.ts";
@@ -83,8 +83,7 @@ export function createRouteReach(
     const { kind, key } = parseRouteKey(route);
     const reason = HTTPFilterReasonTargetNotFound;
     const object = store.objects[kind].get(key);
-    if (object === undefined)
-      return [{ reason, field, subject: { kind, key, trouble: "missing" }, message: `${kind} ${key} does not exist` }];
+    if (object === undefined) return [{ reason, field, ...absent(kind, key) }];
     if (!attachments.get(route)?.parents.length) {
       const message = `${kind} ${key} is not served by ${settings.controllerName}`;
       return [{ reason: HTTPFilterReasonInvalidTarget, field, message }];
