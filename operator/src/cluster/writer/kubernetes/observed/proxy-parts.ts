@@ -171,7 +171,7 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
     const [secret] = parts("Secret");
     const members = [...(pods.get(groupOf(deployments[0] ?? daemonSets[0]) ?? "")?.values() ?? [])];
     const services = parts("Service").filter(isService);
-    const readyLabels = members.flatMap(({ ready, labels }) => (ready ? labels : []));
+    const readyLabels = members.flatMap(({ ready, labels }) => (ready ? [labels] : []));
     return {
       services,
       strayServices: services.flatMap(({ metadata, spec }) => {
