@@ -47,6 +47,19 @@ describe("late values", () => {
       );
     });
 
+  it("are not taken from `values` where a string function changes them", () => {
+    for (const host of ["${STAGE,,}", "${STAGE/./-}", "${STAGE:0:1}", "${STAGE%.B}"]) {
+      const { app, route } = createShop({ values: { STAGE: "A.B" } });
+      route({}, [`${host}.example.com`]);
+      assert.ok(printedBy(app).startsWith(`note: what depends on these late values is not checked: ${host} in `));
+    }
+    const { app, route, front } = createShop({ values: { "STAGE,,": "dev" } });
+    route({}, ["${STAGE,,}.example.com"]);
+    Routing.of(app)
+      .request("http://dev.example.com")
+      .expect({ backends: [front] });
+  });
+
   it("pass as a namespace, stay in the output, and hide no other error", () => {
     const { app, route, front } = createShop({}, "${NAMESPACE}");
     const site = route({}, ["shop.${DOMAIN}"]);

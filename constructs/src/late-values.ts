@@ -7,9 +7,12 @@ import { contentOf, idOf, type Input, namespaceOf, placeOf, type Rendered } from
 type Value = string | number | boolean;
 type Values = (name: string, fallback?: string) => Value | undefined;
 
-/** Flux writes `$${NAME}` for the text `${NAME}`. The groups are the name, and the default of `${NAME:=default}`. */
+/**
+ * Flux writes `$${NAME}` for the text `${NAME}`. The groups are the name, and the default of `${NAME:=default}`. A string
+ * function, as in `${NAME,,}`, is part of the name, because its result is another value.
+ */
 const placeholder =
-  /(?<!\$)(?:\$|#(?=\{\w*Token\[))\{(\w*Token\[[^\]]*\]|[A-Za-z_]\w*)(?::?[-=]([^{}]*)|[:^,#%/][^{}]*)?\}/g;
+  /(?<!\$)(?:\$|#(?=\{\w*Token\[))\{(\w*Token\[[^\]]*\]|[A-Za-z_]\w*(?:(?!:[-=])[:^,#%/][^{}]*(?=\}))?)(?::?[-=]([^{}]*))?\}/g;
 
 /** The CDKs encode a token for a number as a huge negative one. */
 const isToken = (value: unknown): value is number => typeof value === "number" && value < -1e280;
