@@ -65,6 +65,17 @@ describe("createLostGuards()", () => {
     assert.deepEqual(counts, ["0 0", "0 0", "1 1", "1 0"]);
   });
 
+  it("tells of a route that has left the Gateway's guard, and loses its own", () => {
+    const common = guard("all", {
+      targetRefs: [{ kind: "Gateway", name: "gw" }],
+      except: [{ routes: [{ name: "shop" }] }],
+    });
+    const own = guard("a", { targetRefs: [{ kind: "HTTPRoute", name: "shop" }] });
+    const declared = route([rule()], { "gatewright.dev/public": "true" });
+    const { counts } = follow(common, route(), own, "HTTPFilter team-a/a", declared);
+    assert.deepEqual(counts, ["0 0", "0 0", "0 0", "1 1", "1 0"]);
+  });
+
   it("tells of a public route whose guarded rule loses its name, until the guard is deleted", () => {
     const own = guard("a", { targetRefs: [{ kind: "HTTPRoute", name: "shop", sectionName: "admin" }] });
     const admin = { ...rule(), matches: [{ path: { value: "/admin" } }] };

@@ -110,13 +110,13 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
   };
 }
 
-const isOpen = (kind: RuleAccess["kind"]): boolean => kind === "unguarded" || kind === "declared";
+const isOpen = (kind: RuleAccess["kind"]): boolean => kind !== "guarded" && kind !== "no-backend";
 
 function remember(before: Memory | undefined, rules: readonly RuleAccess[], missesGuard: boolean): Memory {
-  const counts = { guarded: 0, unguarded: 0, declared: 0, "no-backend": 0 };
+  const counts = { guarded: 0, unguarded: 0, excepted: 0, declared: 0, "no-backend": 0 };
   for (const { kind } of rules) counts[kind]++;
   if (before === undefined || counts.guarded >= before.counts.guarded) return { counts, isLost: false };
-  const open = ({ unguarded, declared }: Counts) => unguarded + (missesGuard ? declared : 0);
+  const open = ({ unguarded, excepted, declared }: Counts) => unguarded + excepted + (missesGuard ? declared : 0);
   if (open(counts) > open(before.counts)) return { ...before, isLost: true };
   // A rule that answers 500 because its guard is missing may forward again, without one.
   return { counts: counts["no-backend"] > before.counts["no-backend"] ? before.counts : counts, isLost: false };

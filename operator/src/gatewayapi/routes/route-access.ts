@@ -3,6 +3,7 @@ import {
   type AddressList,
   backendsOf,
   type ClientSettings,
+  exceptedRouteKey,
   filtersOfRoute,
   type RequestFilter,
   type Route,
@@ -34,6 +35,8 @@ export type RuleAccess = {
 } & (
   | /** `declared`: no guard, but the route is labelled as public, or solves a challenge. `no-backend`: the rule forwards nothing. */
   { readonly kind: "guarded" | "declared" | "no-backend" }
+  /** The rule's only guards except its whole route. */
+  | { readonly kind: "excepted" }
   /** `remarks` say why the filters on its way do not count. */
   | { readonly kind: "unguarded"; readonly remarks: readonly string[] }
 );
@@ -81,8 +84,11 @@ export type AccessSources = {
 };
 
 export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
-  /** True if the filter refuses the strangers among a route's requests. Otherwise, what its author should know. */
-  function judge(filter: RequestFilter, { match }: Route, gateway: string): true | string | undefined {
+  /**
+   * True if the filter refuses the strangers among a route's requests, and false if it would but excepts the route.
+   * Otherwise, what its author should know.
+   */
+  function judge(filter: RequestFilter, { match, origin }: Route, gateway: string): boolean | string | undefined {
     const { kind, namespace = "", name = "" } = filter.origin ?? {};
     const key = objectKey(namespace, name);
     const object = kind === "HTTPFilter" ? objects.HTTPFilter.get(key) : undefined;
@@ -91,7 +97,10 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
       isSecret: object?.spec.valuesFrom !== undefined,
       trustsEveryone: trustsEveryone(sources.clientSettings.get(gateway)),
     });
-    if (effect === "guards" || effect === "refuses") return true;
+    if (effect === "guards" || effect === "refuses")
+      return !filter.except?.some(
+        ({ routes, ...others }) => routes?.includes(exceptedRouteKey(origin)) && Object.keys(others).length === 0,
+      );
     if (effect === "changes") return undefined;
     const title = kind === undefined ? shortNameOf(filter.filter) : `${kind} ${key}`;
     return `${title} ${effect === "unknown" ? "may let" : "lets"} strangers pass`;
@@ -99,15 +108,17 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
 
   function ofRule(routes: readonly Route[], listener: ListenerGuards | undefined, gateway: string) {
     if (listener?.guardsConnections) return { kind: "guarded" } as const;
-    const open = routes
+    const passed = routes
       .flatMap((route) =>
         waysOf({ filters: listener?.filters ?? [] }, route).map((way) =>
           sequenceOf(way).map((filter) => judge(filter, route, gateway)),
         ),
       )
       .filter((verdicts) => !verdicts.includes(true));
+    if (passed.length === 0) return { kind: "guarded" } as const;
+    const open = passed.filter((verdicts) => !verdicts.includes(false));
     const remarks = [...new Set(open.flat().filter((each) => typeof each === "string"))];
-    return open.length === 0 ? ({ kind: "guarded" } as const) : ({ kind: "unguarded", remarks } as const);
+    return open.length === 0 ? ({ kind: "excepted" } as const) : ({ kind: "unguarded", remarks } as const);
   }
 
   return (routeKey, { parent, gateway, listeners }) => {
@@ -126,7 +137,7 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
         if (forwarding.length === 0) return { ...place, kind: "no-backend" };
         const access = ofRule(forwarding, own, gateway);
         const isDeclared = isPublic || (labels[solverLabel] === "true" && forwarding.every(solvesChallenge));
-        return { ...place, ...(isDeclared && access.kind === "unguarded" ? { kind: "declared" } : access) };
+        return { ...place, ...(isDeclared && access.kind !== "guarded" ? { kind: "declared" } : access) };
       });
     });
   };

@@ -125,9 +125,7 @@ export function futileChanges(
   return changes.flatMap(([name, title]) => {
     const owner = owned.get(name);
     const isAgain = owner?.origin !== undefined && titleOf(owner) === title;
-    return owner === undefined || isAgain
-      ? []
-      : `${title} has no effect on ${name}, which ${titleOf(owner)} has set before`;
+    return owner === undefined || isAgain ? [] : `${title} has no effect on ${name}, which ${titleOf(owner)} controls`;
   });
 }
 
