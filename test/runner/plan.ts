@@ -33,6 +33,7 @@ const longest = [
   "test/cluster/doctor.test.ts",
   "test/cluster/rate-limit.test.ts",
   "test/cluster/mesh-mtls.test.ts",
+  "test/cluster/upgrade-ways.test.ts",
   "test/cluster/true-statuses.test.ts",
   "test/e2e/cluster-proxies.test.ts",
   "test/feature/cluster-source.test.ts",
