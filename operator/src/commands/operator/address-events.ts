@@ -1,6 +1,7 @@
 import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { listed, type Placement } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { regarding } from "./regarding.ts";
 
 /**
  * Gives a Gateway an event when it has addresses again and none is an earlier one, as after its Service was deleted. Its
@@ -17,14 +18,11 @@ export function tellChangedAddresses(
     if (placement === undefined || object === undefined) return void known.delete(key);
     const addresses = placement.addresses.map(({ value }) => value);
     if (addresses.length === 0) return;
-    const { uid = "", resourceVersion = "" } = object.metadata;
+    const { uid = "" } = object.metadata;
     const before = known.get(key);
     known.set(key, { uid, addresses });
     if (before?.uid !== uid || before.addresses.some((each) => addresses.includes(each))) return;
     const note = `the Gateway has moved from ${listed(before.addresses)} to ${listed(addresses)}; update the DNS records and firewalls that name it`;
-    events.tell(
-      { apiVersion: object.apiVersion, kind: "Gateway", key, uid, resourceVersion },
-      { type: "Warning", action: "FindAddresses", reason: "AddressChanged", note },
-    );
+    events.tell(regarding(key, object), { type: "Warning", action: "FindAddresses", reason: "AddressChanged", note });
   };
 }

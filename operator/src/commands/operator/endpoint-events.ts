@@ -1,8 +1,9 @@
-import type { EventRecorder, Regarding } from "../../cluster/writer/index.ts";
+import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { type Ir, membersOf } from "../../core/ir/index.ts";
 import type { Clock } from "../../core/lib/index.ts";
 import { backendOfCluster, listed, parseRouteKey, type RulesView, type Translation } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { regarding } from "./regarding.ts";
 
 export type EndpointEventsOptions = {
   readonly reconciler: Pick<Reconciler, "store" | "read"> & {
@@ -88,9 +89,7 @@ export function createEndpointEvents({ reconciler, events, isLeader, clock }: En
     const { kind, key } = parseRouteKey(route);
     const object = store.objects[kind].get(key);
     if (object === undefined) return;
-    const { uid = "", resourceVersion = "" } = object.metadata;
-    const regarding: Regarding = { apiVersion: object.apiVersion, kind, key, uid, resourceVersion };
-    events.tell(regarding, { type, action: "FindEndpoints", reason, note: text });
+    events.tell(regarding(key, object), { type, action: "FindEndpoints", reason, note: text });
   }
 
   return {

@@ -7,6 +7,7 @@ import { type Clock, deepEqual, type Logger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { SavedSettings } from "./saved-settings.ts";
+import { regarding } from "./regarding.ts";
 
 export type KeptReferencesOptions = {
   readonly api: ApiServer;
@@ -82,7 +83,7 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
   async function writeBack(name: string): Promise<number | undefined> {
     const { object, given: parametersRef } = bare.get(name) ?? {};
     if (object === undefined || parametersRef === undefined) return undefined;
-    const { uid = "", resourceVersion = "" } = object.metadata;
+    const { resourceVersion = "" } = object.metadata;
     const outcome = await outcomeOf(
       api.request({
         method: "PATCH",
@@ -104,10 +105,12 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
     const config = `MeshConfig ${parametersRef.namespace}/${parametersRef.name}`;
     const note = `spec.parametersRef was removed, so the reference to ${config} was restored. To use the default settings, refer to a MeshConfig without a spec`;
     logger.warn({ gatewayClass: name }, note);
-    events.tell(
-      { apiVersion: object.apiVersion, kind: object.kind, key: name, uid, resourceVersion },
-      { type: "Warning", action: "RestoreParameters", reason: "ParametersRestored", note },
-    );
+    events.tell(regarding(name, object), {
+      type: "Warning",
+      action: "RestoreParameters",
+      reason: "ParametersRestored",
+      note,
+    });
     return undefined;
   }
 

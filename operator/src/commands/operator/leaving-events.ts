@@ -1,6 +1,7 @@
 import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { describeLeaving, type Translation } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { regarding } from "./regarding.ts";
 
 /**
  * Gives a Service an event for each step of a port that leaves mTLS, since the ServicePolicy may be gone by then.
@@ -18,9 +19,7 @@ export function tellLeavingPorts(
   function tell(key: string, type: "Normal", reason: string, note: string): void {
     const object = store.objects.Service.get(key);
     if (object === undefined) return;
-    const { uid = "", resourceVersion = "" } = object.metadata;
-    const service = { apiVersion: "v1", kind: "Service", key, uid, resourceVersion };
-    events.tell(service, { type, action: "LeaveMTLS", reason, note });
+    events.tell(regarding(key, object), { type, action: "LeaveMTLS", reason, note });
   }
 
   return () => {

@@ -6,6 +6,7 @@ import { fieldOf, parseJson, textOf } from "../../core/lib/index.ts";
 import { type Change, isStoredKind } from "../../core/store/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import { createSavedData, type Data, joinText, type SavedDataOptions, splitText } from "./saved-data.ts";
+import { regarding } from "./regarding.ts";
 
 export type SavedGuardsOptions = SavedDataOptions & {
   readonly guards: () => KubernetesSource["guards"];
@@ -38,12 +39,8 @@ export function createSavedGuards(options: SavedGuardsOptions): SavedGuards {
     const { kind, key, object } = change;
     const text = `${kind} ${key} was deleted with its CRD, and stays in force. Create it again, or delete the ConfigMap ${saved.keyOf(id)} to end it`;
     logger.warn({}, text);
-    const { uid = "", resourceVersion = "" } = object?.metadata ?? {};
     if (object !== undefined && isLeader())
-      events.tell(
-        { apiVersion: object.apiVersion, kind, key, uid, resourceVersion },
-        { type: "Warning", action: "KeepGuard", reason: "GuardKept", note: text },
-      );
+      events.tell(regarding(key, object), { type: "Warning", action: "KeepGuard", reason: "GuardKept", note: text });
   }
 
   function follow(change: Change): void {
