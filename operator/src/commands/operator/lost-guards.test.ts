@@ -86,6 +86,22 @@ describe("createLostGuards()", () => {
     assert.match(notes.join(), /is now open to strangers\. A guard names a rule that the route lacks/);
   });
 
+  it("calls only the rules closed that requireGuards closes", () => {
+    const config = JSON.stringify({
+      apiVersion: "config.aether.io/v1",
+      kind: "MeshConfig",
+      metadata: { name: "default", namespace: "gatewright-system" },
+      spec: { requireGuards: true },
+    });
+    const parametersRef = "{group: config.aether.io, kind: MeshConfig, namespace: gatewright-system, name: default}";
+    const strict = gatewayClass.replace("spec: {", `spec: {parametersRef: ${parametersRef}, `);
+    const own = guard("a", { targetRefs: [{ kind: "HTTPRoute", name: "shop" }] });
+    const solver = { ...rule(), matches: [{ path: { value: "/.well-known/acme-challenge/token" } }] };
+    const mixed = route([rule(), solver], { "acme.cert-manager.io/http01-solver": "true" });
+    const { notes } = follow(config, strict, own, mixed, "HTTPFilter team-a/a");
+    assert.match(notes.join(), /guard: spec\.rules\[0\] at listener web of Gateway team-a\/gw is now closed\. /);
+  });
+
   it("tells of a rule that forwards again without its missing guard, until the route is deleted", () => {
     const { counts } = follow(guard("a"), route([rule("a")]), "HTTPFilter team-a/a", route(), "HTTPRoute team-a/shop");
     assert.deepEqual(counts, ["0 0", "0 0", "0 0", "1 1", "1 0"]);

@@ -10,6 +10,7 @@ import {
   type Translation,
 } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { regarding } from "./regarding.ts";
 
 export type LostGuards = {
   /** Call it after each round. */
@@ -21,8 +22,10 @@ type Tables = Pick<Reconciler, "store"> & {
   readonly translation: Pick<Translation, "rules" | "attachments" | "clientSettings" | "guards">;
 };
 
+type Kind = RuleAccess["kind"];
+
 /** How many rules of a route have each kind of access at one listener. Counts, unlike indexes, outlast a reordering. */
-type Counts = Readonly<Record<RuleAccess["kind"], number>>;
+type Counts = Readonly<Record<Kind, number>>;
 
 /** `counts` are from the last time that all was well. */
 type Memory = { readonly counts: Counts; readonly isLost: boolean };
@@ -57,19 +60,19 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
     const before = memories.get(route);
     const after = new Map<string, Memory>();
     const losses = new Set<string>();
-    // A label excuses no loss while a guard still asks for a rule, as when an older CRD has dropped the names of rules.
     const missesGuard = rules.get(route)?.missesGuard === true;
+    // The label does not count while a guard still asks for a rule, as when an older CRD has dropped the names of rules.
+    const open: readonly Kind[] = missesGuard ? ["unguarded", "excepted", "declared"] : ["unguarded", "excepted"];
     for (const parent of attachments.get(route)?.parents ?? []) {
       const all = guards?.accessAt(route, parent) ?? [];
       if (before === undefined && !all.some(({ kind }) => kind === "guarded")) continue;
       for (const [listener, own] of Map.groupBy(all, (each) => each.listener)) {
         const id = `${parent.parent} ${listener}`;
-        const memory = remember(before?.get(id), own, missesGuard);
+        const memory = remember(before?.get(id), own, open);
         if (memory.counts.guarded > 0) after.set(id, memory);
         if (!memory.isLost || before?.get(id)?.isLost) continue;
-        const fields = own.flatMap(({ kind, rule }) => (isOpen(kind) ? `spec.rules[${rule}]` : []));
-        const fate = guards?.closuresAt(route, parent).length ? "closed" : "open to strangers";
-        losses.add(`${listed(fields)} at listener ${listener} of Gateway ${parent.gateway} is now ${fate}`);
+        const lacking = own.filter(({ kind }) => open.includes(kind));
+        for (const loss of lossesAt(listener, parent, lacking)) losses.add(loss);
       }
     }
     if (after.size > 0) memories.set(route, after);
@@ -77,19 +80,24 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
     if (losses.size > 0) tell(route, listed([...losses], "; "), missesGuard);
   }
 
+  function lossesAt(listener: string, { gateway }: ParentView, lacking: readonly RuleAccess[]): readonly string[] {
+    const isRequired = guards?.requirements.get(gateway) !== undefined;
+    const fateOf = ({ kind }: RuleAccess) => (isRequired && kind === "unguarded" ? "closed" : "open to strangers");
+    return [...Map.groupBy(lacking, fateOf)].map(([fate, alike]) => {
+      const fields = listed(alike.map(({ rule }) => `spec.rules[${rule}]`));
+      return `${fields} at listener ${listener} of Gateway ${gateway} is now ${fate}`;
+    });
+  }
+
   function tell(route: string, losses: string, missesGuard: boolean): void {
     const { kind, key } = parseRouteKey(route);
     const object = store.objects[kind].get(key);
     if (object === undefined) return;
-    const { uid = "", resourceVersion = "" } = object.metadata;
     const advice = missesGuard
       ? "A guard names a rule that the route lacks, as the route's status says"
       : `If that is meant, give the route the label ${publicLabel}: "true"`;
     const note = `a rule has lost its last guard: ${losses}. ${advice}`;
-    events.tell(
-      { apiVersion: object.apiVersion, kind, key, uid, resourceVersion },
-      { type: "Warning", action: "FindGuards", reason: "GuardLost", note },
-    );
+    events.tell(regarding(key, object), { type: "Warning", action: "FindGuards", reason: "GuardLost", note });
   }
 
   return {
@@ -110,14 +118,12 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
   };
 }
 
-const isOpen = (kind: RuleAccess["kind"]): boolean => kind !== "guarded" && kind !== "no-backend";
-
-function remember(before: Memory | undefined, rules: readonly RuleAccess[], missesGuard: boolean): Memory {
+function remember(before: Memory | undefined, rules: readonly RuleAccess[], open: readonly Kind[]): Memory {
   const counts = { guarded: 0, unguarded: 0, excepted: 0, declared: 0, "no-backend": 0 };
   for (const { kind } of rules) counts[kind]++;
   if (before === undefined || counts.guarded >= before.counts.guarded) return { counts, isLost: false };
-  const open = ({ unguarded, excepted, declared }: Counts) => unguarded + excepted + (missesGuard ? declared : 0);
-  if (open(counts) > open(before.counts)) return { ...before, isLost: true };
+  const openIn = (all: Counts) => open.reduce((sum, kind) => sum + all[kind], 0);
+  if (openIn(counts) > openIn(before.counts)) return { ...before, isLost: true };
   // A rule that answers 500 because its guard is missing may forward again, without one.
   return { counts: counts["no-backend"] > before.counts["no-backend"] ? before.counts : counts, isLost: false };
 }
