@@ -83,27 +83,31 @@ export type AccessSources = {
   readonly clientSettings: Table<ClientSettings>;
 };
 
+/**
+ * What a filter does to the strangers among a route's requests. `excepts`: it would refuse them, but excepts the route.
+ * A `remark` tells its author why it does not count as a guard.
+ */
+type Verdict = "refuses" | "excepts" | "ignores" | { readonly remark: string };
+
 export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
-  /**
-   * True if the filter refuses the strangers among a route's requests, and false if it would but excepts the route.
-   * Otherwise, what its author should know.
-   */
-  function judge(filter: RequestFilter, { match, origin }: Route, gateway: string): boolean | string | undefined {
+  function judge(filter: RequestFilter, { match, origin }: Route, gateway: string): Verdict {
     const { kind, namespace = "", name = "" } = filter.origin ?? {};
     const key = objectKey(namespace, name);
     const object = kind === "HTTPFilter" ? objects.HTTPFilter.get(key) : undefined;
-    if (object?.metadata.uid === standInUid) return true;
+    if (object?.metadata.uid === standInUid) return "refuses";
     const effect = effectFor(filter, match, {
       isSecret: object?.spec.valuesFrom !== undefined,
       trustsEveryone: trustsEveryone(sources.clientSettings.get(gateway)),
     });
-    if (effect === "guards" || effect === "refuses")
-      return !filter.except?.some(
+    if (effect === "guards" || effect === "refuses") {
+      const isExcepted = filter.except?.some(
         ({ routes, ...others }) => routes?.includes(exceptedRouteKey(origin)) && Object.keys(others).length === 0,
       );
-    if (effect === "changes") return undefined;
+      return isExcepted ? "excepts" : "refuses";
+    }
+    if (effect === "changes") return "ignores";
     const title = kind === undefined ? shortNameOf(filter.filter) : `${kind} ${key}`;
-    return `${title} ${effect === "unknown" ? "may let" : "lets"} strangers pass`;
+    return { remark: `${title} ${effect === "unknown" ? "may let" : "lets"} strangers pass` };
   }
 
   function ofRule(routes: readonly Route[], listener: ListenerGuards | undefined, gateway: string) {
@@ -114,10 +118,10 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
           sequenceOf(way).map((filter) => judge(filter, route, gateway)),
         ),
       )
-      .filter((verdicts) => !verdicts.includes(true));
+      .filter((verdicts) => !verdicts.includes("refuses"));
     if (passed.length === 0) return { kind: "guarded" } as const;
-    const open = passed.filter((verdicts) => !verdicts.includes(false));
-    const remarks = [...new Set(open.flat().filter((each) => typeof each === "string"))];
+    const open = passed.filter((verdicts) => !verdicts.includes("excepts"));
+    const remarks = [...new Set(open.flat().flatMap((each) => (typeof each === "string" ? [] : each.remark)))];
     return open.length === 0 ? ({ kind: "excepted" } as const) : ({ kind: "unguarded", remarks } as const);
   }
 
