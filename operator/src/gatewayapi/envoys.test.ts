@@ -1,0 +1,17 @@
+import assert from "node:assert/strict";
+import { createGraph } from "../core/lib/index.ts";
+import { absentEnvoys } from "./envoys.ts";
+import type { ProxyState } from "./inputs.ts";
+
+describe("absentEnvoys()", () => {
+  it("says that no Envoy is ready only of a pending Gateway that has none", () => {
+    const proxyStates = createGraph().source<ProxyState>("proxyStates");
+    const answerFor = (state: ProxyState) => {
+      proxyStates.set("shop/web", state);
+      return absentEnvoys({ proxyStates }, "shop/web");
+    };
+    assert.equal(answerFor({ kind: "pending", message: "no image" }), "no Envoy of Gateway shop/web is ready");
+    assert.equal(answerFor({ kind: "pending", message: "no address", hasReadyEnvoy: true }), undefined);
+    assert.equal(answerFor({ kind: "ready" }), undefined);
+  });
+});
