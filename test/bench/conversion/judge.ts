@@ -37,6 +37,7 @@ const effects: readonly (readonly [topic: RegExp, difference: RegExp])[] = [
   [/^validation\.caCertificateRefs/, /→ 503 from none: no healthy upstream/],
   [/^connection\.connectionLimit/, /^outcome: no answer/],
   [/^loadBalancer/, /^pods/],
+  [/^routingType$/, /^response upstream-host/],
   [/^(?:useClientProtocol|appProtocols)/, /^protocol/],
   [/^backend-protocol$/, /^protocol: HTTP\/2\.0( in TLS .*) → HTTP\/1\.1\1$/],
   [/^overlapping-certificates$/, /^tls: (\S+) http\/1\.1 (\S+) → \1 h2 \2$/],
