@@ -4,7 +4,7 @@ import { absentEnvoys } from "./envoys.ts";
 import type { ProxyState } from "./inputs.ts";
 
 describe("absentEnvoys()", () => {
-  it("says that no Envoy is ready only of a pending Gateway that has none", () => {
+  it("reports absent Envoys only if a pending Gateway has no ready one", () => {
     const proxyStates = createGraph().source<ProxyState>("proxyStates");
     const answerFor = (state: ProxyState) => {
       proxyStates.set("shop/web", state);

@@ -86,7 +86,7 @@ describe("createLostGuards()", () => {
     assert.match(notes.join(), /is now open to strangers\. A guard names a rule that the route lacks/);
   });
 
-  it("calls only the rules closed that requireGuards closes", () => {
+  it("names the rule that requireGuards closes, and not the rule of a solver beside it", () => {
     const config = JSON.stringify({
       apiVersion: "config.aether.io/v1",
       kind: "MeshConfig",

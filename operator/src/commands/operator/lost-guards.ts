@@ -61,7 +61,8 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
     const after = new Map<string, Memory>();
     const losses = new Set<string>();
     const missesGuard = rules.get(route)?.missesGuard === true;
-    // The label does not count while a guard still asks for a rule, as when an older CRD has dropped the names of rules.
+    // A route that is declared public counts as open too while a guard names a rule that it lacks. That happens when an
+    // older CRD drops the names of rules.
     const open: readonly Kind[] = missesGuard ? ["unguarded", "excepted", "declared"] : ["unguarded", "excepted"];
     for (const parent of attachments.get(route)?.parents ?? []) {
       const all = guards?.accessAt(route, parent) ?? [];

@@ -6,7 +6,7 @@ type Stored = {
   readonly metadata: { readonly uid?: string; readonly resourceVersion?: string };
 };
 
-/** An object of the store as the subject of an event. */
+/** Builds an event's `regarding` from a stored object. */
 export function regarding(key: string, { apiVersion, kind, metadata }: Stored): Regarding {
   const { uid = "", resourceVersion = "" } = metadata;
   return { apiVersion, kind, key, uid, resourceVersion };
