@@ -94,7 +94,7 @@ export function createCaptureKeeper(
       lapses.onWritten(startedMs, captures);
       if (!deepEqual(inEffect, captures)) onChange(captures);
       inEffect = captures;
-      done = mtls.onWritten() && wasPaused === isPaused && deepEqual(wanted, captures);
+      done = (await mtls.onWritten()) && wasPaused === isPaused && deepEqual(wanted, captures);
     }
   }
 

@@ -20,7 +20,7 @@ export type Enforcer = {
   readonly prepare: () => Promise<{
     readonly commands: string;
     readonly isEnforced: boolean;
-    readonly onWritten: () => boolean;
+    readonly onWritten: () => Promise<boolean>;
   }>;
   /** Whether the kernel has rules for mTLS, or may have. */
   readonly isInUse: () => boolean;
@@ -50,6 +50,16 @@ export function createEnforcer(
   /** When the pod of each address has gone. */
   const former = new Map<string, number>();
   const route = createReceiverRoutes(point, run);
+  /**
+   * The addresses that have a route. An address gets it after its redirect, and loses it before. With the route alone, a
+   * SYN gets no answer, and conntrack keeps its repeats from the redirect, so the caller waits for its connect timeout.
+   */
+  let routed: readonly string[] = [];
+
+  async function routeOnly(addresses: readonly string[]): Promise<void> {
+    await route(addresses);
+    routed = addresses;
+  }
 
   /**
    * Ends the mTLS connections to an address whose pod has gone. A caller keeps its connection to an address, so Envoy
@@ -71,20 +81,23 @@ export function createEnforcer(
     return [...new Set([...enforced.pods.flatMap(({ address, ports }) => (ports ? address : [])), ...former.keys()])];
   }
 
-  async function commandsFor(enforcement: Enforcement): Promise<string> {
+  /** The commands, and the addresses that they redirect to the receiver if they state any. */
+  async function planFor(enforcement: Enforcement): Promise<{ commands: string; received?: readonly string[] }> {
     if (enforcement.kind === "none") {
-      await route([]);
-      return formatNoMtls();
+      await routeOnly([]);
+      return { commands: formatNoMtls() };
     }
     const enforced = enforcement.kind === "enforced" ? enforcement : last;
-    if (enforced === undefined) return "";
+    if (enforced === undefined) return { commands: "" };
     for (const address of formerReceivers(enforced, last)) {
       former.set(address, performance.now());
       await endConnectionsTo(address);
     }
     const received = receivedAddresses(enforced);
-    await route(received);
-    return formatMtls(point, { uplinks: await findUplinks(point, run), received }, enforced, last);
+    const staying = routed.filter((address) => received.includes(address));
+    if (staying.length < routed.length) await routeOnly(staying);
+    const uplinks = await findUplinks(point, run);
+    return { commands: formatMtls(point, { uplinks, received }, enforced, last), received };
   }
 
   return {
@@ -93,13 +106,15 @@ export function createEnforcer(
     },
     prepare: async () => {
       const written = wanted;
+      const { commands, received } = await planFor(written);
       return {
-        commands: await commandsFor(written),
+        commands,
         isEnforced: written.kind === "enforced",
-        onWritten: () => {
+        onWritten: async () => {
           inEffect = written;
           if (written.kind !== "unknown") last = written.kind === "enforced" ? written : undefined;
           onPods(releasedPods(last));
+          if (received !== undefined) await routeOnly(received);
           return deepEqual(wanted, written);
         },
       };
