@@ -125,6 +125,16 @@ describe("delta: a client that reconnects", () => {
     assert.deepEqual(client.take(), ["endpoint a"]);
   });
 
+  it("is also sent nothing if the first publication falls between two of its requests", () => {
+    const client = new Scripted();
+    client.ask("cluster", { has: { a: versionOf("cluster", "a") } });
+    // The stream has not had its turn yet when the next request arrives.
+    const { publications, snapshot } = client.proxy;
+    publications.add(snapshot.apply([set("cluster", "a"), set("endpoint", "a")]));
+    client.ask("endpoint", { subscribe: ["a"], has: { a: versionOf("endpoint", "a") } });
+    assert.deepEqual(client.take(), []);
+  });
+
   it("is sent what differs, clusters and endpoints first; removed clusters come last", () => {
     const client = new Scripted();
     client.publish(set("cluster", "a"), set("endpoint", "a"), set("listener", "l"), set("route", "t"));

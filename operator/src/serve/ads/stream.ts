@@ -206,6 +206,7 @@ export class Stream {
       this.#debug(typeOfUrl(request.typeUrl), "nothing has been published for this proxy yet");
       return "taken";
     }
+    this.#receiveBacklog();
     if (this.#collections?.receive(request)) return "taken";
     const type = typeOfUrl(request.typeUrl);
     const { protocol } = this.#options;
@@ -234,6 +235,11 @@ export class Stream {
     if (first) this.#resendOwnForms(type);
     this.#parts.rollouts.asked(type);
     return "taken";
+  }
+
+  /** Processes the requests that came before the first publication. No later request may overtake them. */
+  #receiveBacklog(): void {
+    for (const request of this.#backlog.splice(0)) this.receive(request);
   }
 
   #resendOwnForms(type: ResourceType): void {
@@ -338,9 +344,7 @@ export class Stream {
   run(): void {
     if (this.#closed) return;
     this.#catchUp();
-    const backlog = this.#options.snapshot.published ? this.#backlog : [];
-    if (backlog.length > 0) this.#backlog = [];
-    for (const request of backlog) this.receive(request);
+    if (this.#options.snapshot.published) this.#receiveBacklog();
     if (!this.#started) return;
     this.#parts.rollouts.run();
     this.#collections?.sendDue();
