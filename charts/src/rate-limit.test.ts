@@ -19,6 +19,11 @@ describe("RateLimitService", () => {
     assert.deepEqual(store?.env, [{ name: "PASSWORD", valueFrom }]);
     assert.deepEqual(store.args?.slice(-2), ["--requirepass", "$(PASSWORD)"]);
   });
+
+  it("lets a pod of the service answer calls until Envoys have learned of its end", () => {
+    const [service] = podsOf(synthesize(RateLimitService));
+    assert.deepEqual(service?.spec?.containers[0]?.lifecycle, { preStop: { sleep: { seconds: 5 } } });
+  });
 });
 
 describe("the pods of Deployments", () => {

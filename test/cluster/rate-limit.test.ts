@@ -54,6 +54,21 @@ function describeRateLimit(): void {
     return stdout.match(/ cmd=ping /g)?.length === 2 || undefined;
   }
 
+  async function replacingPods(components: string, work: () => Promise<unknown>, meanwhile = async () => {}) {
+    const pods = () => system("get", "pods", `--selector=app.kubernetes.io/component in (${components})`, "-o=name");
+    const old = (await pods()).trim().split("\n");
+    await work();
+    await until(
+      "the old pods are gone",
+      async () => {
+        await meanwhile();
+        const now = await pods();
+        return old.every((pod) => !now.includes(pod)) || undefined;
+      },
+      patienceMs,
+    );
+  }
+
   before(async () => {
     const { ratelimit } = await buildPrograms([rateLimitProgram], { report: () => undefined });
     // In the lab's default root, /bin leads to this machine's read-only /usr.
@@ -109,6 +124,19 @@ function describeRateLimit(): void {
     assert.deepEqual(await statuses(address, "b", 1), ["200"]);
   });
 
+  slow.it("fails no call while the pods of the service are replaced", async () => {
+    const seen = new Set<string>();
+    for (let round = 0; round < 3; round++)
+      await replacingPods(
+        "ratelimit",
+        () => system("rollout", "restart", service),
+        async () => {
+          for (const status of await statuses(address, "a", 100)) seen.add(status);
+        },
+      );
+    assert.deepEqual(seen, new Set(["429"]));
+  });
+
   slow.it("keeps counting through an upgrade from a Valkey without a password, which it then demands", async () => {
     const options = { namespace: systemNamespace, image: "", replicas: 1, controllerName: "", assignedUsers: true };
     const items = Testing.synth(new RateLimitService(Testing.app(), "limits", options));
@@ -118,22 +146,8 @@ function describeRateLimit(): void {
         manifests,
       );
     }
-    const pods = () =>
-      system("get", "pods", "--selector=app.kubernetes.io/component in (ratelimit,ratelimit-store)", "-o=name");
-    async function replacingPods(work: () => Promise<unknown>, meanwhile = async () => {}): Promise<void> {
-      const old = (await pods()).trim().split("\n");
-      await work();
-      await until(
-        "the old pods are gone",
-        async () => {
-          await meanwhile();
-          const now = await pods();
-          return old.every((pod) => !now.includes(pod)) || undefined;
-        },
-        patienceMs,
-      );
-    }
-    await replacingPods(async () =>
+    const both = "ratelimit,ratelimit-store";
+    await replacingPods(both, async () =>
       apply(await readFile(path.join(import.meta.dirname, "support/released-rate-limit.yaml"), "utf8")),
     );
     await system("rollout", "status", service, "--timeout=120s");
@@ -145,6 +159,7 @@ function describeRateLimit(): void {
 
     const seen: string[] = [];
     await replacingPods(
+      both,
       async () => {
         await apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
         await system("scale", "deployment/gatewright", "--replicas=1");
