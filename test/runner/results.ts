@@ -6,6 +6,8 @@ export type TestResult = {
   readonly outcome: "passed" | "failed" | "skipped";
   /** Since the test before it ended, so that it includes the hooks. */
   readonly durationMs: number;
+  /** Why it failed. */
+  readonly error?: string;
 };
 
 /** The variable that names the file into which the reporter writes its results. */
@@ -15,6 +17,12 @@ export const resultsVariable = "GATEWRIGHT_TEST_RESULTS";
 export function formatCounts(results: readonly TestResult[]): string {
   const count = (outcome: TestResult["outcome"]) => results.filter((result) => result.outcome === outcome).length;
   return `${count("passed")} passed, ${count("failed")} failed, ${count("skipped")} skipped`;
+}
+
+/** The summary repeats the start of each error, because a CI system may keep only the end of the output. */
+function describeFailure({ file, title, error = "" }: TestResult): readonly string[] {
+  const lines = error.split("\n").filter((line) => line.trim() !== "");
+  return [`${file}: ${title}`, ...lines.slice(0, 12).map((line) => `    ${line.slice(0, 300)}`)];
 }
 
 /** `rest` says how to run the tests that were left out. */
@@ -35,7 +43,7 @@ export function formatSummary(results: readonly TestResult[], rest: readonly str
     skipped: files
       .filter(({ skipped }) => skipped > 0)
       .map((each) => `${String(each.skipped).padStart(5)}  ${each.file}`),
-    failed: results.filter(({ outcome }) => outcome === "failed").map(({ file, title }) => `${file}: ${title}`),
+    failed: results.filter(({ outcome }) => outcome === "failed").flatMap(describeFailure),
     "to run the other tests": rest,
   };
   const parts = Object.entries(sections).flatMap(([heading, lines]) =>

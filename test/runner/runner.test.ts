@@ -37,7 +37,7 @@ describe("the runner", function () {
       "b.mjs": 'it("fails", () => { throw new Error("the cause"); });',
     });
     assert.deepEqual([code, last], [1, "1 passed, 1 failed, 1 skipped"]);
-    assert.match(stdout, /Error: the cause[^]*the slowest files:[^]*failed:\n {2}b\.mjs: fails/);
+    assert.match(stdout, /Error: the cause[^]*the slowest files:[^]*failed:\n {2}b\.mjs: fails\n {6}Error: the cause/);
   });
 
   it("fails for a file that cannot be loaded, and for a process that is killed or ends early", async () => {

@@ -21,12 +21,13 @@ export default class Reporter extends Mocha.reporters.Spec {
     delete process.env[resultsVariable];
     const results: TestResult[] = [];
     let lastMs = performance.now();
-    const record = (file: string, title: string, outcome: TestResult["outcome"]) => {
-      results.push({ file, title, outcome, durationMs: Math.round(performance.now() - lastMs) });
+    const record = (file: string, title: string, outcome: TestResult["outcome"], error?: string) => {
+      const durationMs = Math.round(performance.now() - lastMs);
+      results.push({ file, title, outcome, durationMs, ...(error !== undefined && { error }) });
       lastMs = performance.now();
     };
-    const recordAs = (outcome: TestResult["outcome"]) => (test: Mocha.Runnable) =>
-      record(relative(test.file ?? test.parent?.file), test.fullTitle(), outcome);
+    const recordAs = (outcome: TestResult["outcome"]) => (test: Mocha.Runnable, error?: Error) =>
+      record(relative(test.file ?? test.parent?.file), test.fullTitle(), outcome, error?.stack);
     runner.on("pass", recordAs("passed")).on("fail", recordAs("failed")).on("pending", recordAs("skipped"));
 
     const resources = createOpenResources();
