@@ -417,6 +417,15 @@ describe("mTLS on a node that two teams share", function () {
       node.apply(filter("shop/guard", "{ name: store }, { name: twin }", noAdmin));
       await untilStatus("web", twin, 200);
       assert.deepEqual([statusOf(await send("web", `${twin}admin`)), statusOf(await send("batch", twin))], [403, 403]);
+
+      // The node's Envoy still has its connection for the second Service, which must not outlast the guard.
+      node.apply(filter("shop/guard", "{ name: store }", noAdmin));
+      await node.untilProgrammed("store", "Conflicted");
+      await node.untilApplied();
+      for (const url of [`${twin}admin`, twin]) assert.match(String(statusOf(await send("web", url))), /^[45]03$/);
+      assert.equal(statusOf(await send("web")), 200);
+      node.apply(filter("shop/guard", "{ name: store }, { name: twin }", noAdmin));
+      await untilStatus("web", twin, 200);
     });
 
     it("close the port if one is invalid, also if it allows plaintext", async () => {

@@ -160,7 +160,14 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const failover = createFailover(store, { grants, readBackend, servicePolicies, serviceFilters });
   const enrolments = gatewaySide.enrolments ?? createEnrolments(graph, inputs, mesh);
   const enrolledPods = createEnrolledPods(graph, store, enrolments, serviceFilters);
-  const receivers = createReceivers(graph, { enrolments, enrolledPods, mesh, readBackend, serviceFilters, telemetry });
+  const receivers = createReceivers(graph, store, {
+    enrolments,
+    enrolledPods,
+    mesh,
+    readBackend,
+    serviceFilters,
+    telemetry,
+  });
   const standbys = indexStandbys(graph, store.objects.ServicePolicy);
   const backends = createBackends(
     graph,

@@ -76,7 +76,12 @@ export type DownstreamMtls = MeshTrust & {
 };
 
 /** The callers whose requests a receiver's virtual host serves. */
-export type AdmittedCallers = { readonly trustDomain: string; readonly matches: readonly CallerMatch[] };
+export type AdmittedCallers = {
+  readonly trustDomain: string;
+  readonly matches: readonly CallerMatch[];
+  /** The addresses of the pods at which it serves nobody, because another Service has their port. */
+  readonly unservedPods?: readonly string[];
+};
 
 /** The name in Envoy of the listener that takes connections to `meshPort`. */
 export const receiverName = "gatewright.receiver";

@@ -84,6 +84,9 @@ export function createEnrolledPods(
  */
 export const accountOf = ({ spec }: Pod): string | undefined => spec?.serviceAccountName || undefined;
 
+export const addressesOf = ({ status }: Pod): readonly string[] =>
+  status?.podIPs?.map(({ ip }) => ip) ?? (status?.podIP ? [status.podIP] : []);
+
 const selectorOf = ({ service, labels }: EnrolledPort): Selector | undefined =>
   Object.keys(labels).length === 0 ? undefined : { namespace: namespaceOf(service), labels };
 

@@ -3,7 +3,7 @@ import { accountId, type MeshNode, type NodePod, nodesConfiguration } from "../.
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
-import { accountOf, type EnrolledPods } from "./enrolled-pods.ts";
+import { accountOf, addressesOf, type EnrolledPods } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
 /** What each node needs for mTLS, by its name. Empty while no port is enrolled. */
@@ -45,14 +45,14 @@ export function createMeshNodes(
     },
   });
 
-  function addressesOf(pod: Pod, trustDomain: string): readonly NodePod[] {
-    const { metadata, status: { podIP, podIPs = podIP ? [{ ip: podIP }] : [], containerStatuses = [] } = {} } = pod;
+  function nodePodsOf(pod: Pod, trustDomain: string): readonly NodePod[] {
+    const { metadata, status: { containerStatuses = [] } = {} } = pod;
     const { uid = keyOf(pod), namespace = "" } = metadata;
     const own = enrolledPods.get(keyOf(pod))?.ports.map(({ rival: _rival, ...port }) => port);
     const account = accountOf(pod);
     const restarts = containerStatuses.reduce((sum, { restartCount }) => sum + restartCount, 0);
-    return podIPs.map(({ ip }) => ({
-      address: ip,
+    return addressesOf(pod).map((address) => ({
+      address,
       uid,
       incarnation: `${uid}/${restarts}`,
       ...(account !== undefined && { account: accountId(trustDomain, namespace, account) }),
@@ -71,7 +71,7 @@ export function createMeshNodes(
         .flatMap((key) => objects.Pod.get(key) ?? [])
         .filter(({ spec }) => spec?.hostNetwork !== true)
         .toSorted((left, right) => compareText(left.status?.startTime ?? "", right.status?.startTime ?? ""))
-        .flatMap((pod) => addressesOf(pod, shared.trustDomain));
+        .flatMap((pod) => nodePodsOf(pod, shared.trustDomain));
       const owners = new Map(claims.map((claim) => [claim.address, claim]));
       return {
         ...shared,

@@ -1,5 +1,6 @@
 // The receivers: what the node of a pod does with the mTLS connections to that pod. All nodes share this configuration;
 // `mesh-nodes.ts` says which pods each has.
+import { isIP } from "node:net";
 import {
   closingChain,
   type Cluster,
@@ -18,6 +19,7 @@ import {
   withTelemetry,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
 import { type BackendReader, connectTimeoutMs, formatBackendKey, toPod } from "../backends/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
 import { filtersAt, type ServiceFilters } from "../filters/index.ts";
@@ -25,7 +27,7 @@ import { keptSlashes } from "../gateway/index.ts";
 import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
 import { everybodyIn } from "../policies/index.ts";
 import { carrying, type ReceivedRule, receivedRule } from "../routes/index.ts";
-import type { EnrolledPods } from "./enrolled-pods.ts";
+import { accountOf, addressesOf, type EnrolledPods } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
 export type Receivers = {
@@ -54,7 +56,7 @@ type Receiver = { readonly chain: FilterChain; readonly cluster: Cluster; readon
  */
 const onNodeConnectTimeoutMs = 1_500;
 
-export function createReceivers(graph: Graph, sources: Sources): Receivers {
+export function createReceivers(graph: Graph, { objects }: Store, sources: Sources): Receivers {
   const { enrolments, enrolledPods, mesh, readBackend, serviceFilters, telemetry } = sources;
   const { ports, trust } = enrolments;
   // A numeric `targetPort` gets its filter chain even before there is a pod. For a named one, the pods give the
@@ -63,6 +65,17 @@ export function createReceivers(graph: Graph, sources: Sources): Receivers {
     typeof targetPort === "number" && !isImported ? [keyOf({ service, port, targetPort })] : [],
   );
   const found = graph.index("foundReceivers", enrolledPods, (pod) => pod.ports.map(keyOf));
+  const rivalled = graph.index("rivalledReceivers", enrolledPods, (pod) =>
+    pod.ports.filter(({ rival }) => rival !== undefined).map(keyOf),
+  );
+
+  /** Static pods are left out. They are never served, and a kubelet could give one the address of any other pod. */
+  const unservedPodsOf = (received: ReceivedPort): readonly string[] =>
+    [...(rivalled.get(keyOf(received)) ?? [])]
+      .flatMap((key) => objects.Pod.get(key) ?? [])
+      .flatMap((pod) => (accountOf(pod) === undefined ? [] : addressesOf(pod)))
+      .filter((address) => isIP(address) !== 0)
+      .toSorted();
 
   function receiverOf(enrolled: EnrolledPort, targetPort: number, meshTrust: MeshTrust): Receiver | undefined {
     const { service, port, carries, callers } = enrolled;
@@ -90,10 +103,12 @@ export function createReceivers(graph: Graph, sources: Sources): Receivers {
     // caller, so that an edit applies to open connections.
     const domains = new Set([trustDomain, ...callers.map(({ value }) => value.split("/")[2] ?? "")]);
     const http = { routeTable: name, ...keptSlashes(meshSettingsOf(mesh)?.config.spec?.paths) };
+    const unservedPods = unservedPodsOf({ service, port, targetPort });
+    const admitted = { trustDomain, matches: callers, ...(unservedPods.length > 0 && { unservedPods }) };
     return {
       cluster,
       chain: { name, serverNames: [], mtls: { ...mtls, callers: [...domains].toSorted().map(everybodyIn) }, http },
-      rule: receivedRule(enrolled, cluster.name, owners, { trustDomain, matches: callers }),
+      rule: receivedRule(enrolled, cluster.name, owners, admitted),
     };
   }
 

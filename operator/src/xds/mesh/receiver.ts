@@ -4,7 +4,7 @@ import {
   Cluster_DiscoveryType,
 } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import type { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
-import type { PrincipalSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import type { PermissionSchema, PrincipalSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import {
   RBACPerRouteSchema,
   RBACSchema,
@@ -93,8 +93,21 @@ const provenAs = (match: AdmittedCallers["matches"][number]): Principal => ({
   identifier: { case: "authenticated", value: { principalName: stringMatcherOf(match) } },
 });
 
+/**
+ * Matches requests to all pods but these. The listener already refuses new connections to them, but it changes apart
+ * from the host: open connections outlast its refusal, and it may accept new ones before the host has its guards.
+ */
+function toPodsBut(addresses: readonly string[]): Init<typeof PermissionSchema> {
+  if (addresses.length === 0) return { rule: { case: "any", value: true } };
+  const rules = addresses.map((addressPrefix) => {
+    const value = { addressPrefix, prefixLen: addressPrefix.includes(":") ? 128 : 32 };
+    return { rule: { case: "destinationIp", value } as const };
+  });
+  return { rule: { case: "notRule", value: { rule: { case: "orRules", value: { rules } } } } };
+}
+
 /** The fields of a receiver's virtual host that admit only these callers. */
-export function admitting({ trustDomain, matches }: AdmittedCallers) {
+export function admitting({ trustDomain, matches, unservedPods = [] }: AdmittedCallers) {
   const hasClient: Principal = { identifier: { case: "header", value: headerByRegex(clientHeader, ".*[.:].*") } };
   // Matches a pod's request that arrives with the identity of the pod's node, which must not pass. That happens if the
   // pod's connection is older than the `callerEntry` of its chain. A node's own requests differ in that they lack the
@@ -102,7 +115,7 @@ export function admitting({ trustDomain, matches }: AdmittedCallers) {
   const isBorrowed = all(provenAs({ kind: "prefix", value: nodeId(trustDomain, "") }), hasClient);
   const isListed: Principal = { identifier: { case: "orIds", value: { ids: matches.map(provenAs) } } };
   const callers = {
-    permissions: [{ rule: { case: "any", value: true } as const }],
+    permissions: [toPodsBut(unservedPods)],
     principals: [all(isListed, { identifier: { case: "notId", value: isBorrowed } })],
   };
   const rules = { policies: matches.length === 0 ? {} : { callers } };
