@@ -104,12 +104,18 @@ export async function countRequests(commit?: string, users = 1): Promise<Readonl
   for (const session of sessions) await answer("login.test", "/", 200, session);
   const bearer = { authorization: `Bearer ${provider.token}` };
   await answer("token.test", "/", 200, bearer);
-  const counts = {
+  const withoutLogin = {
     bare: await countBare(),
     plain: await count("plain.test"),
     guarded: await count("guard.test"),
     behindListener: await count("listener.test"),
     withToken: await count("token.test", { headers: bearer }),
+  };
+  // The first hundred logged-in requests or so cost up to 3,500 instructions more, by an amount that differs between runs.
+  await stopCounting();
+  for (let sent = 0; sent < 200; sent++) await answer("login.test", "/", 200, sessions[0] ?? {});
+  const counts = {
+    ...withoutLogin,
     ...(users > 1 && { [`loggedIn, ${users} users`]: await count("login.test", { headers: sessions }) }),
     loggedIn: await count("login.test", { headers: sessions.slice(0, 1) }),
   };
