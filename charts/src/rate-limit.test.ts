@@ -20,7 +20,7 @@ describe("RateLimitService", () => {
     assert.deepEqual(store.args?.slice(-2), ["--requirepass", "$(PASSWORD)"]);
   });
 
-  it("lets a pod of the service answer calls until Envoys have learned of its end", () => {
+  it("keeps a terminating pod of the service running for 5 s", () => {
     const [service] = podsOf(synthesize(RateLimitService));
     assert.deepEqual(service?.spec?.containers[0]?.lifecycle, { preStop: { sleep: { seconds: 5 } } });
   });

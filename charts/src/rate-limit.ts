@@ -88,7 +88,7 @@ export class RateLimitService extends Chart {
           { name: "REDIS_AUTH", valueFrom: password },
         ],
         readinessProbe: { httpGet: { path: "/healthcheck", port: healthPort }, periodSeconds: 2 },
-        // Envoys learn of a pod's end only after it has begun. A call to a pod that has gone would wait for its timeout.
+        // Envoys keep calling a terminating pod until they get the new endpoints. Those calls would time out.
         lifecycle: { preStop: { sleep: { seconds: 5 } } },
       },
       volume: { mountPath: "/etc/ratelimit/config", source: { configMap: { name: `${product}-${service}` } } },

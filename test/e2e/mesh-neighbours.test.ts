@@ -418,7 +418,7 @@ describe("mTLS on a node that two teams share", function () {
       await untilStatus("web", twin, 200);
       assert.deepEqual([statusOf(await send("web", `${twin}admin`)), statusOf(await send("batch", twin))], [403, 403]);
 
-      // The node's Envoy still has its connection for the second Service, which must not outlast the guard.
+      // The node's Envoy still has an open connection for the second Service. Requests on it must not bypass the guard.
       node.apply(filter("shop/guard", "{ name: store }", noAdmin));
       await node.untilProgrammed("store", "Conflicted");
       await node.untilApplied();

@@ -51,8 +51,9 @@ export function createEnforcer(
   const former = new Map<string, number>();
   const route = createReceiverRoutes(point, run);
   /**
-   * The addresses that have a route. An address gets it after its redirect, and loses it before. With the route alone, a
-   * SYN gets no answer, and conntrack keeps its repeats from the redirect, so the caller waits for its connect timeout.
+   * The addresses that have a local route. We add a route after its nftables redirect, and remove it before. Without the
+   * redirect, nobody answers a SYN. Its retransmissions reuse the conntrack entry and miss the redirect too, so the
+   * caller waits for its connect timeout.
    */
   let routed: readonly string[] = [];
 
@@ -81,7 +82,7 @@ export function createEnforcer(
     return [...new Set([...enforced.pods.flatMap(({ address, ports }) => (ports ? address : [])), ...former.keys()])];
   }
 
-  /** The commands, and the addresses that they redirect to the receiver if they state any. */
+  /** Returns the nftables commands. If they enforce mTLS, `received` lists the addresses that they redirect. */
   async function planFor(enforcement: Enforcement): Promise<{ commands: string; received?: readonly string[] }> {
     if (enforcement.kind === "none") {
       await routeOnly([]);

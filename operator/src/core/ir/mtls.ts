@@ -79,7 +79,7 @@ export type DownstreamMtls = MeshTrust & {
 export type AdmittedCallers = {
   readonly trustDomain: string;
   readonly matches: readonly CallerMatch[];
-  /** The addresses of the pods at which it serves nobody, because another Service has their port. */
+  /** The host refuses all requests to the pods with these addresses, since its Service conflicts with another there. */
   readonly unservedPods?: readonly string[];
 };
 

@@ -69,7 +69,10 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Sourc
     pod.ports.filter(({ rival }) => rival !== undefined).map(keyOf),
   );
 
-  /** Static pods are left out. They are never served, and a kubelet could give one the address of any other pod. */
+  /**
+   * Returns the addresses of the pods at which a Service conflicts with another. It leaves out static pods: no node
+   * serves them, and a kubelet could give one the address of any other pod.
+   */
   const unservedPodsOf = (received: ReceivedPort): readonly string[] =>
     [...(rivalled.get(keyOf(received)) ?? [])]
       .flatMap((key) => objects.Pod.get(key) ?? [])

@@ -94,8 +94,8 @@ const provenAs = (match: AdmittedCallers["matches"][number]): Principal => ({
 });
 
 /**
- * Matches requests to all pods but these. The listener already refuses new connections to them, but it changes apart
- * from the host: open connections outlast its refusal, and it may accept new ones before the host has its guards.
+ * Matches requests to all pods but these. The listener already closes new connections to them, but that is not enough.
+ * It keeps open connections, and Envoy may get a listener that accepts new ones before it gets the host's new guards.
  */
 function toPodsBut(addresses: readonly string[]): Init<typeof PermissionSchema> {
   if (addresses.length === 0) return { rule: { case: "any", value: true } };
