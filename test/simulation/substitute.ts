@@ -1,5 +1,5 @@
 // Must be loaded before the operator. The simulation runs the whole operator, and replaces only its clocks and sockets.
-import { registerHooks } from "node:module";
+import { createRequire, registerHooks } from "node:module";
 import { simulateTime } from "./time.ts";
 
 /** For each module of the operator that opens sockets, the functions that `ports.ts` has in their place. */
@@ -25,3 +25,5 @@ registerHooks({
   },
 });
 simulateTime();
+// The metrics of the process observe V8 for good, which would keep every replica of every run in memory.
+Object.assign(createRequire(import.meta.url)("prom-client"), { collectDefaultMetrics: () => undefined });

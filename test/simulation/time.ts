@@ -41,17 +41,27 @@ class Timer {
 
   moveTo(dueMs: number): this {
     this.dueMs = dueMs;
-    queue.splice(queue.findLastIndex((other) => other.dueMs > dueMs) + 1, 0, this);
+    queue.splice(countDueAfter(dueMs), 0, this);
     return this;
   }
 
   close(): void {
-    const at = queue.lastIndexOf(this);
-    if (at >= 0) queue.splice(at, 1);
+    for (let at = countDueAfter(this.dueMs); queue[at]?.dueMs === this.dueMs; at++)
+      if (queue[at] === this) queue.splice(at, 1);
   }
 
   ref = (): this => this;
   unref = (): this => this;
+}
+
+function countDueAfter(dueMs: number): number {
+  let [low, high] = [0, queue.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((queue[middle]?.dueMs ?? 0) > dueMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Runs the action on the current host. */
