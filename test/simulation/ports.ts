@@ -1,6 +1,7 @@
 // The operator's sockets, as the simulation has them. `substitute.ts` puts these functions in place of the real ones.
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
+import type { Http2Session } from "node:http2";
 import type { PeerCertificate } from "node:tls";
 import type * as kubernetes from "../../operator/src/cluster/kubernetes/connect.ts";
 import type * as peers from "../../operator/src/commands/operator/peer-view.ts";
@@ -9,6 +10,7 @@ import type * as endpoints from "../../operator/src/core/telemetry/endpoints.ts"
 import type { HealthCheck } from "../../operator/src/core/telemetry/health.ts";
 import type { Call } from "../../operator/src/serve/ads/grpc/call.ts";
 import { unframeMessage } from "../../operator/src/serve/ads/grpc/framing.ts";
+import { keepAlive, silenceOf } from "../../operator/src/serve/ads/grpc/keepalive.ts";
 import type * as grpc from "../../operator/src/serve/ads/grpc/server.ts";
 import { type Status, status } from "../../operator/src/serve/ads/grpc/status.ts";
 import type { SimulatedApiServer } from "./api-server.ts";
@@ -85,7 +87,9 @@ export function call(network: Network, caller: Caller, server: Replica, path: st
   const { up, down } = network.connect(caller.host, server);
   let handlers: ReturnType<grpc.GrpcServerOptions["methods"][string]> | undefined;
   let isOver = false;
+  let stopPings: (() => void) | undefined;
   const endAtServer = (reason: string) => {
+    stopPings?.();
     const ended = handlers;
     handlers = undefined;
     ended?.onEnd(reason);
@@ -101,15 +105,20 @@ export function call(network: Network, caller: Caller, server: Replica, path: st
     down.send(() => endAtCaller(code));
   };
   let reachedMs = now();
-  /** Stands for the pings of HTTP/2, by which each side notices that the other one has gone. */
-  function keepAlive(patienceMs: number, isOpen: () => boolean, giveUp: () => void): void {
+  /** Stands for the caller's pings, by which it notices that the server has gone. */
+  function watchServer(): void {
     after(pingMs, () => {
-      if (!isOpen()) return;
-      if (network.cutUntilMs(caller.host, server) <= now() && !server.isDead && !caller.host.isDead) reachedMs = now();
-      if (now() - reachedMs >= patienceMs) giveUp();
-      else keepAlive(patienceMs, isOpen, giveUp);
+      if (isOver) return;
+      if (network.cutUntilMs(caller.host, server) <= now() && !server.isDead) reachedMs = now();
+      if (now() - reachedMs >= caller.patienceMs) endAtCaller();
+      else watchServer();
     });
   }
+  /** The server's own code sends its pings. */
+  const session = {
+    ping: (onAnswer: (error: null) => void) => down.send(() => up.send(() => onAnswer(null))),
+    destroy: () => end("no answer to a ping"),
+  } as unknown as Http2Session;
   const atServer: Call = {
     peer: () => ({ address: `${caller.host.address}:40000`, certificate: caller.certificate }),
     send: (framed, onTaken) => {
@@ -117,7 +126,7 @@ export function call(network: Network, caller: Caller, server: Replica, path: st
       after(0, () => onTaken(framed.length));
       down.send(() => isOver || caller.onMessage(Buffer.from(unframeMessage(framed))));
     },
-    silentMs: () => Math.max(0, now() - reachedMs - (server.grpc?.keepaliveMs ?? 0)),
+    silentMs: () => silenceOf(session),
     pause: () => undefined,
     resume: () => undefined,
     end: (code, details) => end(details, code),
@@ -128,13 +137,9 @@ export function call(network: Network, caller: Caller, server: Replica, path: st
     const open = server.grpc?.methods[path];
     if (isOver || server.grpc === undefined || open === undefined) return end("refused");
     down.send(() => connecting.close());
+    stopPings = keepAlive(session, server.grpc.keepaliveMs);
     handlers = open(atServer);
-    keepAlive(
-      2 * server.grpc.keepaliveMs,
-      () => handlers !== undefined,
-      () => end("no answer to a ping"),
-    );
   });
-  keepAlive(caller.patienceMs, () => !isOver, endAtCaller);
+  watchServer();
   return (message) => up.send(() => handlers?.onMessage(message));
 }
