@@ -61,6 +61,11 @@ export type ListWatch = {
   readonly state: () => ListWatchState;
   /** Keys of all known objects. */
   readonly keys: () => Iterable<string>;
+  /**
+   * Makes the next list report an object, even if it is unchanged or absent. Call it for what you have learnt from a
+   * response: if a restore of etcd undoes a write that the watch has missed, the list would find no difference.
+   */
+  readonly doubt: (key: string) => void;
   /** Continues with another path for the same objects: another version of the API. */
   readonly moveTo: (path: string) => void;
   /** Ends a pause between two attempts. */

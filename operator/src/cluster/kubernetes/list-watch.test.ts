@@ -159,6 +159,20 @@ describe("createListWatch()", () => {
       await until(() => same(objects));
     });
 
+  it("reports the objects in doubt with its next list, also those that are unchanged or absent", async () => {
+    for (const name of ["doubted", "other"]) server.put(plural, thing(name));
+    const { watch, events } = follow();
+    await until(() => server.watches() === 1);
+    events.length = 0;
+    for (const key of ["a/doubted", "a/absent"]) watch.doubt(key);
+    server.cut("end");
+    await until(() => lists().length === 2 && server.watches() === 1);
+    assert.deepEqual(
+      events.map(({ kind, key }) => `${kind} ${key}`),
+      ["present a/doubted", "gone a/absent"],
+    );
+  });
+
   for (const expiry of ["status", "event"] as const)
     it(`finds missed changes after its version has expired (410 as ${expiry})`, async () => {
       server.expiry = expiry;

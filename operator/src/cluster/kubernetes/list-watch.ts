@@ -376,6 +376,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       };
     },
     keys: () => known.keys(),
+    doubt: (key) => void known.set(key, ""),
     moveTo: (to) => {
       if (to === path) return;
       path = to;

@@ -1,4 +1,4 @@
-import { type Clock, fieldOf, type Logger, systemClock } from "../../core/lib/index.ts";
+import { type Clock, fieldOf, type Logger, namespaceOf, systemClock } from "../../core/lib/index.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { CatchUpOptions } from "./catch-up.ts";
 import { createListWatch, type ListWatch, type ListWatchOptions, type ListWatchState } from "./list-watch.ts";
@@ -230,6 +230,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
       return {
         state: () => stateOf(kind),
         keys: () => kind.watches.values().flatMap((watch) => [...watch.keys()]),
+        doubt: (key) => kind.watches.get(namespaceOf(key))?.doubt(key),
         moveTo: (path) => {
           kind.options = { ...kind.options, path };
           for (const [namespace, watch] of kind.watches) watch.moveTo(pathIn(namespace, path));

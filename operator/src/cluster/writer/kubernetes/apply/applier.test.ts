@@ -27,6 +27,14 @@ describe("createApplier()", () => {
     assert.deepEqual(writes(), []);
   });
 
+  it("lets the next list report what it has written, which a restore of etcd may undo", async () => {
+    const { doubted } = await open(service(80), deployment());
+    assert.deepEqual(
+      doubted.map((ref) => ref.split(" ")[0]),
+      ["Service", "Deployment"],
+    );
+  });
+
   it("applies its fields as a field manager and takes them over from others", async () => {
     const cluster = createCluster();
     const applier = cluster.create();

@@ -81,7 +81,7 @@ export type ApplierOptions = {
   /** The namespaces to watch. By default, all are watched. */
   readonly namespaces?: Pick<Namespaces, "watch">;
   /** Replaces the list-watch in tests. */
-  readonly watch?: (options: ListWatchOptions) => Pick<ListWatch, "state" | "close">;
+  readonly watch?: (options: ListWatchOptions) => Pick<ListWatch, "state" | "doubt" | "close">;
 };
 
 /** The objects that a Gateway needs in the cluster. */
@@ -165,10 +165,14 @@ export function createApplier(options: ApplierOptions): Applier {
   let isSynced = false;
   let isComplete = false;
 
-  const observed = createObserved(controllerName, (gateway) => {
-    wake(gateway);
-    tell(gateway);
-  });
+  const observed = createObserved(
+    controllerName,
+    (gateway) => {
+      wake(gateway);
+      tell(gateway);
+    },
+    doubt,
+  );
   const queue = createApplyQueue({
     clock,
     maxInFlight: options.maxInFlight ?? 8,
@@ -475,6 +479,11 @@ export function createApplier(options: ApplierOptions): Applier {
       options.onPods?.(events);
     },
   });
+
+  function doubt(ref: string): void {
+    const [kind, key = ""] = ref.split(" ");
+    watches[kinds.findIndex((each) => each.kind === kind)]?.doubt(key);
+  }
 
   function noteLists(): void {
     if (isSynced || !watches.every((each) => each.state().isListed)) return;

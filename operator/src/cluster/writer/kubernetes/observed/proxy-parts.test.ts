@@ -7,9 +7,14 @@ const present = (version: string) => [{ kind: "present", key: "edge/web", object
 
 describe("the observed objects of Gateways", () => {
   function knowing(version: string) {
-    const observed = createObserved("ours", () => undefined);
+    const ahead: string[] = [];
+    const observed = createObserved(
+      "ours",
+      () => undefined,
+      (ref) => ahead.push(ref),
+    );
     observed.takeAnswer("Service", at(version));
-    return { ...observed, version: () => observed.get("Service edge/web")?.metadata.resourceVersion };
+    return { ...observed, ahead, version: () => observed.get("Service edge/web")?.metadata.resourceVersion };
   }
 
   it("ignore a watch that lags behind a response, and a response that lags behind the watch", () => {
@@ -17,6 +22,14 @@ describe("the observed objects of Gateways", () => {
     take(kind, present("99"), "watch");
     takeAnswer("Service", at("98"));
     assert.equal(version(), "100");
+  });
+
+  it("tell of each write and deletion that the watch has yet to report", () => {
+    const { takeAnswer, forget, ahead } = knowing("100");
+    takeAnswer("Service", at("99"));
+    forget("Service edge/web");
+    forget("Service edge/web");
+    assert.deepEqual(ahead, ["Service edge/web", "Service edge/web"]);
   });
 
   it("follow a list back to lower versions after a restore of etcd", () => {

@@ -92,7 +92,12 @@ const isReady = ({ status }: Pod): boolean =>
  * Keeps track of the objects of each Gateway. `onChange` is called for each Gateway whose objects have changed. Objects
  * of other controllers are ignored.
  */
-export function createObserved(controllerName: string, onChange: (gateway: string) => void): Observed {
+/** `onAhead` gets each object of which a response has told more than its watch. */
+export function createObserved(
+  controllerName: string,
+  onChange: (gateway: string) => void,
+  onAhead: (ref: string) => void,
+): Observed {
   const objects = new Map<string, OwnObject>();
   /** Keyed by Gateway. */
   const owned = new Map<string, Set<string>>();
@@ -217,9 +222,14 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
     },
     takeAnswer: (kind, object) => {
       const ref = refOf(kind, object.metadata.namespace, object.metadata.name);
-      if (!isOutdated(ref, object)) put(ref, object);
+      if (isOutdated(ref, object)) return;
+      onAhead(ref);
+      put(ref, object);
     },
-    forget: (ref) => put(ref, undefined),
+    forget: (ref) => {
+      if (objects.has(ref)) onAhead(ref);
+      put(ref, undefined);
+    },
     takePods: (events) => {
       for (const event of events)
         putPod(event.key, event.kind === "present" && isPod(event.object) ? event.object : undefined);

@@ -379,6 +379,44 @@ describe("createStatusWriter()", () => {
       });
   });
 
+  describe("after a restore of etcd has undone a write that the watch never reported", () => {
+    const refused = () => ({ parents: [entry(ours, [condition("Accepted", "False")])] });
+    /** The statuses that the restored server has taken. */
+    let taken: unknown[];
+
+    beforeEach(async () => {
+      begin();
+      routes(1);
+      await world.rest();
+      const backup = world.get("HTTPRoute", "a/r0");
+      world.showChanges(false);
+      world.want("HTTPRoute", "a/r0", refused);
+      world.round();
+      await world.rest();
+      taken = [];
+      world.api.intercept(({ method, body }) => {
+        if (method === "GET") return { status: 200, body: backup };
+        const { metadata, status } = body as FakeObject;
+        if (metadata.resourceVersion !== backup?.metadata.resourceVersion) return failure(409, "Conflict", "modified");
+        taken.push(timeless(status));
+        return { status: 200, body: { ...backup, status } };
+      });
+    });
+
+    it("writes the status again", async () => {
+      await world.time.advance(31_000);
+      assert.deepEqual(taken, [refused()]);
+    });
+
+    it("bases the next status on the restored object", async () => {
+      const unknown = () => ({ parents: [entry(ours, [condition("Accepted", "Unknown")])] });
+      world.want("HTTPRoute", "a/r0", unknown);
+      world.translate();
+      await world.time.advance(2_500);
+      assert.deepEqual(taken, [unknown()]);
+    });
+  });
+
   describe("conflicts", () => {
     /** Another client changes the object just before each of our next writes. */
     function disturb(times: number, change: (object: FakeObject) => object): void {

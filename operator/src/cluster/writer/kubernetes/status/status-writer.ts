@@ -307,6 +307,11 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     pump();
   }
 
+  function readAgain(key: string): void {
+    tracks.ensure(key).reread = true;
+    again(key);
+  }
+
   function start({ key }: Target, work: () => Promise<void>): void {
     busy.set(key, false);
     const track = tracks.ensure(key);
@@ -329,12 +334,14 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const outcome = await send(target, { method: "GET", path: pathOf(target) });
     if (outcome.kind !== "done") return fail(target, statuses.get(target.key), outcome);
     const read = observedOf(outcome.object);
-    if (track.stale !== undefined && !isNewer(read.resourceVersion, track.stale)) {
+    if (read.resourceVersion === track.stale) {
       // The server rejects its own newest version as outdated: treat it as a failure and wait.
       Object.assign(track, { stale: undefined, conflicts: 0 });
       return fail(target, statuses.get(target.key), { kind: "failed", message: "409 for the newest version" });
     }
-    track.ahead = read;
+    // After a restore of etcd, the version may be lower than the one that caused the conflict.
+    track.stale = undefined;
+    tracks.advance(track, read, () => readAgain(target.key));
     const write = planFor(target);
     if (write !== undefined && isLeader() && !isClosed) await perform(target, write);
   }
@@ -381,7 +388,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const stored = observedOf(object);
     const track = tracks.ensure(key);
     calm(track);
-    track.ahead = stored.resourceVersion === "" ? undefined : stored;
+    tracks.advance(track, stored, () => readAgain(key));
     complaints.written(resourceOf(target));
     logger.debug({ kind, key: objectKey, fields: Object.keys(patch) }, "status written");
     const undone = track.history.written(effect);
@@ -417,10 +424,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     track.conflicts++;
     track.stale = resourceVersion;
     const growing = growingPause(track.conflicts - patientConflicts, conflictPauses) * random();
-    tracks.wait(track, track.conflicts <= patientConflicts ? watchPatienceMs : growing, () => {
-      track.reread = true;
-      again(key);
-    });
+    tracks.wait(track, track.conflicts <= patientConflicts ? watchPatienceMs : growing, () => readAgain(key));
     // Compare the object again right after this request, since the watch may already have the new version.
     if (track.conflicts <= patientConflicts) busy.set(key, true);
   }

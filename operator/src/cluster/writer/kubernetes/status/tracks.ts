@@ -6,7 +6,7 @@ import { isNewer, type Observed } from "./plan.ts";
 export type Track = {
   readonly history: History;
   /** A newer version than the watch has reported. */
-  ahead?: Observed | undefined;
+  ahead?: { readonly object: Observed; readonly cancelDoubt: () => void } | undefined;
   /** A version that caused a conflict: do not base a write on it. */
   stale?: string | undefined;
   /** The watch is late: read the object. */
@@ -30,9 +30,14 @@ export type Tracks = {
   readonly forget: (key: string) => void;
   /** Schedules `action`, and replaces what was scheduled for the object. */
   readonly wait: (track: Track, delayMs: number, action: () => void) => void;
+  /** Notes a version from a response. Calls `onDoubt` if the watch has not caught up with it in time. */
+  readonly advance: (track: Track, object: Observed, onDoubt: () => void) => void;
   readonly waiting: () => number;
   readonly close: () => void;
 };
+
+/** A watch that is this late may never report the version, because a restore of etcd has undone it. */
+const doubtMs = 30_000;
 
 export function createTracks(clock: Clock, createHistory: () => History): Tracks {
   const tracks = new Map<string, Track>();
@@ -45,6 +50,11 @@ export function createTracks(clock: Clock, createHistory: () => History): Tracks
     });
   }
 
+  function stop(track: Track | undefined): void {
+    track?.wait?.();
+    track?.ahead?.cancelDoubt();
+  }
+
   return {
     get: (key) => tracks.get(key),
     ensure: (key) => {
@@ -53,13 +63,17 @@ export function createTracks(clock: Clock, createHistory: () => History): Tracks
       return track;
     },
     forget: (key) => {
-      tracks.get(key)?.wait?.();
+      stop(tracks.get(key));
       tracks.delete(key);
     },
     wait,
+    advance: (track, object, onDoubt) => {
+      track.ahead?.cancelDoubt();
+      track.ahead = { object, cancelDoubt: clock.after(doubtMs, onDoubt) };
+    },
     waiting: () => [...tracks.values()].filter((track) => track.wait !== undefined).length,
     close: () => {
-      for (const track of tracks.values()) track.wait?.();
+      for (const track of tracks.values()) stop(track);
       tracks.clear();
     },
   };
@@ -67,9 +81,10 @@ export function createTracks(clock: Clock, createHistory: () => History): Tracks
 
 /** The newest known state of an object. Forgets a state that the watch has caught up with. */
 export function newestOf(track: Track | undefined, seen: Observed): Observed {
-  const ahead = track?.ahead;
-  if (track === undefined || ahead === undefined) return seen;
-  if (ahead.uid === seen.uid && isNewer(ahead.resourceVersion, seen.resourceVersion)) return ahead;
+  if (track?.ahead === undefined) return seen;
+  const { object, cancelDoubt } = track.ahead;
+  if (object.uid === seen.uid && isNewer(object.resourceVersion, seen.resourceVersion)) return object;
+  cancelDoubt();
   track.ahead = undefined;
   return seen;
 }

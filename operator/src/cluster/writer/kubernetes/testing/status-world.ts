@@ -44,6 +44,8 @@ export type StatusWorld = {
   readonly want: (kind: StatusKind, key: string, translate: Translate | undefined) => void;
   /** A round of the loop: stores and translates what the watch has reported, and updates the writer. */
   readonly round: () => void;
+  /** A round in which the watch has reported nothing. */
+  readonly translate: () => void;
   /** Whether each change in the cluster is reported and processed at once. Default: true. */
   readonly showChanges: (show: boolean) => void;
   readonly lead: (leads: boolean) => void;
@@ -85,6 +87,10 @@ export function createStatusWorld(
     store.apply([...pending.values()].map(changeOf));
     for (const [key, change] of pending) shown.set(key, change);
     pending.clear();
+    translateAll();
+  }
+
+  function translateAll(): void {
     for (const { kind, key, translate } of translations.values()) {
       const object = shown.get(`${kind} ${key}`)?.object;
       const status = object && translate?.(object);
@@ -151,6 +157,7 @@ export function createStatusWorld(
     get: (kind, key) => api.get(path(kind, key)),
     want: (kind, key, translate) => translations.set(`${kind} ${key}`, { kind, key, translate }),
     round,
+    translate: translateAll,
     showChanges: (show) => {
       shows = show;
       if (show) soon();

@@ -123,6 +123,7 @@ export function createCluster() {
     for (const options of watches) tell(options, path, found);
   });
 
+  const doubted: string[] = [];
   const create = (): Applier =>
     createApplier({
       api,
@@ -147,6 +148,7 @@ export function createCluster() {
         });
         return {
           state: () => ({ isListed, objects: 0, lists: 1, watches: 1 }),
+          doubt: (key) => void doubted.push(`${options.name} ${key}`),
           close: () => watches.delete(options),
         };
       },
@@ -158,6 +160,8 @@ export function createCluster() {
     api,
     time,
     create,
+    /** The objects that the next lists must report in any case. */
+    doubted,
     placements,
     states,
     /** Existing Gateways, whether or not objects are wanted for them. */
