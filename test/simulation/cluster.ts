@@ -12,7 +12,7 @@ import { Network } from "./network.ts";
 import { controllerName, gatewayKey, installation, systemNamespace } from "./objects.ts";
 import { readCertificate, type Replica } from "./ports.ts";
 import { type Given, keyOf, Storage, type Stored } from "./storage.ts";
-import { after, type Host, on, pass } from "./time.ts";
+import { after, type Host, now, on, pass } from "./time.ts";
 
 export type Observer = {
   /** Gets a line of the history. */
@@ -95,7 +95,11 @@ export class Cluster {
     });
   }
 
-  #host = (kind: string): Host => ({ name: `${kind}-${++this.#pods}`, address: `198.18.1.${this.#pods}` });
+  #host = (kind: string): Host => ({
+    name: `${kind}-${++this.#pods}`,
+    address: `198.18.1.${this.#pods}`,
+    startedMs: now(),
+  });
 
   #loggerOf({ name }: Host): Logger {
     const { note, onBug, showsLogs } = this.#observer;

@@ -49,7 +49,7 @@ export async function runPlan({ seed, steps }: Plan, showsLogs = false): Promise
   });
   const { api, storage, replicas, envoys } = cluster;
   const troubledUntilMs = new Map<Host, number>();
-  const isCalm = (host: Host) => now() - (troubledUntilMs.get(host) ?? 0) > minuteMs && !host.isDead;
+  const isCalm = (host: Host) => now() - (troubledUntilMs.get(host) ?? host.startedMs ?? 0) > minuteMs && !host.isDead;
   const statusNames = ({ host }: SimulatedEnvoy) =>
     new RegExp(`${host.name}\\b`).test(JSON.stringify(storage.all("gateways").get(gatewayKey)?.["status"]));
 

@@ -5,7 +5,13 @@ import { syncBuiltinESMExports } from "node:module";
 import timers from "node:timers/promises";
 
 /** A process with an address: a replica of the operator, an Envoy or the API server. */
-export type Host = { readonly name: string; readonly address: string; isDead?: boolean; pausedUntilMs?: number };
+export type Host = {
+  readonly name: string;
+  readonly address: string;
+  readonly startedMs?: number;
+  isDead?: boolean;
+  pausedUntilMs?: number;
+};
 
 /** Every run starts at this time, so that a seed always meets the same dates. */
 export const startMs = Date.UTC(2030, 0, 1);
