@@ -32,6 +32,13 @@ describe("the observed objects of Gateways", () => {
     assert.deepEqual(ahead, ["Service edge/web", "Service edge/web"]);
   });
 
+  it("tell of a write again after the watch has reported an earlier version", () => {
+    const { take, ahead } = knowing("100");
+    take(kind, present("99"), "watch");
+    take(kind, present("100"), "watch");
+    assert.equal(ahead.length, 2);
+  });
+
   it("follow a list back to lower versions after a restore of etcd", () => {
     const { take, version } = knowing("100");
     take(kind, present("40"));

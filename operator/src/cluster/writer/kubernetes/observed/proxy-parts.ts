@@ -218,6 +218,7 @@ export function createObserved(
         const object = event.kind === "present" && isOwnObject(event.object) ? event.object : undefined;
         // A list always counts: after a restore of etcd, it brings objects with lower versions than we know.
         if (object === undefined || origin !== "watch" || !isOutdated(ref, object)) put(ref, object);
+        else onAhead(ref);
       }
     },
     takeAnswer: (kind, object) => {

@@ -383,28 +383,39 @@ describe("createStatusWriter()", () => {
     const refused = () => ({ parents: [entry(ours, [condition("Accepted", "False")])] });
     /** The statuses that the restored server has taken. */
     let taken: unknown[];
+    let isAway = false;
 
     beforeEach(async () => {
       begin();
       routes(1);
       await world.rest();
-      const backup = world.get("HTTPRoute", "a/r0");
+      let restored = world.get("HTTPRoute", "a/r0") as FakeObject;
       world.showChanges(false);
       world.want("HTTPRoute", "a/r0", refused);
       world.round();
       await world.rest();
       taken = [];
       world.api.intercept(({ method, body }) => {
-        if (method === "GET") return { status: 200, body: backup };
+        if (isAway) return new ApiUnreachableError("connection refused");
+        if (method === "GET") return { status: 200, body: restored };
         const { metadata, status } = body as FakeObject;
-        if (metadata.resourceVersion !== backup?.metadata.resourceVersion) return failure(409, "Conflict", "modified");
+        if (metadata.resourceVersion !== restored.metadata.resourceVersion) return failure(409, "Conflict", "modified");
         taken.push(timeless(status));
-        return { status: 200, body: { ...backup, status } };
+        restored = { ...restored, status, metadata: { ...restored.metadata, resourceVersion: "2000" } };
+        return { status: 200, body: restored };
       });
     });
 
     it("writes the status again", async () => {
       await world.time.advance(31_000);
+      assert.deepEqual(taken, [refused()]);
+    });
+
+    it("writes it again even if the server is still away at the first try", async () => {
+      isAway = true;
+      await world.time.advance(45_000);
+      isAway = false;
+      await world.time.advance(45_000);
       assert.deepEqual(taken, [refused()]);
     });
 

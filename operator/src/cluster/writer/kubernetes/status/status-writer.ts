@@ -16,7 +16,7 @@ import { createGate } from "./gate.ts";
 import { createHistory } from "./history.ts";
 import { itemPatch } from "./items.ts";
 import { isFailedTest, type Outcome, outcomeOf } from "./outcome.ts";
-import { effectOf, isNewer, observedOf, onlyCounts, type Plan, planStatus } from "./plan.ts";
+import { effectOf, isNewer, type Observed, observedOf, onlyCounts, type Plan, planStatus } from "./plan.ts";
 import { createStatusQueue } from "./queue.ts";
 import { rivalsIn } from "./rivals.ts";
 import { createTracks, newestOf, type Track } from "./tracks.ts";
@@ -312,6 +312,10 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     again(key);
   }
 
+  function advance(key: string, object: Observed): void {
+    tracks.advance(tracks.ensure(key), object, () => readAgain(key));
+  }
+
   function start({ key }: Target, work: () => Promise<void>): void {
     busy.set(key, false);
     const track = tracks.ensure(key);
@@ -331,6 +335,8 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   async function readAndWrite(target: Target): Promise<void> {
     const track = tracks.ensure(target.key);
     track.reread = false;
+    // If this read fails, the doubt must come back.
+    if (track.ahead !== undefined) advance(target.key, track.ahead.object);
     const outcome = await send(target, { method: "GET", path: pathOf(target) });
     if (outcome.kind !== "done") return fail(target, statuses.get(target.key), outcome);
     const read = observedOf(outcome.object);
@@ -341,7 +347,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     }
     // After a restore of etcd, the version may be lower than the one that caused the conflict.
     track.stale = undefined;
-    tracks.advance(track, read, () => readAgain(target.key));
+    advance(target.key, read);
     const write = planFor(target);
     if (write !== undefined && isLeader() && !isClosed) await perform(target, write);
   }
@@ -388,7 +394,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const stored = observedOf(object);
     const track = tracks.ensure(key);
     calm(track);
-    tracks.advance(track, stored, () => readAgain(key));
+    advance(key, stored);
     complaints.written(resourceOf(target));
     logger.debug({ kind, key: objectKey, fields: Object.keys(patch) }, "status written");
     const undone = track.history.written(effect);
