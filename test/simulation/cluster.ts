@@ -52,6 +52,8 @@ export class Cluster {
 
   choose = (): Replica | undefined => this.#ready[Math.floor(Math.random() * this.#ready.length)];
 
+  isReady = (replica: Replica): boolean => this.#ready.includes(replica);
+
   leader(): Replica | undefined {
     const { holderIdentity = "" } = Object(this.storage.all("leases").get(`${systemNamespace}/gatewright`)?.["spec"]);
     return this.replicas.find(({ name }) => holderIdentity.startsWith(`${name}_`));

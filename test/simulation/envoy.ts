@@ -17,7 +17,7 @@ import { decodeResponse } from "../../operator/src/serve/ads/testing/wire.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/envoy-pin.ts";
 import type { Network } from "./network.ts";
 import { call, type Replica } from "./ports.ts";
-import { after, type Host, on } from "./time.ts";
+import { after, type Host, now, on } from "./time.ts";
 
 export type EnvoyOptions = {
   readonly host: Host;
@@ -40,6 +40,8 @@ const asked = ["cluster", "endpoint", "secret", "extension", "listener", "route"
 
 export class SimulatedEnvoy {
   readonly host: Host;
+  /** How often in a row it has been sent to a replica that is cut off from it. */
+  misses = 0;
   #replica: Replica | undefined;
   readonly #options: EnvoyOptions;
   readonly #held = perType(() => new Map<string, Held>());
@@ -74,6 +76,7 @@ export class SimulatedEnvoy {
     const onEnd = () => void after(2_000 * Math.random(), () => this.#connect());
     const replica = choose();
     if (replica === undefined) return onEnd();
+    this.misses = network.cutUntilMs(this.host, replica) > now() ? this.misses + 1 : 0;
     const onMessage = (message: Buffer) => {
       if (this.#replica !== replica) this.#options.onConnection(replica);
       this.#replica = replica;

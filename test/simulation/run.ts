@@ -68,7 +68,9 @@ export async function runPlan({ seed, steps }: Plan, showsLogs = false): Promise
       if (host === undefined || !isCalm(api.host) || !replicas.some(isCalm)) continue;
       const what = `${envoy.host.name} has lacked ${host} for a minute`;
       hadToReport = true;
-      if (isCalm(envoy.host)) fail("stale", `${what}, although it can reach a sound replica`);
+      // The Service chooses at random, and a replica that is cut off from everything stays ready. A miss takes 5 s.
+      const isUnlucky = envoy.misses > 2 && replicas.some((each) => isCalm(each) && cluster.isReady(each));
+      if (isCalm(envoy.host) && !isUnlucky) fail("stale", `${what}, although it can reach a sound replica`);
       if (!statusNames(envoy)) fail("unreported", `${what}, and the Gateway's status does not name it`);
     }
   }
