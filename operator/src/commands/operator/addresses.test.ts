@@ -67,7 +67,6 @@ function createCluster() {
       });
       return {
         state: () => ({ isListed, objects: 0, lists: 1, watches: 1 }),
-        doubt: () => undefined,
         close: () => watches.delete(options),
       };
     },

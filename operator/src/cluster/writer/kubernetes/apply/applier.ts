@@ -81,7 +81,9 @@ export type ApplierOptions = {
   /** The namespaces to watch. By default, all are watched. */
   readonly namespaces?: Pick<Namespaces, "watch">;
   /** Replaces the list-watch in tests. */
-  readonly watch?: (options: ListWatchOptions) => Pick<ListWatch, "state" | "doubt" | "close">;
+  readonly watch?: (
+    options: ListWatchOptions,
+  ) => Pick<ListWatch, "state" | "close"> & Partial<Pick<ListWatch, "doubt">>;
 };
 
 /** The objects that a Gateway needs in the cluster. */
@@ -482,7 +484,7 @@ export function createApplier(options: ApplierOptions): Applier {
 
   function doubt(ref: string): void {
     const [kind, key = ""] = ref.split(" ");
-    watches[kinds.findIndex((each) => each.kind === kind)]?.doubt(key);
+    watches[kinds.findIndex((each) => each.kind === kind)]?.doubt?.(key);
   }
 
   function noteLists(): void {
