@@ -18,6 +18,15 @@ const sources = new Map(
   }),
 );
 
+const authority = import.meta.resolve("../../operator/src/cluster/identity/authority.ts");
+sources.set(
+  authority,
+  `export * from "${authority}?real";
+  import * as real from "${authority}?real";
+  import { reusing } from "${import.meta.resolve("./reusing.ts")}";
+  export const [createAuthority, issueCertificate] = [real.createAuthority, real.issueCertificate].map(reusing);`,
+);
+
 registerHooks({
   load: (url, context, next) => {
     const source = sources.get(url);

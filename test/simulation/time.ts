@@ -79,7 +79,7 @@ export async function pass(durationMs: number): Promise<void> {
   const endMs = elapsedMs + durationMs;
   for (;;) {
     await new Promise((resolve) => realImmediate(resolve));
-    await Promise.all(outside);
+    if (outside.size > 0) await Promise.all(outside);
     const timer = queue.at(-1);
     if (timer === undefined || timer.dueMs > endMs) break;
     queue.pop();
@@ -131,16 +131,24 @@ export function simulateTime(): void {
   syncBuiltinESMExports();
 }
 
+/** Stands for the host during the work of `inOneStep`, whose own steps get no timers. */
+const timeless: Host = { name: "", address: "" };
+
+/** Lets time stand still until the work is done. To its host it is one step, however many it really takes. */
+export function inOneStep<T>(work: () => Promise<T>): Promise<T> {
+  const result = on(timeless, work);
+  const done: Promise<unknown> = Promise.allSettled([result]).then(() => outside.delete(done));
+  outside.add(done);
+  return new Promise((resolve) => after(0, () => resolve(result)));
+}
+
 /** Makes the asynchronous methods of an object return in the order of their calls, however long they really take. */
 function takeNoTime(owner: Record<string, unknown>): void {
   for (const [name, { value: method }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
     if (typeof method !== "function" || name === "constructor") continue;
     owner[name] = function (this: unknown, ...given: readonly unknown[]) {
       const result: unknown = Reflect.apply(method, this, given);
-      if (!(result instanceof Promise)) return result;
-      const done: Promise<unknown> = Promise.allSettled([result]).then(() => outside.delete(done));
-      outside.add(done);
-      return new Promise((resolve) => after(0, () => resolve(result)));
+      return result instanceof Promise && currentHost() !== timeless ? inOneStep(() => result) : result;
     };
   }
 }
