@@ -39,6 +39,12 @@ const phrases = {
   "upstream connect error": "guides/troubleshooting",
   "escaped slashes": "reference/connections",
   "migrate from ingress-nginx": "guides/from-ingress-nginx",
+  websockets: "reference/connections",
+  "maintenance mode": "reference/edge",
+  "remove server header": "reference/edge",
+  "https backend": "reference/tls",
+  "header too large": "guides/troubleshooting",
+  "custom nodeports": "reference/addresses",
 };
 
 const site = path.resolve(import.meta.dirname, "../../release/site");
