@@ -90,9 +90,8 @@ const isReady = ({ status }: Pod): boolean =>
 
 /**
  * Keeps track of the objects of each Gateway. `onChange` is called for each Gateway whose objects have changed. Objects
- * of other controllers are ignored.
+ * of other controllers are ignored. `onAhead` gets each object of which a response has told more than its watch.
  */
-/** `onAhead` gets each object of which a response has told more than its watch. */
 export function createObserved(
   controllerName: string,
   onChange: (gateway: string) => void,
