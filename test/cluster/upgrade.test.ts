@@ -70,10 +70,10 @@ function describeUpgrade(
 
   const traffic = closesConnections ? "closes only open connections" : "fails no request";
   it(`${traffic}, and keeps guards, settings, stored objects, the CA, Services and addresses`, async () => {
-    const image = `${imageName}:${await loadImage(lab, { version: "0.5.0" })}`;
+    const image = `${imageName}:${await loadImage(lab, { version: "0.6.0" })}`;
     const isLimited = watchNamespaces.length > 0;
     if (isLimited) await writeFile(path.join(folder, "values.yaml"), JSON.stringify({ watchNamespaces }));
-    else await copyRelease(folder, "0.5.0", image);
+    else await copyRelease(folder, "0.6.0", image);
     const commands = await upgradeCommands(isLimited ? "upgrade=options" : "upgrade=files");
     await shop.changeRelease(() => guide.run(commands, { checkout: root, files: folder, image }), closesConnections);
     const secrets = lab.kubectl([
