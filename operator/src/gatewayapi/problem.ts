@@ -1,3 +1,4 @@
+import type { WarningRule } from "../core/ir/index.ts";
 import { listed } from "./messages.ts";
 
 /** An error or warning for the user. Code may branch on any field except `message`, which is only for people. */
@@ -17,6 +18,17 @@ export type Problem = {
 
 /** A message about a field. Whoever reports it adds the reason that makes it a `Problem`. */
 export type Remark = { readonly field: string; readonly message: string };
+
+/** A warning for the status of a route. Without a `rule`, `check` reports it as `no-effect`. */
+export type RouteRemark = Remark & { readonly rule?: WarningRule };
+
+/** A warning for a condition that is true. `check` reports it under the name `rule`. */
+export const warningOf = (rule: WarningRule, message: string, field?: string): Problem => ({
+  reason: rule,
+  ...(field !== undefined && { field }),
+  message,
+  isWarning: true,
+});
 
 export type Subject = {
   readonly kind: string;

@@ -24,7 +24,7 @@ import type {
 } from "../core/ir/index.ts";
 import type { DatabaseKind, Table } from "../core/lib/index.ts";
 import type { Answer } from "../filters/index.ts";
-import type { Problem } from "./problem.ts";
+import type { Problem, RouteRemark } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
 
 /** A condition before its writer has put `lastTransitionTime` on it. */
@@ -227,7 +227,7 @@ export type RulesView = {
   /** All problems behind both outcomes. Conditions show only the first few. */
   readonly problems?: readonly Problem[];
   /** Fields that are set but have no effect. */
-  readonly remarks?: readonly { readonly field: string; readonly message: string }[];
+  readonly remarks?: readonly RouteRemark[];
   /** The HTTPFilters that target the route, or rules that it has. Never empty. */
   readonly targetedBy?: readonly TargetingFilter[];
   /** Set if a guard names a rule that the route lacks. */

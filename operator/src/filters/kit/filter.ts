@@ -1,7 +1,7 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import type { RequestFilter, Route, Server, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
+import type { RequestFilter, Route, Server, VirtualHost, WarningRule, WeightedBackend } from "../../core/ir/index.ts";
 import type { DatabaseKind, Sensitive } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
@@ -100,7 +100,7 @@ export type Passage = {
 };
 
 /** A warning for the status of an HTTPFilter. The status shows only the first warning of each kind. */
-export type FilterWarning = readonly [kind: string, message: string];
+export type FilterWarning = readonly [kind: string, message: string, rule?: WarningRule];
 
 /**
  * The definition of a filter, which its folder in `filters` exports. The functions are declared as methods, so that

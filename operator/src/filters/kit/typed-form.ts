@@ -1,6 +1,6 @@
 import type { HTTPFilterSpec, KeyReference, SecretReference } from "@gatewright/crd-types/config/v1";
 import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
-import type { ExtensionSpec, Provider } from "../../core/ir/index.ts";
+import type { ExtensionSpec, Provider, WarningRule } from "../../core/ir/index.ts";
 import type { Sensitive } from "../../core/lib/index.ts";
 import type { ProviderRef } from "./provider.ts";
 
@@ -31,6 +31,9 @@ export type ValueReader = {
 /** A wrong value in a typed form. `field` is its path, relative to the form. */
 export type FormProblem = { readonly field: string; readonly message: string };
 
+/** A valid value that will not do what its author means. `rule` is its name in `check`. */
+export type FormWarning = FormProblem & { readonly rule?: WarningRule };
+
 /** A server that a filter calls. */
 export type ServerRef = {
   /** The path of the reference, relative to its form. Empty if the form does not name the server. */
@@ -55,7 +58,7 @@ export type TypedForm<
   /** Finds a mistake for which neither the schema nor Envoy's rules would give a clear message. */
   readonly problem?: (spec: Spec) => FormProblem | undefined;
   /** Finds what is valid, but will not work. */
-  readonly warnings?: (spec: Spec) => readonly FormProblem[];
+  readonly warnings?: (spec: Spec) => readonly FormWarning[];
   /** Builds the configuration: for one of Envoy's filters, its message as JSON. */
   readonly config: (spec: Spec, values: ValueReader) => Config;
   readonly servers?: (spec: Spec) => readonly ServerRef[];
@@ -113,7 +116,7 @@ export type StatedForm = {
   /** The filter that it configures. */
   readonly filter: string;
   readonly problem: () => FormProblem | undefined;
-  readonly warnings: () => readonly FormProblem[];
+  readonly warnings: () => readonly FormWarning[];
   readonly servers: readonly ServerRef[];
   readonly specOf: (values: ValueReader) => ExtensionSpec;
   /** Maps a path in Envoy's configuration to the field that the user wrote. */

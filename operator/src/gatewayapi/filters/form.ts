@@ -91,8 +91,8 @@ export const filterNameOf = (spec: HTTPFilterSpec): string | undefined =>
 /** The mistakes in an HTTPFilter's typed form that leave it valid. */
 export const formWarnings = (spec: HTTPFilterSpec): readonly Problem[] =>
   typedForms(spec).flatMap((form) =>
-    form.warnings().map(({ field, message }) => ({
-      reason: form.field === "lua" ? "script" : "NoEffect",
+    form.warnings().map(({ field, message, rule }) => ({
+      reason: rule ?? (form.field === "lua" ? "script" : "NoEffect"),
       field: `spec.${form.field}.${field}`,
       message,
     })),

@@ -1,4 +1,5 @@
-import type { Problem, Remark } from "../problem.ts";
+import type { WarningRule } from "../../core/ir/index.ts";
+import type { Problem, RouteRemark } from "../problem.ts";
 import type { UnreadField } from "../../core/store/index.ts";
 import { asProblems } from "../unread.ts";
 import type { WrittenList } from "../views.ts";
@@ -13,7 +14,7 @@ export type RuleProblems = {
    */
   readonly unresolved: readonly Problem[];
   /** Settings that have no effect. The rule is still served. */
-  readonly remarks: readonly Remark[];
+  readonly remarks: readonly RouteRemark[];
 };
 
 /** Collects problems while the rule is translated. */
@@ -23,7 +24,7 @@ export type RuleReport = RuleProblems & {
   /** `field` is relative to the rule: `filters[0].requestRedirect.path`. A refused part translates to undefined. */
   readonly refuse: (field: string, message: string, reason?: RejectionReason) => undefined;
   readonly unresolve: (field: string, problem: Problem) => void;
-  readonly remark: (field: string, message: string) => void;
+  readonly remark: (field: string, message: string, rule?: WarningRule) => void;
   /** The lists of filters whose order may matter. Whether it does depends on the class. */
   readonly lists: readonly WrittenList[];
   readonly list: (list: WrittenList) => void;
@@ -35,7 +36,7 @@ export type RejectionReason = "UnsupportedValue" | "IncompatibleFilters";
 export function createRuleReport(index: number, unread: readonly UnreadField[] = []): RuleReport {
   const invalid = [...asProblems(unread)];
   const unresolved: Problem[] = [];
-  const remarks: Remark[] = [];
+  const remarks: RouteRemark[] = [];
   const lists: WrittenList[] = [];
   const place = (field: string) => (field === "" ? `spec.rules[${index}]` : `spec.rules[${index}].${field}`);
   return {
@@ -49,7 +50,7 @@ export function createRuleReport(index: number, unread: readonly UnreadField[] =
       void invalid.push({ reason, field: place(field), message }),
     unresolve: (field, { reason, subject, message }) =>
       unresolved.push({ reason, field: place(field), ...(subject && { subject }), message }),
-    remark: (field, message) => remarks.push({ field: place(field), message }),
+    remark: (field, message, rule) => remarks.push({ field: place(field), message, ...(rule && { rule }) }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { isWarningRule } from "../../core/ir/index.ts";
 import type { Problem, Subject } from "../../gatewayapi/index.ts";
 import { parsePath, type WrittenObject } from "./documents.ts";
 import type { Identity } from "./finding.ts";
@@ -43,10 +44,8 @@ export type ReporterOptions = {
   readonly existing?: ReadonlySet<string> | undefined;
 };
 
-const warningRules: Readonly<Record<string, RuleId>> = {
-  certificate: "certificate",
-  script: "script",
-  refilled: "refilled",
+/** The rules of the warnings whose reason is that of a condition. */
+const rulesOfReasons: Readonly<Record<string, RuleId>> = {
   ClaimsUnknown: "ClaimsUnknown",
   OverlappingHostnames: "overlap",
 };
@@ -75,8 +74,10 @@ export function createReporter({ tally, written, isComplete, mayAllowMore, exist
     const { reason, field = "spec", message, subject } = problem;
     const told = { kind, key, field, message };
     if (reason === "filter-order") return tell({ ...told, rule: reason, severity: "warning", hint: orderHint });
-    if (problem.isWarning === true)
-      return tell({ ...told, rule: warningRules[reason] ?? "no-effect", severity: "warning" });
+    if (problem.isWarning === true) {
+      const rule = isWarningRule(reason) ? reason : (rulesOfReasons[reason] ?? "no-effect");
+      return tell({ ...told, rule, severity: "warning" });
+    }
     if (reason === "ClaimsUnknown" && !isComplete)
       return tell({ ...told, rule: reason, severity: "warning", hint: loginHint });
     if (subject === undefined) return tell({ ...told, rule: ruleOfReason(reason) });

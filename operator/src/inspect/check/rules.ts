@@ -1,3 +1,5 @@
+import { warningRules } from "../../core/ir/index.ts";
+
 /** The rules that findings refer to by id, with their descriptions. Ids in CamelCase are reasons of conditions, which are not listed here. */
 export const rules = {
   file: "The file cannot be read: it is too large, not UTF-8, or does not exist.",
@@ -20,7 +22,6 @@ export const rules = {
   "not-among-files": "A referenced object is not in the files; the cluster may have it.",
   "no-effect": "The object is valid but has no effect.",
   "lost-guard": "Another implementation's guard has no effect here, and nothing in the files takes its place.",
-  script: "A Lua script uses something that its sandbox does not provide, or has code that cannot take effect.",
   "duplicate-match": "A host has the same match twice: only one of them is ever used.",
   "shadowed-rule": "The match never applies, because an earlier one takes all its requests.",
   "unmatched-hostname": "A hostname of the route matches no listener that the route is attached to.",
@@ -30,7 +31,6 @@ export const rules = {
   "literal-path": "A path has a pattern that its type of match reads otherwise, such as `/cart/*` or `/users/:id`.",
   "unencoded-query": "The value of a query match has a character that clients send only in encoded form.",
   "filter-order": "Two filters run in another order than they are written, and that can change an answer.",
-  refilled: "A rate limit in Envoy's own format starts to count anew whenever another route is edited.",
   "ipv6-prefix": "A limit by client address does not say which IPv6 addresses are one client.",
   "open-default": "The GatewayClass of a default Gateway lets every namespace create a default Gateway.",
   "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
@@ -38,8 +38,8 @@ export const rules = {
   login: "A login cannot work: browsers would drop its cookies, its route also demands a JWT, or its issuer is wrong.",
   "plain-password": "A password is asked for over plain HTTP, before a redirect to HTTPS.",
   "open-over-http": "A rule has a guard over HTTPS, and none over plain HTTP at the same Gateway.",
-  certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",
   overlap: "Several listeners match the same hosts.",
+  ...warningRules,
   "server-refuses": "The cluster rejects an object that this check accepts.",
   "server-accepts": "The cluster accepts an object that this check rejects.",
   "server-not-asked": "The cluster cannot answer: the namespace or kind does not exist, or you lack rights.",

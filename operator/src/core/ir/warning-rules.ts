@@ -1,0 +1,22 @@
+/**
+ * The warnings that both a status and `check` show, by the name of their rule in `check`. A new kind of warning needs a
+ * new name: an app with `strict: true` fails for the old names, and must still synthesize.
+ */
+export const warningRules = {
+  // Who passes a guard
+
+  // What reaches a backend or a client
+
+  // Settings of classes and Gateways
+  certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",
+
+  // Backends and servers
+
+  // Rules and filters that miss their purpose
+  script: "A Lua script uses something that its sandbox does not provide, or has code that cannot take effect.",
+  refilled: "A rate limit in Envoy's own format starts to count anew whenever another route is edited.",
+} as const;
+
+export type WarningRule = keyof typeof warningRules;
+
+export const isWarningRule = (name: string): name is WarningRule => Object.hasOwn(warningRules, name);
