@@ -1,6 +1,8 @@
 export * from "./access/condition.ts";
 export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, preflight } from "./access/matchers.ts";
 export type { Circumstances } from "./access/rbac.ts";
+export { holds, type Sample, testsIn } from "./access/sample.ts";
+export { findRequest, type Space, tryFindRequest } from "./access/search.ts";
 export { buildTokenCheck } from "./backend-credential/index.ts";
 export * from "./effects.ts";
 export { maxPageBytes } from "./error-pages/index.ts";

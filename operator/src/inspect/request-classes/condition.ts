@@ -1,69 +1,18 @@
-import type { RE2JS } from "re2js";
-import { isIPv6 } from "node:net";
-import { compileRegex, parseIpRange } from "../../core/lib/index.ts";
-import type { Condition, Subject, Test } from "../../filters/index.ts";
-
 export {
   all,
   always,
   any,
   type Condition,
   type Described,
+  findRequest,
+  holds,
   never,
   not,
   operandsOf,
+  type Sample,
+  type Space,
   type Subject,
   type Test,
   test,
+  testsIn,
 } from "../../filters/index.ts";
-
-/** A request, as the values of its parts. Only a repeated header has several values. */
-export type Sample = ReadonlyMap<Subject, readonly string[]>;
-
-export const testsIn = (condition: Condition): readonly Test[] =>
-  condition.kind === "test" ? [condition] : [condition.of].flat().flatMap(testsIn);
-
-export function holds(condition: Condition, sample: Sample): boolean {
-  switch (condition.kind) {
-    case "test":
-      return sample.get(condition.on)?.some((value) => accepts(condition, value)) ?? false;
-    case "not":
-      return !holds(condition.of, sample);
-    case "all":
-      return condition.of.every((part) => holds(part, sample));
-    case "any":
-      return condition.of.some((part) => holds(part, sample));
-  }
-}
-
-export function accepts({ by, value: wanted }: Test, value: string): boolean {
-  switch (by) {
-    case "exact":
-      return value === wanted;
-    case "prefix":
-      return value.startsWith(wanted);
-    case "segments":
-      return value === wanted || value.startsWith(`${wanted}/`);
-    case "regex":
-      return compile(wanted).matches(bytesOf(value));
-    case "present":
-      return true;
-    case "range": {
-      const [{ first, last }, address] = [parseIpRange(wanted), parseIpRange(value).first];
-      return wanted.includes(":") === isIPv6(value) && first <= address && address <= last;
-    }
-  }
-}
-
-/** Envoy matches bytes, not characters. */
-const bytesOf = (text: string): string => Buffer.from(text).toString("latin1");
-
-const compiled = new Map<string, RE2JS>();
-const maxCompiled = 2_000;
-
-export function compile(pattern: string): RE2JS {
-  const regex = compiled.get(pattern) ?? compileRegex(pattern);
-  if (compiled.size >= maxCompiled) compiled.clear();
-  compiled.set(pattern, regex);
-  return regex;
-}

@@ -5,14 +5,13 @@ import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import { refOf, routeKeyOf } from "../explain/index.ts";
 import { certificateOf, selectionOf } from "./backends.ts";
-import { all, always, any, type Condition, not, type Sample } from "./condition.ts";
+import { all, always, any, type Condition, findRequest, not, type Sample, type Space } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
 import type { Handling } from "./handling.ts";
 import { filtersOfChain, type Outcome } from "./outcomes.ts";
 import { indexRoutes } from "./overlaps.ts";
 import { affected } from "./policies.ts";
 import { type DecodedTables, type Route, routesAt } from "./routes.ts";
-import { findRequest, type Space } from "./search.ts";
 import { type Location, mapPair, type Pair, portsOf, sitesOf } from "./sites.ts";
 import { spacesOf } from "./space.ts";
 

@@ -1,10 +1,9 @@
 // Puts a class of requests into words.
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { all, type Condition, not, operandsOf, type Test } from "./condition.ts";
+import { all, type Condition, findRequest, not, operandsOf, type Space, type Test } from "./condition.ts";
 import type { RequestClass, Undecided } from "./derive.ts";
 import { everyPath } from "./matchers.ts";
-import { findRequest, type Space } from "./search.ts";
 import type { Location } from "./sites.ts";
 
 export type Requests = {

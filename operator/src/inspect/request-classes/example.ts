@@ -2,6 +2,7 @@
 import type { HttpConnectionManager } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { FilterChain } from "../../core/ir/index.ts";
 import { addHeader, CannotSay, type Request } from "../../core/replay/index.ts";
+import { tryFindRequest } from "../../filters/index.ts";
 import {
   arrive,
   findMismatch,
@@ -12,11 +13,10 @@ import {
   selectRoute,
   sentTo,
 } from "../explain/index.ts";
-import { all, always, type Condition, type Sample, test, testsIn } from "./condition.ts";
+import { all, always, type Condition, type Sample, type Space, test, testsIn } from "./condition.ts";
 import type { RequestClass } from "./derive.ts";
 import { isHttp, originOf } from "./describe.ts";
 import { revealing } from "./policies.ts";
-import { findRequest, type Space } from "./search.ts";
 import { type Entrance, mapPair, type Site } from "./sites.ts";
 import { usualClient } from "./space.ts";
 
@@ -107,12 +107,8 @@ export function chooseExample(of: RequestClass): Choice {
 }
 
 function tryFind(condition: Condition, space: Space): Sample | undefined {
-  try {
-    return findRequest(condition, space);
-  } catch (error) {
-    if (error instanceof CannotSay) return undefined;
-    throw error;
-  }
+  const found = tryFindRequest(condition, space);
+  return typeof found === "string" ? undefined : found;
 }
 
 const managers = new WeakMap<FilterChain, HttpConnectionManager>();

@@ -27,7 +27,7 @@ import { connectionWinner, labelOf, problemsOfRule, refOf } from "../explain/ind
 import type { Ref } from "../overview/index.ts";
 import { describeAddressList } from "./address-lists.ts";
 import { type Backend, backendOf, partsOf } from "./backends.ts";
-import { all, always, type Condition, type Described, not } from "./condition.ts";
+import { all, always, type Condition, type Described, findRequest, not, type Space } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
 import { describeFilter, type Effect, type Filter, only } from "./filters.ts";
 import { fingerprint } from "./fingerprint.ts";
@@ -41,7 +41,6 @@ import {
   type Share,
 } from "./handling.ts";
 import { preflight } from "./matchers.ts";
-import { findRequest, type Space } from "./search.ts";
 import { corsSettings, headerSettings, locationSettings, pathSettings, timeoutSettings } from "./settings.ts";
 import type { Entrance } from "./sites.ts";
 

@@ -12,7 +12,7 @@ import { CannotSay } from "../../core/replay/index.ts";
 import { ignoringParameters, markOf, markPrefix, skippingParameters } from "../../filters/index.ts";
 import { ambiguousPathRoute, dotSegments, dotSegmentsFilter, isForUploads } from "../../xds/index.ts";
 import { readRouteTable, readVirtualHost, refOf, sentTo } from "../explain/index.ts";
-import { all, always, any, type Condition, type Described, operandsOf } from "./condition.ts";
+import { all, always, any, type Condition, type Described, operandsOf, type Space } from "./condition.ts";
 import { exceptionsOf } from "./exceptions.ts";
 import { conditionOfMatch, conditionOfRule, everyPath } from "./matchers.ts";
 import {
@@ -25,7 +25,6 @@ import {
   withPreflights,
 } from "./outcomes.ts";
 import { remainderOf } from "./remainder.ts";
-import type { Space } from "./search.ts";
 import type { Entrance, Site } from "./sites.ts";
 
 export type Route = Described & {

@@ -1,8 +1,7 @@
 import { escapeRegex } from "../../core/lib/index.ts";
 import { anyParameters, escapedSlash } from "../../filters/index.ts";
-import { type Condition, not, type Test, test } from "./condition.ts";
+import { type Condition, not, type Space, type Test, test } from "./condition.ts";
 import { everyPath } from "./matchers.ts";
-import type { Space } from "./search.ts";
 import type { Location } from "./sites.ts";
 
 /** The client's address, unless a class needs another. It is from a range that is reserved for documentation. */

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { fuzzSettings } from "../../../../test/support/fuzz.ts";
-import { all, any, type Condition, holds, not, type Sample, test } from "./condition.ts";
+import { all, any, type Condition, not, test } from "./condition.ts";
+import { holds, type Sample } from "./sample.ts";
 import { findRequest } from "./search.ts";
 
 const space = {

@@ -2,8 +2,9 @@
 import { escapeRegex } from "../../core/lib/index.ts";
 import { CannotSay, inlineHeaders } from "../../core/replay/index.ts";
 import { edgesOf } from "./addresses.ts";
-import { findText } from "./automaton.ts";
-import { accepts, type Condition, holds, not, type Sample, type Subject, type Test } from "./condition.ts";
+import { type Budget, findText, spend } from "./automaton.ts";
+import { type Condition, not, type Subject, type Test } from "./condition.ts";
+import { accepts, holds, type Sample } from "./sample.ts";
 
 /** The requests that can arrive somewhere. */
 export type Space = {
@@ -13,12 +14,17 @@ export type Space = {
   readonly limitsOf: (subject: Subject) => readonly Condition[];
   /** Whether a request may repeat a header with different values. */
   readonly repeatsHeaders: boolean;
+  /** Limits the work of all searches in this space together. */
+  readonly budget?: Budget;
 };
 
 type Demands = { readonly wanted: Test[]; readonly unwanted: Test[] };
 
 /** The most alternatives that one search tries. */
 const maxBranches = 2_000;
+
+/** What one test of a value costs a budget. */
+const stepsOfTest = 100;
 
 /** Throws `CannotSay` if the condition is too complex. */
 export function findRequest(condition: Condition, space: Space): Sample | undefined {
@@ -27,6 +33,7 @@ export function findRequest(condition: Condition, space: Space): Sample | undefi
   function search(conditions: readonly Condition[]): Sample | undefined {
     if (++branches > maxBranches) throw new CannotSay("matches that are too many to compare");
     const { literals, choices } = flatten(conditions);
+    spend(space.budget, stepsOfTest * (literals.length + choices.length));
     const sample = meet(literals, space);
     const [missed] = choices
       .filter((of) => sample !== undefined && !of.some((each) => holds(each, sample)))
@@ -40,6 +47,16 @@ export function findRequest(condition: Condition, space: Space): Sample | undefi
     return undefined;
   }
   return search([condition]);
+}
+
+/** Like `findRequest`, but answers `unknown` if the condition is too complex. */
+export function tryFindRequest(condition: Condition, space: Space): Sample | "none" | "unknown" {
+  try {
+    return findRequest(condition, space) ?? "none";
+  } catch (error) {
+    if (error instanceof CannotSay) return "unknown";
+    throw error;
+  }
 }
 
 /** Splits a conjunction into tests or their negations, and the operands of disjunctions. */
@@ -82,18 +99,23 @@ function meet(literals: readonly Condition[], space: Space): Sample | undefined 
 function valuesFor(subject: Subject, { wanted, unwanted }: Demands, space: Space): readonly string[] | undefined {
   const usual = space.defaults.get(subject);
   if (usual === undefined && wanted.length === 0) return [];
-  const value = findValue(subject, { wanted, unwanted }, usual ?? []);
+  const value = findValue(subject, { wanted, unwanted }, usual ?? [], space);
   if (value !== undefined) return [value];
   // A header matches if one of its lines does, so each test may have a line of its own.
   const [part, name = ""] = subject.split(" ");
   if (!space.repeatsHeaders || part !== "header" || inlineHeaders.has(name) || wanted.length < 2) return undefined;
-  const lines = wanted.flatMap((test) => findValue(subject, { wanted: [test], unwanted }, []) ?? []);
+  const lines = wanted.flatMap((test) => findValue(subject, { wanted: [test], unwanted }, [], space) ?? []);
   return lines.length === wanted.length ? [...new Set(lines)] : undefined;
 }
 
 const methods = ["POST", "PUT", "DELETE", "PATCH", "OPTIONS", "HEAD", "get"];
 
-function findValue(subject: Subject, { wanted, unwanted }: Demands, usual: readonly string[]): string | undefined {
+function findValue(
+  subject: Subject,
+  { wanted, unwanted }: Demands,
+  usual: readonly string[],
+  { budget }: Space,
+): string | undefined {
   const fits = (value: string) =>
     wanted.every((test) => accepts(test, value)) && !unwanted.some((test) => accepts(test, value));
   if (subject === "client")
@@ -112,7 +134,7 @@ function findValue(subject: Subject, { wanted, unwanted }: Demands, usual: reado
   const patterns = [...new Set(wanted.map(patternOf))];
   const avoided: string[] = [];
   while (avoided.length <= maxAvoided) {
-    const bytes = findText(patterns, avoided, alphabetOf(subject));
+    const bytes = findText(patterns, avoided, alphabetOf(subject), budget);
     if (bytes === undefined) return undefined;
     const value = Buffer.from(bytes, "latin1").toString();
     if (value.includes("\uFFFD")) throw new CannotSay(`a value of ${subject} that is not UTF-8`);

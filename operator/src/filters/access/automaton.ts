@@ -1,8 +1,7 @@
 // Decides whether one text can match some regular expressions and miss others. It runs the programs of RE2 side by side
 // on all texts, the shortest first, until no new combination of their states appears.
-import type { RE2JS } from "re2js";
 import { CannotSay } from "../../core/replay/index.ts";
-import { compile } from "./condition.ts";
+import { type Compiled, compile } from "./sample.ts";
 
 type Instruction = {
   readonly op: number;
@@ -30,14 +29,18 @@ type Automaton = {
   readonly groups: readonly number[];
 };
 
-const automata = new WeakMap<RE2JS, Automaton>();
+const automata = new WeakMap<Compiled, Automaton>();
 
 function automatonOf(pattern: string): Automaton {
   const regex = compile(pattern);
-  const program: Program = regex.re2().prog;
-  const automaton = automata.get(regex) ?? { start: createStates(program, pattern), groups: groupBytes(program) };
+  const automaton = automata.get(regex) ?? createAutomaton(pattern);
   automata.set(regex, automaton);
   return automaton;
+}
+
+function createAutomaton(pattern: string): Automaton {
+  const program: Program = compile(pattern).re2().prog;
+  return { start: createStates(program, pattern), groups: groupBytes(program) };
 }
 
 function groupBytes({ inst }: Program): readonly number[] {
@@ -97,52 +100,82 @@ const maxStates = 10_000;
 
 type Run = { readonly index: number; readonly state: State };
 
+/** The work that searches may still do. A step is one instruction of an expression, run for one character. */
+export type Budget = { steps: number };
+
+/** The most steps of one search that has a budget. */
+const maxSteps = 400_000;
+
+const tooComplex = "regular expressions that are too complex to compare";
+
+export function spend(budget: Budget | undefined, steps: number): void {
+  if (budget === undefined) return;
+  budget.steps -= steps;
+  if (budget.steps < 0) throw new CannotSay(tooComplex);
+}
+
 /**
  * The shortest text that matches all of `wanted` and none of `unwanted`. Undefined if there is none. `alphabet` has a
  * character for each byte that the text may have, the preferred ones first.
  */
-export function findText(wanted: readonly string[], unwanted: readonly string[], alphabet: string): string | undefined {
-  const key = JSON.stringify([wanted.toSorted(), unwanted.toSorted(), alphabet]);
+export function findText(
+  wanted: readonly string[],
+  unwanted: readonly string[],
+  alphabet: string,
+  budget?: Budget,
+): string | undefined {
+  const key = JSON.stringify([wanted.toSorted(), unwanted.toSorted(), alphabet, budget === undefined]);
   if (results.size >= maxResults) results.clear();
-  if (!results.has(key)) results.set(key, search(wanted, unwanted, alphabet));
-  return results.get(key);
+  const result = results.get(key) ?? search(wanted, unwanted, alphabet, budget ? maxSteps : Infinity);
+  results.set(key, result);
+  // A known result costs as much as a new one, so that the answer does not depend on earlier searches.
+  spend(budget, result.steps);
+  if (result.isCutOff) throw new CannotSay(tooComplex);
+  return result.text;
 }
 
+type Result = { readonly steps: number; readonly text?: string; readonly isCutOff?: true };
+
 /** Caches searches, since the hosts and ports of a route, and the classes of a host, repeat them. */
-const results = new Map<string, string | undefined>();
+const results = new Map<string, Result>();
 const maxResults = 10_000;
 
-function search(wanted: readonly string[], unwanted: readonly string[], alphabet: string): string | undefined {
-  const all = [...wanted, ...unwanted].map(automatonOf);
+function search(wanted: readonly string[], unwanted: readonly string[], alphabet: string, limit: number): Result {
+  const patterns = [...wanted, ...unwanted];
+  // The operator searches with a limit, and must not keep the states of each expression that it has seen.
+  const all = patterns.map(limit === Infinity ? automatonOf : createAutomaton);
+  const size = patterns.reduce((sum, pattern) => sum + compile(pattern).programSize(), 0);
+  let steps = 256 * size;
+  const mayGoOn = () => (steps += size) <= limit;
   const alike = Map.groupBy(alphabet, (character) => all.map(({ groups }) => groups[character.charCodeAt(0)]).join());
   const characters = [...alike.values()].flatMap((group) => group.slice(0, 1));
   const first = all.map(({ start }, index): Run => ({ index, state: start }));
   const queue = [{ text: "", runs: first }];
   const seen = new Set<string>();
-  const acceptsAll = createFinalTest(characters);
+  const acceptsAll = createFinalTest(characters, mayGoOn);
   for (const { text, runs } of queue) {
-    if (runs.every(({ index, state }) => state.accepts === index < wanted.length)) return text;
+    if (runs.every(({ index, state }) => state.accepts === index < wanted.length)) return { steps, text };
     for (const character of characters) {
+      if (!mayGoOn() || seen.size > maxStates) return { steps: Math.min(steps, limit), isCutOff: true };
       const next = advance(runs, character.charCodeAt(0), wanted.length);
       if (next === undefined || next.some(({ index, state }) => index >= wanted.length && acceptsAll(state))) continue;
       const key = next.map(({ index, state }) => `${index}:${state.id}`).join();
       if (!seen.has(key)) queue.push({ text: text + character, runs: next });
       seen.add(key);
     }
-    if (seen.size > maxStates) throw new CannotSay("regular expressions that are too complex to compare");
   }
-  return undefined;
+  return { steps };
 }
 
 /** Returns a test of whether a state accepts however the text goes on. No text that leads there can miss its expression. */
-function createFinalTest(characters: readonly string[]): (state: State) => boolean {
+function createFinalTest(characters: readonly string[], mayGoOn: () => boolean): (state: State) => boolean {
   const known = new Map<State, boolean>();
   function isFinal(first: State): boolean {
     const reached = new Set([first]);
     for (const state of reached)
       for (const character of known.get(state) ? [] : characters) {
         const next = state.after(character.charCodeAt(0));
-        if (!next?.accepts || known.get(next) === false || reached.size > maxStates) return false;
+        if (!next?.accepts || known.get(next) === false || reached.size > maxStates || !mayGoOn()) return false;
         reached.add(next);
       }
     for (const state of reached) known.set(state, true);
