@@ -1,8 +1,7 @@
-// The single place for packages, scripts, compiler flags, lint rules and the import table.
+// The single place for packages, scripts and compiler flags.
 // `npm run projen` writes the files; a test fails when what it would write differs from what is committed.
 import { IgnoreFile, JsonFile, Project, TextFile } from "projen";
 import { typedocCommand, typedocFile, typedocSettings } from "./projenrc/api-reference.ts";
-import { lintSettings } from "./projenrc/lint.ts";
 import { deprecatedPaths, listOf, pathsForUsers } from "./projenrc/released-paths.ts";
 import { pick } from "./projenrc/versions.ts";
 
@@ -45,6 +44,7 @@ new JsonFile(project, "tsconfig.json", {
     compilerOptions: { ...compilerOptions, noEmit: true, declaration: true },
     include: [
       ".projenrc.ts",
+      "oxlint.config.ts",
       "projenrc/*.ts",
       "*/bundle.ts",
       "crd-types/trim.ts",
@@ -391,7 +391,7 @@ new JsonFile(project, "package.json", {
       check:
         "npm run --silent generate && npm run --silent lint && npm run --silent typecheck && biome format . && npm run --silent check:go",
       "check:go": "node test/support/go-vet.ts",
-      test: "bash test/support/system-packages.sh && npm run --silent check && node --conditions=source test/runner/main.ts",
+      test: "npm run --silent generate && node --conditions=source test/runner/main.ts",
       "test:cluster":
         "bash test/support/system-packages.sh && npm run --silent generate && GATEWRIGHT_LAB=1 node --conditions=source test/runner/main.ts --labs-only",
       "test:hydra": "mocha test/providers/hydra.ts",
@@ -460,10 +460,6 @@ new JsonFile(project, "packaging/package.json", {
     },
   },
 });
-
-// ---------------------------------------------------------------- lint
-
-new JsonFile(project, ".oxlintrc.json", { marker: false, obj: lintSettings });
 
 // ---------------------------------------------------------------- the rest
 

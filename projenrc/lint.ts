@@ -52,7 +52,7 @@ export const lintSettings = {
       ],
       rules: { "no-console": "off" },
     },
-    { files: ["test/support/reporter.ts"], rules: { "import/no-default-export": "off" } },
+    { files: ["oxlint.config.ts", "test/support/reporter.ts"], rules: { "import/no-default-export": "off" } },
     // A construct belongs to its scope from the moment it is made.
     {
       files: [

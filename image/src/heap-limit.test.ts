@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { needProgram } from "../../test/support/needs.ts";
 import { environment } from "./places.ts";
 
 describe("Node in the image's environment", () => {
@@ -7,7 +8,8 @@ describe("Node in the image's environment", () => {
     if (process.platform !== "linux") return this.skip();
     // Node takes the lowest of this limit and those of its cgroup.
     const command = [`--data=${2 ** 30}`, process.execPath, "--print", "v8.getHeapStatistics().heap_size_limit"];
-    const share = Number(execFileSync("prlimit", command, { env: environment, encoding: "utf8" })) / 2 ** 30;
+    const share =
+      Number(execFileSync(needProgram("prlimit"), command, { env: environment, encoding: "utf8" })) / 2 ** 30;
     assert.ok(share > 0.8 && share < 0.85, `the heap may take ${share} of the limit`);
   });
 });

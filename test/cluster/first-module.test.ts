@@ -11,6 +11,7 @@ import { until } from "../lab/testing/until.ts";
 import { gatewrightMain } from "../support/commands.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { classWithModules, pullSecret } from "../support/module-manifests.ts";
+import { needProgram } from "../support/needs.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
 import { type FaultLab, openFaultLab } from "./support/fault-lab.ts";
 import { systemNamespace } from "./support/manifests.ts";
@@ -56,8 +57,8 @@ function describeGuides(): void {
     ["go", "filter.go", 'return stream.Respond(403, "who are you?\\n")', 'panic("no")'],
     ["rust", "src/lib.rs", 'return Status::Respond(403, "who are you?\\n".into())', 'panic!("no")'],
   ] as const)
-    it(`a panic in ${language} answers 500`, async function () {
-      if (!hasCompiler(language)) this.skip();
+    it(`a panic in ${language} answers 500`, async () => {
+      if (language === "rust") needProgram("cargo");
       shell(`gatewright module init panic-${language} --language ${language}`);
       await edit(`panic-${language}/${file}`, from, to);
       assert.match(shell(`make -C panic-${language} test`, 2), /refuses nobody: the status is 500, not 403/);
@@ -106,8 +107,8 @@ function describeGuides(): void {
     }
 
     for (const language of ["rust", "go", "c"])
-      it(`four commands lead to a module in ${language} that serves`, async function () {
-        if (!hasCompiler(language)) this.skip();
+      it(`four commands lead to a module in ${language} that serves`, async () => {
+        if (language === "rust") needProgram("cargo");
         const name = `hello-${language}`;
         const startedMs = Date.now();
         shell(`gatewright module init ${name} --language ${language}`);
@@ -140,5 +141,3 @@ function describeGuides(): void {
     });
   });
 }
-
-const hasCompiler = (language: string): boolean => language !== "rust" || spawnSync("cargo", ["-V"]).status === 0;

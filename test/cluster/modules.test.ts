@@ -1,6 +1,5 @@
 // Modules on the proxies of a Gateway, with two replicas of the operator.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { countryDatabase } from "../../operator/src/modules/databases/testing/index.ts";
@@ -9,6 +8,7 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { classWithModules, moduleExtension, pullSecret } from "../support/module-manifests.ts";
 import { buildModule, sha256Of } from "../support/native-module.ts";
+import { needProgram } from "../support/needs.ts";
 import { pushImage } from "../support/push-image.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
 import { type FaultLab, openFaultLab } from "./support/fault-lab.ts";
@@ -96,7 +96,7 @@ function describeModules(): void {
   slow.it(
     "names the library that the default image lacks for Rust, and loads the module that is built as the docs say",
     async function () {
-      if (spawnSync("rustc", ["--version"]).status !== 0) this.skip();
+      needProgram("rustc");
       const manual = await readFile(join(import.meta.dirname, "../../docs/reference/modules.md"), "utf8");
       const [, flags = ""] = /cargo rustc --release -- ([^`\n]+)/.exec(manual) ?? [];
       async function shipRust(tag: string, ...more: readonly string[]): Promise<void> {

@@ -11,6 +11,7 @@ import { buildPrograms } from "../lab/index.ts";
 import { rateLimitProgram } from "../lab/programs.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
+import { needProgram } from "../support/needs.ts";
 import { assignUser } from "./support/assigned-user.ts";
 import { makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
 import { envoysOf, untilEachEnvoy } from "./support/each-envoy.ts";
@@ -79,7 +80,7 @@ function describeRateLimit(): void {
     // Valkey is a fork of Redis, and takes the same options.
     await lab.addImage({
       match: "valkey/valkey",
-      files: { "/usr/local/bin/valkey-server": "/usr/bin/redis-server" },
+      files: { "/usr/local/bin/valkey-server": needProgram("redis-server") },
       user: "0:0",
     });
   });

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { envoyBinary } from "../support/envoy.ts";
+import { findInPath } from "../support/needs.ts";
 import { buildGreetings } from "./greeting.ts";
 
 describe("npm run demo", function () {
@@ -20,7 +21,8 @@ describe("npm run demo", function () {
     assert.match(stdout, /POST \/cart from https:\/\/other.example +403/);
     assert.match(stdout, /refused at synthesis:\n.*\[shop\/same-origin\] .*filterEnabled/);
     assert.match(stdout, /GET \/pay, with the bundle deleted +5\d\d .* the backend gets nothing/);
-    assert.match(stdout, process.platform === "linux" ? /3\. A native module/ : /3\. A Lua script/);
+    const compiles = process.platform === "linux" && findInPath(process.env["CC"] || "cc") !== undefined;
+    assert.match(stdout, compiles ? /3\. A native module/ : /3\. A Lua script/);
     assert.match(stdout, /[1-9]\d* by the old build, [1-9]\d* by the new one, 0 failed/);
     assert.match(stdout, /All as expected/);
     assert.deepEqual(await folders(), before);

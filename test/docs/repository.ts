@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { needProgram } from "../support/needs.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 
 export function git(...args: readonly string[]): string[] {
-  const { status, stdout, stderr } = spawnSync("git", args, { cwd: root, encoding: "utf8" });
+  const { status, stdout, stderr } = spawnSync(needProgram("git"), args, { cwd: root, encoding: "utf8" });
   assert.equal(status, 0, stderr);
   return stdout.trimEnd().split("\n");
 }

@@ -16,6 +16,7 @@ import { parseTlsSecret } from "../../operator/src/gatewayapi/gateway/certificat
 import { readCertificates } from "../../operator/src/gatewayapi/trust/index.ts";
 import { readRevocationLists } from "../../operator/src/gatewayapi/trust/revocation-lists.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
+import { needProgram } from "../support/needs.ts";
 import { type Judge, startJudge } from "./support/judge.ts";
 
 const any = <const T>(...values: readonly T[]) => fc.constantFrom(...values);
@@ -85,6 +86,7 @@ const inputs = fc.record({
 type ValueOf<T> = T extends fc.Arbitrary<infer Value> ? Value : never;
 
 describe("our verdicts on what openssl writes", function () {
+  before(() => needProgram("openssl"));
   const settings = fuzzSettings(30);
   this.timeout(120_000 + settings.numRuns * 2_000);
   let folder: string;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { canMakeNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
 import { envoyFilter, extension, extensionClass, greeting } from "../support/extension-manifests.ts";
 import { buildModule } from "../support/native-module.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";
@@ -17,9 +17,9 @@ describe("TrafficExtensions on a mesh node", function () {
   let folder: string;
   const send = (to = url) => node.network.pod("blog-client").send(to);
 
-  before(async function () {
+  before(async () => {
     folder = await mkdtemp(join(tmpdir(), "gatewright-extensions-"));
-    if (!canMakeNetworks()) return this.skip();
+    needNetworks();
     node = await openShop();
     node.apply(
       extensionClass({

@@ -3,7 +3,7 @@ import { envoyFilter, extension, grant, greeting, root } from "../support/extens
 import { eventually, send } from "../support/http-client.ts";
 import { buildModule } from "../support/native-module.ts";
 import { pushImage } from "../support/push-image.ts";
-import { hasRegistry, startRegistry } from "../support/registry.ts";
+import { startRegistry } from "../support/registry.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "./support/extensions.ts";
 import { atPath, filterRef, rules } from "./support/filters.ts";
 import { httpRoute } from "./support/manifests.ts";
@@ -89,8 +89,7 @@ describe("a TrafficExtension with a dynamic module", function () {
       await gateway.stamps("x-greeting", "hello");
     });
 
-  it("comes from a registry without TLS only when insecureHosts has it", async function () {
-    if (!hasRegistry()) this.skip();
+  it("comes from a registry without TLS only when insecureHosts has it", async () => {
     const registry = await startRegistry();
     try {
       const { bytes, sha256 } = await buildModule("http", { GREETING: gateway.folder });

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { calloutGrant, extension } from "../support/extension-manifests.ts";
 import { moduleExtension } from "../support/module-manifests.ts";
+import { needProgram } from "../support/needs.ts";
 import { type ExtendedGateway, startExtendedGateway } from "./support/extensions.ts";
 
 const run = promisify(execFile);
@@ -24,7 +25,7 @@ function describeRust(target: string): void {
   before(async () => {
     gateway = await startExtendedGateway();
     const flags = ["--release", "--locked", `--target=${target}`, `--target-dir=${gateway.folder}`];
-    await run("cargo", ["build", ...flags], { cwd: join(support, "sdk-plugin") });
+    await run(needProgram("cargo"), ["build", ...flags], { cwd: join(support, "sdk-plugin") });
     file = await gateway.ship(await readFile(join(gateway.folder, target, "release/sdk_plugin.wasm")));
   });
   after(() => gateway.close());
@@ -61,7 +62,7 @@ function describeRust(target: string): void {
 
   it("runs a dynamic module, and finds the ABI version in its file", async () => {
     const library = join(gateway.folder, "librust.so");
-    await run("rustc", ["-O", "--crate-type=cdylib", "-o", library, join(support, "rust-module.rs")]);
+    await run(needProgram("rustc"), ["-O", "--crate-type=cdylib", "-o", library, join(support, "rust-module.rs")]);
     const module = await gateway.ship(await readFile(library));
     await gateway.apply(JSON.stringify(moduleExtension({ ...module, imagePullSecret: undefined })));
     await gateway.stamps("x-greeting", "rust");

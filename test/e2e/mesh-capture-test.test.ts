@@ -1,6 +1,6 @@
 // The mesh on nodes whose network differs from kube-proxy's, and what the capture test says there.
 import assert from "node:assert/strict";
-import { canMakeNetworks } from "../../operator/src/commands/node/testing/index.ts";
+import { needNetworks } from "../../operator/src/commands/node/testing/index.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";
 import { bodyOf, clusterIPs, hasMark, openShop, outcomeOf, route, url } from "./support/mesh-shop.ts";
 import { gatewrightMain } from "../support/commands.ts";
@@ -21,8 +21,8 @@ describe("the capture test", function () {
       45_000,
     );
 
-  before(async function () {
-    if (!canMakeNetworks()) return this.skip();
+  before(async () => {
+    needNetworks();
     node = await openShop();
     // As Tailscale, wg-quick and Calico with WireGuard set it.
     node.network.run("sysctl", "-qw", "net.ipv4.conf.all.src_valid_mark=1");

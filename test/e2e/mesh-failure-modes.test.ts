@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { readFile } from "node:fs/promises";
-import { canMakeNetworks, type Pod } from "../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type Pod } from "../../operator/src/commands/node/testing/index.ts";
 import { until } from "../lab/testing/until.ts";
 import { guard, httpFilter } from "./support/filters.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";
@@ -76,8 +76,8 @@ describe("failure modes of a mesh node", function () {
     await node.untilLogged("capturing connections");
   }
 
-  before(async function () {
-    if (!canMakeNetworks()) return this.skip();
+  before(async () => {
+    needNetworks();
     node = await openShop();
     await restart();
   });

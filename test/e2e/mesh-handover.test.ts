@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { canMakeNetworks } from "../../operator/src/commands/node/testing/index.ts";
+import { needNetworks } from "../../operator/src/commands/node/testing/index.ts";
 import { guard, httpFilter } from "./support/filters.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";
 import {
@@ -49,8 +49,8 @@ describe("the handover of a mesh node", function () {
     assert.deepEqual([...outcomes].toSorted(), ["denied 403 consumer", "kept 200 consumer", "new 200 consumer"]);
   }
 
-  before(async function () {
-    if (!canMakeNetworks()) return this.skip();
+  before(async () => {
+    needNetworks();
     node = await openShop();
     node.apply(httpFilter("owner", guard("x-owner"), { targets: ["cart"] }).replace("team-a", "shop"));
     node.apply([route("blog", "cart", "consumer"), tcpRoute].join("---"));

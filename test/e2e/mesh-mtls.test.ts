@@ -1,7 +1,7 @@
 // Enrolled Services on one node, which is both the caller's and the receiver's: real rules, Envoy, agent and testing pod.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { canMakeNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
 import { until } from "../lab/testing/until.ts";
 import {
   account,
@@ -81,8 +81,8 @@ ports: [{ name: http, port: 8080 }]
 endpoints: [${pods.map((pod) => `{ addresses: [${node.network.pod(pod).address}] }`).join()}]
 `;
 
-    before(async function () {
-      if (!canMakeNetworks()) return this.skip();
+    before(async () => {
+      needNetworks();
       root = await createRoot();
       // A dual-stack node never keeps the client's address.
       const family = source === "client" ? ["--node-address=10.0.0.1"] : [];

@@ -5,7 +5,7 @@ import { chmod, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { issueCertificate, lifetimeFrom } from "../../operator/src/cluster/identity/index.ts";
-import { canMakeNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
 import { lifetimeMs, renewalMs } from "../../operator/src/mesh/keys/issued-keys.ts";
 import { until } from "../lab/testing/until.ts";
 import { envoyBinary } from "../support/envoy.ts";
@@ -103,8 +103,8 @@ describe("mTLS on a node that two teams share", function () {
     await node.untilApplied();
   }
 
-  before(async function () {
-    if (!canMakeNetworks()) return this.skip();
+  before(async () => {
+    needNetworks();
     folder = await mkdtemp(join(tmpdir(), "gatewright-neighbours-"));
     const envoy = join(folder, "envoy");
     await writeFile(envoy, `#!/bin/sh\nexec '${await envoyBinary()}' --drain-time-s 1 "$@"\n`);

@@ -1,6 +1,6 @@
 // Faults that users have reported of other meshes, on a node that has only IPv6.
 import assert from "node:assert/strict";
-import { canMakeNetworks } from "../../operator/src/commands/node/testing/index.ts";
+import { needNetworks } from "../../operator/src/commands/node/testing/index.ts";
 import { httpFilter, stamp } from "./support/filters.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";
 import { bodyOf, clusterIPv6, hasMark, openShop, route, service } from "./support/mesh-shop.ts";
@@ -48,8 +48,8 @@ describe("an IPv6 mesh node", function () {
     return [...new Set(answers.map((answer) => bodyOf(answer)["pod"]))];
   }
 
-  before(async function () {
-    if (!canMakeNetworks()) return this.skip();
+  before(async () => {
+    needNetworks();
     node = await openShop();
     applyService("cart", "trafficDistribution: PreferSameZone");
     node.apply(slice("cart-1", addressOf("cart")));

@@ -1,6 +1,6 @@
 // Who a request in the mesh comes from, and whose routes and filters apply to it. The node has one IP family, so backends see the client.
 import assert from "node:assert/strict";
-import { canMakeNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
 import { filterRef, guard, httpFilter, stamp } from "./support/filters.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";
 import { bodyOf, clusterIPs, hasMark, openShop, route, service, settings, url } from "./support/mesh-shop.ts";
@@ -34,8 +34,8 @@ describe("tenants of a mesh node", function () {
   const untilNotIn = (name: string, element: string) => untilSet(name, (elements) => !elements.includes(element));
   const patiently = { url, timeoutMs: 20_000 };
 
-  before(async function () {
-    if (!canMakeNetworks()) return this.skip();
+  before(async () => {
+    needNetworks();
     node = await openShop();
     await node.startAgent(`--node-address=${node.network.addresses[0]}`);
     await node.untilLogged("capturing connections");
@@ -298,8 +298,8 @@ describe("tenants of a mesh node", function () {
 describe("a mesh node whose pods share a bridge", function () {
   this.timeout(60_000);
 
-  it("reaches backends on the bridge from the node's address, and removes its routing rules at the end", async function () {
-    if (!canMakeNetworks()) return this.skip();
+  it("reaches backends on the bridge from the node's address, and removes its routing rules at the end", async () => {
+    needNetworks();
     const node = await openShop(true);
     const { addresses, pod, run } = node.network;
     try {

@@ -1,6 +1,6 @@
 // Requests between pods of a node, by routes whose parent is a Service: real rules, Envoy and agent, in network namespaces.
 import assert from "node:assert/strict";
-import { canMakeNetworks } from "../../operator/src/commands/node/testing/index.ts";
+import { needNetworks } from "../../operator/src/commands/node/testing/index.ts";
 import {
   bodyOf,
   clusterIPs,
@@ -18,8 +18,8 @@ describe("a mesh node", function () {
   this.timeout(60_000);
   let node: MeshNode;
 
-  before(async function () {
-    if (!canMakeNetworks()) return this.skip();
+  before(async () => {
+    needNetworks();
     node = await openShop();
     await node.startAgent();
     await node.untilStarted();

@@ -9,7 +9,8 @@ import { captureIo } from "../support/capture-io.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { classWithModules } from "../support/module-manifests.ts";
 import { forArm64, sha256Of } from "../support/native-module.ts";
-import { hasRegistry, type Registry, startRegistry } from "../support/registry.ts";
+import { needProgram } from "../support/needs.ts";
+import { type Registry, startRegistry } from "../support/registry.ts";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 
 describe("gatewright module", function () {
@@ -40,6 +41,7 @@ describe("gatewright module", function () {
 
   before(async function () {
     if (process.platform !== "linux") this.skip();
+    needProgram("cc");
     folder = await mkdtemp(join(tmpdir(), "gatewright-module-"));
     env = { HOME: folder, DOCKER_CONFIG: folder, GATEWRIGHT_ENVOY: await envoyBinary() };
     assert.equal((await module("init", at("hello"), "--language", "c")).code, 0);
@@ -116,8 +118,7 @@ describe("gatewright module", function () {
 
   describe("push", () => {
     let registry: Registry;
-    before(async function () {
-      if (!hasRegistry()) this.skip();
+    before(async () => {
       registry = await startRegistry();
       await save("config.json", registry.dockerConfig);
       await save("ca.pem", registry.authority);

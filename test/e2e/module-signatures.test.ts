@@ -15,7 +15,7 @@ import { startHttpServer } from "../support/http-server.ts";
 import { classWithModules, moduleExtension, pullSecret } from "../support/module-manifests.ts";
 import { type ModuleProxy, startModuleProxy } from "../support/module-proxy.ts";
 import { buildModule } from "../support/native-module.ts";
-import { hasRegistry, type Registry, startRegistry } from "../support/registry.ts";
+import { type Registry, startRegistry } from "../support/registry.ts";
 import { buildWasmPlugin } from "../support/wasm-plugin.ts";
 import { httpGateway, httpRoute, service } from "./support/manifests.ts";
 import { type ModuleOperator, startModuleOperator } from "./support/module-operator.ts";
@@ -40,8 +40,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
     let backend: Awaited<ReturnType<typeof startHttpServer>>;
     let target: Target;
 
-    before(async function () {
-      if (!hasRegistry()) this.skip();
+    before(async () => {
       registry = await startRegistry();
       folder = await mkdtemp(join(tmpdir(), "gatewright-signed-"));
       await writeFile(join(folder, "config.json"), registry.dockerConfig);

@@ -13,6 +13,7 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send } from "../support/http-client.ts";
 import { manifestText } from "../support/manifest.ts";
+import { needProgram } from "../support/needs.ts";
 import { allowingClass, rules, typedFilter } from "./support/filters.ts";
 import { httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { type Standalone, startStandalone } from "./support/standalone.ts";
@@ -48,7 +49,7 @@ const selfSigned = makeCertificate({ dnsNames: ["other.example.com"] });
 
 function certificateWithoutSan() {
   const command = "req -x509 -newkey ed25519 -nodes -keyout - -subj /CN=other.example.com";
-  const pem = execFileSync("openssl", command.split(" "), { encoding: "utf8", stdio: "pipe" });
+  const pem = execFileSync(needProgram("openssl"), command.split(" "), { encoding: "utf8", stdio: "pipe" });
   const at = pem.indexOf("-----BEGIN CERTIFICATE");
   return { privateKey: pem.slice(0, at), certificate: pem.slice(at) };
 }

@@ -8,6 +8,7 @@ import { mustRun } from "../lab/run-command.ts";
 import { until } from "../lab/testing/until.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { envoyBinary } from "../support/envoy.ts";
+import { needProgram } from "../support/needs.ts";
 import { startOidcProvider } from "../support/oidc-provider.ts";
 import { blocksIn, exampleNames, openReaderOnFreePorts, type Reader, root } from "./reader.ts";
 
@@ -42,6 +43,7 @@ describe("the examples in standalone mode", function () {
   for (const name of exampleNames) {
     it(`${name} has no problem, and answers as its README shows`, async function () {
       if (name === "native-module" && process.platform !== "linux") this.skip();
+      if (name === "native-module") needProgram("cc");
       const folder = path.join(reader.folder, "examples", name);
       const checked = captureIo();
       await runCli(["check", "--complete", "--channel=standard", folder], checked);

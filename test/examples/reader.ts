@@ -11,6 +11,7 @@ import { runCommand } from "../lab/run-command.ts";
 import { until } from "../lab/testing/until.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { freePort } from "../support/free-port.ts";
+import { needProgram } from "../support/needs.ts";
 
 export const root = path.resolve(import.meta.dirname, "../..");
 
@@ -43,6 +44,7 @@ export type Reader = {
 };
 
 export async function openReader(place: Place): Promise<Reader> {
+  needProgram("curl");
   const { adapt = (text) => text, inside = (command) => command, environment = process.env } = place;
   const folder = place.folder ?? (await cloneRepository(adapt));
   const env = { ...environment, GATEWRIGHT_ENVOY: await envoyBinary(), npm_config_update_notifier: "false" };

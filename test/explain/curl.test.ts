@@ -8,6 +8,7 @@ import { joinDocuments, service } from "../e2e/support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { freePort } from "../support/free-port.ts";
+import { needProgram } from "../support/needs.ts";
 import { ask, askAbout, manifest, tablesOf } from "./support/tables.ts";
 
 /** `URL` stands for the scheme, host and port. Over HTTP/2, curl can miss an answer that comes before it has sent its body. */
@@ -55,6 +56,7 @@ const shell = (line: string) => new Promise<string>((resolve) => exec(line, (_, 
 
 describe("explain beside the real curl", function () {
   this.timeout(60_000);
+  before(() => needProgram("curl"));
   let backend: Server;
   let product: Standalone;
   let tables: Tables;

@@ -7,6 +7,7 @@ import { release } from "../../charts/src/release.ts";
 import { type HttpServer, startHttpServer } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { findProgram } from "../lab/build.ts";
 import { helmProgram, runCommand } from "../lab/index.ts";
+import { skipWithout } from "../support/needs.ts";
 
 describe("A Helm upgrade without the value mesh", function () {
   this.timeout(60_000);
@@ -14,9 +15,9 @@ describe("A Helm upgrade without the value mesh", function () {
   let helm = "";
   let server: HttpServer;
 
-  before(async function () {
+  before(async () => {
     const { path: file, built } = await findProgram(helmProgram);
-    if (!built) this.skip();
+    if (!built) skipWithout("the Helm that `npm run conformance -- --prepare` builds");
     helm = file;
     folder = mkdtempSync(path.join(tmpdir(), "gatewright-helm-"));
     mkdirSync(path.join(folder, "templates"));

@@ -14,7 +14,7 @@ import { partsOf } from "../../charts/src/installation.ts";
 import { release, toYaml, writeRelease } from "../../charts/src/release.ts";
 import { findProgram } from "../lab/build.ts";
 import { helmProgram } from "../lab/index.ts";
-import { labMode } from "../lab/testing/lab-mode.ts";
+import { skipWithout } from "../support/needs.ts";
 
 const image = "registry.example/gatewright/operator:0.1.0";
 
@@ -94,12 +94,9 @@ describe("the Helm chart", function () {
   let folder = "";
   let program = "";
 
-  before(async function () {
+  before(async () => {
     const { path: file, built } = await findProgram(helmProgram);
-    if (!built) {
-      assert.equal(labMode, "none", "Helm has not been built: npm run conformance -- --prepare");
-      this.skip();
-    }
+    if (!built) skipWithout("the Helm that `npm run conformance -- --prepare` builds");
     program = file;
     folder = mkdtempSync(path.join(tmpdir(), "gatewright-helm-"));
     writeRelease(folder, release({ version: "0.1.0", image }));

@@ -21,8 +21,9 @@ import { createPeerCache } from "../../operator/src/commands/operator/module-del
 import { type ModuleOperator, startModuleOperator } from "../e2e/support/module-operator.ts";
 import { serverName } from "../support/module-proxy.ts";
 import { buildModule } from "../support/native-module.ts";
+import { needProgram } from "../support/needs.ts";
 import { pushImage } from "../support/push-image.ts";
-import { hasRegistry, startRegistry } from "../support/registry.ts";
+import { startRegistry } from "../support/registry.ts";
 
 describe("Access to the operator's modules", function () {
   this.timeout(30_000);
@@ -32,8 +33,8 @@ describe("Access to the operator's modules", function () {
   let admits = isReplica;
   let wanted: WantedModule;
 
-  before(async function () {
-    if (!hasRegistry()) this.skip();
+  before(async () => {
+    needProgram("docker-registry");
     const [registry, { bytes, sha256 }] = await Promise.all([startRegistry(), buildModule()]);
     await pushImage(registry, "hello", "1", { layers: [{ files: { "libhello.so": bytes } }] });
     folder = await mkdtemp(join(tmpdir(), "gatewright-access-"));

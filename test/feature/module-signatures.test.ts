@@ -16,9 +16,10 @@ import { captureIo } from "../support/capture-io.ts";
 import { type Cosign, findCosign, type KeyPair, type Layout, layouts } from "../support/cosign.ts";
 import { startHttpServer } from "../support/http-server.ts";
 import { sha256Of } from "../support/native-module.ts";
+import { needProgram } from "../support/needs.ts";
 import { type PrivateSigstore, startPrivateSigstore } from "../support/private-sigstore.ts";
 import { pushImage, pushIndex } from "../support/push-image.ts";
-import { hasRegistry, type Registry, startRegistry } from "../support/registry.ts";
+import { type Registry, startRegistry } from "../support/registry.ts";
 
 /** The store reads no more of a plugin than its first bytes. */
 const plugin = (name: string) => Buffer.concat([Buffer.from("0061736d01000000", "hex"), Buffer.from(name)]);
@@ -37,11 +38,11 @@ describe("Signatures of modules", function () {
   const at = (name: string) => join(folder, name);
 
   before(async function () {
-    if (!hasRegistry()) this.skip();
+    needProgram("docker-registry");
     this.timeout(900_000);
     folder = await mkdtemp(join(tmpdir(), "gatewright-signatures-"));
     registry = await startRegistry();
-    cosign = (await findCosign(folder, registry)) ?? this.skip();
+    cosign = await findCosign(folder, registry);
     [ours, theirs] = [await cosign.makeKey("ours"), await cosign.makeKey("theirs")];
   });
   beforeEach(() => openStore(++caches));

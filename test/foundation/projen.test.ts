@@ -58,7 +58,8 @@ describe("project files", function () {
 
   /** Whether the linter refuses that a file at `path` imports `from`. */
   async function isRefused(path: string, from: string): Promise<boolean> {
-    await cp(join(root, ".oxlintrc.json"), join(folder, ".oxlintrc.json"));
+    for (const file of ["package.json", "oxlint.config.ts", "projenrc"])
+      await cp(join(root, file), join(folder, file), { recursive: true });
     await mkdir(dirname(join(folder, path)), { recursive: true });
     await writeFile(join(folder, path), `export { something } from "${from}";\n`);
     const { stdout } = await run(join(root, "node_modules/.bin/oxlint"), [path], { cwd: folder }).catch(

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
+import { needProgram } from "../support/needs.ts";
 import { identify, parseStat } from "./process-identity.ts";
 import { until } from "./testing/until.ts";
 
@@ -12,7 +13,7 @@ ctypes.CDLL(None).pthread_exit(None)`;
 (process.platform === "linux" ? describe : describe.skip)("a process whose first thread has ended", () => {
   it("counts as alive until its other threads have ended", async function () {
     this.timeout(90_000);
-    const child = spawn("python3", ["-c", script], { stdio: "ignore" });
+    const child = spawn(needProgram("python3"), ["-c", script], { stdio: "ignore" });
     const pid = child.pid ?? 0;
     try {
       await until(

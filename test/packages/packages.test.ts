@@ -20,6 +20,7 @@ import { hashFiles } from "../../codegen/src/run/hash.ts";
 import { blocksIn, openReaderOnFreePorts, type Reader } from "../examples/reader.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { installOnce } from "../support/install-once.ts";
+import { needProgram } from "../support/needs.ts";
 import { isOfOperator } from "./released/breaks.ts";
 import { isDeprecated } from "./released/exports.ts";
 import { fixedAt, readRecord } from "./released/records.ts";
@@ -179,7 +180,7 @@ describe("packages that are installed from tarballs", function () {
           assert.ok(readdirSync(path.join(prefix, `in-${language}`)).includes(file), `${language}/${file}`);
       }
       if (process.platform !== "linux") this.skip();
-      run("cc", ["-shared", "-fPIC", "-o", "in-c/libin-c.so", "in-c/filter.c"], prefix);
+      run(needProgram("cc"), ["-shared", "-fPIC", "-o", "in-c/libin-c.so", "in-c/filter.c"], prefix);
       const { stdout, stderr } = spawn(["gatewright", "module", "test", "in-c/libin-c.so"]);
       assert.match(stdout, /3 passed, 0 failed/, stderr);
     });

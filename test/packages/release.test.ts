@@ -14,8 +14,9 @@ import { completeRelease } from "../../packaging/src/release/build.ts";
 import { provenanceOf } from "../../packaging/src/release/provenance.ts";
 import { checksumsOf, fileIn, layoutIn, readRelease } from "../../packaging/src/release/release-folder.ts";
 import { mustRun } from "../lab/run-command.ts";
-import { hasRegistry, type Registry, startRegistry } from "../support/registry.ts";
-import { type NpmRegistry, pathWithReleaseTools, releaseTools, startNpmRegistry } from "../support/release-tools.ts";
+import { needProgram } from "../support/needs.ts";
+import { type Registry, startRegistry } from "../support/registry.ts";
+import { type NpmRegistry, needReleaseTools, releaseTools, startNpmRegistry } from "../support/release-tools.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const workflowFile = path.join(root, ".github/workflows/release.yaml");
@@ -68,9 +69,9 @@ describe("a release", function () {
     return `--folder=${copy}`;
   }
 
-  before(async function () {
-    const tools = await pathWithReleaseTools();
-    if (tools === undefined || !hasRegistry()) this.skip();
+  before(async () => {
+    const tools = await needReleaseTools();
+    needProgram("docker-registry");
     process.env["PATH"] = tools;
     work = mkdtempSync(path.join(tmpdir(), "gatewright-release-"));
     folder = path.join(work, "release");

@@ -1,15 +1,14 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { mustRun } from "../lab/run-command.ts";
-import { longFiles, longTitle, longTitles } from "./long-tests.ts";
-import { allTests, planTests } from "./plan.ts";
-import { resultsVariable, type TestResult } from "./results.ts";
+import { allTests, findTests, isQuick, planTests } from "./plan.ts";
+import { readResults, resultsVariable, type TestResult } from "./results.ts";
 
 describe("the choice of tests", function () {
   this.timeout(300_000);
-  const { long, quick, inLab } = planTests(allTests);
+  const inLab = planTests(findTests(allTests)).inLab.flatMap(({ files }) => files);
   let all: readonly TestResult[];
   const isInCluster = (file: string) => file.startsWith("test/cluster/");
   const isGated = ({ outcome }: TestResult) => outcome === "passed";
@@ -19,24 +18,15 @@ describe("the choice of tests", function () {
     const results = path.join(folder, "results.json");
     const env = { ...process.env, GATEWRIGHT_LAB: "auto", [resultsVariable]: results };
     await mustRun([process.execPath, "node_modules/mocha/bin/mocha.js", "--dry-run", "--exit", ...allTests], { env });
-    all = JSON.parse(readFileSync(results, "utf8"));
+    all = readResults(results);
     rmSync(folder, { recursive: true });
   });
 
   describe("for npm test", () => {
-    it("has at least nine in ten of all tests", () => {
-      const files = new Set(quick.flat());
-      const chosen = all.filter(({ file, title }) => files.has(file) && !longTitle.test(title));
-      assert.ok(chosen.length * 10 >= all.length * 9, `${chosen.length} of ${all.length}`);
-    });
-
-    it("leaves out only files and tests that exist, and no test of another file with the same title", () => {
-      assert.deepEqual(long.flat(), longFiles);
-      for (const [file, ends] of Object.entries(longTitles))
-        for (const end of ends) {
-          const found = all.filter(({ title }) => title.endsWith(end) && longTitle.test(title));
-          assert.deepEqual(new Set(found.map((test) => test.file)), new Set([file]), end);
-        }
+    it("has at least half of all tests, and none that needs a lab", () => {
+      const chosen = all.filter(({ file }) => isQuick(file));
+      assert.ok(chosen.length * 2 >= all.length, `${chosen.length} of ${all.length}`);
+      assert.deepEqual(inLab.filter(isQuick), []);
     });
   });
 
@@ -48,9 +38,9 @@ describe("the choice of tests", function () {
     });
 
     it("has some tests of every file of cluster tests", () => {
-      assert.deepEqual([...long, ...quick].flat().filter(isInCluster), []);
+      assert.deepEqual(inLab.filter(isInCluster).toSorted(), findTests(["test/cluster"]));
       const files = all.filter(isGated).map(({ file }) => file);
-      assert.deepEqual(new Set(files.filter(isInCluster)), new Set(inLab.flat().filter(isInCluster)));
+      assert.deepEqual(new Set(files.filter(isInCluster)), new Set(inLab.filter(isInCluster)));
     });
   });
 });

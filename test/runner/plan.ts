@@ -1,21 +1,37 @@
-// Divides test files into batches, each for one process of mocha.
+// Chooses test files, and divides them into batches, each for one process of mocha.
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { longFiles } from "./long-tests.ts";
+
+export type Batch = {
+  readonly files: readonly string[];
+  readonly environment?: NodeJS.ProcessEnv;
+  /** Marks the results of files that run a second time. */
+  readonly variant?: string;
+};
 
 export type Plan = {
-  /** The files of `long-tests.ts` that `npm test` leaves out. */
-  readonly long: readonly (readonly string[])[];
-  /** The other files that start no lab. They share a process with others of their package, since loading the product and warming it up take seconds. */
-  readonly quick: readonly (readonly string[])[];
-  readonly inLab: readonly (readonly string[])[];
+  /** These files share a process with others, since loading the product and warming it up take seconds. */
+  readonly withoutLab: readonly Batch[];
+  readonly inLab: readonly Batch[];
 };
 
 export const allTests = ["*/src/**/*.test.ts", "test/**/*.test.ts"];
 
+/** Whether a plain `npm test` runs this file. */
+export const isQuick = (file: string): boolean =>
+  /^([^/]+\/src|test\/(golden|review|docs|demo))\//.test(file) && !file.includes(".long.");
+
+/** Routing, guards and edits must work the same if route tables are split. */
+export const splitTablesBatch: Batch = {
+  files: ["http-route", "https", "gateway-filters", "path-parameters", "live-edits"].map(
+    (name) => `test/e2e/${name}.test.ts`,
+  ),
+  environment: { GATEWRIGHT_SPLIT_TABLES: "1" },
+  variant: "split tables",
+};
+
 /** These start first and in this order, so that the run does not end with one long file on idle cores. */
 const longest = [
-  ...longFiles,
   "test/cluster/cases.test.ts",
   "test/bench/cluster/smoke.test.ts",
   "test/cluster/faults.test.ts",
@@ -40,38 +56,48 @@ const longest = [
   "test/lab/lab.test.ts",
   "test/conformance/conformance.test.ts",
   "test/cluster/",
+  "test/simulation/",
   "test/packages/",
+  "test/dashboard/",
   "test/e2e/",
   "test/",
 ];
 
-export function planTests(patterns: readonly string[]): Plan {
+/** A pattern is a glob, a file or a folder. */
+export function findTests(patterns: readonly string[]): readonly string[] {
+  const found = globSync(
+    patterns.flatMap((pattern) => [pattern, path.join(pattern, "**/*.test.ts")]),
+    { exclude: ["**/node_modules", "**/dist"] },
+  );
+  return found.filter((file) => /\.test\.\w+$/.test(file)).toSorted();
+}
+
+export function planTests(files: readonly string[]): Plan {
   const rank = (file: string) => [...longest, ""].findIndex((prefix) => file.startsWith(prefix));
-  const files = globSync([...patterns], { exclude: ["**/node_modules", "**/dist"] })
-    .toSorted()
-    .toSorted((a, b) => rank(a) - rank(b));
-  const { ownLab = [], sharedLab = [], long = [], quick = [] } = Object.groupBy(files, needsOf);
-  const folders = Map.groupBy(quick, (file) => file.split(path.sep, 1).join());
+  const ranked = files.toSorted((a, b) => rank(a) - rank(b));
+  const { ownLab = [], sharedLab = [], long = [], quick = [] } = Object.groupBy(ranked, groupOf);
   return {
-    long: chunks(long, 8),
-    // Tests beside their sources are much quicker than those of `test`.
-    quick: [...folders].flatMap(([folder, all]) => chunks(all, folder === "test" ? 20 : 40)),
-    inLab: [...chunks(sharedLab, 10), ...chunks(ownLab, 1)],
+    withoutLab: [...batchesOf(long, 15), ...batchesOf(quick, 50)],
+    inLab: [...batchesOf(sharedLab, 10), ...batchesOf(ownLab, 1)],
   };
 }
 
-/** The tests beside their sources come last, because their short batches keep the cores busy while the last labs end. */
-export function inOrder({ long, quick, inLab }: Plan): readonly (readonly string[])[] {
-  const isOfTest = ([first]: readonly string[]) => first?.startsWith("test/") === true;
-  return [...long, ...quick.filter(isOfTest), ...inLab, ...quick.filter((files) => !isOfTest(files))];
+/** The quick tests come last, because their short batches keep the cores busy while the last labs end. */
+export function inOrder({ withoutLab, inLab }: Plan): readonly Batch[] {
+  const { quick = [], long = [] } = Object.groupBy(withoutLab, ({ files }) =>
+    files.every(isQuick) ? "quick" : "long",
+  );
+  return [...long, ...inLab, ...quick];
 }
 
-function needsOf(file: string) {
-  if (longFiles.includes(file)) return "long";
+function groupOf(file: string) {
   const text = readFileSync(file, "utf8");
-  if (!/^describeInLab\(/m.test(text)) return "quick";
-  return text.includes("useSharedLab(") ? "sharedLab" : "ownLab";
+  if (/^describeInLab\(/m.test(text)) return text.includes("useSharedLab(") ? "sharedLab" : "ownLab";
+  return isQuick(file) ? "quick" : "long";
 }
 
-const chunks = (files: readonly string[], size: number) =>
-  Array.from({ length: Math.ceil(files.length / size) }, (_, at) => files.slice(at * size, (at + 1) * size));
+/** The files of a batch are of one package. */
+const batchesOf = (files: readonly string[], size: number): readonly Batch[] =>
+  [...Map.groupBy(files, (file) => file.split(path.sep, 1).join()).values()].flatMap((all) =>
+    Array.from({ length: Math.ceil(all.length / size) }, (_, at) => ({ files: all.slice(at * size, (at + 1) * size) })),
+  );

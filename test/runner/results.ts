@@ -1,4 +1,5 @@
 // What a run of mocha reports to the runner, and the summary of all runs.
+import { existsSync, readFileSync } from "node:fs";
 
 export type TestResult = {
   readonly file: string;
@@ -6,12 +7,25 @@ export type TestResult = {
   readonly outcome: "passed" | "failed" | "skipped";
   /** Since the test before it ended, so that it includes the hooks. */
   readonly durationMs: number;
-  /** Why it failed. */
-  readonly error?: string;
+  /** The error of a failed test, or what the machine lacks for a skipped one. */
+  readonly why?: string;
 };
 
-/** The variable that names the file into which the reporter writes its results. */
+/** The variable that names the file into which the reporter writes each result, as a line of JSON. */
 export const resultsVariable = "GATEWRIGHT_TEST_RESULTS";
+
+/** Returns the results that the reporter has written so far. */
+export function readResults(file: string): readonly TestResult[] {
+  const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n") : [];
+  return lines.slice(0, -1).map((line) => JSON.parse(line));
+}
+
+export function describeNeeds(results: readonly TestResult[]): readonly string[] {
+  const skipped = results.filter(({ outcome, why }) => outcome === "skipped" && why !== undefined);
+  return [...Map.groupBy(skipped, ({ why }) => why)].map(
+    ([need, { length }]) => `${need} is missing: ${length} skipped`,
+  );
+}
 
 /** The last line of every run. */
 export function formatCounts(results: readonly TestResult[]): string {
@@ -20,8 +34,8 @@ export function formatCounts(results: readonly TestResult[]): string {
 }
 
 /** The summary repeats the start of each error, because a CI system may keep only the end of the output. */
-function describeFailure({ file, title, error = "" }: TestResult): readonly string[] {
-  const lines = error.split("\n").filter((line) => line.trim() !== "");
+export function describeFailure({ file, title, why = "" }: TestResult): readonly string[] {
+  const lines = why.split("\n").filter((line) => line.trim() !== "");
   return [`${file}: ${title}`, ...lines.slice(0, 12).map((line) => `    ${line.slice(0, 600)}`)];
 }
 
@@ -43,6 +57,7 @@ export function formatSummary(results: readonly TestResult[], rest: readonly str
     skipped: files
       .filter(({ skipped }) => skipped > 0)
       .map((each) => `${String(each.skipped).padStart(5)}  ${each.file}`),
+    "on this machine": describeNeeds(results),
     failed: results.filter(({ outcome }) => outcome === "failed").flatMap(describeFailure),
     "to run the other tests": rest,
   };

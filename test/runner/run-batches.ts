@@ -7,11 +7,13 @@
 // longer stops the change that breaks it.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { mkdir, open, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { idleCores } from "./idle-cores.ts";
-import { resultsVariable, type TestResult } from "./results.ts";
+import type { Batch } from "./plan.ts";
+import { readResults, resultsVariable, type TestResult } from "./results.ts";
 
 const mocha = fileURLToPath(import.meta.resolve("mocha/bin/mocha.js"));
 
@@ -28,62 +30,73 @@ export type BatchOptions = {
   /** Gets the output and the results of each batch, named after its first file. */
   readonly folder: string;
   readonly mochaArgs: readonly string[];
-  /** Returns further environment variables for a batch. */
-  readonly environmentOf: (files: readonly string[]) => NodeJS.ProcessEnv;
+  /** Called within a second of each failure. */
+  readonly onFailure: (result: TestResult) => void;
   readonly onEnd: (batch: EndedBatch) => void;
   /** Called with the first file of each running batch, if no batch has ended for a while. */
   readonly onSilence: (running: readonly string[]) => void;
 };
 
-export type EndedBatch = {
-  readonly files: readonly string[];
+export type EndedBatch = Batch & {
   readonly results: readonly TestResult[];
   readonly output: string;
 };
 
-export async function runBatches(batches: readonly (readonly string[])[], options: BatchOptions): Promise<void> {
+export async function runBatches(batches: readonly Batch[], options: BatchOptions): Promise<void> {
   await mkdir(options.folder, { recursive: true });
-  const running = new Map<readonly string[], Promise<void>>();
-  const firstFiles = () => [...running.keys()].map(([first = ""]) => first);
+  const running = new Map<Batch, Promise<void>>();
+  const firstFiles = () => [...running.keys()].map(({ files: [first = ""] }) => first);
   const pulse = setInterval(() => options.onSilence(firstFiles()), silenceMs).unref();
-  const run = async (files: readonly string[]) => {
-    options.onEnd(await runBatch(files, options));
-    running.delete(files);
+  const run = async (batch: Batch) => {
+    options.onEnd(await runBatch(batch, options));
+    running.delete(batch);
     pulse.refresh();
   };
-  for (const files of batches) {
+  for (const batch of batches) {
     while (running.size >= options.jobs) {
       const idle = await Promise.race([...running.values(), idleCores()]);
       if (idle !== undefined && idle >= coresOfBatch && running.size < options.mostJobs) break;
     }
-    running.set(files, run(files));
+    running.set(batch, run(batch));
   }
   await Promise.all(running.values());
   clearInterval(pulse);
 }
 
-async function runBatch(files: readonly string[], options: BatchOptions): Promise<EndedBatch> {
-  const { folder, mochaArgs, environmentOf } = options;
+async function runBatch(batch: Batch, options: BatchOptions): Promise<EndedBatch> {
+  const { folder, mochaArgs, onFailure } = options;
+  const { files, environment, variant } = batch;
+  const marked = (text: string) => (variant === undefined ? text : `${text} (${variant})`);
   const [first = ""] = files;
-  const name = path.join(folder, first.replaceAll(path.sep, "_"));
-  await rm(`${name}.json`, { force: true });
+  const name = path.join(folder, marked(first).replaceAll(path.sep, "_"));
+  await rm(`${name}.jsonl`, { force: true });
   // A file, because a pipe would stay open as long as any process that a test has left behind.
   const log = await open(`${name}.log`, "w");
   const child = spawn(process.execPath, [mocha, ...mochaArgs, ...files], {
-    env: { ...environmentOf(files), ...process.env, [resultsVariable]: `${name}.json` },
+    env: { ...environment, ...process.env, [resultsVariable]: `${name}.jsonl` },
     stdio: ["ignore", log.fd, log.fd],
   });
+  const results: TestResult[] = [];
+  const add = (result: TestResult) => {
+    results.push(result);
+    if (result.outcome === "failed") onFailure(result);
+  };
+  const addNew = () => {
+    for (const result of readResults(`${name}.jsonl`).slice(results.length))
+      add({ ...result, file: marked(result.file) });
+  };
+  const polling = setInterval(addNew, 1_000);
   const [code, signal] = await once(child, "exit");
+  clearInterval(polling);
+  addNew();
   await log.close();
-  const written = await readFile(`${name}.json`, "utf8").catch(() => undefined);
-  const results: TestResult[] = JSON.parse(written ?? "[]");
   // A file that cannot be loaded, or a crash, fails no test.
-  if (!results.some(({ outcome }) => outcome === "failed") && (code !== 0 || written === undefined))
-    results.push({
+  if (!results.some(({ outcome }) => outcome === "failed") && (code !== 0 || !existsSync(`${name}.jsonl`)))
+    add({
       file: first,
       title: `mocha ended with ${signal ?? code} in its batch`,
       outcome: "failed",
       durationMs: 0,
     });
-  return { files, results, output: await readFile(`${name}.log`, "utf8") };
+  return { ...batch, results, output: await readFile(`${name}.log`, "utf8") };
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import type { Registry } from "./registry.ts";
-import { pathWithReleaseTools } from "./release-tools.ts";
+import { needReleaseTools } from "./release-tools.ts";
 
 export type KeyPair = { readonly file: string; readonly publicFile: string; readonly publicKey: string };
 
@@ -26,10 +26,8 @@ export type Cosign = {
   readonly verify: (image: string, key: KeyPair) => Promise<string>;
 };
 
-/** Undefined on a machine that neither has cosign nor can install it. */
-export async function findCosign(folder: string, registry: Registry): Promise<Cosign | undefined> {
-  const PATH = await pathWithReleaseTools();
-  if (PATH === undefined) return undefined;
+export async function findCosign(folder: string, registry: Registry): Promise<Cosign> {
+  const PATH = await needReleaseTools();
   const at = (name: string) => join(folder, name);
   await writeFile(at("config.json"), registry.dockerConfig);
   await writeFile(at("ca.crt"), registry.authority);

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { needProgram, skipWithout } from "./needs.ts";
 
 export type NativeModule = { readonly bytes: Buffer; readonly sha256: string };
 
@@ -32,6 +33,8 @@ export async function buildModule(
   macros: Readonly<Record<string, string>> = {},
   compiler = "cc",
 ): Promise<NativeModule> {
+  if (process.platform !== "linux") skipWithout("Linux");
+  needProgram(compiler);
   const folder = await mkdtemp(join(tmpdir(), "gatewright-module-"));
   try {
     const file = join(folder, "module.so");

@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { rateLimitEnvironment, rateLimitFiles } from "../../charts/src/rate-limit.ts";
 import { freePort } from "./free-port.ts";
 import { eventually } from "./http-client.ts";
+import { needProgram } from "./needs.ts";
 import { testProgram } from "./test-programs.ts";
 
 export type RateLimitService = {
@@ -42,6 +43,7 @@ async function startRedis(port: number, folder: string): Promise<ChildProcess> {
 }
 
 export async function startRateLimitService(environment: NodeJS.ProcessEnv = {}): Promise<RateLimitService> {
+  needProgram("redis-server");
   const ratelimit = await testProgram("rateLimit");
   const folder = await mkdtemp(join(tmpdir(), "gatewright-ratelimit-"));
   await mkdir(join(folder, "config"));

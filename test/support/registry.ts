@@ -1,5 +1,5 @@
 // A real registry, as Debian ships it (package docker-registry), on loopback.
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { request } from "node:https";
@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeCertificate } from "./certificates.ts";
 import { freePort } from "./free-port.ts";
+import { needProgram } from "./needs.ts";
 
 export type Registry = {
   /** `127.0.0.1:port`. */
@@ -37,16 +38,13 @@ type SendOptions = { readonly type?: string; readonly body?: Buffer };
 
 export type RegistryResponse = { readonly status: number; readonly location: string | undefined };
 
-const program = "docker-registry";
-
-export const hasRegistry = (): boolean => spawnSync(program, ["--version"]).error === undefined;
-
 const user = { name: "puller", password: "open-sesame" };
 /** The password above, as bcrypt. */
 const passwords = "puller:$2y$05$8qnWLa9Na9snn3XAEfYOhezF3WSdH66L.JkRNBt8DPqBSDEDrBzCG\n";
 
 /** With TLS, and for one user alone. Its certificate also has `addresses`. */
 export async function startRegistry(addresses: readonly string[] = []): Promise<Registry> {
+  const program = needProgram("docker-registry");
   const folder = await mkdtemp(join(tmpdir(), "gatewright-registry-"));
   const host = `127.0.0.1:${await freePort()}`;
   const authority = makeCertificate({ dnsNames: ["registry authority"], authority: true });

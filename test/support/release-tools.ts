@@ -1,21 +1,25 @@
 // The programs of a release, and an npm registry on loopback. They are installed once, in the user's cache.
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { until } from "../lab/testing/until.ts";
 import { freePort } from "./free-port.ts";
 import { fromCondaForge, installOnce } from "./install-once.ts";
+import { findInPath, skipWithout } from "./needs.ts";
 
 export const releaseTools = ["actionlint=1.7.12", "cosign=3.0.4", "kubernetes-helm=4.2.0"];
 const verdaccio = "verdaccio@6.10.4";
 
 /** Returns a PATH with actionlint, cosign and Helm, or undefined on a machine that has neither them nor micromamba. */
 export async function pathWithReleaseTools(): Promise<string | undefined> {
-  const has = (program: string) => spawnSync(program, ["--help"]).error === undefined;
-  if (!has("micromamba")) return ["actionlint", "cosign", "helm"].every(has) ? process.env["PATH"] : undefined;
+  if (!findInPath("micromamba"))
+    return ["actionlint", "cosign", "helm"].every(findInPath) ? process.env["PATH"] : undefined;
   return `${await fromCondaForge(releaseTools)}${path.delimiter}${process.env["PATH"]}`;
 }
+
+export const needReleaseTools = async (): Promise<string> =>
+  (await pathWithReleaseTools()) ?? skipWithout("micromamba, or actionlint, cosign and helm");
 
 export type NpmRegistry = { readonly url: string; readonly npmrc: string; readonly stop: () => Promise<unknown> };
 

@@ -1,9 +1,10 @@
 // mocha's spec output, ended by one line that scripts can read: `N passed, N failed, N skipped`.
-import { writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { flushCompileCache } from "node:module";
 import path from "node:path";
 import Mocha from "mocha";
-import { formatCounts, resultsVariable, type TestResult } from "../runner/results.ts";
+import { describeNeeds, formatCounts, resultsVariable, type TestResult } from "../runner/results.ts";
+import { followTests, needOf } from "./needs.ts";
 import { createOpenResources } from "./open-resources.ts";
 
 /** How long the process may live after its last test. */
@@ -19,15 +20,24 @@ export default class Reporter extends Mocha.reporters.Spec {
     const resultsFile = process.env[resultsVariable];
     // A test that starts mocha itself must not overwrite the file.
     delete process.env[resultsVariable];
+    if (resultsFile !== undefined) writeFileSync(resultsFile, "");
+    followTests(runner);
     const results: TestResult[] = [];
     let lastMs = performance.now();
-    const record = (file: string, title: string, outcome: TestResult["outcome"], error?: string) => {
+    const record = (file: string, title: string, outcome: TestResult["outcome"], why?: string) => {
       const durationMs = Math.round(performance.now() - lastMs);
-      results.push({ file, title, outcome, durationMs, ...(error !== undefined && { error }) });
+      const result = { file, title, outcome, durationMs, ...(why !== undefined && { why }) };
+      results.push(result);
+      if (resultsFile !== undefined) appendFileSync(resultsFile, `${JSON.stringify(result)}\n`);
       lastMs = performance.now();
     };
     const recordAs = (outcome: TestResult["outcome"]) => (test: Mocha.Runnable, error?: Error) =>
-      record(relative(test.file ?? test.parent?.file), test.fullTitle(), outcome, error?.stack);
+      record(
+        relative(test.file ?? test.parent?.file),
+        test.fullTitle(),
+        outcome,
+        outcome === "skipped" ? needOf(test) : error?.stack,
+      );
     runner.on("pass", recordAs("passed")).on("fail", recordAs("failed")).on("pending", recordAs("skipped"));
 
     const resources = createOpenResources();
@@ -50,7 +60,7 @@ export default class Reporter extends Mocha.reporters.Spec {
     });
     process.once("exit", () => {
       if (!hasEnded) record(results.at(-1)?.file ?? "", "the process has ended before its tests", "failed");
-      if (resultsFile !== undefined) writeFileSync(resultsFile, JSON.stringify(results));
+      for (const line of describeNeeds(results)) console.log(line);
       console.log(formatCounts(results));
     });
   }

@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Testing } from "cdk8s";
+import { needProgram } from "../../../test/support/needs.ts";
 import { OperatorAlerts } from "../operator-monitoring.ts";
 import { GrafanaDashboards } from "./dashboards.ts";
 
@@ -34,7 +35,7 @@ function assertLines(expr: string, label: string, series: Record<string, string>
   };
   const folder = mkdtempSync(join(tmpdir(), "gatewright-promql-"));
   writeFileSync(join(folder, "test.json"), JSON.stringify({ tests: [{ interval: "1m", ...test }] }));
-  const { status, stdout, stderr } = spawnSync("promtool", ["test", "rules", join(folder, "test.json")], {
+  const { status, stdout, stderr } = spawnSync(needProgram("promtool"), ["test", "rules", join(folder, "test.json")], {
     encoding: "utf8",
   });
   rmSync(folder, { recursive: true });

@@ -5,6 +5,7 @@ import { createServer, type Server } from "node:http";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
+import { needProgram } from "../../../test/support/needs.ts";
 import { writeTar } from "../archive/tar.ts";
 import { sha256 } from "../download.ts";
 import { complete, type Entry, file } from "../entry.ts";
@@ -106,8 +107,8 @@ describe("the Debian layer", () => {
     assert.equal(bundle?.kind === "file" && Buffer.from(bundle.content).toString(), "A\nB\n");
   });
 
-  it("may be compressed by xz", async function () {
-    if (spawnSync("xz", ["--version"]).error !== undefined) this.skip();
+  it("may be compressed by xz", async () => {
+    needProgram("xz");
     const entries = await entriesOf([pin("libc6", makeDeb(library, "xz"))]);
     assert.ok(pathsOf(entries).includes("usr/lib/x86_64-linux-gnu/libc.so.6"));
   });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync, zstdCompressSync } from "node:zlib";
 import { buildModule, forArm64, type NativeModule, sha256Of } from "../../../test/support/native-module.ts";
 import { packLayer, pushImage, pushIndex, type TestImage } from "../../../test/support/push-image.ts";
-import { hasRegistry, type Registry, startRegistry } from "../../../test/support/registry.ts";
+import { type Registry, startRegistry } from "../../../test/support/registry.ts";
 import { Sensitive, silentLogger } from "../core/lib/index.ts";
 import { createModuleStore, type RunningModuleStore } from "./create-store.ts";
 import type { ModulePolicy, ModuleRequest, ModuleState } from "./types.ts";
@@ -26,9 +26,9 @@ describe("Modules in a registry with TLS and passwords", function () {
   let store: RunningModuleStore;
   let repositories = 0;
 
-  before(async function () {
-    if (!hasRegistry()) this.skip();
-    [registry, module] = await Promise.all([startRegistry(), buildModule()]);
+  before(async () => {
+    module = await buildModule();
+    registry = await startRegistry();
     policy = { ...basePolicy, fetch: { caCertificates: registry.authority } };
   });
   after(async () => {

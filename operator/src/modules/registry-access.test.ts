@@ -8,8 +8,9 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { sha256Of } from "../../../test/support/native-module.ts";
+import { needProgram } from "../../../test/support/needs.ts";
 import { pushImage } from "../../../test/support/push-image.ts";
-import { hasRegistry, type Registry, startRegistry } from "../../../test/support/registry.ts";
+import { type Registry, startRegistry } from "../../../test/support/registry.ts";
 import { Sensitive, systemClock } from "../core/lib/index.ts";
 import { ModuleFault } from "./fault.ts";
 import { fetchModule } from "./fetch-module.ts";
@@ -40,8 +41,8 @@ describe("A pull of a module", function () {
     else response.end(plugin);
   });
 
-  before(async function () {
-    if (!hasRegistry()) this.skip();
+  before(async () => {
+    needProgram("docker-registry");
     await once(helper.listen(0, "127.0.0.1"), "listening");
     helperPort = (helper.address() as AddressInfo).port;
     registry = await startRegistry();

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { releasedSources } from "../../cluster/support/released-version.ts";
 import { startStandalone } from "../../e2e/support/standalone.ts";
-import { mustRun } from "../../lab/run-command.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { freePort } from "../../support/free-port.ts";
 import { startHttpServer } from "../../support/http-server.ts";
+import { needProgram } from "../../support/needs.ts";
 import { bareResources } from "../traffic/bare-envoy.ts";
 import { type CountedRequest, countInstructions, slowTimers, stopCounting, underValgrind } from "./instructions.ts";
 
@@ -21,7 +21,7 @@ export async function startCountedGateway(
   commit?: string,
 ) {
   // Standalone would restart a failing Envoy until the test times out.
-  await mustRun(["valgrind", "--version"]);
+  needProgram("valgrind");
   const folder = await mkdtemp(join(tmpdir(), "gatewright-counted-"));
   started.defer(() => rm(folder, { recursive: true }));
   const backend = await startHttpServer(({ url, headers }, response) =>

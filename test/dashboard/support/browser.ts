@@ -1,14 +1,8 @@
-import { existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
 import axe from "axe-core";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import { needProgram } from "../../support/needs.ts";
 
-export function findChromium(): string {
-  const candidates = (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, "chromium"));
-  const found = process.env["GATEWRIGHT_CHROMIUM"] ?? candidates.find((file) => existsSync(file));
-  if (found === undefined) throw new Error("these tests need chromium in PATH, or its path in GATEWRIGHT_CHROMIUM");
-  return found;
-}
+export const findChromium = (): string => process.env["GATEWRIGHT_CHROMIUM"] ?? needProgram("chromium");
 
 export const launchBrowser = (executablePath = findChromium()): Promise<Browser> =>
   chromium.launch({

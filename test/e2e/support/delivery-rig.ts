@@ -12,7 +12,7 @@ import { classWithModules, moduleExtension, pullSecret } from "../../support/mod
 import { type ModuleProxy, type ModuleProxyOptions, startModuleProxy } from "../../support/module-proxy.ts";
 import { buildModule, forArm64, sha256Of } from "../../support/native-module.ts";
 import { pushImage, pushIndex, type TestImage } from "../../support/push-image.ts";
-import { hasRegistry, type Registry, startRegistry } from "../../support/registry.ts";
+import { type Registry, startRegistry } from "../../support/registry.ts";
 import { httpGateway, httpRoute, service } from "./manifests.ts";
 import { type ModuleOperator, startModuleOperator } from "./module-operator.ts";
 
@@ -28,8 +28,7 @@ export function useDeliveryRig(delivery: "Mirror" | "Agent", options: Parameters
   let target: Target;
   const backends: Server[] = [];
 
-  before(async function () {
-    if (!hasRegistry()) this.skip();
+  before(async () => {
     registry = await startRegistry();
     folder = await mkdtemp(join(tmpdir(), "gatewright-delivery-"));
     operator = await startModuleOperator(folder, options);

@@ -1,8 +1,8 @@
-// Runs Debian's nginx with the configuration that the controller would write. It shares no code with the importer's model, and copies
+// Runs nginx with the configuration that the controller would write. It shares no code with the importer's model, and copies
 // snippets as they are. The controller's Lua is missing: `if` stands in for its HTTPS redirect, and there are no canaries or sessions.
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { chmod, mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +10,7 @@ import { sendAll } from "../../../operator/src/commands/import/prove/client.ts";
 import { createEchoes, loopback } from "../../../operator/src/commands/import/prove/echo.ts";
 import type { Probe } from "../../../operator/src/commands/import/prove/proof.ts";
 import { createCertificates, freePorts } from "../../../operator/src/commands/import/prove/stand-ins.ts";
+import { needProgram, skipWithout } from "../../support/needs.ts";
 import { type Installation, namespace, pathsOf, type TestIngress } from "./ingresses.ts";
 
 type Annotations = NonNullable<TestIngress["annotations"]>;
@@ -165,9 +166,22 @@ function server(host: string, members: readonly TestIngress[], listen: string): 
   }`;
 }
 
+/** Returns the directives that load the modules which this build of nginx does not contain. */
+function loadModules(): string {
+  const { stderr: build } = spawnSync(needProgram("nginx"), ["-V"], { encoding: "utf8" });
+  const folder = /--modules-path=(\S+)/.exec(build)?.[1] ?? `${/--prefix=(\S+)/.exec(build)?.[1]}/modules`;
+  const load = (name: string, builtIn: RegExp) => {
+    if (builtIn.test(build)) return "";
+    const file = join(folder, `ngx_${name}_module.so`);
+    return existsSync(file) ? `load_module ${file};` : skipWithout(`nginx's module ${name}`);
+  };
+  return load("http_headers_more_filter", /--add-module=\S*headers-more/) + load("stream", /--with-stream\s/);
+}
+
 export type Nginx = Awaited<ReturnType<typeof startNginx>>;
 
 export async function startNginx({ ingresses, config = {} }: Installation, users: string) {
+  const modules = loadModules();
   const folder = await mkdtemp(join(tmpdir(), "gatewright-nginx-"));
   // Workers of root run as another user.
   await chmod(folder, 0o755);
@@ -185,7 +199,7 @@ export async function startNginx({ ingresses, config = {} }: Installation, users
   const isForwarded = config["use-forwarded-headers"] === "true";
   const forwarded = (header: string, variable: string, usual: string) =>
     `map $http_x_forwarded_${header} $${variable} { "" ${usual}; default ${isForwarded ? `$http_x_forwarded_${header}` : usual}; }`;
-  const text = `${each("http_headers_more_filter, stream", (name) => `load_module /usr/lib/nginx/modules/ngx_${name}_module.so;`)}
+  const text = `${modules}
     daemon off; pid nginx.pid; error_log stderr notice; events {}
     stream { server { listen ${loopback}:${tcp} proxy_protocol; proxy_pass ${loopback}:${database}; } }
     http {
@@ -215,7 +229,7 @@ export async function startNginx({ ingresses, config = {} }: Installation, users
     "ca.pem": certificates.authority,
   };
   await Promise.all(Object.entries(files).map(([name, content]) => writeFile(join(folder, name), content)));
-  const child = spawn("/usr/sbin/nginx", ["-p", folder, "-c", "nginx.conf", "-e", "stderr"], {
+  const child = spawn("nginx", ["-p", folder, "-c", "nginx.conf", "-e", "stderr"], {
     stdio: ["ignore", "ignore", "pipe"],
   });
   const ended = once(child, "close").finally(() => {

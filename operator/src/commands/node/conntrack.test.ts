@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { parseConnections, unmarkConnections } from "./conntrack.ts";
 import { type RunProgram, runProgram } from "./run-program.ts";
-import { canMakeNetworks } from "./testing/index.ts";
+import { needNetworks } from "./testing/index.ts";
 
 // As conntrack 1.4.7 prints it; the second line with nf_conntrack_acct, and with unacknowledged data.
 const listing = `
@@ -26,11 +26,11 @@ describe("unmarkConnections(), with the real conntrack", () => {
   const namespace = `gwc${randomUUID().slice(0, 8)}`;
   const run: RunProgram = (program, args, input) =>
     runProgram("ip", ["netns", "exec", namespace, program, ...args], input);
-  before(async function () {
-    if (!canMakeNetworks()) this.skip();
+  before(async () => {
+    needNetworks();
     await runProgram("ip", ["netns", "add", namespace]);
   });
-  after(async () => canMakeNetworks() && (await runProgram("ip", ["netns", "delete", namespace])));
+  after(async () => needNetworks() && (await runProgram("ip", ["netns", "delete", namespace])));
 
   it("reaches each of many connections to the address, and leaves other bits and addresses alone", async () => {
     const insert = (address: string, sourcePort: number) =>

@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type KeyKind, makeCertificate } from "../../../../test/support/certificates.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
+import { needProgram } from "../../../../test/support/needs.ts";
 import { type RunningEnvoy, runEnvoy } from "../../../../test/support/running-envoy.ts";
 import { askByTls } from "../../../../test/support/tls-client.ts";
 import { readRevocationLists } from "./revocation-lists.ts";
@@ -71,7 +72,11 @@ function writeList(folder: string, { of = "p256", options = "", extensions, reas
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const command = `ca -config ca.cnf -cert ca.crt -keyfile ca.key -gencrl ${options} ${extensions ? "-crlexts list" : ""}`;
-  return execFileSync("openssl", command.split(" ").filter(Boolean), { cwd: folder, encoding: "utf8", stdio: "pipe" });
+  return execFileSync(needProgram("openssl"), command.split(" ").filter(Boolean), {
+    cwd: folder,
+    encoding: "utf8",
+    stdio: "pipe",
+  });
 }
 
 const server = makeCertificate({ dnsNames: ["server"] });

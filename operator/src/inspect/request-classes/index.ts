@@ -7,7 +7,7 @@
 // reader wants to see "guarded".
 //
 // Unknown is the default: a new login cannot be judged until filters/effects.ts knows it, nor a new member of the IR
-// until outcomes.ts or remainder.ts does. test/review/differential.property.test.ts checks both directions on a real
+// until outcomes.ts or remainder.ts does. test/review/differential.long.property.test.ts checks both directions on a real
 // Envoy.
 export { partsOf } from "./backends.ts";
 export { always, type Condition, holds, type Sample, testsIn } from "./condition.ts";

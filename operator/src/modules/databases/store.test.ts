@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startHttpServer } from "../../../../test/support/http-server.ts";
 import { pushImage } from "../../../../test/support/push-image.ts";
-import { hasRegistry, startRegistry } from "../../../../test/support/registry.ts";
+import { startRegistry } from "../../../../test/support/registry.ts";
 import { Sensitive, silentLogger } from "../../core/lib/index.ts";
 import { createDatabaseStore, type WantedDatabase, type DatabaseState, type RunningDatabaseStore } from "./store.ts";
 import { countryDatabase } from "./testing/index.ts";
@@ -34,8 +34,7 @@ describe("createDatabaseStore()", () => {
       store.want([{ ...name, gateways: ["team-a/gw"], source }]);
     });
 
-  it("takes the database out of a private image, for the Gateways of its class", async function () {
-    if (!hasRegistry()) this.skip();
+  it("takes the database out of a private image, for the Gateways of its class", async () => {
     const registry = await startRegistry();
     try {
       await pushImage(registry, "geo", "1", { layers: [{ files: { LICENSE: "", "data/countries.mmdb": database } }] });

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startHttpServer } from "../../../../test/support/http-server.ts";
-import { hasRegistry, type Registry, startRegistry } from "../../../../test/support/registry.ts";
+import { type Registry, startRegistry } from "../../../../test/support/registry.ts";
 import { type LocalImage, pushImage } from "./push.ts";
 import { digestOf } from "./registry.ts";
 
@@ -23,8 +23,7 @@ describe("pushImage", function () {
   this.timeout(60_000);
   let registry: Registry;
   let folder: string;
-  before(async function () {
-    if (!hasRegistry()) this.skip();
+  before(async () => {
     registry = await startRegistry();
     folder = await mkdtemp(join(tmpdir(), "gatewright-push-"));
     const known = `[ "$1 $(cat)" = "get ${registry.host}" ] && echo '{"Username": "puller", "Secret": "open-sesame"}'`;

@@ -127,7 +127,7 @@ describe("resolveEnvoy()", () => {
 
   it("ignores the lock of a dead process", async () => {
     const env = await fakePython();
-    const dead = spawn("/bin/true");
+    const dead = spawn("true");
     await once(dead, "exit");
     await mkdir(join(cacheDir, "envoy", ".fetch-half"), { recursive: true });
     await writeFile(join(cacheDir, "envoy", `${envoyVersion}-${system}.lock`), String(dead.pid));

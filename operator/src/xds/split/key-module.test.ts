@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { needProgram } from "../../../../test/support/needs.ts";
 import { partKeyOf, partKeys } from "../../core/ir/index.ts";
 import { arm64Listing, x64Listing } from "./key-code.ts";
 import { addresses, keyHeader, keyModuleFiles, keyModulePath, parseListing } from "./key-module.ts";
@@ -33,7 +34,7 @@ const names = ["", "a", "App.Example.COM.:8443", "[::1]:80", ...partKeys.map((ke
 
 /** With GATEWRIGHT_CROSS_ARM64 set, an x86-64 machine tests the other module. That needs Debian's gcc-aarch64-linux-gnu and qemu-user. */
 const isCross = process.env["GATEWRIGHT_CROSS_ARM64"] !== undefined;
-const tool = (name: string) => (isCross ? `aarch64-linux-gnu-${name}` : name);
+const tool = (name: string) => needProgram(isCross ? `aarch64-linux-gnu-${name}` : name);
 const emulator = isCross ? ["qemu-aarch64", "-L", "/usr/aarch64-linux-gnu"] : [];
 const listing = isCross || process.arch === "arm64" ? arm64Listing : x64Listing;
 

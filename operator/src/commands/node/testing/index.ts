@@ -1,1 +1,8 @@
-export { canMakeNetworks, createNodeNetwork, type NodeNetwork, type Pod, type PodAnswer } from "./node-network.ts";
+export {
+  canMakeNetworks,
+  needNetworks,
+  createNodeNetwork,
+  type NodeNetwork,
+  type Pod,
+  type PodAnswer,
+} from "./node-network.ts";

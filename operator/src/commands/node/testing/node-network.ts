@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import type { IncomingHttpHeaders } from "node:http";
 import { fileURLToPath } from "node:url";
+import { needProgram, skipWithout } from "../../../../../test/support/needs.ts";
 
 export type PodRequest = {
   readonly url: string;
@@ -46,6 +47,11 @@ export const canMakeNetworks = (): boolean =>
   process.getuid?.() === 0 &&
   spawnSync("ip", ["netns", "exec", "none"]).error === undefined &&
   spawnSync("unshare", ["-n", "nft", "list", "tables"]).status === 0;
+
+export function needNetworks(): void {
+  for (const program of ["ip", "nft", "conntrack", "curl"]) needProgram(program);
+  if (!canMakeNetworks()) skipWithout("the right to create network namespaces");
+}
 
 function command(program: string, args: readonly string[], input?: string): string {
   const { status, stdout, stderr, error } = spawnSync(program, [...args], { encoding: "utf8", input });

@@ -14,6 +14,7 @@ import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
 import { freePort } from "../support/free-port.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
+import { needProgram } from "../support/needs.ts";
 import { arbitraryPair, arbitraryRequest, commonObjects, objectsOf } from "./support/pairs.ts";
 import { versionsOf } from "./support/versions.ts";
 
@@ -98,6 +99,7 @@ function isPrinted({ url, pathType }: Change, request: Request): boolean {
 
 describe(`diff against a real Envoy (seed ${seed})`, function () {
   this.timeout(60_000 + numRuns * 2_000);
+  before(() => needProgram("curl"));
   let product: Standalone | undefined;
   let backends: readonly Awaited<ReturnType<typeof startBackend>>[];
   let port: number;

@@ -7,6 +7,7 @@ import { text } from "node:stream/consumers";
 import { captureIo } from "../../../../test/support/capture-io.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { startHttpServer } from "../../../../test/support/http-server.ts";
+import { needProgram } from "../../../../test/support/needs.ts";
 import { connectCommand } from "./connect-command.ts";
 
 describe("connectCommand()", () => {
@@ -35,7 +36,12 @@ describe("connectCommand()", () => {
     const kubeconfig = kubeconfigFor(`https://127.0.0.1:${await freePort()}`, { exec });
     const command = [process.execPath, "--conditions=source", join(import.meta.dirname, "../../main.ts"), "import"];
     const inTerminal = ["-c", "import pty, sys; pty.spawn(sys.argv[1:])"];
-    const child = spawn("python3", [...inTerminal, ...command, "--context=a", `--kubeconfig=${kubeconfig}`]);
+    const child = spawn(needProgram("python3"), [
+      ...inTerminal,
+      ...command,
+      "--context=a",
+      `--kubeconfig=${kubeconfig}`,
+    ]);
     child.stdin.write("42\n");
     assert.match(await text(child.stdout), /Code\?.*the plugin sh failed \(42\)/s);
   });

@@ -1,0 +1,1 @@
+export { lintSettings as default } from "./projenrc/lint.ts";
