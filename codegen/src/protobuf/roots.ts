@@ -136,6 +136,7 @@ export const rootProtoFiles: readonly string[] = [
   "envoy/extensions/path/match/uri_template/v3/",
   "envoy/extensions/path/rewrite/uri_template/v3/",
   "envoy/extensions/rbac/audit_loggers/stream/v3/",
+  "envoy/extensions/rbac/principals/mtls_authenticated/v3/",
   "envoy/extensions/request_id/uuid/v3/",
   "envoy/extensions/tracers/opentelemetry/samplers/v3/cel_sampler.proto",
   "envoy/config/trace/v3/opentelemetry.proto",

@@ -174,6 +174,9 @@ virtualHost:
           cluster: infra/asker|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove:
+          - x-original-url
+          - x-rewrite-url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -210,6 +213,9 @@ virtualHost:
           cluster: infra/app|split|weighted
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove:
+          - x-original-url
+          - x-rewrite-url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -238,6 +244,9 @@ virtualHost:
                 weight: 1
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove:
+          - x-original-url
+          - x-rewrite-url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -264,6 +273,9 @@ virtualHost:
           cluster: infra/app|split|weighted
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove:
+          - x-original-url
+          - x-rewrite-url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -290,6 +302,9 @@ virtualHost:
                 weight: 1
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove:
+          - x-original-url
+          - x-rewrite-url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute

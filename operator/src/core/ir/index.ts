@@ -225,5 +225,5 @@ export {
 } from "./mtls.ts";
 export { type DialTarget, type NodeReport, parseNodeReport, reportPath, silentReport } from "./node-report.ts";
 export { isInEveryPart, parsePartName, partKeyOf, partKeys, partName, wholeKey } from "./table-parts.ts";
-export { isAlwaysSkipped, seenFrom } from "./request-filter.ts";
+export { isAlwaysSkipped, isSkippedOnRule, seenFrom } from "./request-filter.ts";
 export { isWarningRule, type WarningRule, warningRules } from "./warning-rules.ts";

@@ -95,9 +95,14 @@ export type BackendFilters = {
  */
 export const maxWaitingOfService = 16;
 
+/** Whether every request of a rule skips one of the filters on its way. */
+export const isSkippedOnRule = ({ except = [] }: RequestFilter): boolean => except.some(takesAll);
+
+const takesAll = (entry: FilterException): boolean => Object.keys(entry).length === 0;
+
 /** Whether every request skips the filter. */
 export const isAlwaysSkipped = ({ except, exceptOnHost = except }: RequestFilter): boolean =>
-  exceptOnHost?.some((entry) => Object.keys(entry).length === 0) === true;
+  exceptOnHost?.some(takesAll) === true;
 
 /** A filter of a listener, with only the exceptions that hold for the requests of one rule. */
 export function seenFrom(rule: Origin, filter: RequestFilter): RequestFilter {

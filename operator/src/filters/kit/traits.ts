@@ -100,6 +100,9 @@ export type Traits = {
 /** Whether the filter lets only some clients through. A body limit keeps no client out. */
 export const restrictsAccess = ({ isGuard, limitsBody }: Traits): boolean => isGuard === true && limitsBody !== true;
 
+/** Whether the filter decides who gets through, and not only how often. */
+export const choosesClients = (traits: Traits): boolean => restrictsAccess(traits) && traits.limit === undefined;
+
 export const needs = (traits: Traits, need: Need): boolean => traits.needs?.includes(need) === true;
 
 /** Whether backends trust the headers that the filter sets. Other filters may not change these headers. */

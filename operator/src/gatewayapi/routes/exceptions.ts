@@ -13,14 +13,18 @@ import {
   type PathMatch,
   type RequestFilter,
   type Route,
+  sequenceOf,
   type VirtualHost,
+  waysOf,
 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import {
+  choosesClients,
   headersOf,
   isUnambiguousPath,
   markOf,
   normalName,
+  overridingHeaders,
   overridingHeadersOf,
   pathsOf,
   traitsOf,
@@ -72,7 +76,8 @@ function fitted<F extends RequestFilter>(filter: F, host: VirtualHost, route?: R
     if (onHost === undefined || (route && !overlap(entry.path, route.match.path))) return [];
     const rules = traitsOf(filter).isGuard ? (route ? [route] : routesReachedBy(entry, host)) : [];
     const unless = rules
-      .filter((each) => holdsFor(entry, each.origin) && leadsToGuarded(entry, filter, each, host))
+      .filter((each) => holdsFor(entry, each.origin))
+      .filter((each) => leadsToGuarded(entry, filter, each, host) || leavesItsRoute(entry, filter, each, host))
       .map(({ origin, match }) => ({ rule: origin, path: match.path }));
     const own = unless.length === 0 ? onHost : { ...onHost, unless };
     return [route === undefined && (own.routes ?? own.unless) ? { ...own, isByRoute: true } : own];
@@ -149,9 +154,56 @@ function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Ro
   if (!isOwner) return true;
   // The exception names a part of the rule's paths, and a new prefix keeps that part apart from the rest.
   if (!covers(path, match.path)) return change.kind !== "prefix";
-  const sharesBackend = (other: Route) => backendsOf(other).some((one) => isAmong(one.cluster, route));
-  return guardsService || host.routes.some((other) => !isOpen(other.match.path) && sharesBackend(other));
+  return guardsService || host.routes.some((other) => !isOpen(other.match.path) && sharesBackend(other, route));
 }
+
+/** Whether a rule of a route that is excepted by name can ask its backend for the path of a guarded rule. */
+function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Route, host: VirtualHost): boolean {
+  if (entry.routes === undefined || entry.path !== undefined || !choosesClients(traitsOf(filter))) return false;
+  const asksForAny =
+    filtersOfRoute(route).some((each) => traitsOf(each).rewritesPath) ||
+    (!ownsGuarded(route.origin.namespace, filter, route) && maySet(route, overridingHeaders.path));
+  if (asksForAny) return guardedBeside(entry, filter, route, host).length > 0;
+  const [own, change] = [route.match.path, pathChangeOf(route)];
+  if (change === undefined) return false;
+  const result = rewritten(own, own, change);
+  if (filter.except?.some((other) => other.path && isAsWide(other, entry) && covers(other.path, result))) return false;
+  const reached = new Set(routesReachedBy({ path: result }, host));
+  return guardedBeside(entry, filter, route, host).some((other) => {
+    const [{ path }, itsChange] = [other.match, pathChangeOf(other)];
+    if (itsChange === undefined) return reached.has(other);
+    const itsResult = rewritten(path, path, itsChange);
+    // If both rules give a path the same new prefix, the guarded rule takes all the requests that lead there.
+    const isAlike = change.kind === "prefix" && covers(own, path) && deepEqual(rewritten(path, own, change), itsResult);
+    return !isAlike && overlap(result, itsResult);
+  });
+}
+
+/** The rules of a host at which a filter guards a backend of a route that it excepts by name. */
+function guardedBeside(
+  entry: FilterException,
+  filter: RequestFilter,
+  route: Route,
+  host: VirtualHost,
+): readonly Route[] {
+  const isExcepted = ({ origin, match }: Route) =>
+    filter.except?.some(
+      ({ routes, ...other }) =>
+        isAsWide(other, entry) &&
+        holdsFor(routes ? { routes } : {}, origin) &&
+        covers(other.path ?? everyPath, match.path),
+    );
+  const hasFilter = (other: Route) =>
+    waysOf(host, other)
+      .flatMap(sequenceOf)
+      .some(({ origin }) => deepEqual(origin, filter.origin));
+  return routesReachedBy({}, host).filter(
+    (other) => sharesBackend(other, route) && !isExcepted(other) && hasFilter(other),
+  );
+}
+
+const pathChangeOf = ({ action }: Route): PathChange | undefined =>
+  action.kind === "forward" ? action.rewrite?.path : undefined;
 
 /** Whether a route's author can make it set one of these request headers. */
 function maySet(route: Route, headers: readonly string[]): boolean {
@@ -173,8 +225,10 @@ const mayWrite = (filter: RequestFilter, headers: readonly string[]): boolean =>
 
 const backendNameOf = (cluster: string): string => backendOfCluster(cluster)?.key ?? cluster;
 
-const isAmong = (cluster: string, route: Route): boolean =>
-  backendsOf(route).some((backend) => backendNameOf(backend.cluster) === backendNameOf(cluster));
+const sharesBackend = (left: Route, right: Route): boolean =>
+  backendsOf(left).some((one) =>
+    backendsOf(right).some((other) => backendNameOf(one.cluster) === backendNameOf(other.cluster)),
+  );
 
 /** Whether `other` takes all the hosts, methods, clients and routes that `entry` takes. */
 const isAsWide = (other: FilterException, entry: FilterException): boolean =>

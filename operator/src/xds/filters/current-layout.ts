@@ -30,6 +30,7 @@ import {
   treatsUpgradesApart,
 } from "../../filters/index.ts";
 import { foreignCookies, withoutRepeatedLogins } from "./logins.ts";
+import { readingFlags } from "./route-flags.ts";
 import { excessOf, inLists, inListsOfListener, inSlots } from "./sections.ts";
 import type { FilterStep } from "./step.ts";
 import { backendFiltersOf, hasOwnEntry, stepsOf, stepsOfListener } from "./steps.ts";
@@ -57,10 +58,14 @@ export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
   const ofListener = (steps: readonly FilterStep[], marks: readonly FilterStep[]) =>
     inListsOfListener(reroutes ? choosingRoute(steps, marks) : [...steps, ...marks], hasBackstops);
   const ofUpgrades = host.filters?.some(treatsUpgradesApart) && stepsOfHost(host.filters).map(asForUpgrades);
+  // The temporary route of an upgrade has no flags, so the upgrade leaves it before a step reads them.
+  const toOwnRoute = readingFlags(ofHost).map(() => ({ filters: [markFiltered, chooseRoute] }));
   return {
     listener: (filters) => merged(corsOfListener(filters), ofListener(stepsOfHost(filters), markIfBuffered(filters))),
     ...(countingCluster !== undefined && { countingCluster }),
-    ...(ofUpgrades && { forUpgrades: ofListener(ofUpgrades, [{ filters: [markFiltered] }]).configs }),
+    ...(ofUpgrades && {
+      forUpgrades: ofListener([...toOwnRoute, ...ofUpgrades], [{ filters: [markFiltered] }]).configs,
+    }),
     route: (route, first) =>
       merged(ownEntries(filtersOfRule(route)), place(isByShare(route) ? [] : stepsOfShare(route, first))),
     share: (route, first, backend) =>

@@ -1,10 +1,24 @@
-import { filtersOfRoute, isClosed, type RequestFilter, type Route } from "../../core/ir/index.ts";
-import { isEnvoyFilter, traitsOf } from "../../filters/index.ts";
+// Compares the guards of a host's routes, for the requests that a backend may read as those of another route.
+import {
+  filtersOfRoute,
+  isClosed,
+  isSkippedOnRule,
+  type RequestFilter,
+  type Route,
+  sequenceOf,
+  type VirtualHost,
+  waysOf,
+} from "../../core/ir/index.ts";
+import { choosesClients, isEnvoyFilter, traitsOf } from "../../filters/index.ts";
 import { knownFilters } from "../extension/index.ts";
-import { filtersOfBackends, filtersOfRule } from "../filters/index.ts";
 
-/** Identifies a guard: a body limit in bytes, or a text that is equal for equal guards. */
-type Guard = number | string;
+export type Guard = {
+  /** A body limit in bytes, or a text that is equal for equal guards. */
+  readonly id: number | string;
+  /** Its exceptions on the route. Those by path are left out, since they match no path with a second reading. */
+  readonly except: readonly string[];
+  readonly choosesClients: boolean;
+};
 
 /** Everything that a route has in order to reject or throttle requests. */
 export type Guards = {
@@ -18,42 +32,56 @@ export type Guards = {
  * Whether every request of the first route passes all guards of the second. If so, a request that is meant for the
  * second route misses no guard by taking the first.
  */
-export const satisfies = ({ all: given }: Guards, { some: wanted }: Guards): boolean =>
+export const satisfies = ({ all: given }: Guards, { some: wanted }: Pick<Guards, "some">): boolean =>
   given === undefined || wanted.every((guard) => enforces(given, guard));
 
 const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
-  typeof wanted === "string"
-    ? given.includes(wanted)
-    : given.some((guard) => typeof guard === "number" && guard <= wanted);
+  given.some(
+    ({ id, except }) =>
+      (typeof id === "number" && typeof wanted.id === "number" ? id <= wanted.id : id === wanted.id) &&
+      except.every((entry) => wanted.except.includes(entry)),
+  );
+
+/** The guards of each route of a host. None if they cannot differ. */
+export function guardsOfRoutes(host: VirtualHost): readonly { readonly route: Route; readonly guards: Guards }[] {
+  const { routes } = host;
+  // The other filters of the listener are the same for all routes.
+  const filters = host.filters?.filter(({ except }) => except?.some(({ isByRoute }) => isByRoute)) ?? [];
+  if (filters.length === 0 && !routes.some(mayHaveGuards)) return [];
+  const overridden = [...new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension)))];
+  return routes.map((route) => ({ route, guards: guardsOf(route, filters, overridden) }));
+}
 
 /**
- * The guards of a route. `overridden` names the extensions that any route of the host overrides. Each configuration of
- * these counts as a guard, since it may be the stricter one.
+ * `overridden` names the extensions that any route of the host overrides. Each configuration of these counts as a guard,
+ * since it may be the stricter one.
  */
-export function guardsOf(route: Route, overridden: readonly string[]): Guards {
+function guardsOf(route: Route, filters: readonly RequestFilter[], overridden: readonly string[]): Guards {
   const { action, overrides } = route;
   // A route that only answers errors counts as a guard: an invalid guard may be the cause, and a `directResponse` with
   // an error keeps clients out too.
-  if (isClosed(action)) return { some: ["closed"], all: undefined };
-  const own = [
-    ...filtersOfRule(route).flatMap(identify),
-    ...overridden.map((name) => {
-      const override = overrides?.find(({ extension }) => extension === name);
-      return JSON.stringify([name, override?.filterName, override?.config]);
-    }),
-  ];
-  const ofBackends = filtersOfBackends(route).map((filters) => filters.flatMap(identify));
-  const shared = ofBackends.flat().filter((guard) => ofBackends.every((guards) => enforces(guards, guard)));
-  return { some: [...own, ...ofBackends.flat()], all: [...own, ...shared] };
+  if (isClosed(action)) return { some: [{ id: "closed", except: [], choosesClients: true }], all: undefined };
+  const ofModules = overridden.map((name): Guard => {
+    const override = overrides?.find(({ extension }) => extension === name);
+    return { id: JSON.stringify([name, override?.filterName, override?.config]), except: [], choosesClients: false };
+  });
+  const ways = waysOf({ filters }, route).map((way) => [...ofModules, ...sequenceOf(way).flatMap(identify)]);
+  const some = ways.flat();
+  return { some, all: some.filter((guard) => ways.every((guards) => enforces(guards, guard))) };
 }
 
 function identify(filter: RequestFilter): readonly Guard[] {
-  const { isGuard, restricts, limitsBody } = traitsOf(filter);
-  if (limitsBody && isEnvoyFilter(filter) && filter.except === undefined)
-    return [knownFilters.get(filter.filter)?.prepare(filter.config.value).maxBodyBytes ?? []].flat();
-  if (!(isGuard ?? restricts ?? limitsBody)) return [];
-  const { origin } = filter;
-  return [origin ? `${origin.namespace}/${origin.name}` : JSON.stringify(filter)];
+  const traits = traitsOf(filter);
+  if (!(traits.isGuard ?? traits.restricts ?? traits.limitsBody) || isSkippedOnRule(filter)) return [];
+  const { origin, except: entries = [] } = filter;
+  const id =
+    traits.limitsBody && isEnvoyFilter(filter)
+      ? knownFilters.get(filter.filter)?.prepare(filter.config.value).maxBodyBytes
+      : origin
+        ? `${origin.namespace}/${origin.name}`
+        : JSON.stringify(filter);
+  const except = entries.flatMap((entry) => ((entry.path ?? entry.unless) ? [] : JSON.stringify(entry)));
+  return id === undefined ? [] : [{ id, except, choosesClients: choosesClients(traits) }];
 }
 
 /** A quick test for whether a route may have guards, which spares most hosts the full comparison. */

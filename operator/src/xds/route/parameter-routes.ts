@@ -16,7 +16,7 @@
 // Envoy's `ignore_path_parameters_in_path_matching` does not match `/a;x/b/c` to `/a/b`, and would change unguarded
 // rules too. Refusing or removing all parameters would break `;jsessionid`. cases-guards.test.ts and
 // path-parameters.test.ts in test/e2e have each gap around guards; a remedy can go once its test passes without it.
-import type { PathChange, PathMatch, Route, RouteAction, RouteMatch } from "../../core/ir/index.ts";
+import type { PathChange, PathMatch, Route, RouteAction, RouteMatch, VirtualHost } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import {
   anyParameters,
@@ -27,9 +27,10 @@ import {
   whosePath,
   withParameters,
 } from "../../filters/index.ts";
-import { type Guards, guardsOf, mayHaveGuards, satisfies } from "./guards.ts";
+import { type Guards, guardsOfRoutes, satisfies } from "./guards.ts";
 import { buildMatch } from "./match.ts";
 import { overlapsOf } from "./overlaps.ts";
+import { createHeaderRemoval } from "./overriding-headers.ts";
 import { pathPattern, wholePathPattern } from "./regex.ts";
 import { answering, type RouteInit } from "./route-init.ts";
 
@@ -39,33 +40,27 @@ export const ambiguousPathRoute = "ambiguous-path";
 type Build = (route: Route) => readonly RouteInit[];
 
 /** A route with its guards. `start` is what all of its paths start with, once a slash is appended to them. */
-type Candidate = { readonly route: Route; readonly guards: Guards; readonly start: string };
+type Candidate = { readonly route: Route; readonly index: number; readonly guards: Guards; readonly start: string };
 
 /**
  * Returns a function that takes the Envoy routes `built` for the route at `index`, and adds those that handle its paths
  * with parameters. `build` must build a variant of that route as `built` was built.
  */
 export function createParameterRoutes(
-  routes: readonly Route[],
+  host: VirtualHost,
 ): (index: number, built: readonly RouteInit[], build: Build) => readonly RouteInit[] {
-  if (!routes.some(mayHaveGuards)) return (_, built) => built;
-  const overridden = [...new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension)))];
-  const all = routes.map((route, index) => ({
-    route,
-    index,
-    guards: guardsOf(route, overridden),
-    start: startOf(route.match.path),
-  }));
+  const all = guardsOfRoutes(host).map((each, index) => ({ ...each, index, start: startOf(each.route.match.path) }));
+  if (all.length === 0) return (_, built) => built;
   const byStart = Map.groupBy(all, ({ start }) => start);
   const overlaps = overlapsOf(byStart.keys());
-  return (index, built, build) => {
-    const own = all[index];
-    if (own === undefined || (own.guards.some.length === 0 && own.route.match.path.kind !== "regex")) return built;
+  const overlapping = (own: Candidate) => (overlaps.get(own.start) ?? []).flatMap((start) => byStart.get(start) ?? []);
+  const withoutHeaders = createHeaderRemoval(all);
+
+  function withReadings(own: Candidate, built: readonly RouteInit[], build: Build): readonly RouteInit[] {
+    if (own.guards.some.length === 0 && own.route.match.path.kind !== "regex") return built;
     // A login's callback or logout has no backend that could read its path in another way.
     if (own.route.origin.kind === "HTTPFilter") return built;
-    const rivals = (overlaps.get(own.start) ?? []).flatMap(
-      (start) => byStart.get(start)?.filter((other) => other.index > index && shareMethod(own, other)) ?? [],
-    );
+    const rivals = overlapping(own).filter((other) => other.index > own.index && shareMethod(own, other));
     const stricter = rivals.filter(({ guards }) => !satisfies(own.guards, guards));
     const hasLaxer = rivals.some(({ guards }) => !satisfies(guards, own.guards));
     return [
@@ -73,6 +68,11 @@ export function createParameterRoutes(
       ...built,
       ...(hasLaxer ? companions(own, stricter, build) : []),
     ];
+  }
+
+  return (index, built, build) => {
+    const own = all[index];
+    return own ? withoutHeaders(own, () => overlapping(own), withReadings(own, built, build)) : built;
   };
 }
 

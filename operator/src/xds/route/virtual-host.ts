@@ -52,7 +52,7 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
   const name = virtualHostName(tableName, host.host);
   const about = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
   const flagsOf = routeFlagsOf(host.filters);
-  const { routes, problems } = buildRoutes(host.routes, about, (route) => ({
+  const { routes, problems } = buildRoutes(host, about, (route) => ({
     routes: withAttributes(
       withMetadata(withFinalScripts(buildRoute(route, layout), route, host, layout), {
         ...(host.rerouting && reroutingMetadata(host, name, route)),
@@ -103,13 +103,13 @@ function assemble(name: string, host: VirtualHost, ofRules: readonly RouteInit[]
 }
 
 function buildRoutes(
-  routes: readonly Route[],
+  host: VirtualHost,
   about: Pick<XdsProblem, "type" | "resource" | "proxy">,
   build: (route: Route) => { readonly routes: readonly RouteInit[]; readonly details: readonly ProblemDetail[] },
 ): { readonly routes: readonly RouteInit[]; readonly problems: readonly XdsProblem[] } {
   const problems: XdsProblem[] = [];
-  const withParameterRoutes = createParameterRoutes(routes);
-  const built = routes.flatMap((route, index) => {
+  const withParameterRoutes = createParameterRoutes(host);
+  const built = host.routes.flatMap((route, index) => {
     const { routes: good, details } = build(route);
     if (details.length === 0) return withParameterRoutes(index, good, (variant) => build(variant).routes);
     const failing = buildFailing(route);
