@@ -402,7 +402,7 @@ new JsonFile(project, "package.json", {
       golden: "npm run --silent generate && UPDATE_GOLDEN=1 mocha 'test/golden/*.test.ts'",
       charts: "npm run --silent generate && node --conditions=source charts/src/main.ts",
       image: "node --conditions=source image/src/main.ts",
-      deploy: "npm run --silent generate && node --conditions=source image/src/deploy/main.ts",
+      deploy: "node --conditions=source image/src/deploy/main.ts",
       lab: "node test/support/generated.ts && node --conditions=source test/lab/main.ts",
       conformance: "node test/support/generated.ts && node --conditions=source test/conformance/main.ts",
       bench: "npm run --silent generate && node --conditions=source test/bench/main.ts",

@@ -11,10 +11,10 @@ COPY --from=build-node /usr/local/lib/node_modules/ /usr/local/lib/node_modules/
 RUN ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
 WORKDIR /src
 COPY . .
-# The builder asks apt for Debian's mirrors.
-RUN apt-get update && npm ci
+# The builder asks apt for Debian's mirrors, and unpacks their packages with xz.
+RUN apt-get update && apt-get install --yes --no-install-recommends xz-utils && npm ci
 ARG TARGETARCH
-RUN npm run image -- --platform $TARGETARCH --unpack /image
+RUN npm run image -- --mesh --platform $TARGETARCH --unpack /image
 
 FROM scratch
 COPY --from=build /image/root /

@@ -10,6 +10,9 @@ describe("the arguments of the image's builder", () => {
       output: defaultOutput,
       unpack: undefined,
       mirrors: {},
+      base: undefined,
+      insecureHost: undefined,
+      needsMesh: false,
       offline: false,
     });
   });

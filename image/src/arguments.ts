@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import type { Mirrors } from "./debian/mirror.ts";
 import { messageOf } from "./image-error.ts";
 import { type Architecture, architectures, isArchitecture } from "./platform.ts";
+import { parseSystemArguments, systemOptions, systemUsage } from "./system-arguments.ts";
 
 export const usage = `Usage: npm run image -- [options]
 
@@ -13,9 +14,9 @@ Prints the digest. See docs/contributing/image.md.
   --output DIR          where the layout is written (default image/dist/layout)
   --unpack DIR          also write the root file system and the configuration to DIR/root, DIR/config.json; of several
                         platforms, this machine's
-  --mirror URL, --security-mirror URL
-                        where Debian's packages are fetched (default: $GATEWRIGHT_DEBIAN_MIRROR and
-                        $GATEWRIGHT_DEBIAN_SECURITY_MIRROR, else the mirrors that apt uses)
+${systemUsage}
+  --insecure            the registry of --base may use plain HTTP, or any certificate
+  --mesh                fail unless the image gets the programs of the mesh, which the default base lacks
   --offline             use only the cache
   --update-pins         only write the newest versions of Debian's packages to image/src/debian/pins.json
   --help                print this help
@@ -31,6 +32,9 @@ export type ImageCommand =
       readonly output: string;
       readonly unpack: string | undefined;
       readonly mirrors: Mirrors;
+      readonly base: string | undefined;
+      readonly insecureHost: string | undefined;
+      readonly needsMesh: boolean;
       readonly offline: boolean;
     }
   | { readonly kind: "update-pins"; readonly mirrors: Mirrors }
@@ -47,19 +51,17 @@ export function parseArguments(argv: readonly string[]): ImageCommand {
         platform: { type: "string" },
         output: { type: "string" },
         unpack: { type: "string" },
-        mirror: { type: "string" },
-        "security-mirror": { type: "string" },
+        ...systemOptions,
+        mesh: { type: "boolean", default: false },
         offline: { type: "boolean", default: false },
         "update-pins": { type: "boolean", default: false },
         help: { type: "boolean", short: "h", default: false },
       },
     });
     if (values.help) return { kind: "help" };
-    const mirrors: Mirrors = {
-      ...(values.mirror !== undefined && { debian: values.mirror }),
-      ...(values["security-mirror"] !== undefined && { "debian-security": values["security-mirror"] }),
-    };
-    if (values["update-pins"]) return { kind: "update-pins", mirrors };
+    const system = parseSystemArguments(values);
+    if (typeof system === "string") return { kind: "wrong", message: system };
+    if (values["update-pins"]) return { kind: "update-pins", mirrors: system.mirrors };
     const platforms = parsePlatforms(values.platform);
     if (typeof platforms === "string") return { kind: "wrong", message: platforms };
     return {
@@ -67,7 +69,8 @@ export function parseArguments(argv: readonly string[]): ImageCommand {
       architectures: platforms,
       output: values.output === undefined ? defaultOutput : path.resolve(values.output),
       unpack: values.unpack === undefined ? undefined : path.resolve(values.unpack),
-      mirrors,
+      ...system,
+      needsMesh: values.mesh,
       offline: values.offline,
     };
   } catch (error) {

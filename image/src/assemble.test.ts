@@ -9,8 +9,11 @@ import { file, folder, link } from "./entry.ts";
 import { readLock, readManifest } from "./project.ts";
 import { unpackImage } from "./unpack.ts";
 
+const { release, packages } = await readPins();
+const entries = [folder("tmp", 0o1777), file("usr/lib/libc.so", "library"), link("lib", "usr/lib")];
+const system = { kind: "debian", release, packages: packages.amd64, entries } as const;
+
 const contents: Contents = {
-  debian: [folder("tmp", 0o1777), file("usr/lib/libc.so", "library"), link("lib", "usr/lib")],
   node: [file("usr/local/bin/node", "node", 0o755)],
   dependencies: [
     file("app/node_modules/pino/package.json", "{}"),
@@ -33,12 +36,11 @@ describe("an image", () => {
       output,
       cache: `${output}-cache`,
       platforms: [
-        { architecture: "amd64", contents: all },
-        { architecture: "arm64", contents: all },
+        { architecture: "amd64", system, contents: all },
+        { architecture: "arm64", system, contents: all },
       ],
       manifest: await readManifest(),
       lock: await readLock(),
-      pins: await readPins(),
       source: { created: new Date(1_700_000_000_000), revision: "abc" },
       report: () => undefined,
       ...more,
@@ -166,7 +168,7 @@ describe("an image", () => {
 
   it("leaves no partial output if a part fails", async () => {
     const output = path.join(work, "broken");
-    const broken = assemble({}, { output, pins: { release: "x", packages: {} as never } });
+    const broken = assemble({}, { output, lock: { packages: {} } });
     await assert.rejects(broken);
     assert.deepEqual(
       (await readdir(work)).filter((name) => name.startsWith("broken")),

@@ -1,25 +1,27 @@
 // Assembles an image. The same contents always give the same digests.
+import type { BaseImage } from "./base-image.ts";
 import { user } from "./debian/debian-layer.ts";
-import type { Pins } from "./debian/pins.ts";
 import { type Entry, file } from "./entry.ts";
 import { createLayout, type Descriptor, type Layer, makeLayer, mediaTypes } from "./layout.ts";
 import { environment, launcherPath, sbomPath } from "./places.ts";
 import type { Architecture } from "./platform.ts";
 import type { LockFile, Manifest, Source } from "./project.ts";
 import { buildSbom } from "./sbom.ts";
+import type { System } from "./system.ts";
 
-/** The layers, ordered from the least to the most often changed. */
-export const layerNames = ["debian", "node", "dependencies", "gatewright"] as const;
+/** The layers above the system, ordered from the least to the most often changed. */
+export const layerNames = ["node", "dependencies", "gatewright"] as const;
 export type Contents = Readonly<Record<(typeof layerNames)[number], readonly Entry[]>>;
+
+export type Platform = { readonly architecture: Architecture; readonly system: System; readonly contents: Contents };
 
 export type AssembleOptions = {
   /** The folder to which the image is written, as an OCI image layout. An earlier layout is replaced. */
   readonly output: string;
   readonly cache: string;
-  readonly platforms: readonly { readonly architecture: Architecture; readonly contents: Contents }[];
+  readonly platforms: readonly Platform[];
   readonly manifest: Manifest;
   readonly lock: LockFile;
-  readonly pins: Pins;
   readonly source: Source;
   readonly report: (line: string) => void;
 };
@@ -37,21 +39,25 @@ export type BuiltPlatform = {
 };
 
 export async function assembleImage(options: AssembleOptions): Promise<BuiltImage> {
-  const { output, cache, manifest, lock, pins, source, report } = options;
+  const { output, cache, manifest, lock, source, report } = options;
   const layout = await createLayout(output);
   try {
     const platforms: BuiltPlatform[] = [];
     const referrers: Descriptor[] = [];
-    for (const { architecture, contents } of options.platforms) {
+    for (const { architecture, system, contents } of options.platforms) {
+      const base = system.kind === "base" ? system : undefined;
       const entries = layerNames.flatMap((name) => contents[name]);
-      const sbom = buildSbom({ architecture, created: source.created, manifest, lock, pins, entries });
+      const sbom = buildSbom({ architecture, created: source.created, manifest, lock, system, entries });
       const sbomBytes = Buffer.from(`${JSON.stringify(sbom, undefined, 1)}\n`);
       const parts = [
+        ...(system.kind === "debian" ? [{ name: "debian", content: system.entries }] : []),
         ...layerNames.map((name) => ({ name, content: contents[name] })),
         // The last layer lists the contents of the others.
         { name: "sbom", content: [file(sbomPath, sbomBytes)] },
       ];
       const layers: Layer[] = [];
+      for (const { compressed, diffId } of base?.layers ?? [])
+        layers.push({ name: "base", diffId, descriptor: await layout.put(mediaTypes.layer, compressed) });
       for (const { name, content } of parts) {
         report(`linux/${architecture}: layer ${name}`);
         layers.push(await makeLayer(name, content, { store: layout, cache }));
@@ -59,9 +65,15 @@ export async function assembleImage(options: AssembleOptions): Promise<BuiltImag
       const described = await layout.putJson(mediaTypes.manifest, {
         schemaVersion: 2,
         mediaType: mediaTypes.manifest,
-        config: await layout.putJson(mediaTypes.config, imageConfig({ architecture, layers, manifest, source })),
+        config: await layout.putJson(mediaTypes.config, imageConfig({ architecture, layers, manifest, source, base })),
         layers: layers.map(({ descriptor }) => descriptor),
-        annotations: labels(manifest, source),
+        annotations: {
+          ...labels(manifest, source),
+          ...(base && {
+            "org.opencontainers.image.base.name": base.name,
+            "org.opencontainers.image.base.digest": base.digest,
+          }),
+        },
       });
       referrers.push(await attachSbom(layout, described, sbomBytes, source));
       platforms.push({
@@ -90,12 +102,15 @@ export function imageConfig({
   layers,
   manifest,
   source,
+  base,
 }: {
   readonly architecture: Architecture;
   readonly layers: readonly Layer[];
   readonly manifest: Manifest;
   readonly source: Source;
+  readonly base?: BaseImage | undefined;
 }) {
+  const inherited = base?.environment.filter((each) => !Object.hasOwn(environment, each.split("=")[0] ?? "")) ?? [];
   const created = source.created.toISOString();
   return {
     created,
@@ -103,7 +118,7 @@ export function imageConfig({
     os: "linux",
     config: {
       User: `${user.id}:${user.id}`,
-      Env: Object.entries(environment).map(([name, value]) => `${name}=${value}`),
+      Env: [...inherited, ...Object.entries(environment).map(([name, value]) => `${name}=${value}`)],
       Entrypoint: [`/${launcherPath}`],
       Cmd: ["operator"],
       WorkingDir: "/",

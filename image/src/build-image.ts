@@ -1,9 +1,8 @@
 // Collects the inputs of the image and assembles it.
 import path from "node:path";
 import { userCacheFolder } from "../../operator/src/core/lib/index.ts";
-import { assembleImage, type BuiltImage, type Contents } from "./assemble.ts";
+import { assembleImage, type BuiltImage, type Platform } from "./assemble.ts";
 import { compileCacheEntries } from "./compile-cache.ts";
-import { debianEntries } from "./debian/debian-layer.ts";
 import type { Mirrors } from "./debian/mirror.ts";
 import { readPins } from "./debian/pins.ts";
 import { dependencyEntries } from "./dependencies.ts";
@@ -11,8 +10,9 @@ import { nodeEntries } from "./node-layer.ts";
 import { buildOwnPackages, ownEntries } from "./own-packages.ts";
 import { type Architecture, ownArchitecture } from "./platform.ts";
 import { readLock, readManifest, readSource } from "./project.ts";
+import { findSystem, type SystemOptions } from "./system.ts";
 
-export type BuildOptions = {
+export type BuildOptions = Pick<SystemOptions, "base" | "insecureHost" | "needsMesh"> & {
   /** The folder to which the image is written, as an OCI image layout. An earlier layout is replaced. */
   readonly output: string;
   readonly architectures: readonly Architecture[];
@@ -31,18 +31,22 @@ export async function buildImage(options: BuildOptions): Promise<BuiltImage> {
   const cache = options.cache ?? defaultCache(env);
   const downloads = path.join(cache, "downloads");
   const [manifest, lock, pins, source] = [await readManifest(), await readLock(), await readPins(), readSource(env)];
+  // The systems come first, so that the user learns of a wrong mirror or base before the long work.
+  const systems = [];
+  for (const architecture of architectures) {
+    const system = await findSystem({ ...options, architecture, downloads, offline, pins, mirrors, env });
+    systems.push({ architecture, system });
+  }
   report("building crd-types, constructs and operator");
   await buildOwnPackages();
   const dependencies = await dependencyEntries({ cache, offline, report });
   const own = await ownEntries();
-  const platforms: { readonly architecture: Architecture; readonly contents: Contents }[] = [];
-  for (const architecture of architectures) {
-    const common = { architecture, downloads, offline, report };
-    const debian = await debianEntries({ ...common, pins, mirrors, env });
-    const node = await nodeEntries({ ...common, lock });
+  const platforms: Platform[] = [];
+  for (const { architecture, system } of systems) {
+    const node = await nodeEntries({ architecture, downloads, offline, report, lock });
     const canCompile = process.platform === "linux" && architecture === ownArchitecture;
     const gatewright = canCompile ? [...own, ...(await compileCacheEntries())] : own;
-    platforms.push({ architecture, contents: { debian, node, dependencies, gatewright } });
+    platforms.push({ architecture, system, contents: { node, dependencies, gatewright } });
   }
-  return await assembleImage({ output, cache, platforms, manifest, lock, pins, source, report });
+  return await assembleImage({ output, cache, platforms, manifest, lock, source, report });
 }

@@ -56,6 +56,8 @@ describe("the Dockerfile", () => {
     const command = parseArguments(words);
     assert.ok(command.kind === "build");
     assert.deepEqual(command.architectures, ["arm64"]);
+    assert.ok(command.needsMesh);
+    assert.match(text, /^RUN .*apt-get install .* xz-utils /m);
     const last = text.slice(text.indexOf("FROM scratch"));
     assert.deepEqual(last.match(/^(COPY|ADD|RUN) .*/gm), [`COPY --from=build ${command.unpack}/root /`]);
   });

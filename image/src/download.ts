@@ -39,7 +39,7 @@ const patienceMs = 120_000;
 export async function fetchFile(url: string): Promise<Fetched> {
   const host = new URL(url).host;
   const unreachable = (why: string) =>
-    new ImageError(`${host} cannot be reached: ${why}. Give another mirror, or --offline if all is in the cache.`);
+    new ImageError(`${host} cannot be reached: ${why}. Give another mirror with --mirror, or build on a --base.`);
   const response = await fetch(url, { signal: AbortSignal.timeout(patienceMs) }).catch((error: unknown) => {
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
     throw unreachable(messageOf(cause));

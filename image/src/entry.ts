@@ -1,4 +1,5 @@
 // The entries of an image's file system. Layers, unpacked folders and the SBOM are all built from them.
+import { posix } from "node:path";
 
 /** A file, folder or link. Paths are relative to the root and have no leading slash. */
 export type Entry = { readonly path: string; readonly mode: number } & (
@@ -26,6 +27,36 @@ export function complete(entries: readonly Entry[]): readonly Entry[] {
   for (const { path } of entries) for (const parent of parents(path)) all.set(parent, folder(parent));
   for (const entry of entries) all.set(entry.path, entry);
   return [...all.values()].toSorted((a, b) => (a.path < b.path ? -1 : a.path > b.path ? 1 : 0));
+}
+
+/**
+ * The file system that layers add up to. No entry of it lies below a link.
+ * https://github.com/opencontainers/image-spec/blob/v1.1.1/layer.md#applying-changesets
+ */
+export function flatten(layers: readonly (readonly Entry[])[]): readonly Entry[] {
+  const all = new Map<string, Entry>();
+  const removeBelow = (prefix: string) => {
+    for (const path of all.keys()) if (path.startsWith(prefix)) all.delete(path);
+  };
+  const remove = (path: string) => {
+    if (all.get(path)?.kind === "folder") removeBelow(`${path}/`);
+    all.delete(path);
+  };
+  const whiteout = /^(.*\/)?\.wh\.([^/]+)$/;
+  for (const layer of layers) {
+    for (const { path } of layer) {
+      const [, parent = "", name] = whiteout.exec(path) ?? [];
+      if (name === ".wh..opq") removeBelow(parent);
+      else if (name !== undefined) remove(parent + name);
+    }
+    for (const entry of layer.filter(({ path }) => !whiteout.test(path))) {
+      const path = posix.normalize(entry.path);
+      for (const parent of parents(path)) if (all.get(parent)?.kind !== "folder") all.set(parent, folder(parent));
+      if (entry.kind !== "folder") remove(path);
+      all.set(path, { ...entry, path });
+    }
+  }
+  return complete([...all.values()]);
 }
 
 function parents(path: string): readonly string[] {

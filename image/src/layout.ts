@@ -6,6 +6,7 @@ import { writeTar } from "./archive/tar.ts";
 import { sha256 } from "./download.ts";
 import { complete, type Entry } from "./entry.ts";
 import { ImageError } from "./image-error.ts";
+import type { Architecture } from "./platform.ts";
 
 export const mediaTypes = {
   index: "application/vnd.oci.image.index.v1+json",
@@ -27,7 +28,6 @@ export type Descriptor = {
 
 export type Layer = {
   readonly name: string;
-  readonly entries: readonly Entry[];
   /** The hash of the archive before it is compressed. */
   readonly diffId: string;
   readonly descriptor: Descriptor;
@@ -35,6 +35,34 @@ export type Layer = {
 
 /** A content-addressed store. */
 export type BlobStore = { readonly put: (mediaType: string, bytes: Uint8Array) => Promise<Descriptor> };
+
+/** The files of a layout beside its blobs. */
+export const layoutFiles = (manifests: readonly Descriptor[]) => ({
+  "oci-layout": JSON.stringify({ imageLayoutVersion: "1.0.0" }),
+  "index.json": JSON.stringify({ schemaVersion: 2, mediaType: mediaTypes.index, manifests }),
+});
+
+export const blobPath = ({ digest }: Pick<Descriptor, "digest">): string => `blobs/${digest.replace(":", "/")}`;
+
+export const readBlob = (layout: string, part: Pick<Descriptor, "digest">): Promise<Buffer> =>
+  readFile(path.join(layout, blobPath(part)));
+
+type Index = { readonly manifests: readonly Descriptor[] };
+type ImageManifest = { readonly config: Descriptor; readonly layers: readonly Descriptor[] };
+
+/** Finds the parts of one platform's image in a layout. */
+export async function readImage(layout: string, architecture: Architecture) {
+  const json = async <T>(name: string): Promise<T> => {
+    const content: T = JSON.parse(await readFile(path.join(layout, name), "utf8"));
+    return content;
+  };
+  const index = (await json<Index>("index.json")).manifests.find(({ mediaType }) => mediaType === mediaTypes.index);
+  const manifests = index === undefined ? [] : (await json<Index>(blobPath(index))).manifests;
+  const manifest = manifests.find(({ platform }) => platform?.architecture === architecture);
+  if (manifest === undefined) throw new ImageError(`${layout} has no image for linux/${architecture}`);
+  const { config, layers } = await json<ImageManifest>(blobPath(manifest));
+  return { manifest, config, layers };
+}
 
 /** Builds an OCI image layout in a temporary folder, which replaces `folder` when it is complete. */
 export async function createLayout(folder: string) {
@@ -54,9 +82,7 @@ export async function createLayout(folder: string) {
     putJson: (mediaType: string, value: unknown) => put(mediaType, Buffer.from(JSON.stringify(value))),
     /** Writes the index and moves the layout into place. */
     finish: async (manifests: readonly Descriptor[]): Promise<void> => {
-      const index = { schemaVersion: 2, mediaType: mediaTypes.index, manifests };
-      await writeFile(path.join(work, "oci-layout"), JSON.stringify({ imageLayoutVersion: "1.0.0" }));
-      await writeFile(path.join(work, "index.json"), JSON.stringify(index));
+      for (const [name, text] of Object.entries(layoutFiles(manifests))) await writeFile(path.join(work, name), text);
       await rm(folder, { recursive: true, force: true });
       await rename(work, folder);
     },
@@ -70,8 +96,7 @@ export async function makeLayer(
   entries: readonly Entry[],
   { store, cache }: { readonly store: BlobStore; readonly cache: string },
 ): Promise<Layer> {
-  const all = complete(entries);
-  const tar = writeTar(all);
+  const tar = writeTar(complete(entries));
   const diffId = sha256(tar);
   const folder = path.join(cache, "layers");
   // The cache key includes zlib's version, because other versions may compress differently.
@@ -84,5 +109,5 @@ export async function makeLayer(
     await rename(`${file}.${process.pid}`, file);
   }
   const descriptor = await store.put(mediaTypes.layer, compressed);
-  return { name, entries: all, diffId: `sha256:${diffId}`, descriptor };
+  return { name, diffId: `sha256:${diffId}`, descriptor };
 }

@@ -1,9 +1,8 @@
 // `npm run image`. The options are in arguments.ts.
 import { parseArguments, usage } from "./arguments.ts";
 import { buildImage } from "./build-image.ts";
-import { mirrorOf } from "./debian/mirror.ts";
 import { updatePins } from "./debian/update-pins.ts";
-import { ImageError } from "./image-error.ts";
+import { ImageError, NoDebianError } from "./image-error.ts";
 import { ownArchitecture } from "./platform.ts";
 import { report } from "./progress.ts";
 import { unpackImage } from "./unpack.ts";
@@ -20,8 +19,7 @@ async function main(): Promise<number> {
       console.error(`${command.message}\n\n${usage}`);
       return exitUsage;
     case "update-pins": {
-      const of = (archive: "debian" | "debian-security") => mirrorOf(archive, command.mirrors, process.env);
-      await updatePins({ debian: of("debian"), "debian-security": of("debian-security") }, report);
+      await updatePins({ mirrors: command.mirrors, env: process.env, report });
       report("the pins are up to date");
       return 0;
     }
@@ -51,6 +49,6 @@ try {
   process.exitCode = await main();
 } catch (error) {
   if (!(error instanceof ImageError)) throw error;
-  console.error(error.message);
+  console.error(error instanceof NoDebianError ? `${error.message}. ${error.advice}` : error.message);
   process.exitCode = 1;
 }

@@ -12,6 +12,13 @@ export const launcherPath = "usr/local/bin/gatewright";
 
 export const sbomPath = "usr/share/doc/gatewright/sbom.spdx.json";
 
+/** The programs that `gatewright node` runs, by Debian's package. */
+export const meshPrograms: Readonly<Record<string, string>> = {
+  conntrack: "usr/sbin/conntrack",
+  iproute2: "usr/bin/ip",
+  nftables: "usr/sbin/nft",
+};
+
 /** The image's default environment. */
 export const environment: Readonly<Record<string, string>> = {
   PATH: "/usr/local/bin:/usr/bin:/usr/sbin",

@@ -12,7 +12,9 @@ export const mustRun = (command: readonly string[], cwd: string, input = ""): Pr
     let stderr = "";
     child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
     child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-    child.on("error", (error) => reject(new ImageError(`cannot run ${program}: ${error.message}`)));
+    child.on("error", ({ code, message }: NodeJS.ErrnoException) =>
+      reject(new ImageError(`cannot run ${program}: ${code === "ENOENT" ? "install it, or add it to PATH" : message}`)),
+    );
     child.on("close", (code) => {
       if (code === 0) resolve(stdout);
       // Report both streams: npm prints errors to standard error, the compiler to standard output.

@@ -1,18 +1,20 @@
 // The image's SBOM in SPDX 2.3: https://spdx.github.io/spdx-spec/v2.3/
 import { sha256 } from "./download.ts";
 import type { Entry } from "./entry.ts";
-import type { Pins } from "./debian/pins.ts";
+import type { BaseImage } from "./base-image.ts";
+import type { DebianSystem } from "./debian/debian-layer.ts";
 import { nodePackage, nodeVersion } from "./node-layer.ts";
 import { appFolder, ownPackages } from "./places.ts";
 import type { Architecture } from "./platform.ts";
 import type { LockFile, Manifest } from "./project.ts";
+import type { System } from "./system.ts";
 
 export type SbomInput = {
   readonly architecture: Architecture;
   readonly created: Date;
   readonly manifest: Manifest;
   readonly lock: LockFile;
-  readonly pins: Pins;
+  readonly system: System;
   /** The image's files. The SBOM lists only packages that are among them. */
   readonly entries: readonly Entry[];
 };
@@ -27,12 +29,12 @@ type Component = {
 };
 
 export function buildSbom(input: SbomInput): unknown {
-  const { architecture, created, manifest } = input;
+  const { architecture, created, manifest, system } = input;
   const components = [
     ...ownComponents(input),
     nodeComponent(input),
     ...npmComponents(input),
-    ...debianComponents(input),
+    ...(system.kind === "debian" ? debianComponents(system, architecture) : [baseComponent(system)]),
   ];
   const listed = components.toSorted((a, b) => (a.purl < b.purl ? -1 : 1));
   const rootId = "SPDXRef-image";
@@ -136,11 +138,18 @@ function checksumOf(integrity: string | undefined): Pick<Component, "checksum"> 
   return { checksum: { algorithm: "SHA512", hex: Buffer.from(base64, "base64").toString("hex") } };
 }
 
-const debianComponents = ({ pins, architecture }: SbomInput): readonly Component[] =>
-  pins.packages[architecture].map(({ name, version, sha256: hex }) => ({
+/** A base image counts as one component. Its own SBOM lists its packages. */
+const baseComponent = ({ name, digest }: BaseImage): Component => ({
+  name,
+  version: digest,
+  purl: `pkg:oci/${name.split("/").at(-1)?.split(/[:@]/)[0]}@${encodeURIComponent(digest)}`,
+});
+
+const debianComponents = ({ release, packages }: DebianSystem, architecture: Architecture): readonly Component[] =>
+  packages.map(({ name, version, sha256: hex }) => ({
     name,
     version,
-    purl: `pkg:deb/debian/${name.replaceAll("+", "%2B")}@${encodeURIComponent(version)}?arch=${architecture}&distro=${pins.release}`,
+    purl: `pkg:deb/debian/${name.replaceAll("+", "%2B")}@${encodeURIComponent(version)}?arch=${architecture}&distro=${release}`,
     supplier: "Organization: Debian",
     checksum: { algorithm: "SHA256", hex },
   }));

@@ -32,10 +32,12 @@ const inputsOf = (names: readonly PackageName[]) => [
   ...new Set(["package-lock.json", "tsconfig.json", ...names.flatMap((name) => inputs[name])]),
 ];
 
+export const generateCode = (): void => void npm("generate");
+
 /** Generates code and compiles the packages whose sources have changed. Returns a hash of their sources. */
 export function buildPackages(names: readonly PackageName[] = packages): Promise<string> {
   return withBuildLock(async () => {
-    npm("generate");
+    generateCode();
     const hashes = new Map<string, string>();
     for (const input of inputsOf(names)) hashes.set(input, await hashSources([input]));
     const sourcesOf = (...some: readonly PackageName[]) =>

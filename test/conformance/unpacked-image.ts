@@ -38,7 +38,7 @@ async function build(folder: string, report: (line: string) => void): Promise<vo
   const work = `${images}.new`;
   const layout = path.join(work, "layout");
   await rm(work, { recursive: true, force: true });
-  await buildImage({ output: layout, architectures: [ownArchitecture], report });
+  await buildImage({ output: layout, architectures: [ownArchitecture], needsMesh: true, report });
   await unpackImage(layout, ownArchitecture, work);
   await rm(layout, { recursive: true });
   await removeOldImages();

@@ -39,7 +39,7 @@ async function prepare({ builds }: Run): Promise<void> {
   await download();
   if (builds)
     await step("building the image", () =>
-      buildImage({ output: folders.layout, architectures: ["amd64"], report: note }),
+      buildImage({ output: folders.layout, architectures: ["amd64"], needsMesh: true, report: note }),
     );
   await step("unpacking the images", writeImages);
   writeRelease(folders.release, release({ version: "0.0.1", image: operatorImage }));

@@ -27,16 +27,17 @@ const { version } = manifest;
 
 async function buildSmallRelease(folder: string, registry: string): Promise<void> {
   const entries = (name: string) => [file(name, Buffer.from(name))];
+  const { release, packages } = await readPins();
   const platforms = architectures.map((architecture) => ({
     architecture,
+    system: { kind: "debian" as const, release, packages: packages[architecture], entries: entries("a") },
     contents: {
-      debian: entries("a"),
       node: entries(architecture),
       dependencies: entries("b"),
       gatewright: entries("c"),
     },
   }));
-  const inputs = { manifest, lock: await readLock(), pins: await readPins(), source: readSource({}) };
+  const inputs = { manifest, lock: await readLock(), source: readSource({}) };
   const places = { output: layoutIn(folder), cache: path.join(folder, "cache") };
   await assembleImage({ ...inputs, ...places, platforms, report: () => undefined });
   mkdirSync(fileIn(folder));

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { gunzipSync, zstdDecompressSync } from "node:zlib";
 import type { Entry } from "../entry.ts";
-import { ImageError, messageOf } from "../image-error.ts";
+import { ImageError, messageOf, NoDebianError } from "../image-error.ts";
 import { readTar } from "./tar.ts";
 
 /** The limit for a decompressed member: ten times the largest package in the image. */
@@ -59,7 +59,7 @@ function unxz(bytes: Buffer): Buffer {
     maxBuffer: maxOutputLength,
   });
   if (error !== undefined && "code" in error && error.code === "ENOENT")
-    throw new ImageError("xz is not on the path, and Debian's packages are compressed by it: install xz-utils");
+    throw new NoDebianError("xz, which unpacks Debian's packages, is not in PATH", "Install xz or xz-utils.");
   if (error !== undefined) throw error;
   if (status !== 0) throw new ImageError(`xz: ${stderr.toString("utf8").trim()}`);
   return stdout;

@@ -9,8 +9,8 @@ import { needProgram } from "../../../test/support/needs.ts";
 import { writeTar } from "../archive/tar.ts";
 import { sha256 } from "../download.ts";
 import { complete, type Entry, file } from "../entry.ts";
-import { ImageError } from "../image-error.ts";
-import { type DebianOptions, debianEntries } from "./debian-layer.ts";
+import { NoDebianError } from "../image-error.ts";
+import { type DebianOptions, debianSystem } from "./debian-layer.ts";
 import { type Pin, readPins } from "./pins.ts";
 import { parseShown } from "./update-pins.ts";
 
@@ -76,17 +76,17 @@ describe("the Debian layer", () => {
     served.set(`/pool/${name}.deb`, deb);
     return { name, version: "1-2", archive: "debian", path: `pool/${name}.deb`, sha256: sha256(deb) };
   };
-  const entriesOf = (pins: readonly Pin[], more: Partial<DebianOptions> = {}) =>
-    debianEntries({
-      pins: { release: "trixie", packages: { amd64: pins, arm64: [] } },
-      architecture: "amd64",
-      downloads: work,
-      mirrors: { debian: mirror },
-      offline: false,
-      env: {},
-      report: () => undefined,
-      ...more,
-    });
+  const optionsOf = (pins: readonly Pin[]): DebianOptions => ({
+    pins: { release: "trixie", packages: { amd64: pins, arm64: [] } },
+    architecture: "amd64",
+    downloads: work,
+    mirrors: { debian: mirror, "debian-security": mirror },
+    offline: false,
+    env: {},
+    report: () => undefined,
+  });
+  const entriesOf = async (pins: readonly Pin[], more: Partial<DebianOptions> = {}) =>
+    (await debianSystem({ ...optionsOf(pins), ...more })).entries;
   const pathsOf = (entries: readonly Entry[]) => entries.map(({ path: name }) => name);
 
   it("has libraries, licences, CA certificates and metadata for scanners", async () => {
@@ -131,15 +131,21 @@ describe("the Debian layer", () => {
     assert.deepEqual(await readdir(work), []);
   });
 
-  it("explains what to do if a pinned package is gone", async () => {
+  it("takes the newest packages if a pinned one is gone, and lists these", async () => {
+    const old = { ...pin("libc6", makeDeb([])), version: "1-1", path: "pool/gone.deb" };
+    const newest = [pin("libc6", makeDeb(library))];
+    const { packages, entries } = await debianSystem(optionsOf([old]), async () => newest);
+    assert.deepEqual(packages, newest);
+    assert.ok(pathsOf(entries).includes("usr/lib/x86_64-linux-gnu/libc.so.6"));
+  });
+
+  it("gives way to a base image if a pinned package is gone, and Debian has signed no other", async () => {
     const pins = [pin("libc6", makeDeb(library))];
     served.clear();
+    served.set("/dists/trixie/Release", Buffer.from("Codename: trixie\n"));
     await assert.rejects(entriesOf(pins), (error: Error) => {
-      assert.ok(error instanceof ImageError);
-      assert.match(error.message, /libc6 1-2 is not on http:\/\/127.* any more/);
-      assert.match(error.message, /--update-pins/);
-      assert.match(error.message, /--mirror URL/);
-      return true;
+      assert.match(error.message, /^libc6 1-2 is not on http:\/\/127.* any more \(.+\)$/);
+      return error instanceof NoDebianError;
     });
   });
 

@@ -3,10 +3,12 @@ import type { Entry } from "../entry.ts";
 import { file, folder, link } from "../entry.ts";
 import { fetchFile, kept } from "../download.ts";
 import { readDeb } from "../archive/deb.ts";
-import { ImageError } from "../image-error.ts";
+import { ImageError, messageOf, NoDebianError } from "../image-error.ts";
+import { meshPrograms } from "../places.ts";
 import type { Architecture } from "../platform.ts";
-import { type Archive, mirrorOf, type Mirrors } from "./mirror.ts";
+import { mirrorOf, type Mirrors } from "./mirror.ts";
 import type { Pin, Pins } from "./pins.ts";
+import { newestPins } from "./update-pins.ts";
 
 /** The user that the container runs as. The ID is far above those of a node's usual accounts. */
 export const user = { name: "gatewright", id: 65532 } as const;
@@ -21,19 +23,46 @@ export type DebianOptions = {
   readonly report: (line: string) => void;
 };
 
-export async function debianEntries(options: DebianOptions): Promise<readonly Entry[]> {
+export type DebianSystem = {
+  readonly kind: "debian";
+  readonly release: string;
+  readonly packages: readonly Pin[];
+  readonly entries: readonly Entry[];
+};
+
+/** Mirrors remove a version of a package soon after it is superseded. */
+class ReplacedError extends NoDebianError {
+  constructor(message: string) {
+    super(message, "Build the Dockerfile, or use a mirror that keeps old versions: docs/contributing/image.md.");
+  }
+}
+
+/** Collects the pinned packages. If one has been replaced, it takes the newest of all, since these fit together. */
+export async function debianSystem(options: DebianOptions, findNewest = newestPins): Promise<DebianSystem> {
+  try {
+    return await collect(options.pins.packages[options.architecture], options);
+  } catch (error) {
+    if (!(error instanceof ReplacedError)) throw error;
+    options.report(error.message);
+    const newest = await findNewest(options).catch((cause: unknown) => {
+      throw new ReplacedError(`${error.message} (${messageOf(cause).split("\n").at(-1)})`);
+    });
+    return await collect(newest, options);
+  }
+}
+
+async function collect(packages: readonly Pin[], options: DebianOptions): Promise<DebianSystem> {
   const entries: Entry[] = [...skeleton(options.architecture), ...users()];
-  for (const pin of options.pins.packages[options.architecture]) {
+  for (const pin of packages) {
     const { control, entries: all } = readDeb(await fetchPin(pin, options));
     entries.push(...all.filter(({ path }) => isNeeded(pin.name, path)));
     // Scanners look here for the packages of images without dpkg.
     entries.push(file(`var/lib/dpkg/status.d/${pin.name}`, control.replace(/\n*$/, "\n")));
     if (pin.name === "ca-certificates") entries.push(file("etc/ssl/certs/ca-certificates.crt", bundle(all)));
   }
-  return entries;
+  return { kind: "debian", release: options.pins.release, packages, entries };
 }
 
-/** Downloads a pinned package. That can fail, since mirrors remove a version soon after it is superseded. */
 async function fetchPin(pin: Pin, { downloads, mirrors, offline, env, report }: DebianOptions): Promise<Uint8Array> {
   const what = `${pin.name} ${pin.version}`;
   return await kept(downloads, { algorithm: "sha256", hex: pin.sha256 }, what, async () => {
@@ -42,28 +71,14 @@ async function fetchPin(pin: Pin, { downloads, mirrors, offline, env, report }: 
     report(`fetching ${what}`);
     const fetched = await fetchFile(`${mirror}/${pin.path}`);
     if (fetched.kind === "found") return fetched.bytes;
-    throw new ImageError(gone(what, pin.archive, mirror));
+    throw new ReplacedError(`${what} is not on ${mirror} any more`);
   });
 }
-
-const gone = (what: string, archive: Archive, mirror: string) =>
-  [
-    `${what} is not on ${mirror} any more: mirrors keep only the newest version of a package.`,
-    `Either take the newest ones (npm run image -- --update-pins, and commit image/src/debian/pins.json),`,
-    `or give an archive that keeps old ones as ${archive === "debian" ? "--mirror" : "--security-mirror"} URL.`,
-  ].join("\n");
-
-/** The programs that `gatewright node` runs, by package. */
-const programs: Readonly<Record<string, string>> = {
-  conntrack: "usr/sbin/conntrack",
-  iproute2: "usr/bin/ip",
-  nftables: "usr/sbin/nft",
-};
 
 /** Keeps a package's runtime files and its licence. */
 function isNeeded(name: string, path: string): boolean {
   if (/^usr\/share\/doc\/[^/]+\/copyright$/.test(path)) return true;
-  if (Object.hasOwn(programs, name)) return path === programs[name];
+  if (Object.hasOwn(meshPrograms, name)) return path === meshPrograms[name];
   if (name === "ca-certificates") return path.startsWith("usr/share/ca-certificates/mozilla/");
   if (name === "base-files") return /^(etc\/(os-release|debian_version)|usr\/lib\/os-release)$/.test(path);
   // Files for converting character sets are left out, since Node has its own.

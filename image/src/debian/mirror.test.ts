@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ImageError } from "../image-error.ts";
+import { ImageError, NoDebianError } from "../image-error.ts";
 import { mirrorOf, parseTargets } from "./mirror.ts";
 
 const apt = () => ({ debian: "http://apt.test/debian/", "debian-security": "http://apt.test/security/" });
@@ -13,17 +13,21 @@ describe("the mirror of Debian's packages", () => {
     assert.equal(mirrorOf("debian-security", {}, env, apt), "http://apt.test/security");
   });
 
+  it("has the security updates beside it, unless another is known", () =>
+    assert.equal(
+      mirrorOf("debian-security", { debian: "http://a.test/debian/" }, {}, () => ({})),
+      "http://a.test/debian-security",
+    ));
+
   it("must be a known HTTP URL", () => {
-    assert.throws(
-      () => mirrorOf("debian-security", {}, {}, () => ({})),
-      /--security-mirror URL or \$GATEWRIGHT_DEBIAN_SECURITY_MIRROR/,
-    );
+    assert.throws(() => mirrorOf("debian-security", {}, {}, () => ({})), NoDebianError);
     assert.throws(() => mirrorOf("debian", { debian: "file:/srv/debian" }, {}, apt), ImageError);
   });
 
   it("is found among apt's sources", () => {
     const text = [
       "Other Packages bookworm https://other.test/",
+      "Debian Packages bookworm mirror+file:/etc/apt/mirrors/debian.list/",
       "Debian Translations bookworm http://one.test/debian/",
       "Debian Packages bookworm-security http://one.test/security/",
       "Debian Packages bookworm http://one.test/debian/",

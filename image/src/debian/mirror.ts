@@ -1,6 +1,6 @@
 // Chooses Debian mirrors from the options, the environment, or the local apt configuration.
 import { spawnSync } from "node:child_process";
-import { ImageError } from "../image-error.ts";
+import { ImageError, NoDebianError } from "../image-error.ts";
 
 /** Debian has one archive for releases and one for security updates. */
 export const archives = ["debian", "debian-security"] as const;
@@ -16,17 +16,20 @@ const options = { debian: "--mirror", "debian-security": "--security-mirror" } a
 
 /** The URL of an archive, without a slash at its end. */
 export function mirrorOf(archive: Archive, given: Mirrors, env: NodeJS.ProcessEnv, apt = aptMirrors): string {
-  const url = given[archive] ?? env[variables[archive]] ?? apt()[archive];
+  const url = given[archive] ?? (env[variables[archive]] || apt()[archive]);
+  // Most mirrors have the two archives side by side.
+  if (url === undefined && archive === "debian-security") return `${mirrorOf("debian", given, env, apt)}-security`;
   if (url === undefined)
-    throw new ImageError(
-      `no mirror of the ${archive} archive is known: apt of this machine has none. Give one as ${options[archive]} URL or $${variables[archive]}: what stands in front of "trixie" in a line of sources.list.`,
+    throw new NoDebianError(
+      "no mirror of Debian is known",
+      `Set $${variables.debian} to the URL of one (https://www.debian.org/mirror/list), or build the Dockerfile.`,
     );
   if (!/^https?:\/\//.test(url))
     throw new ImageError(`the mirror ${url} is not reached by HTTP: give one that is, as ${options[archive]} URL`);
   return url.replace(/\/+$/, "");
 }
 
-/** The mirrors that apt uses; none if apt is not installed. */
+/** The mirrors that apt reaches by HTTP; none if apt is not installed. */
 export function aptMirrors(): Mirrors {
   const format = "$(ORIGIN) $(CREATED_BY) $(CODENAME) $(REPO_URI)";
   const { stdout } = spawnSync("apt-get", ["indextargets", "--format", format], { encoding: "utf8" });
@@ -37,7 +40,7 @@ export function parseTargets(text: string): Mirrors {
   const found: { -readonly [archive in Archive]?: string } = {};
   for (const line of text.split("\n")) {
     const [origin, createdBy, codename = "", uri] = line.split(" ");
-    if (origin !== "Debian" || createdBy !== "Packages" || uri === undefined) continue;
+    if (origin !== "Debian" || createdBy !== "Packages" || !uri?.startsWith("http")) continue;
     found[codename.endsWith("-security") ? "debian-security" : "debian"] ??= uri;
   }
   return found;

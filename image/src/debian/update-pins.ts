@@ -1,46 +1,56 @@
-// Updates the pins to the mirror's newest versions, which apt verifies with Debian's signature.
-import { spawnSync } from "node:child_process";
+// Finds the mirror's newest versions of the pinned packages, which apt verifies with Debian's signature.
+import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { ImageError } from "../image-error.ts";
 import type { Architecture } from "../platform.ts";
-import { type Archive, archives } from "./mirror.ts";
+import { mustRun } from "../run-command.ts";
+import { type Archive, archives, mirrorOf, type Mirrors } from "./mirror.ts";
 import { type Pin, type Pins, pinsFile, readPins } from "./pins.ts";
 
 const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
-export async function updatePins(mirrors: Readonly<Record<Archive, string>>, report: (line: string) => void) {
+type Lookup = {
+  readonly pins: Pins;
+  readonly architecture: Architecture;
+  readonly mirrors: Mirrors;
+  readonly env: NodeJS.ProcessEnv;
+  readonly report: (line: string) => void;
+};
+
+export async function updatePins(options: Omit<Lookup, "pins" | "architecture">): Promise<void> {
   const old = await readPins();
-  const update = async (architecture: Architecture): Promise<readonly Pin[]> => {
-    report(`asking for the packages of Debian ${old.release} for ${architecture}`);
-    const names = old.packages[architecture].map(({ name }) => name);
-    const pins = await newest(old.release, architecture, names, mirrors);
-    for (const [i, { name, version }] of pins.entries()) {
-      const before = old.packages[architecture][i]?.version;
-      if (version !== before) report(`${architecture}: ${name} ${before} becomes ${version}`);
-    }
-    return pins;
-  };
-  const packages = { amd64: await update("amd64"), arm64: await update("arm64") };
-  const pins: Pins = { release: old.release, packages };
+  const update = (architecture: Architecture) => newestPins({ ...options, pins: old, architecture });
+  const pins: Pins = { release: old.release, packages: { amd64: await update("amd64"), arm64: await update("arm64") } };
   await writeFile(pinsFile, `${JSON.stringify(pins, undefined, 2)}\n`);
 }
 
+/** The newest versions of the pinned packages. */
+export async function newestPins({ pins, architecture, mirrors, env, report }: Lookup): Promise<readonly Pin[]> {
+  if (!existsSync(keyring)) throw new ImageError("verifying new packages needs apt and debian-archive-keyring");
+  report(`asking for the packages of Debian ${pins.release} for ${architecture}`);
+  const old = pins.packages[architecture];
+  const names = old.map(({ name }) => name);
+  const found = await askApt(pins.release, architecture, names, (archive) => mirrorOf(archive, mirrors, env));
+  for (const [i, { name, version }] of found.entries())
+    if (version !== old[i]?.version) report(`${architecture}: ${name} ${old[i]?.version} becomes ${version}`);
+  return found;
+}
+
 /** Runs apt with separate lists and settings, so that it neither reads nor changes the machine's. */
-async function newest(
+async function askApt(
   release: string,
   architecture: Architecture,
   names: readonly string[],
-  mirrors: Readonly<Record<Archive, string>>,
+  urlOf: (archive: Archive) => string,
 ): Promise<readonly Pin[]> {
   const root = await mkdtemp(path.join(tmpdir(), "gatewright-apt-"));
   try {
     for (const folder of ["etc/apt.conf.d", "etc/preferences.d", "etc/sources.list.d", "state/lists/partial", "cache"])
       await mkdir(path.join(root, folder), { recursive: true });
     await writeFile(path.join(root, "state/status"), "");
-    const source = (archive: Archive, suite: string) =>
-      `deb [signed-by=${keyring}] ${mirrors[archive]} ${suite} main\n`;
+    const source = (archive: Archive, suite: string) => `deb [signed-by=${keyring}] ${urlOf(archive)} ${suite} main\n`;
     const sources = [
       source("debian", release),
       source("debian", `${release}-updates`),
@@ -54,10 +64,11 @@ async function newest(
       `Dir::Cache=${root}/cache`,
       `APT::Architecture=${architecture}`,
       `APT::Architectures::=${architecture}`,
+      "Acquire::Languages=none",
       "APT::Update::Error-Mode=any",
     ].flatMap((setting) => ["-o", setting]);
-    run("apt-get", [...settings, "update"]);
-    const shown = run("apt-cache", [...settings, "show", "--no-all-versions", ...names]);
+    await mustRun(["apt-get", ...settings, "-qq", "update"], root);
+    const shown = await mustRun(["apt-cache", ...settings, "show", "--no-all-versions", ...names], root);
     const pins = parseShown(shown);
     return names.map((name) => {
       const pin = pins.find((found) => found.name === name);
@@ -67,15 +78,6 @@ async function newest(
   } finally {
     await rm(root, { recursive: true, force: true });
   }
-}
-
-function run(command: string, args: readonly string[]): string {
-  const { error, status, stdout, stderr } = spawnSync(command, args, { encoding: "utf8", maxBuffer: 1 << 26 });
-  if (error !== undefined && "code" in error && error.code === "ENOENT")
-    throw new ImageError(`${command} is not on the path: pins are updated where there is apt (Debian, Ubuntu)`);
-  if (error !== undefined) throw error;
-  if (status !== 0) throw new ImageError(`${command}: ${stderr.trim()}`);
-  return stdout;
 }
 
 /** Parses the output of `apt-cache show`. */

@@ -12,10 +12,24 @@ describe("the arguments of npm run deploy", () => {
       assert.equal(outcome(`--registry ${registry}/`), `${registry}/gatewright/operator`);
   });
 
+  it("make only one registry insecure", () => {
+    const hostOf = (...args: readonly string[]) => {
+      const command = parseArguments(["--insecure", ...args]);
+      return command.kind === "deploy" && command.insecureHost;
+    };
+    assert.equal(hostOf("--registry=own.test/team", "--base=public.test/cc"), "own.test");
+    assert.equal(hostOf("--load=kind", "--base=own.test:5000/cc"), "own.test:5000");
+    assert.equal(hostOf("--load=kind"), undefined);
+  });
+
   it("are rejected if they would push elsewhere or have no effect", () => {
     assert.match(outcome(""), /--registry is required/);
     for (const registry of ["team", "https://registry.example", "registry.example/Team", "registry.example/a:1"])
       assert.match(outcome(`--registry ${registry}`), /write a host/);
+    assert.match(outcome("--load docker"), /kind, k3d or minikube/);
+    assert.match(outcome("--load kind --registry localhost"), /either --registry or --load/);
+    assert.match(outcome("--load kind --push-only"), /--load has no effect/);
+    assert.match(outcome("--load kind --base a --mirror http://b.test"), /either --base or --mirror/);
     assert.match(outcome("--registry localhost --channel none"), /standard or experimental/);
     assert.match(outcome("--registry localhost --push-only --values a"), /--values has no effect/);
   });

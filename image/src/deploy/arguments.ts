@@ -1,26 +1,33 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "../image-error.ts";
+import { parseSystemArguments, type SystemArguments, systemOptions, systemUsage } from "../system-arguments.ts";
+import { isLoader, type Loader, localRepository } from "./load.ts";
 
 export const usage = `Usage: npm run deploy -- --registry HOST[/PATH] [options]
+       npm run deploy -- --load kind|k3d|minikube [options]
 
-Builds the operator's image, pushes it to HOST/PATH/gatewright/operator with the credentials of \`docker login\`, and installs or upgrades
-Gatewright with kubectl. It needs no container runtime. Prints the image. See docs/guides/install.md.
+Builds the operator's image without a container runtime, brings it to the cluster's nodes, and installs or upgrades Gatewright with
+kubectl. Prints the image, and the commands for a first request. See docs/guides/install.md.
 
-  --registry HOST[/PATH]  a registry from which the cluster's nodes can pull (required)
-  --insecure              the registry may use plain HTTP, or any certificate
-  --context NAME          kubectl's context (default: the current one)
-  --channel NAME          the Gateway API's CRDs for a cluster that has none: standard (default) or experimental
-  --namespace NAME        the operator's namespace (default gatewright-system)
-  --values FILE           the Helm chart's values, such as imagePullSecrets; repeat it at each upgrade
-  --push-only             push the image for all platforms and install nothing, for Helm and GitOps
-  --help                  print this help
+  --registry HOST[/PATH]
+                        push the image to HOST/PATH/gatewright/operator, with the credentials of \`docker login\`
+  --load PROGRAM        load the image into a local cluster of kind, k3d or minikube, which then needs no registry
+  --insecure            the registry may use plain HTTP, or any certificate. With --load, this means that of --base
+  --context NAME        kubectl's context (default: the current one)
+  --channel NAME        the Gateway API's CRDs for a cluster that has none: standard (default) or experimental
+  --namespace NAME      the operator's namespace (default gatewright-system)
+  --values FILE         the Helm chart's values, such as imagePullSecrets; repeat it at each upgrade
+  --push-only           push the image for all platforms and install nothing, for Helm and GitOps
+${systemUsage}
+  --help                print this help
 
 Exit codes: 0 done, 1 failed, 2 wrong usage.
 `;
 
 const options = {
   registry: { type: "string" },
-  insecure: { type: "boolean", default: false },
+  load: { type: "string" },
+  ...systemOptions,
   context: { type: "string" },
   channel: { type: "string" },
   namespace: { type: "string" },
@@ -36,15 +43,16 @@ export type Installation = {
   readonly values: string | undefined;
 };
 
+export type Deployment = SystemArguments & {
+  readonly kind: "deploy";
+  readonly repository: string;
+  /** Without one, the image is pushed. */
+  readonly loader: Loader | undefined;
+  readonly installation: Installation | undefined;
+};
+
 export type DeployCommand =
-  | { readonly kind: "help" }
-  | { readonly kind: "wrong"; readonly message: string }
-  | {
-      readonly kind: "deploy";
-      readonly repository: string;
-      readonly isInsecure: boolean;
-      readonly installation: Installation | undefined;
-    };
+  { readonly kind: "help" } | { readonly kind: "wrong"; readonly message: string } | Deployment;
 
 const wrong = (message: string): DeployCommand => ({ kind: "wrong", message });
 
@@ -56,22 +64,31 @@ export function parseArguments(args: readonly string[]): DeployCommand {
     return wrong(messageOf(error));
   }
   if (given.help) return { kind: "help" };
-  const { registry, context, channel = "standard", namespace = "gatewright-system", values } = given;
-  if (registry === undefined) return wrong("--registry is required");
+  const { registry, load: loader, context, channel = "standard", namespace = "gatewright-system", values } = given;
+  if (registry === undefined && loader === undefined)
+    return wrong("--registry is required, or --load for a local cluster");
+  if (registry !== undefined && loader !== undefined) return wrong("give either --registry or --load");
+  if (loader !== undefined && !isLoader(loader)) return wrong(`--load ${loader}: it must be kind, k3d or minikube`);
   // The host must be localhost, or have a dot or a port. Otherwise container tools would take it for a user of Docker
   // Hub.
   if (
+    registry !== undefined &&
     !/^(localhost|[\w-]+(\.[\w-]+)+|[\w-]+(?=:)|\[[\da-f:]+\])(:\d+)?(\/[a-z\d]+([._-]+[a-z\d]+)*)*\/?$/.test(registry)
   )
     return wrong(`--registry ${registry}: write a host and a lower-case path, such as registry.example/team`);
   if (channel !== "standard" && channel !== "experimental")
     return wrong(`--channel ${channel}: it must be standard or experimental`);
-  const unused = (["context", "channel", "namespace", "values"] as const).find((name) => given[name] !== undefined);
+  const unused = (["load", "context", "channel", "namespace", "values"] as const).find(
+    (name) => given[name] !== undefined,
+  );
   if (given["push-only"] && unused !== undefined) return wrong(`--${unused} has no effect with --push-only`);
+  const system = parseSystemArguments(given);
+  if (typeof system === "string") return wrong(system);
   return {
     kind: "deploy",
-    repository: `${registry.replace(/\/$/, "")}/gatewright/operator`,
-    isInsecure: given.insecure,
+    repository: registry === undefined ? localRepository : `${registry.replace(/\/$/, "")}/gatewright/operator`,
+    loader,
+    ...system,
     installation: given["push-only"] ? undefined : { context, channel, namespace, values },
   };
 }

@@ -2,12 +2,14 @@
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { ImageError, messageOf } from "../image-error.ts";
-import { type Architecture, architectures } from "../platform.ts";
 import { report } from "../progress.ts";
 import { projectRoot } from "../project.ts";
 import { mustRun } from "../run-command.ts";
 import type { Installation } from "./arguments.ts";
-import { classOf, lostOptions, type OperatorDeployment } from "./operator-options.ts";
+import { formatFirstRequest } from "./first-request.ts";
+import { type Kubectl, userFolder } from "./kubectl.ts";
+import { type Loader, localRepository } from "./load.ts";
+import { classOf, flagOf, lostOptions, type OperatorDeployment } from "./operator-options.ts";
 
 type Manifest = {
   readonly apiVersion: string;
@@ -16,8 +18,9 @@ type Manifest = {
 };
 
 export type Cluster = {
-  /** The processor architectures of its nodes. */
-  readonly architectures: readonly Architecture[];
+  readonly hasMesh: boolean;
+  /** What the user can do after the installation. */
+  readonly firstRequest: string;
   readonly install: (image: string) => Promise<void>;
 };
 
@@ -37,20 +40,37 @@ function requireDefaults(installed: OperatorDeployment, next: OperatorDeployment
   );
 }
 
+/** The name under which the manifests are checked before there is an image. */
+const unbuilt = `${localRepository}:unbuilt`;
+
+function requireNoPull({ spec }: OperatorDeployment): void {
+  const { image, imagePullPolicy } = spec.template.spec.containers[0] ?? {};
+  const value = imagePullPolicy === "Always" ? "imagePullPolicy" : image === unbuilt ? undefined : "imageRegistry";
+  if (value !== undefined)
+    throw new ImageError(
+      `the value ${value} makes nodes pull the image: remove it, or use --registry in place of --load`,
+    );
+}
+
+/** The cluster's CRDs by name, and whether each is one of ours. These have the category `gatewright`. */
+async function readCrds(kubectl: Kubectl): Promise<ReadonlyMap<string, boolean>> {
+  const format = String.raw`{range .items[*]}{.metadata.name} {.spec.names.categories[*]}{"\n"}{end}`;
+  const rows = (await kubectl(["get", "crds", `--output=jsonpath=${format}`])).split("\n").map((row) => row.split(" "));
+  return new Map(rows.map(([name = "", ...categories]) => [name, categories.includes("gatewright")]));
+}
+
 /**
  * Checks the options and the cluster, and changes nothing. It throws if they are wrong, so that the user learns of that
  * before the slow build of the image.
  */
-export async function openCluster({ context, channel, namespace, values }: Installation): Promise<Cluster> {
-  // npm runs scripts in the project's root. `INIT_CWD` is the user's folder, to which a path in `--values` is relative.
-  const cwd = process.env["INIT_CWD"] ?? process.cwd();
-  const kubectl = (args: readonly string[], input?: string) =>
-    mustRun(["kubectl", ...(context === undefined ? [] : [`--context=${context}`]), ...args], cwd, input);
-  const apply = (objects: readonly Manifest[]) => kubectl(["apply", "--server-side", "--filename=-"], listOf(objects));
+export async function openCluster(kubectl: Kubectl, installation: Installation, loader?: Loader): Promise<Cluster> {
+  const { channel, namespace, values } = installation;
+  const apply = (objects: readonly Manifest[], ...flags: readonly string[]) =>
+    kubectl(["apply", "--server-side", "--filename=-", ...flags], listOf(objects));
   async function render(...args: readonly string[]): Promise<readonly Manifest[]> {
     const charts = [process.execPath, "--conditions=source", path.join(projectRoot, "charts/src/main.ts")];
     const common = ["install", `--namespace=${namespace}`, ...(values === undefined ? [] : [`--values=${values}`])];
-    const text = await mustRun([...charts, ...common, ...args], cwd).catch((error: unknown) => {
+    const text = await mustRun([...charts, ...common, ...args], userFolder).catch((error: unknown) => {
       // Show only the error that the chart's command printed, without the command line before it and the usage after
       // it.
       throw new ImageError(messageOf(error).replace(/^.*\n/, "").split("\n\nUsage:")[0]);
@@ -58,35 +78,35 @@ export async function openCluster({ context, channel, namespace, values }: Insta
     return parseManifests(text);
   }
 
-  report(`reading the cluster of context ${context ?? (await kubectl(["config", "current-context"])).trim()}`);
-  const nodes = (await kubectl(["get", "nodes", "--output=jsonpath={.items[*].status.nodeInfo.architecture}"])).split(
-    " ",
-  );
-  const needed = architectures.filter((name) => nodes.includes(name));
   const read = ["get", "deployment/gatewright", `--namespace=${namespace}`, "--ignore-not-found", "--output=yaml"];
   const installed = parseManifests(await kubectl(read)).find(isOperator);
   const release = installed?.metadata.annotations?.["meta.helm.sh/release-name"];
   if (release !== undefined)
     throw new ImageError(`Helm's release ${release} owns this installation: use --push-only, then helm upgrade`);
 
-  // Other implementations, Istio or the platform may own the shared CRDs. They are never replaced.
-  const present = new Set((await kubectl(["get", "crds", "--output=jsonpath={.items[*].metadata.name}"])).split(" "));
-  const wanted = present.has(gatewayCrd) ? "none" : channel;
-  if (wanted === "none") report("it keeps its CRDs of the Gateway API");
-  const manifests = async (image: string) =>
-    (await render(`--image=${image}`, `--channel=${wanted}`, "--extension-crds")).filter(
-      ({ metadata: { name } }) => !(name.endsWith(".istio.io") && present.has(name)),
-    );
-  const next = (await render("--image=unbuilt", "--no-crds")).find(isOperator);
-  if (installed && next && values === undefined) requireDefaults(installed, next);
+  const next = (await render(`--image=${unbuilt}`, "--no-crds")).find(isOperator);
+  if (next === undefined) throw new Error("the chart has no operator");
+  if (installed && values === undefined) requireDefaults(installed, next);
+  if (loader !== undefined) requireNoPull(next);
+
+  /** Other implementations, Istio or the platform may own the shared CRDs. Theirs are never replaced. */
+  async function manifests(image: string): Promise<readonly Manifest[]> {
+    const present = await readCrds(kubectl);
+    const wanted = present.has(gatewayCrd) ? "none" : channel;
+    if (wanted === "none") report("the cluster keeps its CRDs of the Gateway API");
+    const all = await render(`--image=${image}`, `--channel=${wanted}`, "--extension-crds");
+    return all.filter(({ metadata: { name } }) => !(name.endsWith(".istio.io") && present.get(name) === false));
+  }
 
   return {
-    architectures: needed.length > 0 ? needed : architectures,
+    hasMesh: flagOf(next, "mesh-namespace") !== undefined,
+    firstRequest: formatFirstRequest(next, installation, userFolder),
     install: async (image) => {
       const objects = await manifests(image);
       const crds = objects.filter(isCrd);
       report(`applying ${crds.length} CRDs`);
-      await apply(crds);
+      // They are new or ours, but `kubectl create` may have made them under another field manager.
+      await apply(crds, "--force-conflicts");
       await kubectl(["wait", "--for=condition=Established", ...crds.map(({ metadata }) => `crd/${metadata.name}`)]);
       report(`applying the operator in namespace ${namespace}`);
       await apply(objects.filter((object) => !isCrd(object)));
@@ -94,12 +114,13 @@ export async function openCluster({ context, channel, namespace, values }: Insta
       await kubectl(["rollout", "status", "deployment/gatewright", `--namespace=${namespace}`, "--timeout=5m"]).catch(
         async () => {
           const pods = await kubectl(["get", "pods", `--namespace=${namespace}`]);
+          const remedy = loader === undefined ? "set imagePullSecrets with --values" : `${loader} has not loaded it`;
           throw new ImageError(
-            `the operator is not ready after five minutes:\n${pods}If nodes cannot pull the image, set imagePullSecrets with --values. Otherwise run \`gatewright doctor\`.`,
+            `the operator is not ready after five minutes:\n${pods}If nodes cannot pull the image, ${remedy}. Otherwise run \`gatewright doctor\`.`,
           );
         },
       );
-      const name = next && classOf(next);
+      const name = classOf(next);
       if (name === undefined) return;
       await kubectl(["wait", "--for=condition=Accepted", `gatewayclass/${name}`, "--timeout=2m"]);
       report(`GatewayClass ${name} is accepted`);

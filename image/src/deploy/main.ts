@@ -1,9 +1,35 @@
-// `npm run deploy`. The options are in arguments.ts.
+// `npm run deploy`. The options are in arguments.ts. Nothing here imports generated code, so that a mistake in the
+// options or a missing program shows before that is generated.
+import { generateCode } from "../../../packaging/src/build-packages.ts";
+import { defaultOutput } from "../arguments.ts";
+import { buildImage } from "../build-image.ts";
 import { ImageError } from "../image-error.ts";
 import { architectures } from "../platform.ts";
-import { parseArguments, usage } from "./arguments.ts";
+import { report } from "../progress.ts";
+import { type Deployment, parseArguments, usage } from "./arguments.ts";
 import { openCluster } from "./cluster.ts";
-import { buildAndPush } from "./push.ts";
+import { connect } from "./kubectl.ts";
+import { createCommand, openLoader } from "./load.ts";
+import { createPusher } from "./push.ts";
+
+async function deploy({ repository, loader, installation, ...system }: Deployment): Promise<void> {
+  const build = { ...system, output: defaultOutput, report };
+  const push = createPusher(repository, system.insecureHost !== undefined);
+  if (installation === undefined) {
+    const built = await buildImage({ ...build, architectures, needsMesh: false });
+    process.stdout.write(`${await push(defaultOutput, built)}\n`);
+    return;
+  }
+  const connection = await connect(installation.context, createCommand(loader ?? "kind"));
+  const deliver = loader === undefined ? push : await openLoader(loader, connection.context);
+  generateCode();
+  const cluster = await openCluster(connection.kubectl, installation, loader);
+  const built = await buildImage({ ...build, architectures: connection.architectures, needsMesh: cluster.hasMesh });
+  const image = await deliver(defaultOutput, built);
+  await cluster.install(image);
+  process.stdout.write(`${image}\n`);
+  process.stderr.write(`\n${cluster.firstRequest}`);
+}
 
 const command = parseArguments(process.argv.slice(2));
 if (command.kind === "help") process.stdout.write(usage);
@@ -12,10 +38,7 @@ else if (command.kind === "wrong") {
   process.exitCode = 2;
 } else
   try {
-    const cluster = command.installation && (await openCluster(command.installation));
-    const image = await buildAndPush(command, cluster?.architectures ?? architectures);
-    await cluster?.install(image);
-    process.stdout.write(`${image}\n`);
+    await deploy(command);
   } catch (error) {
     if (!(error instanceof ImageError)) throw error;
     process.stderr.write(`${error.message}\n`);

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { optionsOf, readValues } from "../../../charts/src/install-options.ts";
 import { partsOf } from "../../../charts/src/installation.ts";
+import { projectRoot } from "../project.ts";
+import { formatFirstRequest } from "./first-request.ts";
 import { classOf, lostOptions, type OperatorDeployment } from "./operator-options.ts";
 
 function deploymentOf(values: string, image: string, operatorCreatesClass = true): OperatorDeployment {
@@ -11,6 +13,20 @@ function deploymentOf(values: string, image: string, operatorCreatesClass = true
     .flatMap((chart) => chart.toJson())
     .find(({ kind }) => kind === "Deployment");
 }
+
+describe("the commands for a first request", () => {
+  const commands = (values: string, context?: string) =>
+    formatFirstRequest(deploymentOf(values, "new"), { context, namespace: "system" }, projectRoot);
+
+  it("name the context, and a namespace that the operator watches", () => {
+    assert.match(commands("", "a b"), /^ {2}kubectl '--context=a b' create -f examples\/hello$/m);
+    assert.match(commands("watchNamespaces: [shop]"), /kubectl --namespace=shop create/);
+    assert.match(commands("watchNamespaceLabel: edge=true"), /kubectl --namespace=system create/);
+  });
+
+  it("use the installation's class", () =>
+    assert.match(commands("gatewayClass: edge"), /"gatewayClassName":"edge"[^]*port-forward deployment\/web-edge/));
+});
 
 describe("the options of an installed operator", () => {
   const next = deploymentOf("", "new");

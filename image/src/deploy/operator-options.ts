@@ -2,7 +2,12 @@
 import { isDeepStrictEqual } from "node:util";
 
 type Pod = {
-  readonly containers: readonly { readonly args?: readonly string[]; readonly resources?: unknown }[];
+  readonly containers: readonly {
+    readonly args?: readonly string[];
+    readonly image?: string;
+    readonly imagePullPolicy?: string;
+    readonly resources?: unknown;
+  }[];
   readonly [field: string]: unknown;
 };
 
@@ -12,9 +17,14 @@ export type OperatorDeployment = {
 
 const argumentsOf = ({ spec }: OperatorDeployment) => spec.template.spec.containers[0]?.args ?? [];
 
+/** The first value of one of the operator's flags. */
+export const flagOf = (deployment: OperatorDeployment, name: string): string | undefined =>
+  argumentsOf(deployment)
+    .find((each) => each.startsWith(`--${name}=`))
+    ?.slice(`--${name}=`.length) || undefined;
+
 /** The GatewayClass that the operator creates, if any. */
-export const classOf = (deployment: OperatorDeployment): string | undefined =>
-  argumentsOf(deployment).flatMap((each) => /^--gateway-class=(.+)$/.exec(each)?.[1] ?? [])[0];
+export const classOf = (deployment: OperatorDeployment): string | undefined => flagOf(deployment, "gateway-class");
 
 const fieldsOf = ({ spec: { replicas, template } }: OperatorDeployment): Readonly<Record<string, unknown>> => {
   const { containers, imagePullSecrets, nodeSelector, tolerations, affinity, priorityClassName } = template.spec;

@@ -34,7 +34,7 @@ export async function buildRelease(options: BuildOptions): Promise<void> {
   for (const part of [fileIn(folder), layoutIn(folder)]) rmSync(part, { recursive: true, force: true });
   mkdirSync(fileIn(folder), { recursive: true });
   report("building the image");
-  await npmRun("image", "--", `--output=${layoutIn(folder)}`);
+  await npmRun("image", "--", "--mesh", `--output=${layoutIn(folder)}`);
   report("packing the npm packages");
   await npmRun("pack", "--", fileIn(folder));
   await completeRelease(options);

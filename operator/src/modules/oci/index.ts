@@ -4,3 +4,4 @@ export { formatReference, type ImageReference, parseReference } from "./referenc
 export { parseManifest } from "./manifest.ts";
 export { type Descriptor, digestOf, openRepository, referrersTag, type Repository } from "./registry.ts";
 export { type LocalImage, pushImage, type PushOptions, type Referrer } from "./push.ts";
+export { createUserClient } from "./user-client.ts";

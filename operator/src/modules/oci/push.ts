@@ -1,13 +1,12 @@
 // https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#push
 import { fieldOf, listOf } from "../../core/lib/index.ts";
-import { commandClock } from "../command-clock.ts";
 import { ModuleFault } from "../fault.ts";
-import { createHttpClient, expectOk, retried } from "../http/index.ts";
+import { expectOk, retried } from "../http/index.ts";
 import { type Connection, connect } from "./connection.ts";
-import { findDockerLogin } from "./docker-config.ts";
 import { parseJson, parseManifest } from "./manifest.ts";
 import { formatReference, parseReference } from "./reference.ts";
 import { type Descriptor, digestOf, openRepository, referrersTag, type Repository } from "./registry.ts";
+import { createUserClient, type UserClientOptions } from "./user-client.ts";
 
 type Part = Pick<Descriptor, "mediaType" | "digest">;
 
@@ -25,13 +24,7 @@ export type Referrer = {
   readonly annotations: Descriptor["annotations"];
 };
 
-export type PushOptions = {
-  /** Locates Docker's configuration and its credential helpers. */
-  readonly env: NodeJS.ProcessEnv;
-  /** CAs in PEM beside those of the system. */
-  readonly authorities?: readonly string[];
-  /** The registry may use any certificate, or plain HTTP. The command's option for this is `--insecure`. */
-  readonly isInsecure?: boolean;
+export type PushOptions = UserClientOptions & {
   /**
    * Returns the signature to attach, or undefined if it finds that in the repository. It is called again after the
    * signature is pushed, and the tag is set only once it finds the signature.
@@ -47,21 +40,11 @@ const indexType = "application/vnd.oci.image.index.v1+json";
  * are there. Throws a `ModuleFault`.
  */
 export async function pushImage(target: string, image: LocalImage, options: PushOptions): Promise<void> {
-  const { env, authorities = [], isInsecure } = options;
   const reference = parseReference(target);
   const name = formatReference(reference);
   if (reference.tag === undefined || reference.digest !== undefined)
     throw new ModuleFault("NotFound", `${target} has a digest; push to a tag`);
-  const client = createHttpClient({
-    addresses: { allowsLoopback: true },
-    authorities,
-    insecureHosts: isInsecure ? [reference.registry] : [],
-    plainHttpAdvice: "add --insecure",
-    // The timeout is long, because a registry hashes and moves a layer before it answers.
-    stallMs: 300_000,
-  });
-  const retrying = { clock: commandClock, signal: new AbortController().signal };
-  const credentials = await findDockerLogin(reference, env);
+  const { client, credentials, ...retrying } = await createUserClient(reference, options);
   const { send } = connect(reference, "pull,push", { client, credentials, signal: retrying.signal });
 
   /** Sends a request that must be answered with the status `expected`, and returns the headers of the response. */

@@ -1,0 +1,91 @@
+// Pulls the image on which our layers go where Debian's packages cannot be had.
+import { posix } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { fieldOf, listOf, parseJson, textOf } from "../../operator/src/core/lib/index.ts";
+import { readBody } from "../../operator/src/modules/http/index.ts";
+import {
+  createUserClient,
+  type Descriptor,
+  findImage,
+  openRepository,
+  parseReference,
+} from "../../operator/src/modules/oci/index.ts";
+import { readTar } from "./archive/tar.ts";
+import { kept, sha256 } from "./download.ts";
+import { type Entry, flatten } from "./entry.ts";
+import { ImageError, messageOf } from "./image-error.ts";
+import { meshPrograms } from "./places.ts";
+import type { Architecture } from "./platform.ts";
+
+export type BaseImage = {
+  readonly kind: "base";
+  readonly name: string;
+  /** The digest of its manifest for one architecture. */
+  readonly digest: string;
+  /** Its variables, as `NAME=value`. */
+  readonly environment: readonly string[];
+  readonly layers: readonly { readonly compressed: Buffer; readonly diffId: string }[];
+};
+
+export type BaseOptions = {
+  readonly architecture: Architecture;
+  readonly downloads: string;
+  readonly needsMesh: boolean;
+  /** Its registry may use plain HTTP, or any certificate. */
+  readonly isInsecure: boolean;
+  readonly env: NodeJS.ProcessEnv;
+  readonly report: (line: string) => void;
+};
+
+const librariesOfNode = ["libc.so.6", "libstdc++.so.6", "libgcc_s.so.1"];
+
+export async function pullBase(name: string, options: BaseOptions): Promise<BaseImage> {
+  const { architecture, needsMesh, report } = options;
+  const unusable = (why: string) => new ImageError(`cannot build on ${name}: ${why}. Name another image with --base.`);
+  report(`pulling ${name} for linux/${architecture}`);
+  const { digest, config, layers } = await download(name, options).catch((error: unknown) => {
+    throw unusable(messageOf(error));
+  });
+  const platform = `${textOf(fieldOf(config, "os"))}/${textOf(fieldOf(config, "architecture"))}`;
+  if (platform !== `linux/${architecture}`) throw unusable(`it is for ${platform}, not for linux/${architecture}`);
+
+  const files = flatten(layers.map(({ tar }) => readTar(tar)));
+  const libraries = lacking(librariesOfNode, files);
+  if (libraries !== "") throw unusable(`it lacks ${libraries}, which Node needs`);
+  const programs = lacking(Object.values(meshPrograms), files);
+  if (programs !== "" && needsMesh) throw unusable(`it lacks ${programs}, which the mesh needs`);
+  if (programs !== "") report(`this base lacks ${programs}, so the image cannot run the optional mesh`);
+  return {
+    kind: "base",
+    name,
+    digest,
+    environment: listOf(fieldOf(fieldOf(config, "config"), "Env")).map((each) => textOf(each)),
+    layers: layers.map(({ compressed, tar }) => ({ compressed, diffId: `sha256:${sha256(tar)}` })),
+  };
+}
+
+/** Lists the wanted files that no folder has. Each distribution has its own folders for them. */
+function lacking(wanted: readonly string[], files: readonly Entry[]): string {
+  const present = new Set(files.filter(({ kind }) => kind !== "folder").map(({ path }) => posix.basename(path)));
+  return wanted
+    .map((path) => posix.basename(path))
+    .filter((name) => !present.has(name))
+    .join(", ");
+}
+
+async function download(name: string, { architecture, downloads, isInsecure, env }: BaseOptions) {
+  const reference = parseReference(name);
+  const repository = openRepository(reference, await createUserClient(reference, { env, isInsecure }));
+  const image = await findImage(repository, reference.digest ?? reference.tag ?? "", { architecture, name });
+  const read = (part: Descriptor) =>
+    kept(downloads, { algorithm: "sha256", hex: part.digest.slice("sha256:".length) }, "one of its parts", () =>
+      repository.blob(part, (response) => readBody(response, part.size, part.digest)),
+    );
+  const layers = [];
+  for (const layer of image.layers) {
+    if (!layer.mediaType.endsWith("gzip")) throw new ImageError(`a layer is ${layer.mediaType}, and only gzip is read`);
+    const compressed = await read(layer);
+    layers.push({ compressed, tar: gunzipSync(compressed) });
+  }
+  return { digest: image.digests.at(-1) ?? "", config: parseJson(String(await read(image.config))), layers };
+}

@@ -1,0 +1,32 @@
+// How a command reaches a registry for its user.
+import { commandClock } from "../command-clock.ts";
+import { createHttpClient } from "../http/index.ts";
+import { findDockerLogin } from "./docker-config.ts";
+import type { ImageReference } from "./reference.ts";
+import type { RepositoryOptions } from "./registry.ts";
+
+export type UserClientOptions = {
+  /** Locates Docker's configuration and its credential helpers. */
+  readonly env: NodeJS.ProcessEnv;
+  /** CAs in PEM beside those of the system. */
+  readonly authorities?: readonly string[];
+  /** The registry may use any certificate, or plain HTTP. The command's option for this is `--insecure`. */
+  readonly isInsecure?: boolean;
+};
+
+/** A client with the user's Docker credentials. */
+export async function createUserClient(
+  reference: ImageReference,
+  { env, authorities = [], isInsecure }: UserClientOptions,
+): Promise<RepositoryOptions> {
+  const client = createHttpClient({
+    addresses: { allowsLoopback: true },
+    authorities,
+    insecureHosts: isInsecure ? [reference.registry] : [],
+    plainHttpAdvice: "add --insecure",
+    // The timeout is long, because a registry hashes and moves a layer before it answers.
+    stallMs: 300_000,
+  });
+  const credentials = await findDockerLogin(reference, env);
+  return { client, credentials, clock: commandClock, signal: new AbortController().signal };
+}
