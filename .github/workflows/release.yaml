@@ -16,8 +16,7 @@ env:
 
 defaults:
   run:
-    # A login shell has micromamba's programs in its path.
-    shell: bash -leo pipefail {0}
+    shell: bash
 
 jobs:
   gate:
@@ -26,6 +25,8 @@ jobs:
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
+    # The image gets the mesh's programs from the mirror that Debian's apt names.
+    container: node:24-trixie
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -39,9 +40,13 @@ jobs:
           go-version: stable
           cache: false
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        id: tools
         with:
           environment-name: release
           create-args: ${{ env.TOOLS }}
+          init-shell: none
+      - run: echo "${{ steps.tools.outputs.environment-path }}/bin" >>"$GITHUB_PATH"
+      - run: apt-get update && git config --global safe.directory "$PWD"
       - run: npm ci
       - run: npm run release:build -- --tag "$GITHUB_REF_NAME" --registry "ghcr.io/${GITHUB_REPOSITORY,,}"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
@@ -63,9 +68,12 @@ jobs:
           node-version-file: .node-version
           package-manager-cache: false
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        id: tools
         with:
           environment-name: release
           create-args: ${{ env.TOOLS }}
+          init-shell: none
+      - run: echo "${{ steps.tools.outputs.environment-path }}/bin" >>"$GITHUB_PATH"
       - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0
         with:
           install_only: true
@@ -99,9 +107,12 @@ jobs:
           node-version-file: .node-version
           package-manager-cache: false
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        id: tools
         with:
           environment-name: release
           create-args: ${{ env.TOOLS }}
+          init-shell: none
+      - run: echo "${{ steps.tools.outputs.environment-path }}/bin" >>"$GITHUB_PATH"
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: release

@@ -11,8 +11,7 @@ import { imageName } from "../conformance/installation.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
-import { makePlace } from "./support/case-places.ts";
-import { gateway, route, systemNamespace } from "./support/manifests.ts";
+import { systemNamespace } from "./support/manifests.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("one command to a cluster", function () {
@@ -28,10 +27,12 @@ function describeDeploy(): void {
 
   const deploy = (...args: readonly string[]) =>
     lab.run(
-      ["env", `PATH=${folder}:${process.env["PATH"]}`, `DOCKER_CONFIG=${folder}`].concat(
-        ["npm", `--prefix=${projectRoot}`, "run", "--silent", "deploy", "--", `--registry=${host}/team`],
-        args,
-      ),
+      [
+        "env",
+        `PATH=${folder}:${process.env["PATH"]}`,
+        `DOCKER_CONFIG=${folder}`,
+        `GATEWRIGHT_DEFAULT_BASE=${host}/none`,
+      ].concat(["npm", `--prefix=${projectRoot}`, "run", "--silent", "deploy", "--", `--registry=${host}/team`], args),
     );
 
   before(async () => {
@@ -57,7 +58,7 @@ function describeDeploy(): void {
   });
 
   // upgrade-ways.test.ts builds its image in the same folder.
-  slow.it("builds, pushes and installs, and keeps the cluster's shared CRDs the next time", () =>
+  slow.it("leads to a first request, and upgrades only its own CRDs the next time", () =>
     withLock(`${defaultOutput}.lock`, () => undefined, deployTwice),
   );
 
@@ -80,15 +81,24 @@ function describeDeploy(): void {
     assert.deepEqual([first.code, first.stdout], [0, `${image}\n`], first.stderr);
     assert.match(first.stderr, /pushing [^]*layer node, \d[^]*GatewayClass gatewright is accepted/);
 
-    const shop = await makePlace({ lab }, "shop");
-    await shop.apply(gateway("web"), route("web", { gateway: "web" }));
-    await shop.serves("web");
+    const printed = first.stderr.match(/^ {2}(kubectl|curl) .*/gm) ?? [];
+    const script = ["trap 'kill $!' EXIT", ...printed].join("\n");
+    const request = await lab.run(["env", `PATH=${folder}:${process.env["PATH"]}`, "bash", "-ec", script]);
+    assert.match(request.stdout, /"path": "\/hello"/, request.stderr);
 
+    const [ours, istios] = ["crd/trafficextensions.extensions.istio.io", "crd/envoyfilters.networking.istio.io"];
+    const categoriesOf = (crd: string) => lab.kubectl(["get", crd, "-o=jsonpath={.spec.names.categories[*]}"]);
+    for (const [crd, category] of Object.entries({ [ours]: "gatewright", [istios]: "istio-io" }))
+      await lab.kubectl(["patch", crd, "--type=merge", `--patch={"spec":{"names":{"categories":["${category}"]}}}`]);
     const shared = ["get", "crd", "gateways.gateway.networking.k8s.io", "-o=jsonpath={.metadata.generation}"];
     const before = await lab.kubectl(shared);
     const second = await deploy("--insecure");
     assert.deepEqual([second.code, second.stdout], [0, first.stdout], second.stderr);
     assert.equal(await lab.kubectl(shared), before);
+    assert.deepEqual(
+      [await categoriesOf(ours), await categoriesOf(istios)],
+      ["istio-io extensions-istio-io gatewright", "istio-io"],
+    );
   }
 
   slow.it("leaves an installation of Helm alone", async () => {

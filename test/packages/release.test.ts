@@ -105,6 +105,9 @@ describe("a release", function () {
     assert.equal(workflow.env.TOOLS, releaseTools.join(" "));
   });
 
+  it("runs no step in a login shell, where .bash_logout can fail a step that calls exit", () =>
+    assert.doesNotMatch(workflowTexts, /shell: bash -\w*l/));
+
   it("names each action by its commit, since whoever moves a tag could publish", () => {
     const actions = [...workflowTexts.matchAll(/uses: (?!\.\/)(.*)/g)];
     assert.ok(actions.length > 0);

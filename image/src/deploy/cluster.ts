@@ -26,6 +26,7 @@ export type Cluster = {
 
 const gatewayCrd = "gateways.gateway.networking.k8s.io";
 const isCrd = ({ kind }: Manifest) => kind === "CustomResourceDefinition";
+const isIstios = ({ metadata }: Manifest) => metadata.name.endsWith(".istio.io");
 const isOperator = (object: Manifest): object is Manifest & OperatorDeployment =>
   object.kind === "Deployment" && object.metadata.name === "gatewright";
 const listOf = (items: readonly Manifest[]) => JSON.stringify({ apiVersion: "v1", kind: "List", items });
@@ -95,7 +96,7 @@ export async function openCluster(kubectl: Kubectl, installation: Installation, 
     const wanted = present.has(gatewayCrd) ? "none" : channel;
     if (wanted === "none") report("the cluster keeps its CRDs of the Gateway API");
     const all = await render(`--image=${image}`, `--channel=${wanted}`, "--extension-crds");
-    return all.filter(({ metadata: { name } }) => !(name.endsWith(".istio.io") && present.get(name) === false));
+    return all.filter((object) => !(isIstios(object) && present.get(object.metadata.name) === false));
   }
 
   return {
@@ -105,8 +106,9 @@ export async function openCluster(kubectl: Kubectl, installation: Installation, 
       const objects = await manifests(image);
       const crds = objects.filter(isCrd);
       report(`applying ${crds.length} CRDs`);
-      // They are new or ours, but `kubectl create` may have made them under another field manager.
-      await apply(crds, "--force-conflicts");
+      await apply(crds.filter((crd) => !isIstios(crd)));
+      // These are new or ours, but the guide's `kubectl create` makes them under another field manager.
+      if (crds.some(isIstios)) await apply(crds.filter(isIstios), "--force-conflicts");
       await kubectl(["wait", "--for=condition=Established", ...crds.map(({ metadata }) => `crd/${metadata.name}`)]);
       report(`applying the operator in namespace ${namespace}`);
       await apply(objects.filter((object) => !isCrd(object)));
