@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { splitDocuments } from "./split.ts";
 
 describe("splitDocuments()", () => {
@@ -33,4 +34,22 @@ describe("splitDocuments()", () => {
       [2, "b: 2\r\n"],
     ]);
   });
+});
+
+describe("a List on one line", () => {
+  /** How many characters the searches for line breaks pass. */
+  function searchedFor(count: number): number {
+    const items = Array.from({ length: count }, (_, at) => ({ kind: "Namespace", metadata: { name: `n${at}` } }));
+    const text = JSON.stringify({ apiVersion: "v1", kind: "List", items });
+    const [forward, backward] = [
+      mock.method(String.prototype, "indexOf"),
+      mock.method(String.prototype, "lastIndexOf"),
+    ];
+    splitDocuments(text);
+    mock.restoreAll();
+    const searches = [...forward.mock.calls, ...backward.mock.calls].filter((call) => call.arguments[0] === "\n");
+    return searches.reduce((sum, call) => sum + String(call.this).length, 0);
+  }
+
+  it("costs work in proportion to its items", () => assert.ok(searchedFor(400) < 2.5 * searchedFor(200)));
 });

@@ -44,7 +44,8 @@ type Add = (start: number, end: number, kind?: { readonly value: unknown } | { r
  * columns stay correct. The indentation is limited, because an item may start far into a long line of JSON.
  */
 function itemText(text: string, { start, end }: Extent): string {
-  const indent = " ".repeat(Math.min(start - text.lastIndexOf("\n", start - 1) - 1, 1_000));
+  const before = text.slice(Math.max(0, start - 1_000), start);
+  const indent = " ".repeat(before.length - before.lastIndexOf("\n") - 1);
   return text.startsWith("-", start) ? `${indent} ${text.slice(start + 1, end)}` : indent + text.slice(start, end);
 }
 
@@ -89,12 +90,10 @@ function splitYaml(text: string, from: number, add: Add): void {
 
 /** Counts line breaks before an offset. Offsets must not decrease between calls. */
 function createLineCounter(text: string): (offset: number) => number {
-  let [lines, counted] = [0, 0];
+  // The next break is remembered, since searching a long line again for each of its documents takes quadratic time.
+  let [lines, next] = [0, text.indexOf("\n")];
   return (offset) => {
-    for (let next = text.indexOf("\n", counted); next !== -1 && next < offset; next = text.indexOf("\n", counted)) {
-      lines++;
-      counted = next + 1;
-    }
+    for (; next !== -1 && next < offset; next = text.indexOf("\n", next + 1)) lines++;
     return lines;
   };
 }
