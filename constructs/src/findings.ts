@@ -11,6 +11,7 @@ import { hintForNamedPort } from "./ports.ts";
 import { render } from "./rendered.ts";
 import type { Problem } from "./resolve.ts";
 import { type Cluster, clusterNameOf } from "./settings.ts";
+import { failsWith } from "./strictness.ts";
 
 const acknowledged = new WeakMap<IConstruct, Set<string>>();
 
@@ -113,7 +114,7 @@ export function reportOn(clusters: readonly Cluster[]): Report {
   const problems = [...alike.values()].flatMap((group) => {
     const problem = (group.find((each) => each.problem.severity === "error") ?? group[0])?.problem;
     if (problem === undefined) return [];
-    const isStrict = group.some(({ cluster }) => cluster.settings.strict === true);
+    const isStrict = group.some((each) => failsWith(each.cluster.settings, each.problem));
     const names = new Set(group.map(({ cluster }) => cluster.name));
     if (clusterNameOf(problem.construct) !== undefined || names.size === clusters.length)
       return { ...problem, isStrict };
@@ -122,7 +123,7 @@ export function reportOn(clusters: readonly Cluster[]): Report {
     return { ...problem, isStrict, message: `in the cluster ${[...names].join(", ")}: ${problem.message}` };
   });
   const [first] = clusters;
-  const isStrict = clusters.some(({ settings }) => settings.strict === true);
+  const fails = (problem: Problem) => clusters.some(({ settings }) => failsWith(settings, problem));
   const canBeWritten = first !== undefined && results.every(({ examination }) => examination !== undefined);
   const ofOutput = (canBeWritten ? mistakesOfOutput(first.root) : []).filter(isOpen);
   const notes = results.flatMap(({ cluster: { name, objects }, examination }) =>
@@ -130,7 +131,7 @@ export function reportOn(clusters: readonly Cluster[]): Report {
       .filter(({ rule }) => objects.some((construct) => isOpen({ construct, rule })))
       .map(({ rule, message }) => `${name === undefined ? "" : `in the cluster ${name}, `}${message} [${rule}]`),
   );
-  return { problems: [...problems, ...ofOutput.map((problem) => ({ ...problem, isStrict }))], notes };
+  return { problems: [...problems, ...ofOutput.map((problem) => ({ ...problem, isStrict: fails(problem) }))], notes };
 }
 
 /** A problem in one line, without its construct. It ends with the rule by which it can be acknowledged, if there is one. */

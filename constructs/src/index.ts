@@ -27,7 +27,11 @@ export { grant, ReferenceGrant, type ReferenceGrantOptions } from "./reference-g
 export type { LocalReference } from "./references.ts";
 export type { Parent, RouteOptions, RuleOptions } from "./route.ts";
 export { ServicePolicy, type ServicePolicyOptions } from "./service-policy.ts";
-export { type CheckSettings, setCluster } from "./settings.ts";
+export {
+  type CheckSettings as ClusterSettings,
+  type ReleasedSettings as CheckSettings,
+  setCluster,
+} from "./settings.ts";
 export type { NamedObject } from "./shapes.ts";
 export type { CommonOptions } from "./spec.ts";
 export { TcpRoute, type TcpRouteOptions } from "./tcp-route.ts";

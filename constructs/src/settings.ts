@@ -10,8 +10,11 @@ const clusterKey = "gatewright.dev/cluster";
 
 /** The value of the context key `gatewright.dev/check`, which describes the app's cluster. */
 export type CheckSettings = Omit<CheckOptions, "existing"> & {
-  /** If true, warnings fail the synthesis too, unless they are acknowledged. */
-  readonly strict?: boolean;
+  /**
+   * With `"all"`, each warning that is not acknowledged fails the synthesis. With `true`, only the warnings that 0.4.0
+   * had do, so that an upgrade does not stop the app.
+   */
+  readonly strict?: boolean | "all";
   /**
    * What other apps put into the cluster: files or folders of manifests, manifests, or the other apps or their charts.
    * The app is checked together with these objects, and does not write them.
@@ -26,6 +29,9 @@ export type CheckSettings = Omit<CheckOptions, "existing"> & {
   /** The Gateways outside of the app that other controllers serve, each as `namespace/name`. */
   readonly otherGateways?: readonly string[];
 };
+
+/** `ClusterSettings` for programs that read `strict` as a Boolean. */
+export type ReleasedSettings = Omit<CheckSettings, "strict"> & { readonly strict?: boolean };
 
 const lists = ["surroundings", "otherClasses", "otherGateways"] as const;
 const known = [

@@ -3,9 +3,9 @@ import { type App, type AppProps, Chart, Testing } from "cdk8s";
 import * as gw from "../index.ts";
 
 /** An app in which each warning is an error. */
-export function strictApp(settings: gw.CheckSettings = {}, props: AppProps = {}): App {
+export function strictApp(settings: gw.ClusterSettings = {}, props: AppProps = {}): App {
   const app = Testing.app(props);
-  app.node.setContext("gatewright.dev/check", { strict: true, ...settings });
+  app.node.setContext("gatewright.dev/check", { strict: "all", ...settings });
   return app;
 }
 

@@ -1,0 +1,30 @@
+// Which problems fail a strict synthesis. Apps deploy by synthesis, so `strict: true` must not start to fail with an
+// upgrade: it stands for the warnings of 0.4.0. Nothing is added to these lists. A new warning gets a new rule.
+import type { Problem } from "./resolve.ts";
+import type { CheckSettings } from "./settings.ts";
+
+/** The rules of 0.4.0, apart from the reasons of conditions. */
+const rules: ReadonlySet<string> = new Set(
+  `builtin bypassed-guard cel cel-not-judged certificate crd duplicate-match duplicate-object envoy file filter-order
+  generated-name internal ipv6-prefix literal-path login lost-guard metadata no-backend no-copied-headers no-effect
+  no-https not-among-files not-an-object not-rendered open-default overlap overlay owned-hostname plain-http
+  redirect-loop refilled schema script several-ports shadowed-rule unencoded-query unknown-field unknown-kind
+  unmatched-hostname unserved-version yaml`.split(/\s+/),
+);
+
+/** The warnings that 0.5.0 added to these rules. They cannot get rules of their own, because apps acknowledge them. */
+const added: Readonly<Record<string, RegExp>> = {
+  certificate: /: the CA /,
+  "filter-order": /^a new installation/,
+  "literal-path": /^it has the slashes of a JavaScript RegExp/,
+  "no-effect":
+    /^it matches every IPv|^no Gateway of the app has this class|both read the one header|limits add up|of the class, it runs first/,
+};
+
+/** The reason of a condition is a warning only in place of an error, where the app does not show the whole cluster. */
+const isReason = (rule: string): boolean => /^[A-Z]/.test(rule);
+
+export function failsWith({ strict }: CheckSettings, { severity, rule, message }: Problem): boolean {
+  if (strict !== true) return strict === "all";
+  return severity === "error" || isReason(rule) || (rules.has(rule) && !added[rule]?.test(message));
+}
