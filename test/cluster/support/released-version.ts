@@ -43,6 +43,13 @@ export const releases = [
     hasLogins: true,
     hasMarkedTables: true,
   },
+  {
+    title: "required and saved guards",
+    commit: "81db5ab75a13b21b8e3c1542b590ecd6a21b8554",
+    hasWebhook: true,
+    hasLogins: true,
+    hasMarkedTables: true,
+  },
 ] as const;
 
 const projectRoot = path.resolve(import.meta.dirname, "../../..");

@@ -13,9 +13,11 @@ describe("today's constructs", () => {
   beforeEach(() => void mock.method(process.stderr, "write", () => true));
   afterEach(() => mock.restoreAll());
 
-  for (const record of readdirSync(path.join(import.meta.dirname, "records"))) {
-    const release = path.basename(record, ".json.gz");
+  const namesIn = (folder: string) =>
+    readdirSync(path.join(import.meta.dirname, folder)).map((file) => file.replace(/\..*/, ""));
 
+  // Each release needs an app, and may have more.
+  for (const release of new Set([...namesIn("records"), ...namesIn("apps")])) {
     it(`synthesize the objects of ${release}`, async () => {
       const file = path.join(import.meta.dirname, "apps", release);
       const { app }: { app: App } = await import(`${file}.ts`);
