@@ -33,13 +33,13 @@ const newKey = () => ({ kid: randomBytes(4).toString("hex"), ...generateKeyPairS
 const formDecoded = (value: string) => new URLSearchParams(`=${value}`).get("");
 
 /** Codes and refresh tokens work once, and have characters that a form must encode. Token calls need a User-Agent. */
-export async function startStrictProvider(realms: Record<string, Habits>) {
+export async function startStrictProvider(realms: Record<string, Habits>, origin?: string) {
   const keys = new Map(Object.keys(realms).map((realm) => [realm, newKey()]));
   const grants = new Set<string>();
   /** `REALM/ENDPOINT`, or `REALM/GRANT_TYPE`. */
   const calls: string[] = [];
   const events = new EventEmitter();
-  const issuerOf = (realm: string) => `http://127.0.0.1:${server.port}/${realm}`;
+  const issuerOf = (realm: string) => `${origin ?? `http://127.0.0.1:${server.port}`}/${realm}`;
 
   function grant(): string {
     const value = `a+b/%41=${randomBytes(9).toString("hex")}`;

@@ -14,7 +14,7 @@ import {
   type TlsCertificate,
   type TrafficExtension,
 } from "../core/ir/index.ts";
-import type { Sensitive, Table } from "../core/lib/index.ts";
+import type { Outbound, Sensitive, Table } from "../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../modules/index.ts";
 import type { Store } from "../core/store/index.ts";
 import type { EnrolledPort } from "./enrolment.ts";
@@ -149,6 +149,12 @@ export type Settings = {
   readonly adsPort?: number;
   /** The folder in which Envoys find the module for split route tables. Default: that of their ConfigMap. */
   readonly keyModuleFolder?: string;
+  /** The file in which Envoys find the system's CAs. Default: that of Envoy's images. */
+  readonly caFile?: string;
+  /** The private folder in which Envoys create sockets. Default: that of their pod. */
+  readonly socketFolder?: string;
+  /** The operator's forward proxy and CAs. Envoys use them too, for the servers that filters name by URL. */
+  readonly outbound?: Outbound;
   /** The key from which logins derive the keys of their sessions. Without it, they use their client secrets. */
   readonly sessionKey?: Sensitive;
 };

@@ -22,6 +22,7 @@ import { createServiceExtensions, withExtensionGuards, withServiceExtensions } f
 import {
   createBackendGuards,
   createClassFilters,
+  createFetchAuthorities,
   createFilters,
   createFilterServers,
   createFilterTargets,
@@ -160,7 +161,8 @@ export function createGatewaySide(
     filterTargets,
   });
   const rateLimitService = createRateLimitService(graph, classes, rootNamespace);
-  const filters = createFilters(graph, inputs, grants, readService, rateLimitService);
+  const fetchAuthorities = createFetchAuthorities(graph, classes);
+  const filters = createFilters(graph, { ...inputs, fetchAuthorities }, grants, readService, rateLimitService);
   const readBackend = withKeyServers(graph, withUrlBackends(readService, filters), filters);
   const filterServers = createFilterServers(graph, inputs.store.objects.HTTPFilter, rateLimitService);
   const asked = createListenerBackends(

@@ -64,11 +64,12 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
   function clientOf(policy: FetchPolicy = {}): HttpClient {
     const key = JSON.stringify(policy);
     if (recent?.key === key) return recent.client;
-    const { caCertificates, insecureHosts = [], allowedCIDRs: allowed = [], blockedCIDRs: refused = [] } = policy;
+    const { caCertificates, insecureHosts = [], proxiedHosts = [] } = policy;
+    const { allowedCIDRs: allowed = [], blockedCIDRs: refused = [] } = policy;
     const addresses = { allowed, refused, allowsLoopback: options.allowsLoopback === true };
     recent = {
       key,
-      client: createHttpClient({ addresses, insecureHosts, authorities: [caCertificates ?? []].flat() }),
+      client: createHttpClient({ addresses, insecureHosts, proxiedHosts, authorities: [caCertificates ?? []].flat() }),
     };
     return recent.client;
   }

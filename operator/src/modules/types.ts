@@ -130,6 +130,7 @@ export type FetchPolicy = {
   readonly insecureHosts?: readonly string[];
   readonly allowedCIDRs?: readonly string[];
   readonly blockedCIDRs?: readonly string[];
+  readonly proxiedHosts?: readonly string[];
 };
 
 export type ModuleFailure = {

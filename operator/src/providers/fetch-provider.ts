@@ -1,5 +1,6 @@
 import { type PeerCertificate, checkServerIdentity, createSecureContext } from "node:tls";
 import type { Provider, WantedProvider, UpstreamTls } from "../core/ir/index.ts";
+import { machineAuthorities } from "../core/lib/index.ts";
 import { createHttpClient, expectOk, type FetchPolicy, type HttpClient, readBody, type Via } from "../modules/index.ts";
 import { discoveryUrlOf, parseDiscovery, parseKeySet } from "./documents.ts";
 
@@ -55,6 +56,7 @@ export function clientFor({ authorities, backend }: WantedProvider, rules: Rules
     // Modules can be pinned by a hash, but keys cannot. So a wildcard that allows plain HTTP for registries must not
     // apply to keys, or anybody on the way could forge them.
     insecureHosts: policies.flatMap(({ insecureHosts = [] }) => insecureHosts).filter((host) => host !== "*"),
+    proxiedHosts: policies.flatMap(({ proxiedHosts = [] }) => proxiedHosts),
     authorities: [...policies.map(({ caCertificates }) => caCertificates), authorities].flatMap((pem) => pem ?? []),
     ...(backend && { via: viaOf(backend, turn) }),
   });
@@ -71,7 +73,9 @@ function viaOf({ service, servers, tls }: NonNullable<WantedProvider["backend"]>
     tls: {
       servername: tls.serverName,
       rejectUnauthorized: authorities.kind !== "unverified",
-      secureContext: createSecureContext(authorities.kind === "bundle" ? { ca: authorities.pem } : {}),
+      secureContext: createSecureContext({
+        ca: authorities.kind === "bundle" ? authorities.pem : machineAuthorities(),
+      }),
       checkServerIdentity: (_, certificate) =>
         hasName(certificate, tls) ? undefined : new Error("its certificate has no name of the BackendTLSPolicy"),
     },

@@ -22,11 +22,15 @@ import { alsoIfUnreached, receiverRetryPolicy, upgradeRetryPolicy } from "./retr
 
 type ClusterInit = Init<typeof ClusterSchema>;
 
-/** Tells which referenced resources exist. A cluster that refers to a missing one would never finish warming. */
-export type ClusterContext = { readonly hasSecret: (name: string) => boolean };
+export type ClusterContext = {
+  /** Whether a secret exists. A cluster that refers to a missing one would never finish warming. */
+  readonly hasSecret: (name: string) => boolean;
+  /** The file in which Envoy finds the system's CAs. Default: that of Envoy's images. */
+  readonly caFile?: string | undefined;
+};
 
 export function buildCluster(cluster: Cluster, context: ClusterContext): Build {
-  const transportSocket = upstreamSocket(cluster);
+  const transportSocket = upstreamSocket(cluster, context.caFile);
   // In statistics, Envoy cuts a cluster's name at the first dot, so dots become `_`. No Kubernetes name has a `_`, so
   // names stay distinct.
   const statsName = statsNameOf(cluster);
@@ -73,7 +77,8 @@ function discovery(cluster: Cluster): ClusterInit {
   if (endpoints.kind === "failover" && cluster.protocol === "tcp") return aggregate(membersOf(cluster));
   if (endpoints.kind === "failover") return composite(attemptsOf(endpoints.members, ruleRetries !== undefined));
   if (endpoints.kind === "pod") return toPod(endpoints.port);
-  if (endpoints.kind === "none")
+  // The endpoint of a tunnel differs for each proxy, so `tunnels.ts` adds it.
+  if (endpoints.kind === "none" || endpoints.tunnel !== undefined)
     return {
       clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.STATIC },
       loadAssignment: loadAssignment(name, []),

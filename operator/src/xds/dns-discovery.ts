@@ -12,7 +12,10 @@ import { type Init, packAny } from "../core/proto/index.ts";
  * like a client that resolves an ExternalName for each connection. With one endpoint per address, Envoy would close
  * connections whenever DNS returns a different subset of the addresses.
  */
-export const dnsDiscovery = (loadAssignment: ClusterLoadAssignment): Init<typeof ClusterSchema> => ({
+export const dnsDiscovery = (
+  loadAssignment: ClusterLoadAssignment,
+  typedDnsResolverConfig?: Init<typeof TypedExtensionConfigSchema>,
+): Init<typeof ClusterSchema> => ({
   clusterDiscoveryType: {
     case: "clusterType",
     value: {
@@ -21,6 +24,7 @@ export const dnsDiscovery = (loadAssignment: ClusterLoadAssignment): Init<typeof
         dnsLookupFamily: DnsLookupFamily.ALL,
         allAddressesInSingleEndpoint: true,
         respectDnsTtl: true,
+        ...(typedDnsResolverConfig && { typedDnsResolverConfig }),
         // Retry failed lookups quickly.
         dnsFailureRefreshRate: { baseInterval: durationFromMs(1_000), maxInterval: durationFromMs(10_000) },
       }),

@@ -45,6 +45,7 @@ import {
 } from "./traffic-extension/index.ts";
 import { buildTrustBundle } from "./trust-bundle.ts";
 import { createTrustBundles } from "./trust-bundles.ts";
+import { createTunnels } from "./tunnels.ts";
 
 /** All that proxies need, by type; keys are `useKey(proxy, resource name)`. */
 export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> } & {
@@ -63,7 +64,12 @@ export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> 
  * Builds Envoy's resources from the IR. Each part is encoded once, in a table by its own key, whatever the number of proxies
  * that use it and of resources that contain it; the tables by proxy only look it up.
  */
-export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) => boolean = () => true): XdsTables {
+export function createXdsTables(
+  graph: Graph,
+  ir: Ir,
+  needsHost: (host: string) => boolean = () => true,
+  { caFile, socketFolder }: { readonly caFile?: string; readonly socketFolder?: string } = {},
+): XdsTables {
   const builds = <B extends Build>(
     type: ResourceType,
     keysOf: readonly Table<unknown>[],
@@ -103,19 +109,20 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
   });
   const hasSecret = (name: string) => usableSecrets.get(name) ?? false;
   const clusters = builds("cluster", [ir.clusters], (name) =>
-    map(ir.clusters.get(name), (cluster) => buildCluster(cluster, { hasSecret })),
+    map(ir.clusters.get(name), (cluster) => buildCluster(cluster, { hasSecret, caFile })),
   );
   const backendSettings: Table<BackendSettings, GatewayKey> = graph.map("xds backend settings", {
     from: ir.proxies,
     compute: (proxy) => backendSettingsOf(proxy),
   });
+  const tunnels = createTunnels(graph, ir, socketFolder);
   function clusterFor(name: string, use: string): Encoded | undefined {
     const encoded = clusters.get(name)?.encoded;
     const { proxy } = parseUseKey(use);
     const settings = backendSettings.get(gatewayOf(proxy));
     const cluster = ir.clusters.get(name);
     if (encoded === undefined || cluster === undefined) return encoded;
-    const own = settings === undefined ? encoded : withSettings(encoded, cluster, settings);
+    const own = tunnels.withTunnel(settings === undefined ? encoded : withSettings(encoded, cluster, settings), use);
     return configurationTraits(proxy).parentKind === "Service" ? own : withWriteTimeout(own, cluster);
   }
   const tokenClusters = createTokenClusters(graph, ir);
@@ -189,8 +196,9 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
   return {
     cluster: resources(
       "cluster",
-      [ir.clusterUses, tokenClusters, blank.cluster],
-      (name, use) => clusterFor(name, use) ?? tokenClusters.get(use) ?? blank.cluster.get(use),
+      [ir.clusterUses, tokenClusters, tunnels.cluster, blank.cluster],
+      (name, use) =>
+        clusterFor(name, use) ?? tokenClusters.get(use) ?? tunnels.cluster.get(use) ?? blank.cluster.get(use),
     ),
     endpoint: resources("endpoint", [ir.clusterUses], (name) => endpoints.get(name)?.encoded),
     secret: resources("secret", [ir.secretUses, ofFilters.uses, ...bundleUses], (name) => secrets.get(name)?.encoded),
@@ -202,9 +210,9 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
         entries.get(key) ??
         blank.extension.get(key),
     ),
-    listener: resources("listener", [listenerUses], (_, key) => {
+    listener: resources("listener", [listenerUses, tunnels.listener], (_, key) => {
       const [first] = [...(listenerUses.get(key) ?? [])].sort();
-      return first === undefined ? undefined : listeners.get(first)?.encoded;
+      return first === undefined ? tunnels.listener.get(key) : listeners.get(first)?.encoded;
     }),
     route: resources("route", [routeUses, parts.encoded], (name, use) =>
       parsePartName(name) ? parts.encoded.get(use) : routeTables.get(routeTableKeyOf(name))?.encoded,

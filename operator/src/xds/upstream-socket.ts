@@ -12,15 +12,12 @@ import { upstreamTlsSocket } from "./upstream-tls.ts";
  * The transport socket to a backend: the mesh's mTLS, or else TLS, the PROXY protocol, or both. Undefined for plain
  * connections.
  */
-export function upstreamSocket({
-  tls,
-  protocol,
-  proxyProtocol,
-  mtls,
-  endpoints,
-}: Cluster): Init<typeof TransportSocketSchema> | undefined {
+export function upstreamSocket(
+  { tls, protocol, proxyProtocol, mtls, endpoints }: Cluster,
+  caFile?: string,
+): Init<typeof TransportSocketSchema> | undefined {
   if (mtls !== undefined) return endpoints.kind === "eds" ? callerSocket(mtls) : undefined;
-  const inner = tls && upstreamTlsSocket(tls, protocol);
+  const inner = tls && upstreamTlsSocket(tls, protocol, caFile);
   if (proxyProtocol === undefined) return inner;
   const value = packAny(ProxyProtocolUpstreamTransportSchema, {
     config: { version: ProxyProtocolConfig_Version[proxyProtocol] },

@@ -4,14 +4,11 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { Cluster, UpstreamTls } from "../core/ir/index.ts";
-import { escapeRegex } from "../core/lib/index.ts";
+import { escapeRegex, usualCaFile } from "../core/lib/index.ts";
 import { adsConfigSource, type Init, packAny } from "../core/proto/index.ts";
 import { tlsParams } from "./downstream-tls.ts";
 import { validatedBy } from "./trust-bundle.ts";
 import { typed } from "./typed-config.ts";
-
-/** The path of the `ca-certificates` bundle on Debian and its derivatives. */
-const systemTrust = { specifier: { case: "filename", value: "/etc/ssl/certs/ca-certificates.crt" } } as const;
 
 const suitesOf = (ciphers: string) =>
   ciphers.split(" ").flatMap((cipher) => [`ECDHE-ECDSA-${cipher}`, `ECDHE-RSA-${cipher}`]);
@@ -34,7 +31,9 @@ const algorithms = {
 export function upstreamTlsSocket(
   { serverName, authorities, subjectAltNames, clientCertificate, parameters }: UpstreamTls,
   protocol: Cluster["protocol"],
+  caFile = usualCaFile,
 ) {
+  const systemTrust = { specifier: { case: "filename", value: caFile } } as const;
   const rules = { matchTypedSubjectAltNames: subjectAltNames.map(nameMatcher) };
   const context = packAny(UpstreamTlsContextSchema, {
     sni: serverName,

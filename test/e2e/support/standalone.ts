@@ -14,6 +14,9 @@ import { patienceMs } from "../../support/patience.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
+/** The command must not send the requests of a test to this machine's forward proxy. */
+const withoutProxy = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/_proxy$/i.test(name)));
+
 export type Standalone = {
   readonly directory: string;
   /** Writes a file as an editor does, by rename, so that nobody reads half of it. */
@@ -102,7 +105,7 @@ export async function startStandalone({ files, args = [], ...options }: Standalo
         "2",
         ...args,
       ],
-      { cwd: root, env: { ...process.env, ...options.env }, stdio: ["ignore", "pipe", "pipe"] },
+      { cwd: root, env: { ...withoutProxy, ...options.env }, stdio: ["ignore", "pipe", "pipe"] },
     );
     for (const stream of [child.stdout, child.stderr])
       stream?.on("data", (chunk: Buffer) => (output += chunk.toString()));

@@ -275,6 +275,15 @@ type ModuleFetch struct {
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=64
 	AllowedCIDRs []AddressRange `json:"allowedCIDRs,omitempty"`
+
+	// ProxiedHosts are the names that a forward proxy may resolve, although nothing checks the address that it finds:
+	// `host`, `host:port`, `.domain`, or `*` for all. Without `blockedCIDRs`, only URLs with plain HTTP need an entry.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=260
+	ProxiedHosts []string `json:"proxiedHosts,omitempty"`
 }
 
 // VersionEnforcement says what happens to a module that was built for another version of Envoy.

@@ -3,12 +3,11 @@ import { Agent } from "node:http";
 import type { RequestOptions } from "node:https";
 import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
 import type { Cluster, User } from "@kubernetes/client-node/dist/config_types.js";
-import { deepEqual } from "../../core/lib/index.ts";
+import { deepEqual, proxyFor } from "../../core/lib/index.ts";
 import type { Access, TlsSettings } from "./credentials.ts";
 import { createPlugin } from "./exec-plugin.ts";
 import { createIdentityToken } from "./identity-token.ts";
 import type { ClusterFields, UserFields } from "./kubeconfig-file.ts";
-import { proxyFor } from "./proxy.ts";
 import { readText, textFrom } from "./read-text.ts";
 import { readToken } from "./service-account.ts";
 

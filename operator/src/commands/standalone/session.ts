@@ -5,7 +5,7 @@ import { createDelivery } from "../../serve/delivery/index.ts";
 import { shortNameOf } from "../../filters/index.ts";
 import { type ListenerView, parentKey, type Settings } from "../../gatewayapi/index.ts";
 import { configurationOf } from "../../core/ir/index.ts";
-import { createFileMemory, type Logger, userCacheFolder } from "../../core/lib/index.ts";
+import { createFileMemory, findOutbound, type Logger, userCacheFolder } from "../../core/lib/index.ts";
 import { ownArchitecture, userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
 import { listenersOf, type RowContext } from "../../inspect/overview/index.ts";
@@ -22,6 +22,8 @@ import { keepModuleRecords } from "./module-records.ts";
 import type { Want } from "./placement.ts";
 import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
 import { findSessionKey } from "./session-key.ts";
+
+const caFile = "authorities.pem";
 
 export type SessionOptions = {
   readonly settings: Settings;
@@ -91,11 +93,13 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   const adsPath = join(folder, "ads.sock");
   const keeper = createFolderKeeper(folder);
   const keyModule = keyModuleFiles();
+  const outbound = findOutbound();
+  const files = new Map<string, string | Uint8Array>(keyModule);
+  if (!outbound.hasUsualAuthorities) files.set(caFile, outbound.authorities());
   await keeper.keep(async () => {
     if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
     // Never written twice: that would change the code under an Envoy that runs it.
-    for (const [name, bytes] of keyModule)
-      if (!existsSync(join(folder, name))) writeFileSync(join(folder, name), bytes);
+    for (const [name, bytes] of files) if (!existsSync(join(folder, name))) writeFileSync(join(folder, name), bytes);
   });
   const cache = userCacheFolder(options.env ?? process.env);
   if (options.identity) keepModuleRecords(modules, cache, options.identity, logger);
@@ -104,7 +108,14 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   const providers = createProviderStore({ logger: quietly(logger), memory, allowsLoopback: true });
   const reconciler = createReconciler({
     logger,
-    settings: { ...settings, sessionKey, keyModuleFolder: folder },
+    settings: {
+      ...settings,
+      sessionKey,
+      keyModuleFolder: folder,
+      socketFolder: folder,
+      outbound,
+      ...(files.has(caFile) && { caFile: join(folder, caFile) }),
+    },
     checkExtension,
     publisher: ads,
     modules,

@@ -1,3 +1,4 @@
+import type { ForwardProxy } from "../lib/index.ts";
 import type { UpstreamMtls } from "./mtls.ts";
 import type { Origin } from "./origin.ts";
 import type { RequestFilter } from "./request-filter.ts";
@@ -21,8 +22,8 @@ export type Cluster = {
      * speaks the same HTTP version to the pod as the caller does.
      */
     | { readonly kind: "pod"; readonly port: number }
-    /** An external name: resolved by Envoy. */
-    | { readonly kind: "dns"; readonly hostname: string; readonly port: number };
+    /** An external name: resolved by Envoy, or by the forward proxy of `tunnel`. */
+    | { readonly kind: "dns"; readonly hostname: string; readonly port: number; readonly tunnel?: Tunnel };
   /** The protocol of the backend, from the Service port's `appProtocol`. */
   readonly protocol: "http1" | "http2" | "websocket" | "tcp" | "udp";
   readonly connectTimeoutMs: number;
@@ -70,6 +71,12 @@ export type Cluster = {
   /** Set for a member of failover clusters, which recognize the member's endpoints by this label. */
   readonly label?: string;
 };
+
+/** Is part of the name of each cluster whose server a filter names by URL. Only those can have a tunnel. */
+export const urlMark = "|url";
+
+/** A forward proxy, and the CAs in PEM that verify it if it has TLS. */
+type Tunnel = ForwardProxy & { readonly authorities?: string };
 
 /**
  * A primary or a standby in a failover cluster. The failover cluster adds the member's credentials, and does the load

@@ -177,7 +177,7 @@ export {
   waysOf,
   withLists,
 } from "./way.ts";
-export { hostOf, membersOf } from "./cluster.ts";
+export { hostOf, membersOf, urlMark } from "./cluster.ts";
 export { ownFolders, ownPorts } from "./proxy.ts";
 export type { RetryBudget } from "./traffic-policy.ts";
 export {

@@ -20,6 +20,11 @@ const refusedByDefault: Readonly<Record<string, readonly string[]>> = {
   "a multicast or reserved address": ["224.0.0.0/3", "ff00::/8"],
 };
 
+/** Metadata servers of clouds, which hand out the machine's credentials. Their address is link-local. */
+export const metadataServers = ["metadata.google.internal", "metadata.goog", "instance-data.ec2.internal"];
+
+export const loopbackDomains = ["localhost", "localdomain", "localhost4", "localhost6"];
+
 /** Throws a `RangeError` for an invalid CIDR. */
 export function createAddressGuard({ allowed = [], refused = [], allowsLoopback }: AddressRules = {}): AddressGuard {
   const allowance = blockListOf(allowed);

@@ -1,4 +1,4 @@
-export { type AddressRules, createAddressGuard } from "./address-guard.ts";
+export { type AddressRules, createAddressGuard, loopbackDomains, metadataServers } from "./address-guard.ts";
 export { ageOf, certificatesIn, isIssuedBy } from "./certificates.ts";
 export { claimPaths } from "./claim-paths.ts";
 export { isAnyAddress } from "./any-address.ts";
@@ -25,6 +25,9 @@ export { fieldOf, type Fields, fieldsOf, isFields, listOf, parseJson, textOf } f
 export { controlHeaders, framingHeaders, isFraming, isHeaderValue, isToken, whyLeftOut } from "./header-syntax.ts";
 export { type Backoff, type BackoffOptions, createBackoff, growingPause, pause, retry } from "./retry.ts";
 export { createFileMemory } from "./file-memory.ts";
+export { chooseProxy, coversServer, type ForwardProxy, type ProxyChoice, proxyFor, serverOf } from "./forward-proxy.ts";
+export { machineAuthorities, usualCaFile } from "./machine-authorities.ts";
+export { findOutbound, type Outbound } from "./outbound.ts";
 export { halves } from "./halves.ts";
 export { GrowingBuffer } from "./growing-buffer.ts";
 export {

@@ -1,4 +1,5 @@
 // A backend is a port of an object, such as a Service. Tables need a text as their key; only this file writes and reads it.
+import { urlMark } from "../../core/ir/index.ts";
 import { type BackendObject, formatBackendName, parseBackendName } from "../backend-objects.ts";
 
 export type BackendId = BackendObject & { readonly port: number };
@@ -26,8 +27,6 @@ export function parseBackendKey(text: string): BackendId & { readonly transport:
     transport: transports.find((each) => each === stated) ?? "http",
   };
 }
-
-const urlMark = "|url";
 
 /**
  * The backend key of a server that is called by URL, and so has no `BackendId`. `filter` is the key of the HTTPFilter

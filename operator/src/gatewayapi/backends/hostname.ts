@@ -1,4 +1,5 @@
 import { ownPorts } from "../../core/ir/index.ts";
+import { loopbackDomains, metadataServers } from "../../core/lib/index.ts";
 
 /** The DNS names that are internal to the cluster. */
 export type ClusterNames = {
@@ -7,11 +8,6 @@ export type ClusterNames = {
   /** Whether there is a Service, by `namespace/name`. */
   readonly hasService: (key: string) => boolean;
 };
-
-/** Metadata servers of clouds, which hand out the machine's credentials. Their address is link-local. */
-const metadataServers = ["metadata.google.internal", "metadata.goog", "instance-data.ec2.internal"];
-
-const loopbackDomains = ["localhost", "localdomain", "localhost4", "localhost6"];
 
 /** The domain of multi-cluster Services. https://kep.k8s.io/1645 */
 const sharedDomain = "clusterset.local";

@@ -11,6 +11,7 @@ import type { FilterView } from "../views.ts";
 import { connectionRoleOf, translateAddressList } from "./address-lists.ts";
 import { translateExceptions } from "./exceptions.ts";
 import { parseForm } from "./form.ts";
+import type { FilterInputs } from "./fetch-authorities.ts";
 import { withFallback } from "./key-servers.ts";
 import { withinProviderLimits } from "./provider-limits.ts";
 import { withProviders } from "./providers.ts";
@@ -27,7 +28,7 @@ import { createValueReader, type ValueNotes } from "./values.ts";
  */
 export function createFilters(
   graph: Graph,
-  inputs: Inputs,
+  inputs: FilterInputs,
   grants: Grants,
   readBackend: BackendReader = withGuards(
     createBackendReader(graph, inputs.store, noPolicies),

@@ -39,6 +39,7 @@ export { createFilterServers, serverAt, serverKeysOf } from "./servers.ts";
 export { countedFor, requestFilterOf } from "./request-filter.ts";
 export { createWantedProviders, describeKeys, providersOf } from "./providers.ts";
 export { withKeyServers } from "./key-servers.ts";
+export { createFetchAuthorities } from "./fetch-authorities.ts";
 export { indexUrlBackends, withUrlBackends } from "./url-server.ts";
 export { isMeantAsCredential } from "./guard.ts";
 export { filtersAt } from "./service-filters.ts";

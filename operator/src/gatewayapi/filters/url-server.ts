@@ -1,7 +1,7 @@
 // A server that a filter calls by its URL has no Service, so the HTTPFilter's key identifies that backend.
 import { isIP } from "node:net";
-import { type Cluster, originAt } from "../../core/ir/index.ts";
-import type { Graph, Table } from "../../core/lib/index.ts";
+import { type Cluster, originAt, type UpstreamTls } from "../../core/ir/index.ts";
+import { type Graph, type ProxyChoice, serverOf, type Table } from "../../core/lib/index.ts";
 import { type ServerUrl, urlOf } from "../../filters/index.ts";
 import {
   type BackendReader,
@@ -11,9 +11,9 @@ import {
   urlBackend,
   urlBackendKey,
 } from "../backends/index.ts";
-import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
+import type { FilterInputs } from "./fetch-authorities.ts";
 
 const isLoopback = (host: string): boolean =>
   host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
@@ -25,37 +25,56 @@ const isLoopback = (host: string): boolean =>
 export function translateUrlServer(
   key: string,
   { field, url, authorities }: ServerUrl,
-  { settings, store }: Inputs,
+  inputs: FilterInputs,
   backend = urlBackendKey(key),
 ): Cluster | Problem {
+  const { settings, store } = inputs;
   const problem = (reason: string, why: string) => ({ reason, field, message: `Envoy cannot call ${url}: ${why}` });
   const parsed = URL.parse(url);
   if (parsed === null) return problem("Invalid", "it is not a URL");
-  const hostname = parsed.hostname.replaceAll(/^\[|\]$/g, "");
+  const { hostname, port } = serverOf(parsed);
   const isTls = parsed.protocol === "https:";
   const isLocal = settings.isOnlyController === true && isLoopback(hostname) && !(isTls && isIP(hostname));
   if (!isLocal && hostnameProblem(hostname, clusterNamesIn(store, settings.clusterDomain)))
     return problem("RefNotPermitted", "its host is no DNS name outside the cluster; name a Service in backendRef");
   if (!isLocal && !isTls) return problem("Invalid", "it has no TLS; use https, or name a Service in backendRef");
-  const port = Number(parsed.port || (isTls ? 443 : 80));
+  const proxy = settings.outbound?.proxyOf(parsed) ?? { kind: "direct" };
+  if (proxy.kind === "invalid") return problem("Invalid", `the operator's ${proxy.message}`);
+  const trusted = operatorTrust(inputs, proxy);
   return {
     name: `${backend}|${parsed.host}`,
     origin: originAt("HTTPFilter", key),
-    endpoints: { kind: "dns", hostname, port },
+    endpoints: { kind: "dns", hostname, port, ...tunnelOf(proxy, trusted) },
     protocol: "http1",
     connectTimeoutMs: 5_000,
-    ...(isTls && {
-      tls: {
-        serverName: hostname,
-        authorities: authorities === undefined ? { kind: "system" } : { kind: "bundle", pem: authorities },
-        subjectAltNames: [{ kind: "dns", value: hostname }],
-      },
-    }),
+    // A tunnel begins at a Unix socket, which has no TCP keepalive.
+    ...(proxy.kind === "proxy" && { keepaliveMs: 0 }),
+    ...(isTls && { tls: tlsTo(hostname, authorities ?? trusted) }),
   };
 }
 
+const tlsTo = (hostname: string, pem: string | undefined): UpstreamTls => ({
+  serverName: hostname,
+  authorities: pem === undefined ? { kind: "system" } : { kind: "bundle", pem },
+  subjectAltNames: [{ kind: "dns", value: hostname }],
+});
+
+/** The CAs that the operator trusts, if Envoy's image may lack one of them. A forward proxy may sign all certificates. */
+function operatorTrust(
+  { settings: { outbound }, fetchAuthorities }: FilterInputs,
+  proxy: ProxyChoice,
+): string | undefined {
+  const added = fetchAuthorities?.() ?? "";
+  if (outbound === undefined || (outbound.hasUsualAuthorities && added === "" && proxy.kind === "direct"))
+    return undefined;
+  return outbound.authorities() + added;
+}
+
+const tunnelOf = (proxy: ProxyChoice, authorities = "") =>
+  proxy.kind === "proxy" && { tunnel: { ...proxy, ...(proxy.isTls && { authorities }) } };
+
 /** Adds the server that the filter calls by URL, if it has one. */
-export function withUrlServer(key: string, view: FilterView & { kind: "valid" }, inputs: Inputs): FilterView {
+export function withUrlServer(key: string, view: FilterView & { kind: "valid" }, inputs: FilterInputs): FilterView {
   const url = urlOf(view);
   if (url === undefined) return view;
   const { servers = [], providers } = view;

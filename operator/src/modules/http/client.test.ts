@@ -22,6 +22,7 @@ const hosts: Readonly<Record<string, readonly string[]>> = {
 function network(answers: Readonly<Record<string, Answer>>, options: HttpClientOptions = {}) {
   const sent: HttpRequest[] = [];
   const client = createHttpClient({
+    env: {},
     resolve: async (host) => hosts[host] ?? [],
     transport: async (request) => {
       sent.push(request);

@@ -1,35 +1,27 @@
-import { lookup } from "node:dns/promises";
-import { isIP } from "node:net";
-import { createSecureContext, getCACertificates } from "node:tls";
+import { createSecureContext, type SecureContext } from "node:tls";
 import {
-  type AddressRules,
   allowsPlainHttp,
-  createAddressGuard,
   fieldOf,
   isListedHost,
+  machineAuthorities,
   messageOf,
   type Sensitive,
 } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
+import { createDestinations, type DestinationRules } from "./destination.ts";
 import { type HttpRequest, type HttpResponse, sendRequest, type ServerTls, type Transport } from "./transport.ts";
 
-/** A server that gets all requests, whatever host their URLs name. */
+/** A server that gets all requests, whatever host their URLs name, and never through a forward proxy. */
 export type Via = { readonly origin: string; readonly tls?: ServerTls };
 
-export type HttpClientOptions = {
-  /** What the client fetches, for messages. Default: "modules". */
-  readonly content?: string;
+export type HttpClientOptions = DestinationRules & {
   readonly via?: Via;
-  readonly addresses?: AddressRules;
   /** CAs in PEM beside those of the system. */
   readonly authorities?: readonly string[];
-  /** Hosts (`host` or `host:port`) that may use any certificate or plain HTTP. `*` matches all. */
-  readonly insecureHosts?: readonly string[];
   /** How the user can allow plain HTTP, for messages. Default: by the MeshConfig. */
   readonly plainHttpAdvice?: string;
   /** Default: 15,000. */
   readonly stallMs?: number;
-  readonly resolve?: (host: string) => Promise<readonly string[]>;
   readonly transport?: Transport;
 };
 
@@ -63,45 +55,35 @@ export type HttpClient = {
 /** As many redirects as containerd follows. */
 const maxRedirects = 10;
 
-const resolveHost = async (host: string): Promise<readonly string[]> =>
-  (await lookup(host, { all: true })).map(({ address }) => address);
+/** Parsing the CAs takes longer than a handshake, so clients that add none share one context. */
+let machineTrust: SecureContext | undefined;
+
+const trustWith = (authorities: readonly string[]): SecureContext =>
+  authorities.length === 0
+    ? (machineTrust ??= createSecureContext({ ca: machineAuthorities() }))
+    : createSecureContext({ ca: [machineAuthorities(), ...authorities] });
 
 /**
  * A client for URLs that users supply. It looks up each host once, checks all its addresses against
- * `options.addresses`, and connects only to those. It does the same for each redirect.
+ * `options.addresses`, and connects only to those, or to the forward proxy. It does the same for each redirect.
  */
 export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
   const { authorities = [], insecureHosts = [], stallMs = 15_000 } = options;
-  const { resolve = resolveHost, transport: direct = sendRequest, content = "modules", via } = options;
+  const { transport: direct = sendRequest, content = "modules", via } = options;
   const transport = via === undefined ? direct : through(via, direct);
-  const guard = createAddressGuard(options.addresses);
-  // Build the TLS context once, not for each request: parsing the system's CAs takes longer than a handshake.
-  const trust =
-    authorities.length === 0 ? undefined : createSecureContext({ ca: [...getCACertificates(), ...authorities] });
+  const destinationOf = createDestinations(via === undefined ? options : { ...options, env: {} });
+  let trust: SecureContext | undefined;
   const isInsecure = (url: URL): boolean => isListedHost(url, insecureHosts);
 
-  async function addressesOf(url: URL): Promise<readonly string[]> {
-    const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
-    const addresses = isIP(host) === 0 ? await lookUp(host, url) : [host];
-    for (const address of addresses) {
-      const what = guard(address);
-      if (what !== undefined)
-        throw new ModuleFault("Forbidden", `${url.host} is ${what} (${address}): ${content} may not come from there`);
-    }
-    return addresses;
-  }
-
-  async function lookUp(host: string, { host: name }: URL): Promise<readonly string[]> {
-    try {
-      return await resolve(host);
-    } catch (error) {
-      throw new ModuleFault("FetchFailed", `${name} could not be resolved: ${messageOf(error)}`, { isPassing: true });
-    }
+  async function connectionTo(server: URL) {
+    const destination = await destinationOf(server);
+    if (server.protocol === "https:" || destination.proxy?.isTls) trust ??= trustWith(authorities);
+    return { ...destination, trust };
   }
 
   async function send(url: URL, get: Get, start: URL): Promise<HttpResponse> {
     validateUrl(url, content);
-    const addresses = await addressesOf(via === undefined ? url : new URL(via.origin));
+    const connection = await connectionTo(via === undefined ? url : new URL(via.origin));
     const { form, signal, headers = {}, isPinned, method = "GET", body = form?.reveal() } = get;
     const needsTls = via === undefined && !(isPinned && (start.protocol === "http:" || isInsecure(start)));
     if (url.protocol === "http:" && needsTls && !allowsPlainHttp(url, insecureHosts))
@@ -118,8 +100,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
           ...(authorization !== undefined && { authorization: authorization.reveal() }),
         },
         ...(body !== undefined && { body }),
-        addresses,
-        trust,
+        ...connection,
         isInsecure: isInsecure(url),
         stallMs,
         signal,

@@ -1,21 +1,21 @@
-import { request as httpRequest, type IncomingHttpHeaders, type RequestOptions } from "node:http";
+import { request as httpRequest, type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
-import { isIP, type LookupFunction } from "node:net";
+import { isIP, type LookupFunction, type Socket } from "node:net";
 import type { Readable } from "node:stream";
-import type { ConnectionOptions, SecureContext } from "node:tls";
+import { connect, type ConnectionOptions, type SecureContext } from "node:tls";
+import { type ForwardProxy, messageOf, serverOf } from "../../core/lib/index.ts";
+import { type Destination, proxyAdvice } from "./destination.ts";
 
 export type ServerTls = Pick<
   ConnectionOptions,
   "servername" | "rejectUnauthorized" | "secureContext" | "checkServerIdentity"
 >;
 
-export type HttpRequest = {
+export type HttpRequest = Destination & {
   readonly url: URL;
   readonly method: "GET" | "HEAD" | "POST" | "PUT";
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array;
-  /** The host's resolved addresses. The connection uses only these. */
-  readonly addresses: readonly string[];
   /** The trusted CAs. Undefined: those of the system. */
   readonly trust: SecureContext | undefined;
   /** Skips certificate verification. */
@@ -39,27 +39,85 @@ export type HttpResponse = {
 /** Sends one request without following redirects. */
 export type Transport = (request: HttpRequest) => Promise<HttpResponse>;
 
-export const sendRequest: Transport = (request) =>
+export const sendRequest: Transport = async (request) => {
+  const { url, method, headers, signal, addresses, proxy } = request;
+  const isTls = url.protocol === "https:";
+  const open = isTls ? httpsRequest : httpRequest;
+  const tls = {
+    rejectUnauthorized: !request.isInsecure,
+    ...(request.trust && { secureContext: request.trust }),
+    ...request.tls,
+  };
+  if (proxy === undefined)
+    return exchange(open(url, { method, headers, signal, agent: false, lookup: lookupIn(addresses), ...tls }), request);
+  const blameProxy = (error: unknown): never => {
+    throw new Error(`forward proxy ${proxy.hostname}:${proxy.port}: ${messageOf(error)}`);
+  };
+  // Most proxies open tunnels only to port 443, so plain HTTP gets one only where the address must be ours.
+  if (!isTls && addresses.length === 0) return forward(proxy, request).catch(blameProxy);
+  const socket = await openTunnel(proxy, request).catch(blameProxy);
+  const createConnection = () => (isTls ? connect({ socket, ...namesOf(serverOf(url).hostname), ...tls }) : socket);
+  return exchange(open(url, { method, headers: { host: url.host, ...headers }, signal, createConnection }), request);
+};
+
+const exchange = (sent: ClientRequest, { stallMs, body }: HttpRequest): Promise<HttpResponse> =>
   new Promise((resolve, reject) => {
-    const { url, method, headers, signal, stallMs, body } = request;
-    const options: RequestOptions = { method, headers, signal, agent: false, lookup: lookupIn(request.addresses) };
-    const sent =
-      url.protocol === "https:"
-        ? httpsRequest(url, {
-            ...options,
-            rejectUnauthorized: !request.isInsecure,
-            ...(request.trust && { secureContext: request.trust }),
-            ...request.tls,
-          })
-        : httpRequest(url, options);
     // The timeout also covers the body.
-    sent.setTimeout(stallMs, () => sent.destroy(new Error(`nothing was received for ${stallMs / 1_000} s`)));
-    sent.on("error", reject);
+    endIfStalled(sent, stallMs).on("error", reject);
     sent.on("response", (response) =>
       resolve({ status: response.statusCode ?? 0, headers: response.headers, body: response }),
     );
     sent.end(body);
   });
+
+const endIfStalled = (sent: ClientRequest, stallMs: number): ClientRequest =>
+  sent.setTimeout(stallMs, () => sent.destroy(new Error(`nothing was received for ${stallMs / 1_000} s`)));
+
+/** The name that a certificate must have, and the SNI, which cannot be an address. */
+const namesOf = (host: string) => ({ host, servername: isIP(host) === 0 ? host : "" });
+
+const askProxy = (
+  { hostname, port, isTls, authorization }: ForwardProxy,
+  { signal, trust, stallMs }: HttpRequest,
+  { headers, ...line }: { method: string; path: string; headers: HttpRequest["headers"] },
+): ClientRequest =>
+  (isTls ? httpsRequest : httpRequest)({
+    ...line,
+    ...namesOf(hostname),
+    ...(trust && { secureContext: trust }),
+    port,
+    signal,
+    agent: false,
+    timeout: stallMs,
+    headers: { ...headers, ...(authorization && { "proxy-authorization": authorization.reveal() }) },
+  });
+
+const wrongCredentials = "it asks for other credentials (HTTP 407)";
+
+async function forward(proxy: ForwardProxy, request: HttpRequest): Promise<HttpResponse> {
+  const { url, method, headers } = request;
+  const path = url.origin + url.pathname + url.search;
+  const sent = askProxy(proxy, request, { method, path, headers: { host: url.host, ...headers } });
+  const response = await exchange(sent, request);
+  if (response.status !== 407) return response;
+  response.body.destroy();
+  throw new Error(wrongCredentials);
+}
+
+async function openTunnel(proxy: ForwardProxy, request: HttpRequest): Promise<Socket> {
+  const { url, addresses, stallMs } = request;
+  const [address] = addresses.toSorted((left, right) => isIP(left) - isIP(right));
+  const path = `${address?.includes(":") ? `[${address}]` : (address ?? url.hostname)}:${serverOf(url).port}`;
+  const sent = askProxy(proxy, request, { method: "CONNECT", path, headers: { host: path } });
+  const [{ statusCode = 0 }, socket] = await new Promise<[IncomingMessage, Socket]>((resolve, reject) => {
+    sent.on("connect", (response, opened) => resolve([response, opened]));
+    endIfStalled(sent, stallMs).on("error", reject).end();
+  });
+  if (statusCode >= 200 && statusCode < 300) return socket.setTimeout(0);
+  socket.destroy();
+  if (statusCode === 407) throw new Error(wrongCredentials);
+  throw new Error(`it answers HTTP ${statusCode} for ${path}${address === undefined ? "" : proxyAdvice(url)}`);
+}
 
 /** A replacement for the DNS lookup, which returns the addresses that were already resolved and checked. */
 const lookupIn =

@@ -1,8 +1,9 @@
 import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { rejectionMessage } from "../../core/lib/index.ts";
+import { machineAuthorities, rejectionMessage, usualCaFile } from "../../core/lib/index.ts";
 
 const timeoutMs = 300_000;
 
@@ -12,7 +13,7 @@ export async function validateConfig(envoy: string, config: object): Promise<str
   const folder = await mkdtemp(join(tmpdir(), "gatewright-validate-"));
   try {
     const file = join(folder, "envoy.json");
-    await writeFile(file, JSON.stringify(config));
+    await writeFile(file, await withLocalAuthorities(JSON.stringify(config), folder));
     const args = [
       "--mode",
       "validate",
@@ -35,4 +36,12 @@ export async function validateConfig(envoy: string, config: object): Promise<str
   } finally {
     await rm(folder, { recursive: true });
   }
+}
+
+/** A configuration names the file of CAs in Envoy's images, which this machine may lack. */
+async function withLocalAuthorities(json: string, folder: string): Promise<string> {
+  if (existsSync(usualCaFile) || !json.includes(usualCaFile)) return json;
+  const file = join(folder, "authorities.pem");
+  await writeFile(file, machineAuthorities());
+  return json.replaceAll(JSON.stringify(usualCaFile), () => JSON.stringify(file));
 }

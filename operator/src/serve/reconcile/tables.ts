@@ -23,6 +23,6 @@ export function createTables(graph: Graph, sources: Sources, time: Table<number>
   });
   const { ir } = translation;
   const { served, overlapping } = createServedListeners(graph, ir.listeners);
-  const xds = createXdsTables(graph, { ...ir, listeners: served }, options.needsHost);
+  const xds = createXdsTables(graph, { ...ir, listeners: served }, options.needsHost, options.settings);
   return { translation, ir, xds, overlapping };
 }

@@ -1,5 +1,5 @@
 import { runsTableLists } from "../../../core/ir/index.ts";
-import { findClusterDomain, systemClock } from "../../../core/lib/index.ts";
+import { findClusterDomain, findOutbound, systemClock } from "../../../core/lib/index.ts";
 import { createIssuedKeys, type IssuedKeys } from "../../../mesh/keys/index.ts";
 import {
   certificateMethods,
@@ -105,6 +105,7 @@ export async function createPipeline(
       rootNamespace: namespace,
       sessionKey: sessionKey.value,
       adsPort: options.adsPort,
+      outbound: findOutbound(),
       ...(options.routeMetrics && { observation: {} }),
       ...(watchesSomeNamespaces(options) && { watchesSomeNamespaces: true }),
       ...(clusterDomain !== undefined && { clusterDomain }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { proxyFor } from "./proxy.ts";
+import { proxyFor } from "./forward-proxy.ts";
 
 const of = (server: string, env: Readonly<Record<string, string>>) => proxyFor(new URL(server), env);
 

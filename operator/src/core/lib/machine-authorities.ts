@@ -1,0 +1,28 @@
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
+import tls from "node:tls";
+
+/** The file of CAs in Envoy's images, and on Debian. */
+export const usualCaFile = "/etc/ssl/certs/ca-certificates.crt";
+
+let bundle: string | undefined;
+
+/**
+ * The CAs that this process trusts, in PEM: Node's own, `NODE_EXTRA_CA_CERTS`, and those of the system, which are in the
+ * keychain of macOS, or where OpenSSL looks for them.
+ */
+export function machineAuthorities(): string {
+  bundle ??= [
+    ...new Set([...tls.getCACertificates(), ...tls.getCACertificates("system")].map((pem) => `${pem.trim()}\n`)),
+  ]
+    .toSorted()
+    .join("");
+  return bundle;
+}
+
+/** Whether this machine has its CAs in `usualCaFile`, and the environment names no others. */
+export const hasUsualAuthorities = (env = process.env): boolean =>
+  existsSync(usualCaFile) &&
+  [env["NODE_EXTRA_CA_CERTS"], env["SSL_CERT_FILE"], env["SSL_CERT_DIR"]].every(
+    (path) => !path || path === usualCaFile || path === dirname(usualCaFile),
+  );

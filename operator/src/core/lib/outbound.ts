@@ -1,0 +1,17 @@
+import { chooseProxy, type ProxyChoice } from "./forward-proxy.ts";
+import { hasUsualAuthorities, machineAuthorities } from "./machine-authorities.ts";
+
+/** How a process reaches the servers that objects name by URL. The functions always give the same results. */
+export type Outbound = {
+  readonly proxyOf: (server: URL) => ProxyChoice;
+  /** The trusted CAs, in PEM. */
+  readonly authorities: () => string;
+  /** Whether the file of CAs in Envoy's image can stand for them. */
+  readonly hasUsualAuthorities: boolean;
+};
+
+export const findOutbound = (env = process.env): Outbound => ({
+  proxyOf: (server) => chooseProxy(server, env),
+  authorities: machineAuthorities,
+  hasUsualAuthorities: hasUsualAuthorities(env),
+});
