@@ -58,3 +58,17 @@ spec:
   parentRefs: [{name: gw}]
   hostnames: [inside.example.com]
   rules: [{backendRefs: [{name: inside, port: 80}]}]
+---
+apiVersion: gateway.networking.x-k8s.io/v1alpha1
+kind: XBackend
+metadata: {name: partner, namespace: team-a}
+spec: {type: ExternalHostname, externalHostname: {hostname: partner.example.com}, port: {number: 80}}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: partner, namespace: team-a}
+spec:
+  parentRefs: [{name: gw}, {name: strict, sectionName: web}]
+  rules:
+  - matches: [{path: {value: /partner}}]
+    backendRefs: [{group: gateway.networking.x-k8s.io, kind: XBackend, name: partner}]

@@ -81,6 +81,25 @@ virtualHosts:
     routeTable: team-a/gw|80
     host: "*"
     routes:
+      - name: team-a/partner/0/0
+        origin:
+          kind: HTTPRoute
+          namespace: team-a
+          name: partner
+          field: spec.rules[0]
+        match:
+          path:
+            kind: prefix
+            value: /partner
+          headers: []
+          queryParams: []
+        action:
+          kind: forward
+          backends:
+            - cluster: XBackend:team-a/partner|0
+              weight: 1
+          mirrors: []
+        extensions: []
       - name: team-a/outside/0/0
         origin:
           kind: HTTPRoute
@@ -126,6 +145,25 @@ virtualHosts:
     routeTable: team-a/strict|80
     host: "*"
     routes:
+      - name: team-a/partner/0/0
+        origin:
+          kind: HTTPRoute
+          namespace: team-a
+          name: partner
+          field: spec.rules[0]
+        match:
+          path:
+            kind: prefix
+            value: /partner
+          headers: []
+          queryParams: []
+        action:
+          kind: forward
+          backends:
+            - cluster: XBackend:team-a/partner|0
+              weight: 1
+          mirrors: []
+        extensions: []
       - name: team-a/outside/0/0
         origin:
           kind: HTTPRoute
@@ -163,6 +201,18 @@ virtualHostsOf:
   team-a/strict|81:
     - team-a/strict|81/*
 clusters:
+  XBackend:team-a/partner|0:
+    name: XBackend:team-a/partner|0
+    origin:
+      kind: XBackend
+      namespace: team-a
+      name: partner
+    endpoints:
+      kind: dns
+      hostname: partner.example.com
+      port: 80
+    protocol: http1
+    connectTimeoutMs: 5000
   team-a/outside|80:
     name: team-a/outside|80
     origin:
@@ -176,6 +226,8 @@ clusters:
     protocol: http1
     connectTimeoutMs: 5000
 clusterUses:
+  team-a/gw XBackend:team-a/partner|0:
+    - team-a/gw|80/*
   team-a/gw team-a/outside|80:
     - team-a/gw|80/*
 statuses:
@@ -196,7 +248,7 @@ statuses:
             kind: HTTPRoute
           - group: gateway.networking.k8s.io
             kind: GRPCRoute
-        attachedRoutes: 2
+        attachedRoutes: 3
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
@@ -221,7 +273,7 @@ statuses:
             kind: HTTPRoute
           - group: gateway.networking.k8s.io
             kind: GRPCRoute
-        attachedRoutes: 1
+        attachedRoutes: 2
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
@@ -281,6 +333,46 @@ statuses:
           - Accepted=True Accepted
           - "ResolvedRefs=False RefNotPermitted: GatewayClass strict does not allow external names as backends, such as Service
             team-a/outside"
+  HTTPRoute team-a/partner:
+    parents:
+      - parentRef:
+          name: gw
+          group: gateway.networking.k8s.io
+          kind: Gateway
+        controllerName: gatewright.dev/gateway-controller
+        conditions:
+          - Accepted=True Accepted
+          - ResolvedRefs=True ResolvedRefs
+      - parentRef:
+          name: strict
+          sectionName: web
+          group: gateway.networking.k8s.io
+          kind: Gateway
+        controllerName: gatewright.dev/gateway-controller
+        conditions:
+          - Accepted=True Accepted
+          - "ResolvedRefs=False RefNotPermitted: GatewayClass strict does not allow external names as backends, such as XBackend
+            team-a/partner"
   MeshConfig gatewright-system/strict:
     conditions:
       - Accepted=True Accepted
+  XBackend team-a/partner:
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: team-a
+          name: gw
+        controllerName: gatewright.dev/gateway-controller
+        conditions:
+          - Accepted=True Accepted
+          - ResolvedRefs=True ResolvedRefs
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: team-a
+          name: strict
+        controllerName: gatewright.dev/gateway-controller
+        conditions:
+          - "Accepted=False NotAllowed: spec.externalHostname: GatewayClass strict does not allow external names as backends"
+          - ResolvedRefs=True ResolvedRefs

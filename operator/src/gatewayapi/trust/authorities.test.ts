@@ -43,7 +43,7 @@ const trustBundle = (name: string, text: string): ClusterTrustBundle => ({
 });
 
 /** Each referrer is an entry of `questions`. */
-function fixture(permits: (ref: AuthorityRef) => boolean = () => true) {
+function fixture(permits: (ref: AuthorityRef) => boolean = () => true, peers?: "clients") {
   const graph = createGraph();
   const store = createStore(graph);
   const unavailable = graph.source<Unavailability>("unavailable");
@@ -52,7 +52,7 @@ function fixture(permits: (ref: AuthorityRef) => boolean = () => true) {
   const authorities = createAuthorities(graph, { store, unavailable }, [named]);
   const answers = graph.map("answers", {
     from: questions,
-    compute: (refs): Trust => authorities.resolve(refs, permits),
+    compute: (refs): Trust => authorities.resolve(refs, permits, peers),
   });
   return {
     graph,
@@ -72,6 +72,15 @@ function fixture(permits: (ref: AuthorityRef) => boolean = () => true) {
 }
 
 describe("createAuthorities()", () => {
+  it("refuses a CA with an unreadable ca.crl for clients, and still trusts it for backends", () => {
+    const [clients, backends] = [fixture(undefined, "clients"), fixture()].map(({ ask, put }) => {
+      put(configMap("ca", { "ca.crt": one.certificate, "ca.crl": "no list" }));
+      return ask(ref("ca")).problems.map(({ message }) => message);
+    });
+    assert.match(String(clients), /ca\.crl contains no PEM revocation list/);
+    assert.deepEqual(backends, []);
+  });
+
   it("reads certificates of ConfigMaps and Secrets, in order, each once", () => {
     const { ask, put, putSecret } = fixture();
     put(configMap("both", { "ca.crt": `# ours\n${one.certificate}\nand\n${two.certificate}` }));

@@ -20,6 +20,10 @@ function saidOf(text: string | Uint8Array): string {
 const mistakes: Readonly<Record<string, readonly [text: string, said: string]>> = {
   "a directive": [`%YAML 1.2\n---\n${head}`, "1:1 kubectl takes no directives such as %YAML: remove this line"],
   "a tab": [`${head}\tports:\n`, "7:1 Service b/a: a tab indents this line: YAML takes only spaces"],
+  "a tab in a List, which is no object": [
+    "apiVersion: v1\nkind: List\nmetadata:\n\tname: a\n",
+    "4:1 a tab indents this line: YAML takes only spaces",
+  ],
   "a tab after spaces": [
     `${head}  ports:\n \t- port: 80\n`,
     "8:2 Service b/a: a tab indents this line: YAML takes only spaces",

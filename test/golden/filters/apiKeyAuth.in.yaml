@@ -1,0 +1,7 @@
+apiKeyAuth:
+  keysFrom: {name: keys}
+---
+apiKeyAuth:
+  keysFrom: {name: keys}
+  header: x-key
+  forwardClientHeader: x-client

@@ -1,0 +1,7 @@
+basicAuth:
+  usersFrom: {name: secrets}
+---
+basicAuth:
+  usersFrom: {name: secrets}
+  realm: Staff
+  forwardUserHeader: x-user

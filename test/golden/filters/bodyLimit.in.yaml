@@ -1,0 +1,2 @@
+bodyLimit:
+  maxSize: 1Mi

@@ -1,0 +1,6 @@
+cache: {}
+---
+cache:
+  afterLogin: SharePublic
+  defaultTTL: 5m
+  version: "2"

@@ -1,0 +1,118 @@
+each spec:
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config:
+          gatewright.last/http-80:
+            "@type": FilterChainConfigPerRoute
+            filter_chain.filters.0:
+              name: gatewright.cache/script
+              typed_config:
+                "@type": Lua
+                default_source_code.inline_string: (long text, 14991412)
+                stat_prefix: cache
+                clear_route_cache: false
+                filter_context: {}
+                shared_vm_id: gatewright
+          gatewright.cache/script:
+            "@type": LuaPerRoute
+            filter_context:
+              filter: shop/filter
+              namespace: shop
+              scope: shop/web|80 shop
+              owner: shop/app/0 IvwldFt1ZxI
+              mayHaveLogin: false
+              maxBytes: 33554432
+              maxBodyBytes: 1048576
+              bufferBytes: 262144
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config:
+          gatewright.last/http-80: (as in cache, dd64ae08)
+          gatewright.cache/script:
+            "@type": LuaPerRoute
+            filter_context:
+              filter: shop/filter
+              namespace: shop
+              scope: shop/web|80 shop
+              owner: shop/app/0 Hp4TQ8T1_m2
+              mayHaveLogin: false
+              defaultTtl: 300
+              maxBytes: 33554432
+              maxBodyBytes: 1048576
+              bufferBytes: 262144
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+the last spec with except:
+  Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
+  HTTPFilter Accepted: True Accepted
+  virtualHost shop/web|80+host/*:
+    "@type": VirtualHost
+    domains.0: "*"
+    routes.0:
+      match.prefix: /
+      direct_response.status: 404
+      name: none
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first:
+        "@type": FilterChainConfigPerRoute
+        filter_chain.filters:
+          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, c7e5af7e)
+          - (as in bodyLimit, 03808be1)
+          - (as in apiKeyAuth, f58f0584)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+  virtualHost shop/web|80+host/shop.example.com:
+    routes:
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config:
+          gatewright.last/http-80: (as in cache, dd64ae08)
+          gatewright.cache/script:
+            "@type": LuaPerRoute
+            filter_context:
+              filter: shop/filter
+              namespace: shop
+              scope: shop/web|80 shop
+              owner: shop/app/0 Hp4TQ8T1_m2
+              mayHaveLogin: false
+              skippedBy: gatewright.except/db06442ac97a
+              defaultTtl: 300
+              maxBytes: 33554432
+              maxBodyBytes: 1048576
+              bufferBytes: 262144
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+      - match.prefix: /
+        direct_response.status: 404
+        name: none
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first: (as in cache, bf23d583)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+      gatewright.dot-segments: (removed)

@@ -1,0 +1,9 @@
+compression: {}
+---
+compression:
+  algorithm: Zstd
+---
+compression:
+  algorithm: Brotli
+  contentTypes: [text/html]
+  minSize: 100

@@ -1,0 +1,132 @@
+each spec:
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: envoy.filters.http.compressor
+            typed_config:
+              "@type": Compressor
+              compressor_library:
+                name: gzip
+                typed_config.@type: Gzip
+              response_direction_config:
+                common_config.min_content_length: 256
+                uncompressible_response_codes.0: 206
+                weaken_etag_on_compress: true
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters:
+            - name: gatewright.unknown_length
+              typed_config:
+                "@type": Lua
+                default_source_code.inline_string: |
+                  function envoy_on_response(handle)
+                    local headers = handle:headers()
+                    if headers:get("content-length") == "000" then headers:remove("content-length") end
+                  end
+                stat_prefix: unknown_length
+                clear_route_cache: false
+                filter_context: {}
+                shared_vm_id: gatewright
+            - name: envoy.filters.http.compressor
+              typed_config:
+                "@type": Compressor
+                compressor_library:
+                  name: zstd
+                  typed_config.@type: Zstd
+                response_direction_config: (as in compression, c886994b)
+            - name: envoy.filters.http.header_mutation
+              typed_config:
+                "@type": HeaderMutation
+                mutations.response_mutations.0:
+                  append:
+                    header:
+                      key: content-length
+                      value: "000"
+                    append_action: ADD_IF_ABSENT
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: envoy.filters.http.compressor
+            typed_config:
+              "@type": Compressor
+              compressor_library:
+                name: brotli
+                typed_config.@type: Brotli
+              response_direction_config:
+                common_config:
+                  min_content_length: 100
+                  content_type.0: text/html
+                uncompressible_response_codes.0: 206
+                weaken_etag_on_compress: true
+              choose_first: true
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+the last spec with except:
+  Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
+  HTTPFilter Accepted: True Accepted
+  virtualHost shop/web|80+host/*:
+    "@type": VirtualHost
+    domains.0: "*"
+    routes.0:
+      match.prefix: /
+      direct_response.status: 404
+      name: none
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first:
+        "@type": FilterChainConfigPerRoute
+        filter_chain.filters:
+          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, c7e5af7e)
+          - (as in compression, e0989552)
+          - (as in apiKeyAuth, f58f0584)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+  virtualHost shop/web|80+host/shop.example.com:
+    routes:
+      - (as in apiKeyAuth, b6d93348)
+      - match.prefix: /
+        direct_response.status: 404
+        name: none
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first: (as in compression, e8585810)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+      gatewright.dot-segments: (removed)

@@ -1,0 +1,93 @@
+each spec:
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute Accepted: "True Accepted spec.rules[0].backendRefs: has no effect beside directResponse: no request is forwarded"
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    virtualHost shop/web|80+host/shop.example.com:
+      routes.0:
+        direct_response.status: 204
+        route: (removed)
+        request_body_buffer_limit: (removed)
+      typed_per_filter_config: (removed)
+    cluster shop/app|80: (removed)
+    endpoint shop/app|80: (removed)
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute Accepted: (as in directResponse, 1e131030)
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    virtualHost shop/web|80+host/shop.example.com:
+      routes.0:
+        direct_response:
+          status: 503
+          body_format.text_format_source.inline_string: Back at noon
+        response_headers_to_add:
+          - header:
+              key: retry-after
+              value: "60"
+            append_action: OVERWRITE_IF_EXISTS_OR_ADD
+          - header:
+              key: content-type
+              value: text/html
+            append_action: OVERWRITE_IF_EXISTS_OR_ADD
+        route: (removed)
+        request_body_buffer_limit: (removed)
+      typed_per_filter_config: (removed)
+    cluster shop/app|80: (removed)
+    endpoint shop/app|80: (removed)
+the last spec with except:
+  HTTPFilter Accepted: True Accepted
+  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+  HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+  virtualHost shop/web|80+host/shop.example.com:
+    routes:
+      - match:
+          prefix: /
+          filter_state.0:
+            key: gatewright.except/shop/filter
+            string_match.exact: "true"
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        name: shop/app/0/0 without filter
+        request_body_buffer_limit: "262144"
+      - match.prefix: /
+        direct_response:
+          status: 503
+          body_format.text_format_source.inline_string: Back at noon
+        response_headers_to_add: (as in directResponse, d928e9a1)
+        name: shop/app/0/0
+      - match.prefix: /
+        direct_response.status: 404
+        name: none
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first:
+        "@type": FilterChainConfigPerRoute
+        filter_chain.filters:
+          - name: gatewright.except/shop/filter
+            typed_config:
+              "@type": RBAC
+              shadow_rules_stat_prefix: except_
+              shadow_matcher:
+                matcher_list.matchers.0:
+                  predicate: (as in backendCredential, 0b8f816d)
+                  on_match: (as in apiKeyAuth, bbbce7a0)
+                on_no_match: (as in apiKeyAuth, ac1de8ee)
+          - name: gatewright.except/switch
+            typed_config:
+              "@type": Config
+              on_request_headers:
+                - object_key: gatewright.except/shop/filter
+                  format_string: (as in apiKeyAuth, ef8f453a)
+                  factory_key: envoy.string
+                - object_key: gatewright.skipping
+                  format_string.text_format_source.inline_string: "%FILTER_STATE(gatewright.except/shop/filter:PLAIN)%"
+                  factory_key: envoy.string
+          - (as in bodyLimit, 03808be1)
+          - (as in apiKeyAuth, f58f0584)
+          - (as in bodyLimit, 61a2bcce)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+      gatewright.dot-segments: (removed)

@@ -1,0 +1,272 @@
+each spec:
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster shop/server|80|h2c:
+      "@type": Cluster
+      type: EDS
+      eds_cluster_config.eds_config:
+        ads: {}
+        initial_fetch_timeout: 0s
+        resource_api_version: V3
+      connect_timeout: 5s
+      per_connection_buffer_limit_bytes: 32768
+      lb_policy: LEAST_REQUEST
+      circuit_breakers: (as in backendCredential, 5eacf6b0)
+      common_lb_config.healthy_panic_threshold: {}
+      upstream_connection_options.tcp_keepalive:
+        keepalive_probes: 9
+        keepalive_time: 180
+        keepalive_interval: 30
+      ignore_health_on_host_removal: true
+      typed_extension_protocol_options.envoy.extensions.upstreams.http.v3.HttpProtocolOptions:
+        "@type": HttpProtocolOptions
+        common_http_protocol_options:
+          idle_timeout: 0.900s
+          max_headers_count: 1000
+          max_response_headers_kb: 128
+        explicit_http_config.http2_protocol_options:
+          initial_stream_window_size: 524288
+          initial_connection_window_size: 67108864
+          max_header_field_size_kb: 128
+        retry_policy: (as in backendCredential, 6cbee245)
+    endpoint shop/server|80|h2c:
+      "@type": ClusterLoadAssignment
+      cluster_name: shop/server|80|h2c
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters:
+            - name: envoy.filters.http.set_filter_state
+              typed_config:
+                "@type": Config
+                on_request_headers.0:
+                  object_key: gatewright.processor.method
+                  format_string.text_format_source.inline_string: "%REQ(:method)%"
+                  factory_key: envoy.string
+            - name: envoy.filters.http.ext_proc
+              typed_config:
+                "@type": ExternalProcessor
+                grpc_service.envoy_grpc:
+                  cluster_name: shop/server|80|h2c
+                  authority: server.shop.svc
+                processing_mode:
+                  request_header_mode: SEND
+                  response_header_mode: SEND
+                  request_trailer_mode: SKIP
+                  response_trailer_mode: SKIP
+                message_timeout: 1s
+                mutation_rules.disallow_expression.regex: connection|content[-_.]length|keep[-_.]alive|proxy[-_.]connection|te|trailer|transfer[-_.]encoding|upgrade|:authority|authority|expect|host|http2[-_.]settings|proxy[-_.]authenticate|proxy[-_.]authorization|:method|:scheme|forwarded|x[-_.]real[-_.]ip|:path|x[-_.]envoy[-_.].*|x[-_.]forwarded[-_.].*|x[-_.]gatewright[-_.].*
+                route_cache_action: RETAIN
+                status_on_error.code: ServiceUnavailable
+            - name: gatewright.restore_method
+              typed_config:
+                "@type": Lua
+                default_source_code.inline_string: |
+                  function envoy_on_request(handle)
+                    local method = handle:streamInfo():filterState():get("gatewright.processor.method")
+                    if method then handle:headers():replace(":method", method) end
+                  end
+                stat_prefix: restore_method
+                clear_route_cache: false
+                filter_context: {}
+                shared_vm_id: gatewright
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster shop/server|80|h2c: (as in externalProcessor, a58a6a20)
+    endpoint shop/server|80|h2c: (as in externalProcessor, c721cef3)
+    virtualHost shop/web|80+host/shop.example.com:
+      routes:
+        - (as in apiKeyAuth, 2beb04fc)
+        - (as in apiKeyAuth, de342080)
+        - match.prefix: /
+          route:
+            cluster: shop/app|80
+            timeout: 0s
+            cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+          typed_per_filter_config:
+            gatewright.route:
+              "@type": FilterConfig
+              config: {}
+            gatewright.slot.0:
+              "@type": CompositePerRoute
+              matcher.on_no_match.action:
+                name: filters
+                typed_config:
+                  "@type": ExecuteFilterAction
+                  filter_chain.typed_config:
+                    - (as in externalProcessor, 0e749507)
+                    - name: gatewright.before_processor
+                      typed_config:
+                        "@type": Lua
+                        default_source_code.inline_string: (long text, dbc21bbc)
+                        stat_prefix: before_processor
+                        clear_route_cache: false
+                        filter_context:
+                          isBuffered: true
+                          buffersResponse: false
+                          bufferBytes: 1048576
+                        shared_vm_id: gatewright
+            gatewright.slot.1:
+              "@type": CompositePerRoute
+              matcher:
+                matcher_tree:
+                  input: (as in bodyLimit, e61f5794)
+                  prefix_match_map.map..action:
+                    name: upgrade
+                    typed_config:
+                      "@type": ExecuteFilterAction
+                      filter_chain.typed_config.0:
+                        name: envoy.filters.http.ext_proc
+                        typed_config:
+                          "@type": ExternalProcessor
+                          grpc_service.envoy_grpc:
+                            cluster_name: shop/server|80|h2c
+                            authority: server.shop.svc
+                          failure_mode_allow: true
+                          processing_mode:
+                            request_header_mode: SEND
+                            response_header_mode: SEND
+                            response_body_mode: STREAMED
+                            request_trailer_mode: SKIP
+                            response_trailer_mode: SKIP
+                          message_timeout: 2s
+                          mutation_rules.disallow_expression.regex: connection|content[-_.]length|keep[-_.]alive|proxy[-_.]connection|te|trailer|transfer[-_.]encoding|upgrade|:authority|authority|expect|host|http2[-_.]settings|proxy[-_.]authenticate|proxy[-_.]authorization|:method|:scheme|forwarded|x[-_.]real[-_.]ip|x[-_.]envoy[-_.].*|x[-_.]forwarded[-_.].*|x[-_.]gatewright[-_.].*
+                          route_cache_action: RETAIN
+                          status_on_error.code: ServiceUnavailable
+                on_no_match.action:
+                  name: filters
+                  typed_config:
+                    "@type": ExecuteFilterAction
+                    filter_chain.typed_config:
+                      - (as in bodyLimit, 593a7d26)
+                      - name: envoy.filters.http.ext_proc
+                        typed_config:
+                          "@type": ExternalProcessor
+                          grpc_service.envoy_grpc:
+                            cluster_name: shop/server|80|h2c
+                            authority: server.shop.svc
+                          failure_mode_allow: true
+                          processing_mode:
+                            request_header_mode: SEND
+                            response_header_mode: SEND
+                            request_body_mode: BUFFERED
+                            response_body_mode: STREAMED
+                            request_trailer_mode: SKIP
+                            response_trailer_mode: SKIP
+                          message_timeout: 2s
+                          mutation_rules: (as in externalProcessor, 2b237722)
+                          allow_mode_override: true
+                          route_cache_action: RETAIN
+                          allowed_override_modes:
+                            - (as in externalProcessor, 48c73a7c)
+                            - (as in externalProcessor, 1ba620ce)
+                            - request_header_mode: SEND
+                              response_header_mode: SEND
+                              request_body_mode: STREAMED
+                              request_trailer_mode: SKIP
+                              response_trailer_mode: SKIP
+                            - request_header_mode: SEND
+                              response_header_mode: SEND
+                              request_body_mode: STREAMED
+                              response_body_mode: STREAMED
+                              request_trailer_mode: SKIP
+                              response_trailer_mode: SKIP
+                            - request_header_mode: SEND
+                              response_header_mode: SEND
+                              request_body_mode: BUFFERED
+                              request_trailer_mode: SKIP
+                              response_trailer_mode: SKIP
+                            - (as in externalProcessor, 6d674520)
+                          status_on_error.code: ServiceUnavailable
+            gatewright.slot.2:
+              "@type": CompositePerRoute
+              matcher.on_no_match.action:
+                name: filters
+                typed_config:
+                  "@type": ExecuteFilterAction
+                  filter_chain.typed_config:
+                    - (as in externalProcessor, 40ae3e8e)
+                    - name: gatewright.after_processor
+                      typed_config:
+                        "@type": Lua
+                        default_source_code.inline_string: (long text, 077d31f6)
+                        stat_prefix: after_processor
+                        clear_route_cache: false
+                        filter_context:
+                          isBuffered: true
+                          buffersResponse: false
+                          bufferBytes: 1048576
+                        shared_vm_id: gatewright
+          name: shop/app/0/0
+          request_body_buffer_limit: "1048576"
+      typed_per_filter_config.gatewright.route/1:
+        "@type": FilterChainConfigPerRoute
+        filter_chain.filters.0:
+          name: gatewright.route/2
+          typed_config.@type: Config
+the last spec with except:
+  HTTPFilter Accepted: True Accepted
+  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+  HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+  cluster shop/server|80|h2c: (as in externalProcessor, a58a6a20)
+  endpoint shop/server|80|h2c: (as in externalProcessor, c721cef3)
+  virtualHost shop/web|80+host/shop.example.com:
+    routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config:
+          gatewright.route:
+            "@type": FilterConfig
+            config: {}
+          gatewright.slot.0:
+            "@type": CompositePerRoute
+            matcher:
+              matcher_list.matchers.0:
+                predicate: (as in apiKeyAuth, b38c09d3)
+                on_match.action:
+                  name: except
+                  typed_config:
+                    "@type": ExecuteFilterAction
+                    filter_chain.typed_config:
+                      - name: gatewright.except/db06442ac97a
+                        typed_config:
+                          "@type": Config
+                          on_request_headers.0:
+                            object_key: gatewright.except/db06442ac97a
+                            format_string.text_format_source.inline_string: "true"
+                            factory_key: envoy.string
+                      - (as in bodyLimit, 7d5d38e7)
+              on_no_match.matcher: (as in externalProcessor, 20c50d81)
+          gatewright.slot.1:
+            "@type": CompositePerRoute
+            matcher:
+              matcher_list.matchers.0:
+                predicate: (as in apiKeyAuth, 2b630dae)
+                on_match.action:
+                  name: except
+                  typed_config: (as in bodyLimit, 11cc7f5b)
+              on_no_match.matcher: (as in externalProcessor, 0346e236)
+          gatewright.slot.2:
+            "@type": CompositePerRoute
+            matcher:
+              matcher_list: (as in externalProcessor, 9f950c31)
+              on_no_match.matcher: (as in externalProcessor, 016b42a0)
+        name: shop/app/0/0
+        request_body_buffer_limit: "1048576"
+    typed_per_filter_config: (as in externalProcessor, 1a0ab468)

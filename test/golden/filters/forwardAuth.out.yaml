@@ -1,0 +1,99 @@
+each spec:
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster shop/server|80: (as in errorPages, e6f3f857)
+    endpoint shop/server|80: (as in errorPages, 12bc4004)
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: gatewright.forward_auth
+            typed_config:
+              "@type": Lua
+              default_source_code.inline_string: (long text, 0de947be)
+              stat_prefix: forward_auth
+              clear_route_cache: false
+              filter_context:
+                path: /
+                headers: {}
+                timeoutMs: 5000
+                method: GET
+                responseHeaders: []
+                cluster: shop/server|80
+              shared_vm_id: gatewright
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster shop/server|80: (as in errorPages, e6f3f857)
+    endpoint shop/server|80: (as in errorPages, 12bc4004)
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: gatewright.forward_auth
+            typed_config:
+              "@type": Lua
+              default_source_code: (as in forwardAuth, 7d46b47a)
+              stat_prefix: forward_auth
+              clear_route_cache: false
+              filter_context:
+                path: /verify
+                host: auth.example.com
+                headers.x-shop: a
+                timeoutMs: 2000
+                method: GET
+                responseHeaders.0: x-user
+                signInUrl: https://auth.example.com/start
+                cluster: shop/server|80
+              shared_vm_id: gatewright
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+the last spec with except:
+  Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
+  HTTPFilter Accepted: True Accepted
+  cluster shop/server|80: (as in errorPages, e6f3f857)
+  endpoint shop/server|80: (as in errorPages, 12bc4004)
+  virtualHost shop/web|80+host/*:
+    "@type": VirtualHost
+    domains.0: "*"
+    routes: (as in apiKeyAuth, 9410f104)
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first:
+        "@type": FilterChainConfigPerRoute
+        filter_chain.filters:
+          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, c7e5af7e)
+          - (as in forwardAuth, 6b4998dd)
+          - (as in apiKeyAuth, 1961be33)
+          - (as in basicAuth, fb901472)
+          - (as in apiKeyAuth, f58f0584)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+  virtualHost shop/web|80+host/shop.example.com:
+    routes: (as in apiKeyAuth, 5df47d7f)
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first: (as in forwardAuth, 67f92dd6)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+      gatewright.dot-segments: (removed)

@@ -1,0 +1,3 @@
+geoIP:
+  countryHeader: x-country
+  asnHeader: x-asn

@@ -1,0 +1,173 @@
+each spec:
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, a58a6a20)
+    endpoint gatewright-system/gatewright-ratelimit|8081|h2c:
+      "@type": ClusterLoadAssignment
+      cluster_name: gatewright-system/gatewright-ratelimit|8081|h2c
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: envoy.filters.http.ratelimit
+            typed_config:
+              "@type": RateLimit
+              domain: gatewright
+              timeout: 0.250s
+              rate_limited_as_resource_exhausted: true
+              rate_limit_service:
+                grpc_service.envoy_grpc:
+                  cluster_name: gatewright-system/gatewright-ratelimit|8081|h2c
+                  authority: gatewright-ratelimit.gatewright-system.svc
+                transport_api_version: V3
+              disable_x_envoy_ratelimited_header: true
+              status_on_error.code: ServiceUnavailable
+              rate_limits.0:
+                actions.0:
+                  generic_key:
+                    descriptor_value: shop/filter
+                    descriptor_key: filter
+                limit.rate_limit:
+                  requests_per_unit: 10
+                  unit: SECOND
+              enable_retry_after_header: true
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, a58a6a20)
+    endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: envoy.filters.http.ratelimit
+            typed_config:
+              "@type": RateLimit
+              domain: gatewright
+              timeout: 0.250s
+              rate_limited_as_resource_exhausted: true
+              rate_limit_service: (as in globalRateLimit, d74582e2)
+              disable_x_envoy_ratelimited_header: true
+              status_on_error.code: ServiceUnavailable
+              filter_enforced.default_value: {}
+              rate_limits: (as in globalRateLimit, 500b3c80)
+              enable_retry_after_header: true
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, a58a6a20)
+    endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters:
+            - name: gatewright.limit_headers
+              typed_config:
+                "@type": Lua
+                default_source_code.inline_string: (long text, 5ebef84e)
+                stat_prefix: limit_headers
+                clear_route_cache: false
+                filter_context: {}
+                shared_vm_id: gatewright
+            - name: gatewright.limit_key
+              typed_config:
+                "@type": Lua
+                default_source_code.inline_string: (long text, e7ace191)
+                stat_prefix: limit_key
+                clear_route_cache: false
+                filter_context:
+                  namespace: gatewright.route.digests
+                  key: header=x-team&network=56
+                  headers.0: x-team
+                  network: 56
+                  metadata: []
+                shared_vm_id: gatewright
+            - name: envoy.filters.http.ratelimit
+              typed_config:
+                "@type": RateLimit
+                domain: gatewright
+                timeout: 0.050s
+                failure_mode_deny: true
+                rate_limited_as_resource_exhausted: true
+                rate_limit_service: (as in globalRateLimit, d74582e2)
+                enable_x_ratelimit_headers: DRAFT_VERSION_03
+                disable_x_envoy_ratelimited_header: true
+                status_on_error.code: ServiceUnavailable
+                rate_limits.0:
+                  actions:
+                    - generic_key:
+                        descriptor_value: shop/filter
+                        descriptor_key: filter
+                    - metadata:
+                        descriptor_key: key
+                        metadata_key:
+                          key: gatewright.route.digests
+                          path.0:
+                            key: header=x-team&network=56
+                        default_value: none
+                  limit.rate_limit:
+                    requests_per_unit: 100
+                    unit: HOUR
+                enable_retry_after_header: true
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+the last spec with except:
+  Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
+  HTTPFilter Accepted: True Accepted
+  cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, a58a6a20)
+  endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
+  virtualHost shop/web|80+host/*:
+    "@type": VirtualHost
+    domains.0: "*"
+    routes: (as in apiKeyAuth, 9410f104)
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first:
+        "@type": FilterChainConfigPerRoute
+        filter_chain.filters:
+          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, c7e5af7e)
+          - (as in globalRateLimit, 2762dd28)
+          - (as in globalRateLimit, df9f3c20)
+          - (as in globalRateLimit, 09a6863a)
+          - (as in apiKeyAuth, 1961be33)
+          - (as in bodyLimit, 7d5d38e7)
+          - (as in apiKeyAuth, f58f0584)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+  virtualHost shop/web|80+host/shop.example.com:
+    routes: (as in apiKeyAuth, 5df47d7f)
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first: (as in globalRateLimit, 9cc7a283)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+      gatewright.dot-segments: (removed)

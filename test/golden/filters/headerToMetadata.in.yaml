@@ -1,0 +1,4 @@
+headerToMetadata:
+  rules:
+  - {header: x-team, metadataKey: team}
+  - {header: x-plan, metadataKey: plan, metadataNamespace: billing}

@@ -1,0 +1,2 @@
+idleTimeout: 10m
+targetRefs: [{kind: HTTPRoute, name: app}]

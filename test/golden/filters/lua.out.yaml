@@ -1,0 +1,80 @@
+each spec:
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: envoy.filters.http.lua
+            typed_config:
+              "@type": Lua
+              default_source_code.inline_string: (long text, f82b8dda)
+              stat_prefix: httpfilter_shop.filter
+              clear_route_cache: false
+              shared_vm_id: httpfilter_shop.filter
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster shop/server|80: (as in errorPages, e6f3f857)
+    endpoint shop/server|80: (as in errorPages, 12bc4004)
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: envoy.filters.http.lua
+            typed_config:
+              "@type": Lua
+              default_source_code.inline_string: (long text, 7d6c3866)
+              stat_prefix: httpfilter_shop.filter
+              clear_route_cache: false
+              shared_vm_id: httpfilter_shop.filter
+        name: shop/app/0/0
+        request_body_buffer_limit: "1048576"
+the last spec with except:
+  HTTPFilter Accepted: True Accepted
+  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+  HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+  cluster shop/server|80: (as in errorPages, e6f3f857)
+  endpoint shop/server|80: (as in errorPages, 12bc4004)
+  virtualHost shop/web|80+host/shop.example.com:
+    routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config:
+          gatewright.route:
+            "@type": FilterConfig
+            config: {}
+          gatewright.slot.0:
+            "@type": CompositePerRoute
+            matcher:
+              matcher_list: (as in externalProcessor, 02136826)
+              on_no_match.matcher.on_no_match.action:
+                name: filters
+                typed_config:
+                  "@type": ExecuteFilterAction
+                  filter_chain.typed_config: (as in lua, c81685f1)
+        name: shop/app/0/0
+        request_body_buffer_limit: "1048576"
+    typed_per_filter_config: (as in backendCredential, a8ecc31d)

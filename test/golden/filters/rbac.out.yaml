@@ -1,0 +1,147 @@
+each spec:
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: envoy.filters.http.rbac
+            typed_config:
+              "@type": RBAC
+              rules.policies.office:
+                permissions.0:
+                  any: true
+                principals.0:
+                  or_ids.ids: (as in localRateLimit, 88b988ee)
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters:
+            - name: envoy.filters.http.header_mutation
+              typed_config:
+                "@type": HeaderMutation
+                mutations.request_mutations:
+                  - remove_on_match.key_matcher.safe_regex.regex: x[-_.]gatewright[-_.]country
+                  - remove_on_match.key_matcher.safe_regex.regex: x[-_.]gatewright[-_.]asn
+            - name: gatewright.geoip
+              typed_config:
+                "@type": Lua
+                default_source_code: (as in geoIP, b7fde9fa)
+                stat_prefix: geoip
+                clear_route_cache: false
+                filter_context:
+                  headers:
+                    country: x-gatewright-country
+                    asn: x-gatewright-asn
+                  isRequired: false
+                shared_vm_id: gatewright
+            - name: envoy.filters.http.rbac
+              typed_config:
+                "@type": RBAC
+                shadow_rules.policies.near:
+                  permissions.0:
+                    any: true
+                  principals:
+                    - or_ids.ids.0:
+                        header:
+                          name: x-gatewright-country
+                          string_match.exact: DE
+                    - or_ids.ids.0:
+                        header:
+                          name: x-gatewright-asn
+                          string_match.exact: "64496"
+            - (as in rbac, 2a434d62)
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in apiKeyAuth, 2beb04fc)
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters.0:
+            name: envoy.filters.http.rbac
+            typed_config:
+              "@type": RBAC
+              rules:
+                action: DENY
+                policies.admin:
+                  permissions:
+                    - and_rules.rules:
+                        - or_rules.rules:
+                            - or_rules.rules:
+                                - url_path.path.exact: /admin
+                                - url_path.path.safe_regex.regex: (?:(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin)(?:;[^/?]*)?(?:\?.*)?
+                            - or_rules.rules:
+                                - url_path.path.prefix: /admin/
+                                - url_path.path.safe_regex.regex: (?:(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)(?:[^/;?]|(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+))*)(?:;[^/?]*)?(?:\?.*)?
+                        - header:
+                            name: :method
+                            string_match.exact: POST
+                    - or_rules.rules:
+                        - url_path.path.exact: /debug
+                        - url_path.path.safe_regex.regex: (?:(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)debug)(?:;[^/?]*)?(?:\?.*)?
+                    - header:
+                        name: x-debug
+                        string_match.exact: "1"
+                  principals.0:
+                    any: true
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+the last spec with except:
+  Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
+  HTTPFilter Accepted: True Accepted
+  virtualHost shop/web|80+host/*:
+    "@type": VirtualHost
+    domains.0: "*"
+    routes: (as in apiKeyAuth, 9410f104)
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first:
+        "@type": FilterChainConfigPerRoute
+        filter_chain.filters:
+          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, c7e5af7e)
+          - (as in rbac, 3081aa8d)
+          - (as in apiKeyAuth, 1961be33)
+          - (as in bodyLimit, 7d5d38e7)
+          - (as in apiKeyAuth, f58f0584)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+  virtualHost shop/web|80+host/shop.example.com:
+    routes: (as in apiKeyAuth, 5df47d7f)
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first: (as in rbac, 83d899b9)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+      gatewright.dot-segments: (removed)
