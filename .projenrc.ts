@@ -177,7 +177,10 @@ const packages: readonly Package[] = [
     description: "Go API types or CRDs in; TypeScript types, CRDs, validators and cdk8s constructs out",
     format: "module",
     build: [
-      `${compile} && esbuild src/anywhere/cel-rules.ts --bundle --outfile=dist/anywhere/cel-rules.js --log-level=warning`,
+      // The compiler must not follow imports into the operator, whose code only the bundler takes.
+      `${compile} --noResolve --noCheck --declaration false &&`,
+      "esbuild src/anywhere/cel-rules.ts src/anywhere/manifest-text.ts --bundle --outdir=dist/anywhere --log-level=warning",
+      "--external:js-yaml --external:yaml",
       "--platform=node --format=esm --target=node22 --conditions=source '--external:@bufbuild/*' --external:re2js",
     ].join(" "),
     fields: {
@@ -185,7 +188,7 @@ const packages: readonly Package[] = [
       exports: { "./package.json": "./package.json" },
       dependencies: {
         "@gatewright/crd-types": common.version,
-        ...pick("@bufbuild/cel", "@bufbuild/protobuf", "re2js", "ts-morph", "yaml"),
+        ...pick("@bufbuild/cel", "@bufbuild/protobuf", "js-yaml", "re2js", "ts-morph", "yaml"),
       },
       // For `npm run generate` alone: it brings a TypeScript of its own, of 32 MB.
       devDependencies: pick("@bufbuild/protoc-gen-es", "esbuild"),

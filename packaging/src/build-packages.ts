@@ -21,7 +21,7 @@ const bundled = ["crd-types", "check", "constructs", "operator", "packaging/src/
 /** What each build reads, besides the lock file and the compiler's settings. */
 const inputs: Readonly<Record<PackageName, readonly string[]>> = {
   "crd-types": ["crd-types"],
-  codegen: ["crd-types", "codegen"],
+  codegen: ["crd-types", "codegen", "operator"],
   check: bundled,
   constructs: ["crd-types", "check", "constructs"],
   charts: ["crd-types", "check", "constructs", "charts"],

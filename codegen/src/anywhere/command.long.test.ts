@@ -291,7 +291,7 @@ export interface CronTabStatus {
       );
       assert.match(
         await faultsOf(`kind: CustomResourceDefinition\n${bomb.join("\n")}\n`),
-        /^bad\.yaml:1: Excessive alias count/,
+        /^bad\.yaml:\d+:\d+: its aliases expand to too many values/,
       );
       assert.equal(await faultsOf("kind: ConfigMap\n"), "bad.yaml: no CustomResourceDefinition found");
     });

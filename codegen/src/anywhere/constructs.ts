@@ -1,12 +1,28 @@
-import { className, constructOf, identityOf, importBase } from "../api/emit-constructs.ts";
-import { importFrom, importTypes, type Statement } from "../api/source.ts";
-import { type Definition, type DefinitionVersion, fieldsOf, moduleOf } from "./definition.ts";
+import { constructOf, identityOf, localName } from "../api/emit-constructs.ts";
+import { importFrom, type Statement } from "../api/source.ts";
+import { type Definition, type DefinitionVersion, fieldsOf, isFields, moduleOf, textsOf } from "./definition.ts";
 
 const base = `import { ApiObject, type ApiObjectMetadata } from "cdk8s";
 import type { Construct } from "constructs";
 
+export type { Construct };
+
+type Below<Paths, Key> = Paths extends [Key, infer Next, ...infer Rest] ? [Next, ...Rest] : never;
+
+/** Makes the fields at these paths optional. The API server fills in their defaults. */
+export type WithDefaults<T, Paths> = [Paths] extends [never]
+  ? T
+  : T extends readonly (infer Item)[]
+    ? readonly WithDefaults<Item, Paths>[]
+    : T extends object
+      ? { [Key in keyof T as [Key] extends Paths ? never : Key]: WithDefaults<T[Key], Below<Paths, Key>> } &
+        { [Key in keyof T]?: WithDefaults<T[Key], Below<Paths, Key>> }
+      : T;
+
 /** The props of an object: all of its fields except for apiVersion, kind and status. */
-export type ObjectProps<Manifest> = Omit<Manifest, "apiVersion" | "kind" | "metadata" | "status"> & {
+export type ObjectProps<Manifest> = {
+  [Key in keyof Manifest as Exclude<Key, "apiVersion" | "kind" | "metadata" | "status">]: Manifest[Key];
+} & {
   readonly metadata?: ApiObjectMetadata;
 };
 
@@ -34,19 +50,33 @@ export function emitConstructs(definitions: readonly Definition[]): ReadonlyMap<
 const up = (module: string) => "../".repeat(module.split("/").length);
 
 const imports = (module: string) => [
-  importTypes("constructs", "Construct"),
   importFrom(`${up(module)}types/${module}.ts`, { isTypeOnly: true, namespaceImport: "manifests" }),
-  importBase(up(module).slice(3) || "./"),
+  importFrom(`${up(module).slice(3) || "./"}kubernetes-object.ts`, { namespaceImport: "base" }),
 ];
+
+/** The paths of required fields that have a default. A path passes through lists, and has `*` for the key of a map. */
+function defaultedPaths(schema: unknown, path: readonly string[] = []): readonly (readonly string[])[] {
+  if (!isFields(schema)) return [];
+  const properties = fieldsOf(schema["properties"]);
+  const defaulted = textsOf(schema["required"]).filter((name) => "default" in fieldsOf(properties[name]));
+  return [
+    ...defaulted.map((name) => [...path, name]),
+    ...Object.entries(properties).flatMap(([name, member]) => defaultedPaths(member, [...path, name])),
+    ...defaultedPaths(schema["items"], path),
+    ...defaultedPaths(schema["additionalProperties"], [...path, "*"]),
+  ];
+}
 
 function emitClass(definition: Definition, version: DefinitionVersion): readonly Statement[] {
   const { kind } = definition;
   const { description } = fieldsOf(version.schema);
-  const identity = `${className(kind)}.identity`;
+  const identity = `${localName(kind)}.identity`;
+  const paths = defaultedPaths(version.schema).map((path) => JSON.stringify(path));
   return constructOf({
+    base: "base.",
     kind,
     doc: typeof description === "string" ? description : "",
-    manifest: `manifests.${kind}`,
+    manifest: paths.length === 0 ? `manifests.${kind}` : `base.WithDefaults<manifests.${kind}, ${paths.join(" | ")}>`,
     identity,
     statics: { identity: identityOf(moduleOf(definition, version), kind) },
     merged: `{ ...props, ...${identity} }`,

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { parse } from "yaml";
 import { readCrds } from "./from-crds.ts";
 
 const crdOf = (plural: string, description = "") => `# ${description}
@@ -35,6 +36,25 @@ describe("readCrds()", () => {
       await writeFile(at("a.yaml"), bytes);
       assert.match(JSON.stringify(await readCrds([at("a.yaml")])), /Grüße, 東京/);
     }
+  });
+
+  for (const [what, written, description] of [
+    ["a quoted text whose second line is not indented", "'one\n      two'", "one two"],
+    ["a key that appears twice", "first, description: last", "last"],
+    ["a date", "2026-01-31", "2026-01-31"],
+    ["a time", "12:30", "12:30"],
+  ] as const)
+    it(`reads ${what} as kubectl does`, async () => {
+      await writeFile(at("a.yaml"), crdOf("as").replace('""', written));
+      const [definition] = await readCrds([at("a.yaml")]);
+      assert.deepEqual(definition?.versions[0]?.schema, { type: "object", description });
+    });
+
+  it("reads several JSON objects in a file, and each item of a List once", async () => {
+    const [a, b, c] = ["as", "bs", "cs"].map((plural) => parse(crdOf(plural)));
+    const objects = [a, { apiVersion: "v1", kind: "List", items: [b, c] }];
+    await writeFile(at("a.json"), objects.map((object) => JSON.stringify(object)).join("\n"));
+    assert.deepEqual(await pluralsOf("a.json"), ["as", "bs", "cs"]);
   });
 
   it("rejects other encodings with file and line, and ignores files without CRDs", async () => {

@@ -1,9 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { decode } from "@gatewright/crd-types/text";
-import { type Document, LineCounter, parseAllDocuments } from "yaml";
 import { CodegenError } from "../step.ts";
 import { type Definition, type Fields, isFields, listOf, readDefinition, sorted } from "./definition.ts";
 import { filesBelow } from "./files-below.ts";
+import { lineOfFirstContent, parseDocument, splitDocuments } from "./manifest-text.ts";
 
 /**
  * Reads the CRDs in files and folders and ignores other documents. Throws a `CodegenError` with all problems by file
@@ -38,32 +38,18 @@ function readFileText(file: string, bytes: Uint8Array, found: Found[], faults: s
   }
   // A file that cannot contain a CRD is not parsed, so its syntax errors are not reported.
   if (!text.includes("CustomResourceDefinition")) return;
-  const lines = new LineCounter();
-  for (const document of parseAllDocuments(text, { lineCounter: lines, logLevel: "silent", version: "1.1" })) {
-    const place = `${file}:${lines.linePos(document.contents?.range?.[0] ?? document.range[0]).line}`;
-    const [error] = document.errors;
-    if (error !== undefined) {
-      const [at] = error.linePos ?? [];
-      faults.push(
-        `${file}:${at?.line ?? 1}:${at?.col ?? 1}: ${error.message.split("\n")[0]?.replace(/ at line.*$/, "")}`,
-      );
+  for (const document of splitDocuments(text)) {
+    const parsed = parseDocument(document);
+    if (parsed.kind === "problem") {
+      faults.push(`${file}:${document.linesBefore + parsed.line}:${parsed.column}: ${parsed.message}`);
       continue;
     }
-    for (const definition of definitionsIn(valueOf(document, (message) => faults.push(`${place}: ${message}`)))) {
+    const place = `${file}:${document.linesBefore + lineOfFirstContent(document.text)}`;
+    for (const definition of definitionsIn(parsed.value)) {
       const read = readDefinition(definition);
       if (typeof read === "string") faults.push(`${place}: ${nameOf(definition)}: ${read}`);
       else found.push({ definition: read, place });
     }
-  }
-}
-
-/** Converts a YAML document to a plain value. Calls `refuse` if that fails, as when aliases expand to a huge value. */
-function valueOf(document: Document.Parsed, refuse: (message: string) => void): unknown {
-  try {
-    return document.toJS({ maxAliasCount: 1_000 });
-  } catch (error) {
-    refuse(error instanceof Error ? error.message : String(error));
-    return undefined;
   }
 }
 

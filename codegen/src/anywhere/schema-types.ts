@@ -20,7 +20,13 @@ export function modulesOf(definitions: readonly Definition[]): readonly Module[]
       const name = moduleOf(definition, version);
       const known = types.get(name) ?? [];
       types.set(name, known);
-      describeKind(definition, version, known);
+      const siblings = definitions.filter((other) => other.versions.some((each) => moduleOf(other, each) === name));
+      describeKind(
+        definition,
+        version,
+        known,
+        siblings.map(({ kind }) => kind),
+      );
     }
   const modules = [...types].map(
     ([name, found]): Module => ({
@@ -35,17 +41,25 @@ export function modulesOf(definitions: readonly Definition[]): readonly Module[]
 
 const meta = (name: string): Ref => ({ kind: "named", module: metaModule.name, name });
 
-function describeKind(definition: Definition, version: DefinitionVersion, types: Type[]): void {
+function describeKind(
+  definition: Definition,
+  version: DefinitionVersion,
+  types: Type[],
+  kinds: readonly string[],
+): void {
   const apiVersion = moduleOf(definition, version);
   const { kind, listKind } = definition;
-  const describer = createDescriber(apiVersion, types);
+  const describer = createDescriber(apiVersion, types, kinds);
   const fields = describer
     .fieldsOf(kind, version.schema)
     .filter(({ name }) => name !== "apiVersion" && name !== "kind" && name !== "metadata");
   const metadata: Field = { name: "metadata", doc: "", type: meta("ObjectMeta"), optional: false };
   const doc = textOf(version.schema["description"]);
-  describer.claim(kind);
-  types.push({ name: kind, doc, struct: { apiVersion, kind, extends: [], fields: [metadata, ...fields] } });
+  types.push({
+    name: kind,
+    doc,
+    struct: { apiVersion, kind, extends: [], fields: [metadata, ...fields], open: isOpen(version.schema) },
+  });
   const items: Field = {
     name: "items",
     doc: "",
@@ -60,14 +74,25 @@ function describeKind(definition: Definition, version: DefinitionVersion, types:
   });
 }
 
+/** An embedded resource has these fields, even if its schema does not list them. */
+const fieldsOfResource: readonly Field[] = [
+  { name: "apiVersion", doc: "", type: { kind: "string" }, optional: true },
+  { name: "kind", doc: "", type: { kind: "string" }, optional: true },
+  { name: "metadata", doc: "", type: meta("ObjectMeta"), optional: true },
+];
+
+const isOpen = (schema: Fields): boolean =>
+  schema["x-kubernetes-preserve-unknown-fields"] === true || schema["additionalProperties"] === true;
+
 const named = (module: string, name: string): Ref => ({ kind: "named", module, name });
 const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /**
  * Converts schemas to types. An object schema becomes a type named after its path, such as `GitRepositorySpecVerify`.
+ * The names of the module's `kinds` are reserved.
  */
-function createDescriber(module: string, types: Type[]) {
-  const taken = new Set(types.map(({ name }) => name));
+function createDescriber(module: string, types: Type[], kinds: readonly string[]) {
+  const taken = new Set([...kinds, ...types.map(({ name }) => name)]);
 
   function claim(wanted: string): string {
     let name = wanted;
@@ -106,7 +131,7 @@ function createDescriber(module: string, types: Type[]) {
       case "boolean":
         return { kind: "boolean" };
       case "array":
-        return { kind: "array", elem: refOf(name, fieldsOf(schema["items"])) };
+        return { kind: "array", ...elementsOf(name, fieldsOf(schema["items"])) };
       case "object":
         return objectRef(name, schema);
       default:
@@ -114,16 +139,22 @@ function createDescriber(module: string, types: Type[]) {
     }
   }
 
+  const elementsOf = (name: string, schema: Fields) => ({
+    elem: refOf(name, schema),
+    nullable: schema["nullable"] === true,
+  });
+
   function objectRef(name: string, schema: Fields): Ref {
     const others = schema["additionalProperties"];
     if (Object.keys(fieldsOf(schema["properties"])).length === 0)
       return isFields(others) && Object.keys(others).length > 0
-        ? { kind: "map", elem: refOf(name, others) }
+        ? { kind: "map", ...elementsOf(name, others) }
         : { kind: "object" };
     const own = claim(name);
-    const open = schema["x-kubernetes-preserve-unknown-fields"] === true;
-    const fields = fieldsOfSchema(own, schema);
-    types.push({ name: own, doc: "", struct: { extends: [], fields, ...(open ? { open } : {}) } });
+    const stated = fieldsOfSchema(own, schema);
+    const implied = schema["x-kubernetes-embedded-resource"] === true ? fieldsOfResource : [];
+    const fields = [...implied.filter((field) => stated.every((other) => other.name !== field.name)), ...stated];
+    types.push({ name: own, doc: "", struct: { extends: [], fields, open: isOpen(schema) } });
     return named(module, own);
   }
 

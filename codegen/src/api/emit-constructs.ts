@@ -58,7 +58,7 @@ const emitConstruct = (
   }),
 ];
 
-export const importBase = (folder: string): Statement =>
+const importBase = (folder: string): Statement =>
   importFrom(`${folder}kubernetes-object.ts`, { namedImports: ["KubernetesObject", "type ObjectProps"] });
 
 export const identityOf = (apiVersion: string, kind: string): string =>
@@ -78,20 +78,25 @@ type ConstructCode = {
   readonly baseArguments?: readonly string[];
   /** The name of the kind's input type and of its shape, if the constructor takes more than the API's values. */
   readonly input?: string;
+  /** The prefix of the imported names, if one of them could be the name of a kind. */
+  readonly base?: string;
 };
+
+/** The name of a kind's class within its file. A class must not hide `Object`, which compiled CommonJS code uses. */
+export const localName = (kind: string): string => className(kind).replace(/^Object$/, "ObjectConstruct");
 
 /** The type of a construct's props, and its class. */
 export function constructOf(code: ConstructCode): readonly Statement[] {
-  const { kind, doc, manifest, identity, statics, merged, baseArguments = [], input } = code;
+  const { kind, doc, manifest, identity, statics, merged, baseArguments = [], input, base = "" } = code;
   const name = className(kind);
   const props = { name: "props", type: `${name}Props` };
   const taken = input === undefined ? props : { ...props, type: `${name}Input` };
   const construct: ClassDeclarationStructure = {
     kind: StructureKind.Class,
-    isExported: true,
-    name,
+    isExported: localName(kind) === name,
+    name: localName(kind),
     docs: docsOf(doc),
-    extends: `KubernetesObject<${[taken.type, ...baseArguments].join(", ")}>`,
+    extends: `${base}KubernetesObject<${[taken.type, ...baseArguments].join(", ")}>`,
     properties: Object.entries(statics).map(([member, initializer]) => ({
       isStatic: true,
       isReadonly: true,
@@ -100,7 +105,7 @@ export function constructOf(code: ConstructCode): readonly Statement[] {
     })),
     ctors: [
       {
-        parameters: [{ name: "scope", type: "Construct" }, { name: "id", type: "string" }, taken],
+        parameters: [{ name: "scope", type: `${base}Construct` }, { name: "id", type: "string" }, taken],
         statements: `super(scope, id, ${identity}, props${input === undefined ? "" : `, ${input}`});`,
       },
     ],
@@ -118,8 +123,9 @@ export function constructOf(code: ConstructCode): readonly Statement[] {
   const about = `The fields of a ${kind}. Without a name in \`metadata\`, the construct's path determines it.`;
   const aboutInput = `Like \`${props.type}\`, but references also take constructs, and durations and sizes cdk8s's types.`;
   return [
-    typeAlias(props.type, `ObjectProps<${manifest}>`, about),
-    ...(input === undefined ? [] : [typeAlias(taken.type, `ObjectProps<${input}>`, aboutInput)]),
+    typeAlias(props.type, `${base}ObjectProps<${manifest}>`, about),
+    ...(input === undefined ? [] : [typeAlias(taken.type, `${base}ObjectProps<${input}>`, aboutInput)]),
     construct,
+    ...(construct.isExported ? [] : [`export { ${localName(kind)} as ${name} };`]),
   ];
 }

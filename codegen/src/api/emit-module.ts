@@ -89,9 +89,9 @@ const refText = (ref: Ref, context: Context): string => {
     case "object":
       return "{ readonly [key: string]: unknown }";
     case "array":
-      return `readonly ${parenthesized(ref.elem, context)}[]`;
+      return `readonly ${ref.nullable ? `(${refText(ref.elem, context)} | null)` : parenthesized(ref.elem, context)}[]`;
     case "map":
-      return `{ readonly [key: string]: ${refText(ref.elem, context)} }`;
+      return `{ readonly [key: string]: ${refText(ref.elem, context)}${ref.nullable ? " | null" : ""} }`;
     case "literals":
       return unionOf(ref.values);
     case "named":

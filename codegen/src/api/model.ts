@@ -73,7 +73,7 @@ export type Field = {
 
 export type Ref =
   | { readonly kind: "string" | "number" | "boolean" | "unknown" | "object" | "bytes" | "intOrString" }
-  | { readonly kind: "array" | "map"; readonly elem: Ref }
+  | { readonly kind: "array" | "map"; readonly elem: Ref; readonly nullable?: boolean }
   | { readonly kind: "named"; readonly module: string; readonly name: string }
   | { readonly kind: "literals"; readonly values: readonly Literal[] };
 
