@@ -30,7 +30,7 @@ describe("unmarkConnections(), with the real conntrack", () => {
     needNetworks();
     await runProgram("ip", ["netns", "add", namespace]);
   });
-  after(async () => needNetworks() && (await runProgram("ip", ["netns", "delete", namespace])));
+  after(() => runProgram("ip", ["netns", "delete", namespace]));
 
   it("reaches each of many connections to the address, and leaves other bits and addresses alone", async () => {
     const insert = (address: string, sourcePort: number) =>
