@@ -198,12 +198,12 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
 
   function pump(): void {
     if (isSlicing) return;
-    const started = performance.now();
+    const started = monotonicMs();
     for (;;) {
       const key = takeDue();
       if (key === undefined) break;
       compare(key);
-      if (performance.now() - started < sliceMs) continue;
+      if (monotonicMs() - started < sliceMs) continue;
       isSlicing = true;
       setImmediate(() => {
         isSlicing = false;
