@@ -49,6 +49,9 @@ the last spec with except:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove:
+          - x-original-url
+          - x-rewrite-url
         name: shop/app/0/0 without filter
         request_body_buffer_limit: "262144"
       - match.prefix: /

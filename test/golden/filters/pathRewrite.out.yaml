@@ -13,7 +13,13 @@ the last spec with except:
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   virtualHost shop/web|80+host/shop.example.com:
     routes:
-      - (as in directResponse, 1e6c07be)
+      - match: (as in directResponse, 17867224)
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        name: shop/app/0/0 without filter
+        request_body_buffer_limit: "262144"
       - match.prefix: /
         route:
           cluster: shop/app|80
