@@ -19,6 +19,12 @@ type BasicAuth struct {
 	//
 	// +optional
 	ForwardUserHeader *HeaderName `json:"forwardUserHeader,omitempty"`
+
+	// ForwardPassword says whether later filters, the backend and mirrors get the header `Authorization`, which has the
+	// password. Default: `true`.
+	//
+	// +optional
+	ForwardPassword *bool `json:"forwardPassword,omitempty"`
 }
 
 // APIKeyAuth requires an API key.

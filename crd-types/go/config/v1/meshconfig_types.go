@@ -165,6 +165,13 @@ type ExtensionFilters struct {
 	// +kubebuilder:validation:MaxItems=64
 	Allowed *[]FilterName `json:"allowed,omitempty"`
 
+	// AlsoAllowed are the names of further filters that the opaque form may use. Unlike `allowed`, it keeps the default list.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=64
+	AlsoAllowed []FilterName `json:"alsoAllowed,omitempty"`
+
 	// Ordering says whether the filters that a listener, rule or backendRef lists run as they are written. With AsWritten
 	// they do, and a list that cannot is refused. With Fixed, most run in the fixed order. Default: Fixed.
 	//
