@@ -268,6 +268,13 @@ describeWithHttp3("credentials", function (protocol) {
     assert.equal((await ask("logged-out", "/", { headers: { cookie: "id=; id=forged" } })).status, 401);
   });
 
+  it("the backend gets no second cookie that it could take for the verified one", async () => {
+    const valid = `id=${tokenOf({})}`;
+    const cookie = `id =forged; ${valid}; a=b; id=forged; %69d=forged`;
+    assert.deepEqual(await seen(["cookie"], "elsewhere", "/", { headers: { cookie } }), [`${valid}; a=b`]);
+    assert.equal((await ask("logged-out", "/", { headers: { cookie: "a=b;\tid=forged" } })).status, 401);
+  });
+
   describe("claims", () => {
     const cases = [
       ["blocked", "true", [true, "true", [true]], [false, 1]],

@@ -40,6 +40,7 @@ export { oidc } from "./oidc/index.ts";
 export { headerModifier, keptHeaders } from "./owned-headers/index.ts";
 export { rbac } from "./rbac/index.ts";
 export { respond } from "./respond/index.ts";
+export { rewriteCheck } from "./rewrite-check/index.ts";
 export { sessionPersistence } from "./session/index.ts";
 export { setFilterState } from "./set-filter-state/index.ts";
 export { setMetadata } from "./set-metadata/index.ts";

@@ -6,6 +6,9 @@ export const warningRules = {
   // Who passes a guard
 
   // What reaches a backend or a client
+  "cache-key": "A filter tells the backend about the client in a header that the cache does not compare.",
+  "unprotected-header": "A client or another team can choose the value of a header that a filter is meant to set.",
+  "session-affinity": "A Service has `sessionAffinity`, which Envoy does not apply.",
 
   // Settings of classes and Gateways
   certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",

@@ -12,5 +12,6 @@ export const form: TypedForm<"basicAuth"> = {
     ...(realm !== undefined && { realm }),
     ...(forwardUserHeader !== undefined && { forwardUsernameHeader: forwardUserHeader }),
   }),
+  consumes: ({ forwardPassword = true }) => (forwardPassword ? undefined : "authorization"),
   places: { users: "usersFrom", realm: "realm", forwardUsernameHeader: "forwardUserHeader" },
 };

@@ -99,9 +99,11 @@ function ownerOf(
   backend: WeightedBackend,
   filters: readonly RequestFilter[],
 ): string {
-  const { name, action, requestHeaders, responseHeaders, cors } = route;
+  const { name, match, action, requestHeaders, responseHeaders, cors } = route;
   const { weight: _, filters: __, ...ofBackend } = backend;
   const shape = [
+    // A rule without a name is known by its index, which another rule gets if the two are swapped.
+    [match.path, match.headers, match.queryParams],
     [requestHeaders, responseHeaders, cors !== undefined, action.kind === "forward" && action.rewrite, ofBackend],
     filters.flatMap((filter) => shapeOf(others, filter)),
   ];

@@ -144,6 +144,8 @@ local function reuse(handle, exchange, lines, fields, now)
   local updates = is_confirmed and updated_lines(old, lines_to_store(lines, fields, now), fields.vary)
   local entry, obstacle = entry_of(updates or old.lines, fields.age, exchange, now)
   entry.body = old.body
+  -- The stored lines may lack the backend's own Vary.
+  for name, value in pairs(exchange.sent and old.varying or {}) do entry.varying[name] = value end
   drop(old)
   if is_confirmed and is_stored and not obstacle then
     admit(entry, exchange.url, exchange.namespace, exchange.max_bytes)
@@ -188,10 +190,29 @@ local function pass_on(handle, exchange, lines, fields, now)
   if not obstacle then fill(handle, exchange, entry, length) end
 end
 
+-- The backend's values of the headers that the route may have changed. See `originals` in kit/filter.ts.
+local function take_originals(headers, names)
+  local sent = {}
+  for _, name in ipairs(names) do
+    local copy, values = "x-gatewright-sent-" .. name, {}
+    sent[name] = headers:get(copy)
+    headers:remove(copy)
+    for index = 0, headers:getNumValues(name) - 1 do values[#values + 1] = headers:getAtIndex(name, index) end
+    headers:remove(name)
+    for _, value in ipairs(values) do
+      if value ~= "" then headers:add(name, value) end
+    end
+  end
+  return sent
+end
+
 function envoy_on_response(handle)
+  local originals = handle:filterContext():get("originals")
+  local sent = originals and take_originals(handle:headers(), originals)
   local exchange = by_number[handle:streamInfo():filterState():get(state_key) or ""]
   if not exchange then return end
   local headers, now, hit = handle:headers(), handle:timestamp() / 1000, exchange.hit
+  exchange.sent = sent
   if exchange.primary then
     exchange.is_standby = headers:get(label_header) ~= exchange.primary
     headers:remove(label_header)

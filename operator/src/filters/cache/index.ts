@@ -16,6 +16,7 @@ import { type CacheSettings, mayCache, whyIdle } from "./caching.ts";
 import { cacheContextOf } from "./context.ts";
 import { type CacheLimits, limitsIn } from "./limits.ts";
 import { replay } from "./replay.ts";
+import { unkeyedHeaders } from "./unkeyed.ts";
 
 const settingsOf = ({ defaultTTL, afterLogin, version = "" }: Cache): CacheSettings => ({
   sharesAfterLogin: afterLogin === "SharePublic",
@@ -24,6 +25,9 @@ const settingsOf = ({ defaultTTL, afterLogin, version = "" }: Cache): CacheSetti
 });
 
 const source = luaFiles("cache/fields.lua", "cache/rules.lua", "cache/store.lua", "cache/exchange.lua");
+
+/** The headers by which a backend keeps a response from other clients. */
+const originals = ["cache-control", "cdn-cache-control", "vary"];
 
 export const cache: Filter<CacheSettings, CacheLimits> = {
   name: "cache",
@@ -34,8 +38,8 @@ export const cache: Filter<CacheSettings, CacheLimits> = {
   build: () => ({ filters: [] }),
   finalScriptOf: (host, limits, others) =>
     mayCache(host)
-      ? { source, contextOf: (route, backend) => cacheContextOf(others, host, route, backend, limits) }
+      ? { source, originals, contextOf: (route, backend) => cacheContextOf(others, host, route, backend, limits) }
       : undefined,
-  remarkOn: whyIdle,
+  remarkOn: (...use) => whyIdle(...use) ?? unkeyedHeaders(...use),
   replays: { cache: replay },
 };

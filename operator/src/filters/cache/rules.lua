@@ -43,14 +43,20 @@ local function lifetime_of(status, directives, expires, date, default)
   return statuses[status] and default or nil
 end
 
+-- The directive by which these fields forbid storing.
+local function ban_in(fields)
+  local targeted = dictionary_of(fields["cdn-cache-control"])
+  -- An invalid CDN-Cache-Control is ignored. But its author may have meant to forbid storing, and no cache has to store.
+  local stated, meant = targeted or directives_of(fields["cache-control"]), targeted or directives_of(fields["cdn-cache-control"])
+  return (stated["no-store"] or meant["no-store"]) and "no-store" or (stated.private or meant.private) and "private"
+end
+
 -- Makes an entry without a body of a response. The second result says why it must not be stored (3, 3.5).
 local function entry_of(lines, age, exchange, now)
   local fields = fields_of(lines)
   -- It replaces Cache-Control and Expires: https://www.rfc-editor.org/rfc/rfc9213#section-2.2
   local targeted = dictionary_of(fields["cdn-cache-control"])
   local directives, date = targeted or directives_of(fields["cache-control"]), time_of(fields.date) or now
-  -- An invalid one is ignored. But its author may have meant to forbid storing, and no cache has to store.
-  local meant = targeted or directives_of(fields["cdn-cache-control"])
   local lifetime = lifetime_of(fields[":status"], directives, not targeted and fields.expires, date, exchange.default_ttl)
   local entry = {
     lines = lines, status = fields[":status"], etag = fields.etag, modified = fields["last-modified"], date = date,
@@ -58,14 +64,16 @@ local function entry_of(lines, age, exchange, now)
     -- 4.2.3: when its age was 0.
     born = math.min(date, exchange.started - (seconds_of((age or ""):match("^[^,%s]*")) or 0)),
   }
-  for name in names_in(fields.vary) do entry.varying[name] = exchange.request[name] or false end
+  local vary = (fields.vary or "") .. "," .. (exchange.sent and exchange.sent.vary or "")
+  for name in names_in(vary) do entry.varying[name] = exchange.request[name] or false end
   -- Many servers compress without saying so in Vary.
   if fields["content-encoding"] then entry.varying["accept-encoding"] = exchange.request["accept-encoding"] or false end
   local can_validate = entry.status == "200" and (entry.etag or entry.modified)
   return entry, statuses[entry.status] == nil and "status"
     or exchange.is_standby and "standby"
-    or (directives["no-store"] or meant["no-store"] or exchange.directives["no-store"]) and "no-store"
-    or (directives.private or meant.private) and "private"
+    or exchange.directives["no-store"] and "no-store"
+    or ban_in(fields)
+    or exchange.sent and ban_in(exchange.sent)
     or fields["set-cookie"] and "set-cookie"
     or entry.varying["*"] ~= nil and "vary"
     or exchange.has_credentials and not entry.is_public and "credentials"

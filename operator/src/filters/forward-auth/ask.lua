@@ -14,12 +14,19 @@ local function end_to_end(headers, connection)
   return copy
 end
 
+-- The server gets these even if it replaces them: credentials, and what Envoy has set.
+local needed = {authorization = true, cookie = true, ["x-forwarded-for"] = true, ["x-forwarded-proto"] = true, ["x-request-id"] = true}
+
 local function ask(handle, context, variables)
   local request = handle:headers()
   local headers, reserved = end_to_end(request), {}
   for _, name in ipairs(context:get("responseHeaders")) do reserved[name:gsub("[_.]", "-")] = true end
   for name in pairs(headers) do
-    if reserved[name:gsub("[_.]", "-")] then request:remove(name) end
+    if reserved[name:gsub("[_.]", "-")] then
+      request:remove(name)
+      -- A server that echoes what it gets would vouch for the client's value.
+      if not needed[name] then headers[name] = nil end
+    end
   end
   headers[":method"] = context:get("method")
   headers["x-original-url"] = variables.url

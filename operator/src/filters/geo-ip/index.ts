@@ -27,7 +27,18 @@ export const geoIP: Filter<Lookup["headers"]> = {
   }),
   build: ({ config }) => ({ filters: buildLookup({ headers: config, isRequired: false }) }),
   databasesOf: databasesIn,
-  headersOf: (headers) => ({ writes: Object.values(headers), reads: () => false }),
+  headersOf: (headers) => ({
+    writes: Object.values(headers),
+    describesClient: Object.values(headers),
+    reads: () => false,
+  }),
+  remarkOn: (filter, { host, lists: [ofListener] }) => {
+    if (host.rerouting !== "early") return undefined;
+    const names = Object.values(filter.config).join(" and ");
+    const phases = ofListener?.includes(filter) ? "AUTHN" : "AUTHN or AUTHZ";
+    const message = `TrafficExtensions of phase ${phases} run before it, and see the client's own ${names}; if one decides by that, give it a later phase`;
+    return ["extensions", message, "unprotected-header"];
+  },
   replays: {},
 };
 

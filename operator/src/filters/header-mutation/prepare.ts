@@ -21,13 +21,24 @@ export function prepareHeaderMutation({ mutations }: HeaderMutationPerRoute): Pr
   const { $typeName: _, queryParameterMutations, ...others } = mutations;
   const requestMutations = replacing(mutations.requestMutations, "REQ");
   const responseMutations = replacing(mutations.responseMutations, "RESP");
+  const ofClient = headersChangedBy(mutations.requestMutations.filter(describesClient)).map((name) =>
+    name.toLowerCase(),
+  );
   return {
+    ...(ofClient.length > 0 && { describesClient: ofClient }),
     typedConfig: packAny(HeaderMutationSchema, { mutations: { ...others, requestMutations, responseMutations } }),
     queryMutations: queryParameterMutations,
     changedHeaders: headersChangedBy(mutations.requestMutations),
     ...(mutations.requestMutations.some(({ action }) => action.case === "removeOnMatch") && { removesUnnamed: true }),
   };
 }
+
+/** Whether a value comes from the client's certificate or own headers, or from what a filter has found out. */
+const describesClient = ({ action }: HeaderMutation): boolean =>
+  action.case === "append" &&
+  /%(?:DOWNSTREAM_PEER_|DYNAMIC_METADATA|FILTER_STATE|REQ\((?!:|host\)|x-request-id|x-forwarded-|x-envoy-))/i.test(
+    action.value.header?.value ?? "",
+  );
 
 /** A temporary header. It holds a new value that is made from the old one, while the old header is removed. */
 const spare = "x-gatewright-value";

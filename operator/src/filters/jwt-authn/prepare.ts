@@ -27,17 +27,14 @@ export function prepareJwt(config: JwtAuthentication): Prepared {
   const cookies = providers.flatMap(({ fromCookies }) => fromCookies);
   return {
     typedConfig: packAny(JwtAuthenticationSchema, coverJwtPaths(config)),
-    leaders: cookies.length === 0 ? [] : [withoutEmptyCookies(cookies)],
+    leaders: cookies.length === 0 ? [] : [buildScript("token_cookies", tokenCookies, { names: cookies })],
     identityHeaders: { sets, reads },
     hiddenParameters: providers.flatMap(hiddenTokens),
     schemes: providers.flatMap(schemesOf),
   };
 }
 
-const emptyCookiesSource = luaFiles("jwt-authn/empty-cookies.lua");
-
-const withoutEmptyCookies = (names: readonly string[]) =>
-  buildScript("empty_cookies", emptyCookiesSource, { names: Object.fromEntries(names.map((name) => [name, true])) });
+const tokenCookies = luaFiles("jwt-authn/token-cookies.lua");
 
 /**
  * Expands an entry of `claimToHeaders` into one for each reading of the claim's name: a dot may mean nesting, or be

@@ -10,6 +10,7 @@ import { removeForgedHeaders } from "./identity-headers.ts";
 import { replayLookup } from "./lookup.ts";
 import type { Prepared } from "./prepared.ts";
 import { preservingQuery, replayQueryMutation } from "./query.ts";
+import { removingHeaders } from "./spellings.ts";
 import { type TypedForm, typedForm } from "./typed-form.ts";
 import { skippingUnknownLength } from "./unknown-length.ts";
 
@@ -89,19 +90,27 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
       return {
         ...(parts.before && { before: parts.before }),
         ...(parts.beforeWaits && { beforeWaits: true }),
-        filters: withHelpers(name, parts),
+        filters: [...withHelpers(name, parts), ...(config.consumes ? [removingHeaders([config.consumes])] : [])],
         ...(parts.after && { after: parts.after }),
         ...(traits.limitsBody && { forUpgrades: [] }),
       };
     },
     headersOf: ({ value }) => {
-      const { identityHeaders, changedHeaders = [], queryMutations = [], removesUnnamed, schemes } = prepared(value);
+      const {
+        identityHeaders,
+        changedHeaders = [],
+        queryMutations = [],
+        removesUnnamed,
+        schemes,
+        describesClient,
+      } = prepared(value);
       // To tell whether the filter may read a header, we search the encoded configuration for the header's name.
       const text = Buffer.from(value).toString("latin1").toLowerCase();
       return {
         writes: [...(identityHeaders?.sets ?? []), ...changedHeaders].map((header) => header.toLowerCase()),
         ...(queryMutations.some(({ append }) => append !== undefined) && { writesUnnamed: true }),
         ...(removesUnnamed && { removesUnnamed }),
+        ...(describesClient && { describesClient }),
         ...(schemes && { schemes }),
         reads: (header) => (header === "authorization" && traits.authenticates === true) || text.includes(header),
       };
@@ -125,7 +134,6 @@ function withHelpers(name: string, prepared: Prepared): readonly NamedFilter[] {
 /** The replays of the scripts that support other filters. */
 export const helperReplays: Filter["replays"] = {
   auth_scheme: replayAuthScheme,
-  empty_cookies: passes,
   geoip: replayLookup,
   limit_headers: passes,
   limit_key: passes,
@@ -133,6 +141,7 @@ export const helperReplays: Filter["replays"] = {
   restore_headers: passes,
   query_credentials: passes,
   query_mutation: replayQueryMutation,
+  token_cookies: passes,
   unknown_length: passes,
 };
 

@@ -40,6 +40,8 @@ export type HeaderUse = {
   /** For a login: the headers that carry its credentials. */
   readonly schemes?: readonly { readonly header: string; readonly scheme: string }[];
   readonly writes: readonly string[];
+  /** The headers in which a filter that is no login tells the backend who or where the client is. */
+  readonly describesClient?: readonly string[];
   /** Set if the filter also changes the query, or headers that its server chooses. */
   readonly writesUnnamed?: true;
   /** Set if the filter also removes the headers that match a pattern. */
@@ -87,6 +89,12 @@ export type ClassSettings<Settings> = { readonly settings: Settings; readonly pr
 export type FinalScript = {
   readonly source: () => string;
   readonly contextOf: (route: Route, backend: WeightedBackend) => JsonObject | undefined;
+  /**
+   * The response headers that the script must see as the backend has sent them, although Envoy applies the route's changes
+   * first. If the route changes one of them, the context lists them all as `originals`. The script then finds the
+   * backend's values in `x-gatewright-sent-NAME`, and must remove these copies, and each original that is empty.
+   */
+  readonly originals?: readonly string[];
 };
 
 /** `keys` is equal for limits that count by the same keys, and empty for a limit of all requests. */

@@ -30,6 +30,8 @@ export type Prepared = {
   readonly needsLength?: true;
   /** The request headers that the filter sets or removes, besides its `identityHeaders`. */
   readonly changedHeaders?: readonly string[];
+  /** See `HeaderUse`. */
+  readonly describesClient?: readonly string[];
   /** Set if the filter also removes the request headers that match a pattern. */
   readonly removesUnnamed?: true;
   /** The filter refuses requests with a larger body than this. */

@@ -24,6 +24,8 @@ export type Traits = {
   readonly isGuard?: true;
   /** The filter is no guard, but can be configured to refuse or throttle requests. */
   readonly restricts?: true;
+  /** The filter is no guard, but sets a header by which guards and rules tell clients apart. */
+  readonly tagsClients?: true;
   /** The filter verifies credentials. */
   readonly authenticates?: true;
   /**

@@ -61,6 +61,8 @@ export type TypedForm<
   readonly warnings?: (spec: Spec) => readonly FormWarning[];
   /** Builds the configuration: for one of Envoy's filters, its message as JSON. */
   readonly config: (spec: Spec, values: ValueReader) => Config;
+  /** The `consumes` of the filter's `ExtensionConfig`. The filter must never make a request wait. */
+  readonly consumes?: (spec: Spec) => string | undefined;
   readonly servers?: (spec: Spec) => readonly ServerRef[];
   /**
    * Maps paths in Envoy's configuration to the user's fields; the longest prefix wins. `[]` matches any index or key. Other paths map to
@@ -118,6 +120,7 @@ export type StatedForm = {
   readonly problem: () => FormProblem | undefined;
   readonly warnings: () => readonly FormWarning[];
   readonly servers: readonly ServerRef[];
+  readonly consumes?: string | undefined;
   readonly specOf: (values: ValueReader) => ExtensionSpec;
   /** Maps a path in Envoy's configuration to the field that the user wrote. */
   readonly authorsPath: (path: string) => string;
@@ -135,6 +138,7 @@ export const typedForm = <Field extends keyof HTTPFilterSpec, Config>({
   problem,
   warnings,
   servers,
+  consumes,
   places,
   names,
 }: TypedForm<Field, Config>): Form => ({
@@ -148,6 +152,7 @@ export const typedForm = <Field extends keyof HTTPFilterSpec, Config>({
           problem: () => problem?.(spec),
           warnings: () => warnings?.(spec) ?? [],
           servers: servers?.(spec) ?? [],
+          consumes: consumes?.(spec),
           specOf: (values) => ({ filter, typedConfig: config(spec, values) }),
           authorsPath: (path) => authorsPath(path, field, places, names?.(spec)),
         },

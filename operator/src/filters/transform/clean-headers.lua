@@ -9,12 +9,18 @@ local function clean(headers, names)
   end
 end
 
-function envoy_on_request(handle)
-  local names = handle:filterContext():get("request")
-  if names then clean(handle:headers(), names) end
+-- The case of a media type has no meaning, but Envoy knows JSON only in lower case.
+local function spell_json(headers)
+  local value = headers:get("content-type") or ""
+  if value:sub(1, 16):lower() == "application/json" then headers:replace("content-type", "application/json" .. value:sub(17)) end
 end
 
-function envoy_on_response(handle)
-  local names = handle:filterContext():get("response")
-  if names then clean(handle:headers(), names) end
+local function handle_message(handle, message)
+  local context = handle:filterContext()
+  if context:get("ahead") == message then spell_json(handle:headers()) end
+  clean(handle:headers(), context:get(message) or {})
 end
+
+function envoy_on_request(handle) handle_message(handle, "request") end
+
+function envoy_on_response(handle) handle_message(handle, "response") end

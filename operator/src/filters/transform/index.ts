@@ -54,21 +54,26 @@ const asFloat =
 
 const cleanSource = luaFiles("transform/clean-headers.lua");
 
-function cleaning(
-  place: "before" | "after",
-  message: "request" | "response",
-  mutations: readonly HeaderMutation[] = [],
-) {
+type Transformations = Readonly<Record<"request" | "response", Transformation | undefined>>;
+
+/**
+ * The script on one side of the filter. It prepares the message that has the filter still ahead, and cleans the other one,
+ * since responses pass filters from last to first.
+ */
+function cleaning(place: "before" | "after", transformations: Transformations) {
+  const [ahead, behind] = place === "before" ? (["request", "response"] as const) : (["response", "request"] as const);
+  const mutations = transformations[behind]?.headersMutations ?? [];
   const names = headersChangedBy(mutations.filter(({ action }) => action.case === "append"));
-  return names.length === 0
-    ? {}
-    : { [place]: [buildScript(`clean_${message}`, cleanSource, { [message]: [...names] })] };
+  const context = { ...(transformations[ahead] && { ahead }), ...(names.length > 0 && { [behind]: [...names] }) };
+  return Object.keys(context).length === 0 ? {} : { [place]: [buildScript(`clean_${behind}`, cleanSource, context)] };
 }
 
 const replay: FilterReplay = (config, request) => {
   const { requestTransformation, responseTransformation } = unpack(TransformConfigSchema, config);
   const names = headersChangedBy(requestTransformation?.headersMutations ?? []).map((name) => name.toLowerCase());
-  const isJson = request.headers.get("content-type")?.some((type) => type?.includes("application/json") !== false);
+  const isJson = request.headers
+    .get("content-type")
+    ?.some((type) => type?.toLowerCase().includes("application/json") !== false);
   if (isJson) for (const name of names) request.headers.set(name, [undefined]);
   const changes = [
     isJson && requestTransformation?.bodyTransformation && "changes the request's JSON body",
@@ -91,14 +96,13 @@ export const transform = envoyFilter({
   },
   perRoute: TransformConfigSchema,
   formatsBodies: true,
-  prepare: ({ requestTransformation, responseTransformation }) => {
-    const mutations = requestTransformation?.headersMutations ?? [];
+  prepare: ({ requestTransformation: request, responseTransformation: response }) => {
+    const mutations = request?.headersMutations ?? [];
     return {
       changedHeaders: headersChangedBy(mutations),
       identityHeaders: { sets: overwrittenIn(mutations), reads: [] },
-      // Responses pass these filters from last to first.
-      ...cleaning("before", "response", responseTransformation?.headersMutations),
-      ...cleaning("after", "request", mutations),
+      ...cleaning("before", { request, response }),
+      ...cleaning("after", { request, response }),
     };
   },
   checks: [

@@ -2,7 +2,7 @@ import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { configText } from "../../core/ir/index.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { extensionFilterNames, knownFilters, traitsOfName } from "../../filters/index.ts";
+import { extensionFilterNames, knownFilters, traitsOfName, typedForms } from "../../filters/index.ts";
 import { type Grants, overrideFailure, overrideProblem, rejectionOf } from "../refs/index.ts";
 import { type BackendReader, createBackendReader, resolverFor, withGuards } from "../backends/index.ts";
 import type { ExtensionCheck, Inputs } from "../inputs.ts";
@@ -127,5 +127,10 @@ export function translateFilter({ metadata, spec }: HTTPFilter, check: Extension
     return invalid(reason, ...problems);
   }
   const addressList = spec.rbac && connectionRoleOf(spec) === "list" && translateAddressList(spec.rbac, except);
-  return { ...valid, config: result.config, ...(addressList && { addressList }) };
+  const consumes = typedForms(spec)[0]?.consumes;
+  return {
+    ...valid,
+    config: consumes ? { ...result.config, consumes } : result.config,
+    ...(addressList && { addressList }),
+  };
 }

@@ -1,3 +1,5 @@
+import { create } from "@bufbuild/protobuf";
+import { Matcher_MatcherList_PredicateSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
 import {
   backendOfCluster,
   definitionOf,
@@ -7,6 +9,7 @@ import {
   tlsUseOf,
   withoutCertificate,
 } from "../../gatewayapi/index.ts";
+import { skipsCredential } from "../../xds/index.ts";
 import { describeBuffers } from "./connections.ts";
 import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
 import { addBranch, type Draft } from "./draft.ts";
@@ -15,8 +18,8 @@ import { failedConditions, routeKeyOf } from "./problems.ts";
 import { referencesOf } from "../overview/index.ts";
 import { CannotSay, readEndpoints, type Sent } from "./replay/index.ts";
 import type { Cluster, RequestFilter } from "../../core/ir/index.ts";
-import type { Request } from "../../core/replay/index.ts";
-import { failoverBufferBytes, headersOf, markOf } from "../../filters/index.ts";
+import { matchesPredicate, type Request } from "../../core/replay/index.ts";
+import { failoverBufferBytes, headersOf } from "../../filters/index.ts";
 
 export const shareLabel = (weight: number, total: number): string =>
   weight === total ? "backend" : `${weight} of ${total}`;
@@ -127,8 +130,8 @@ export function credentialHeadersAt(context: Context, sent: Sent, name: string, 
   return { added: headers(false), skipped: headers(true) };
 }
 
-const skips = ({ filterState }: Request, credential: RequestFilter): boolean =>
-  filterState.get(markOf(credential)) === "true";
+const skips = (request: Request, credential: RequestFilter): boolean =>
+  matchesPredicate(create(Matcher_MatcherList_PredicateSchema, skipsCredential(credential)), request) === true;
 
 const failoverLimit = `a request that fails to connect goes to a standby only if Envoy has read at most ${failoverBufferBytes / 2 ** 20} MiB of its body`;
 

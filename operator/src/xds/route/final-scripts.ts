@@ -6,11 +6,18 @@
 // can move requests, all routes have the script, and those without a cache disable it.
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { LuaPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { listenerName, parseRouteTableKey, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import {
+  listenerName,
+  parseRouteTableKey,
+  type Route,
+  type VirtualHost,
+  type WeightedBackend,
+} from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { buildScript, finalScriptName, finalScriptsOf } from "../../filters/index.ts";
+import { buildScript, type FinalScript, finalScriptName, finalScriptsOf } from "../../filters/index.ts";
 import { type FilterConfigs, type Layout, list, stageName } from "../filters/index.ts";
 import { labelHeader } from "../upstream-filters/index.ts";
+import { changesAny, copyingOriginals, type ResponseEdits } from "./original-headers.ts";
 import type { RouteInit } from "./route-init.ts";
 
 type Scripts = ReturnType<typeof finalScriptsOf>;
@@ -44,7 +51,10 @@ const tellLabel = {
   appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD,
 };
 
-type Destination = Pick<RouteInit, "typedPerFilterConfig" | "responseHeadersToAdd">;
+type Destination = Pick<RouteInit, "typedPerFilterConfig"> & ResponseEdits;
+
+const originalsFor = ({ originals = [] }: FinalScript, route: Route, backend: WeightedBackend): readonly string[] =>
+  [route, backend].some(({ responseHeaders }) => changesAny(responseHeaders, originals)) ? originals : [];
 
 /** Adds the scripts to those Envoy routes, built for `route`, whose backend gives them a context. */
 export function withFinalScripts(
@@ -58,7 +68,8 @@ export function withFinalScripts(
   if (scripts.length === 0 || action.kind !== "forward") return built;
   const configs = action.backends.map((backend): FilterConfigs => {
     const used = scripts.flatMap((script) => {
-      const filterContext = script.contextOf(route, backend);
+      const [context, originals] = [script.contextOf(route, backend), [...originalsFor(script, route, backend)]];
+      const filterContext = context && { ...context, ...(originals.length > 0 && { originals }) };
       return filterContext ? { ...script, setting: settingOf(script.filter, { filterContext }) } : [];
     });
     return { ...(!layout.reroutes && listOf(host, used)), ...Object.fromEntries(used.map(({ setting }) => setting)) };
@@ -68,10 +79,15 @@ export function withFinalScripts(
   const adding = <T extends Destination>(to: T, cluster: unknown, index: number): T => {
     const [backend, own = {}] = [action.backends[index], configs[index]];
     if (backend === undefined || backend.cluster !== cluster || Object.keys(own).length === 0) return to;
+    const edits = copyingOriginals(
+      to,
+      scripts.flatMap((script) => originalsFor(script, route, backend)),
+    );
     return {
       ...to,
+      ...edits,
       typedPerFilterConfig: { ...to.typedPerFilterConfig, ...own },
-      ...(backend.primaryLabel && { responseHeadersToAdd: [...(to.responseHeadersToAdd ?? []), tellLabel] }),
+      ...(backend.primaryLabel && { responseHeadersToAdd: [...(edits.responseHeadersToAdd ?? []), tellLabel] }),
     };
   };
   return built.map((each) => {

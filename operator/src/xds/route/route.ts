@@ -1,5 +1,5 @@
 import { type BackendFilters, type HeaderChange, isStandIn, type Route } from "../../core/ir/index.ts";
-import { buildAnswer, canBuild } from "../../filters/index.ts";
+import { buildAnswer, canBuild, mayCreateDotSegment, rewriteCheck } from "../../filters/index.ts";
 import { corsFilter, type FilterConfigs, filtersOfRoute, type Layout } from "../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
@@ -126,7 +126,14 @@ const denialFilters = (route: Route) =>
     ? [removeCredentialsHeader]
     : [];
 
-const firstFilters = (route: Route) => [...denialFilters(route), ...pinFilters(route)];
+function rewriteFilters({ action }: Route) {
+  const config = action.kind === "forward" ? action.rewrite?.path : undefined;
+  return config?.kind === "regex" && mayCreateDotSegment(config.pattern, config.substitution)
+    ? rewriteCheck.build({ filter: rewriteCheck.name, config }).filters
+    : [];
+}
+
+const firstFilters = (route: Route) => [...denialFilters(route), ...pinFilters(route), ...rewriteFilters(route)];
 
 const withCors = (configs: FilterConfigs, cors: Route["cors"]): FilterConfigs =>
   cors ? { [corsFilter]: corsConfig(cors), ...configs } : configs;

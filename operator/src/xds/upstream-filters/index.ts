@@ -1,25 +1,15 @@
 // The filters of a cluster. They run for each attempt, after all filters of the route.
 import { UpstreamCodecSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/upstream_codec/v3/upstream_codec_pb";
-import type { Cluster, FailoverMember, RequestFilter } from "../../core/ir/index.ts";
+import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { buildFilter, buildInCluster, buildTokenCheck, markOf, type NamedFilter } from "../../filters/index.ts";
-import { stateIsTrue } from "../filters/index.ts";
+import { buildTokenCheck, type NamedFilter } from "../../filters/index.ts";
 import { clientAddressFilter } from "../mesh/index.ts";
-import { memberFilters, unless } from "./members.ts";
+import { credentialFilters } from "./credentials.ts";
+import { memberFilters } from "./members.ts";
 import { sheddingFilters } from "./shedding.ts";
 
+export { skipsCredential } from "./credentials.ts";
 export { labelHeader, labelMetadata } from "./members.ts";
-
-/**
- * The route decides whether a request skips a credential, and its mark holds for all attempts. Such a request also
- * skips the route's removal of the client's header, so the cluster removes it.
- */
-function credentialFilters(credential: RequestFilter): readonly NamedFilter[] {
-  const adding = buildInCluster(credential);
-  if (adding === undefined) return [];
-  if (credential.except === undefined) return [adding];
-  return [...buildFilter(credential).filters, unless(stateIsTrue(markOf(credential)), adding)];
-}
 
 const filtersOf = ({ shedding, credentials = [] }: Pick<FailoverMember, "shedding" | "credentials">) => [
   ...sheddingFilters(shedding),

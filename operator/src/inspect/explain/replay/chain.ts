@@ -22,6 +22,7 @@ import {
   knownReplays,
   markPrefix,
   restoredCookiesFilter,
+  rewriteNamespace,
   withContextOf,
 } from "../../../filters/index.ts";
 import {
@@ -152,7 +153,7 @@ const inStage = (stage: string, run: ChainRun): ChainRun => ({
  */
 const isUnexplained = (name: string): boolean =>
   [unreadableAddress, "gatewright.passed", restoredCookiesFilter, apiKeyClient.namespace].includes(name) ||
-  [backstopFilter, "gatewright.rerouting"].some((start) => name.startsWith(start));
+  [backstopFilter, "gatewright.rerouting", rewriteNamespace].some((start) => name.startsWith(start));
 
 /**
  * The filters that a chain entry runs for this request. They are yielded lazily, because running one can change which

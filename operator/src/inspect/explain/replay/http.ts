@@ -174,6 +174,8 @@ function runRouter(
     response: describeChanges({
       set: levels
         .flatMap((level) => level.responseHeadersToAdd)
+        // The cache removes these copies again.
+        .filter(({ header }) => !header?.key.startsWith("x-gatewright-sent-"))
         .map(({ header }) => [header?.key ?? "", header?.value.replaceAll("%%", "%")]),
       removed: levels.flatMap((level) => level.responseHeadersToRemove),
     }),

@@ -1,0 +1,26 @@
+// Warns of the headers about a client that filters add. They are not part of the key, because most responses do not depend
+// on them, and each value would need a copy.
+import { describeRoute, keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
+import type { FilterWarning, OtherFilters, Passage } from "../kit/index.ts";
+import { cachingOf } from "./caching.ts";
+
+export function unkeyedHeaders(
+  cache: RequestFilter,
+  { route, lists }: Passage,
+  others: OtherFilters,
+): FilterWarning | undefined {
+  const { origin, action, responseHeaders: { set = [], add = [] } = {} } = route;
+  const { filter, mayHaveLogin } = cachingOf(others, lists.flat()) ?? {};
+  // After a login, the cache shares only what is marked as public.
+  if (filter !== cache || mayHaveLogin || action.kind !== "forward" || origin.kind === "GRPCRoute") return undefined;
+  const varying = [...set, ...add].flatMap(({ name, value }) =>
+    name.toLowerCase() === "vary" ? value.toLowerCase().split(/[\s,]+/) : [],
+  );
+  const added = lists.flat().flatMap((each) => others.headersOf(each)?.describesClient ?? []);
+  const name = added.find((each) => !varying.includes(each));
+  if (name === undefined) return undefined;
+  const message =
+    `clients of ${describeRoute(origin.kind, keyOfOrigin(origin))} share responses whatever a filter puts into ${name}, ` +
+    `unless the backend sends Vary: ${name}; to be sure, add that with the rule's ResponseHeaderModifier`;
+  return ["key", message, "cache-key"];
+}

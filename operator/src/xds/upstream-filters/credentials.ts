@@ -1,0 +1,43 @@
+// Which requests get a backend's credential. The cluster sees a request as the backend will, after all rewrites.
+import type { FilterException, RequestFilter } from "../../core/ir/index.ts";
+import {
+  buildFilter,
+  buildInCluster,
+  markOf,
+  type NamedFilter,
+  overridingHeadersOf,
+  unambiguousPath,
+} from "../../filters/index.ts";
+import { anyOf, headerMatches, matchesExceptions, not, type Predicate, stateIsTrue } from "../filters/index.ts";
+import { unless } from "./members.ts";
+
+/** A backend answers these methods with the request's headers. TRACK is what IIS calls TRACE. */
+const isEchoed = headerMatches(":method", "(?i)TRAC[EK]");
+
+const isByPath = (entry: FilterException): boolean =>
+  entry.path !== undefined && Object.keys(entry).every((field) => field === "path" || field === "methods");
+
+/** The requests that the route has excepted, and those that the backend may take for such a request. */
+function mayBeExcepted(credential: RequestFilter): readonly Predicate[] {
+  const { except } = credential;
+  if (except === undefined) return [];
+  const byPath = except.filter(isByPath);
+  return [
+    stateIsTrue(markOf(credential)),
+    ...(except.some(({ path }) => path) ? [not(headerMatches(":path", unambiguousPath))] : []),
+    ...(byPath.length > 0 ? [matchesExceptions({ ...credential, except: byPath })] : []),
+    ...overridingHeadersOf(except).map((name) => headerMatches(name, ".+")),
+  ];
+}
+
+/** Whether a request goes to the backend without the credential. */
+export const skipsCredential = (credential: RequestFilter): Predicate =>
+  anyOf([isEchoed, ...mayBeExcepted(credential)]);
+
+export function credentialFilters(credential: RequestFilter): readonly NamedFilter[] {
+  const adding = buildInCluster(credential);
+  if (adding === undefined) return [];
+  // An excepted request also skips the route's removal of the client's header, so the cluster removes it.
+  const removal = credential.except ? buildFilter(credential).filters : [];
+  return [...removal, unless(skipsCredential(credential), adding)];
+}
