@@ -168,7 +168,7 @@ function describeStatuses(): void {
     };
     assert.match(
       (await create("fault")).stderr,
-      /^Warning: spec.filter: no GatewayClass allows .* spec.extensionFilters.allowed/,
+      /^Warning: spec.filter: no GatewayClass allows .* spec.extensionFilters.alsoAllowed/,
     );
     const { code, stderr } = await create("falut");
     assert.ok(code !== 0 && stderr.length < 250, stderr);

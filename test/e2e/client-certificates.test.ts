@@ -72,17 +72,24 @@ const ways = {
 };
 
 /** Team B forges the header for the Service of A in each way, and sets it for a Service of its own. */
-function objectsOfB(backend: HttpServer): string {
+function objectsOfB(backend: HttpServer, ofSet: object): string {
   const rule = (way: string, filter: object, namespace: string) => ({
     matches: [{ headers: [{ name: "x-way", value: way }] }],
     filters: [filter],
     backendRefs: [{ name: "app", namespace, port: 80 }],
   });
   const all = [...Object.entries(ways).map((way) => rule(...way, "team-a")), rule("own", ways.modifier, "team-b")];
+  const unchanged = { ...rule("unchanged", {}, "team-b"), filters: [] };
   const ofB = { namespace: "team-b" };
   const from = [{ group: api, kind: "HTTPRoute", namespace: "team-b" }];
-  const parentRefs = [{ name: "gw", namespace: "team-a" }];
+  const parentRef = { name: "gw", namespace: "team-a" };
+  const parentRefs = [parentRef, { kind: "ListenerSet", name: "tenant" }];
+  const { certificate, privateKey } = makeCertificate({ dnsNames: ["tenant.example"] });
+  const stringData = { "tls.crt": certificate, "tls.key": privateKey };
   return joinDocuments(
+    manifestText("v1", "Secret", "server", { type: "kubernetes.io/tls", stringData }, ofB),
+    manifestText("v1", "ConfigMap", "own", { data: { "ca.crt": other.certificate } }, ofB),
+    manifestText(`${api}/v1`, "ListenerSet", "tenant", { spec: { parentRef, listeners: [ofSet] } }, ofB),
     manifestText(`${api}/v1beta1`, "ReferenceGrant", "b", { spec: { from, to: [{ group: "", kind: "Service" }] } }),
     manifestText(
       "config.aether.io/v1",
@@ -91,7 +98,7 @@ function objectsOfB(backend: HttpServer): string {
       { spec: { headerMutation: { request: forging } } },
       ofB,
     ),
-    manifestText(`${api}/v1`, "HTTPRoute", "forging", { spec: { parentRefs, rules: all } }, ofB),
+    manifestText(`${api}/v1`, "HTTPRoute", "forging", { spec: { parentRefs, rules: [...all, unchanged] } }, ofB),
     service("app", [backend], "team-b"),
   );
 }
@@ -146,11 +153,16 @@ describe("client certificates", function () {
       allowingClass([], { clients }),
       manifestText("v1", "Secret", "server", { type: "kubernetes.io/tls", stringData }),
       manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", {
-        spec: { gatewayClassName: "gatewright", listeners, tls: { frontend: { default: {}, perPort } } },
+        spec: {
+          gatewayClassName: "gatewright",
+          listeners,
+          allowedListeners: { namespaces: { from: "All" } },
+          tls: { frontend: { default: {}, perPort } },
+        },
       }),
       httpRoute("app", undefined, rules({ backendRefs: [{ name: "app", port: 80 }] })),
       service("app", [backend]),
-      objectsOfB(backend),
+      objectsOfB(backend, listener("tenant", by("own"))),
       manifestText("v1", "ConfigMap", "misnamed", { data: { "ca.crt": staff.certificate, "crl.pem": withoutBob } }),
       ...Object.entries(lasting).map(([name, [authorities, lists]]) => configMap(name, authorities, lists)),
     );
@@ -169,6 +181,12 @@ describe("client certificates", function () {
     for (const name of ["plain", "optional"]) assert.deepEqual(await told(name, { shows: ann }), [header]);
     assert.deepEqual(await told("optional", {}), []);
     assert.deepEqual(await told("public", { shows: ann }), []);
+  });
+
+  it("tells only a team's own backends of a certificate from the CA of its ListenerSet", async () => {
+    for (const way of Object.keys(ways))
+      assert.deepEqual(await told("tenant", { shows: dan, headers: [`x-way: ${way}`] }), []);
+    assert.match(JSON.stringify(await told("tenant", { shows: dan, headers: ["x-way: unchanged"] })), /CN=dan/);
   });
 
   it("tells of all names of a certificate", async () => {

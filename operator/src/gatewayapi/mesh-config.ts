@@ -177,8 +177,8 @@ function neglectedLog(mesh: MeshConfig, quarantine: Table<Rejection>): Problem |
  * Reports the names in the MeshConfig's lists of filters that no HTTPFilter can have. Most such names are misspelled.
  */
 function strangeFilters({ spec }: MeshConfig): readonly Problem[] {
-  const { allowed = [], order = [] } = spec?.extensionFilters ?? {};
-  return Object.entries({ allowed, order }).flatMap(([list, names]) =>
+  const { allowed = [], alsoAllowed = [], order = [] } = spec?.extensionFilters ?? {};
+  return Object.entries({ allowed, alsoAllowed, order }).flatMap(([list, names]) =>
     [...names.entries()]
       .filter(([, name]) => !extensionFilterNames.includes(name))
       .map(([index, name]) => ({

@@ -45,6 +45,7 @@ import {
   createClientSettings,
   createGateways,
   createGatewayTls,
+  createGuardedRoutes,
   createGuardRequirements,
   createListenerBackends,
   createListenerClusters,
@@ -198,10 +199,14 @@ export function createGatewaySide(
     gatewayTls,
     backendLimits,
   });
-  const conflictsOf = createClaims(graph, stated);
+  const ofListeners = {
+    stated,
+    conflictsOf: createClaims(graph, stated),
+    hasGuardedRoute: createGuardedRoutes(graph, inputs.store, filterTargets, labels),
+  };
   // A ListenerSet is served only if its Gateway is.
-  const gateways = createGateways(graph, inputs, { own, classes, stated, conflictsOf, gatewayTls, parameters });
-  const listenerSets = createListenerSets(graph, inputs, { admissions, stated, conflictsOf, gateways });
+  const gateways = createGateways(graph, inputs, { ...ofListeners, own, classes, gatewayTls, parameters });
+  const listenerSets = createListenerSets(graph, inputs, { ...ofListeners, admissions, gateways });
   const listenerGroups = createListenerGroups(graph, gateways, listenerSets);
   // Attachment needs the hostnames of all listeners of a port, because the most specific listener gets a request.
   const served = createServedHosts(graph, listenerGroups);

@@ -16,6 +16,7 @@ import type {
   ProxyPort,
   RequestFilter,
   Route,
+  RouteExtension,
   Server,
   TcpProxy,
   TlsParameters,
@@ -112,6 +113,8 @@ export type ListenerView = {
    * filters or its client CA.
    */
   readonly closesHost?: true;
+  /** Set if the listener verifies clients by a CA that its own options name. */
+  readonly hasOwnAuthority?: true;
   /**
    * Set if the listener's request filters are invalid. It keeps its hosts and answers 500, so that no request bypasses
    * them.
@@ -258,6 +261,8 @@ export type TargetingFilter = {
   readonly rule?: string;
   /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
+  /** What runs in its place if it is unusable, and no guard. */
+  readonly standIn?: RouteExtension;
 };
 
 export type WeightedCluster = {
@@ -272,6 +277,8 @@ export type RuleView = {
   readonly name?: HTTPRouteRule["name"];
   /** One route for each match of the rule, with what is needed to put the routes of several objects in order. */
   readonly routes: readonly RankedRoute[];
+  /** The routes that close the invalid matches of a rule without guards, on hosts whose guard excepts other routes. */
+  readonly reserves?: readonly RankedRoute[];
   /** The filters that a Gateway's class must allow. */
   readonly needs?: readonly RuleNeed[];
   /** Set if the rule or one of its backendRefs lists filters whose order may matter. */
@@ -313,6 +320,8 @@ export type RuleNeed = FilterNeed & {
    * Undefined: the whole rule answers 500.
    */
   readonly costs?: "backend" | "filter";
+  /** What then runs in place of the filter. */
+  readonly standIn?: RouteExtension;
 };
 
 export type RankedRoute = { readonly route: Route; readonly rank: MatchRank };

@@ -288,8 +288,8 @@ statuses:
   HTTPFilter edge/not-allowed:
     filter: envoy.filters.http.csrf
     conditions:
-      - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.csrf; add it to spec.extensionFilters.allowed in
-        the MeshConfig of a class"
+      - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.csrf; add it to spec.extensionFilters.alsoAllowed
+        in the MeshConfig of a class"
     ancestors:
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -298,8 +298,8 @@ statuses:
           name: web
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.csrf; add it to spec.extensionFilters.allowed
-            in the MeshConfig of a class"
+          - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.csrf; add it to
+            spec.extensionFilters.alsoAllowed in the MeshConfig of a class"
   MeshConfig gatewright-system/mesh:
     conditions:
       - Accepted=True Accepted

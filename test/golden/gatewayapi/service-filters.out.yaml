@@ -642,8 +642,8 @@ statuses:
   HTTPFilter team-a/rare:
     filter: envoy.filters.http.buffer
     conditions:
-      - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.buffer; add it to spec.extensionFilters.allowed
-        in the MeshConfig of a class"
+      - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.buffer; add it to
+        spec.extensionFilters.alsoAllowed in the MeshConfig of a class"
   HTTPFilter team-a/stamp:
     filter: envoy.filters.http.header_mutation
     conditions:

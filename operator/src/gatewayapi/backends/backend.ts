@@ -35,6 +35,8 @@ export type BackendView =
        * requests.
        */
       readonly lacksStandbys?: true;
+      /** Set if the Service has `sessionAffinity`, and no ServicePolicy chooses its endpoints by a hash. */
+      readonly losesAffinity?: true;
       readonly enrolled?: EnrolledBackend;
     }
   | ({ readonly kind: "invalid"; readonly reason: InvalidReason } & Pick<Problem, "subject" | "message">);
@@ -164,8 +166,21 @@ export function translateBackend(
     ...clusterOf(backend, clusterName(backend, speaks.mark, policy !== undefined), speaks, dns),
     ...settings,
   };
-  return policy === undefined ? { kind: "service", cluster, endpoints } : secured(cluster, endpoints, policy);
+  return withAffinity(
+    service,
+    transport,
+    policy === undefined ? { kind: "service", cluster, endpoints } : secured(cluster, endpoints, policy),
+  );
 }
+
+/** We do not hash by address unasked: behind a load balancer that hides its clients, few pods would get all requests. */
+const withAffinity = ({ spec }: Service, transport: BackendTransport, view: BackendView): BackendView =>
+  spec?.sessionAffinity === "ClientIP" &&
+  transport !== "udp" &&
+  view.kind === "service" &&
+  view.cluster.traffic?.hashBy === undefined
+    ? { ...view, losesAffinity: true }
+    : view;
 
 const bypassOf = (port: ServicePort | undefined, bypassAt: BackendSources["bypassAt"]) => bypassAt?.(port?.name ?? "");
 

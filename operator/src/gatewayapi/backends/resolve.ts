@@ -21,6 +21,7 @@ export type ResolvedBackend = {
   readonly backend: BackendId;
   readonly cluster: Cluster;
   readonly session?: SessionPersistence;
+  readonly losesAffinity?: true;
   readonly picker?: Picker;
   readonly extensions?: readonly string[];
 };
@@ -69,6 +70,7 @@ export const resolverFor =
           backend,
           cluster,
           ...(session && { session }),
+          ...(view.losesAffinity && { losesAffinity: true }),
           ...(picker && { picker }),
           ...(extensions && { extensions }),
         }

@@ -8,7 +8,7 @@ import { joinProblems, type Problem } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";
 import { specWarnings } from "./validate.ts";
 import type { ExtensionPlan } from "./plans.ts";
-import { fallbackOf, rejectionOf, servingModule } from "./running.ts";
+import { fallbackOf, isOmitted, rejectionOf, servingModule } from "./running.ts";
 import { configurationOf, configurationTraits, type ExtensionCode } from "../../core/ir/index.ts";
 import { absentEnvoys, captureFailed, programmedOnNodes } from "../envoys.ts";
 
@@ -36,7 +36,8 @@ export function extensionConditions(
   const problems = plans.flatMap((plan) => (plan.kind === "valid" ? [] : [plan.problem]));
   const problem = joinProblems([...new Map(problems.map((each) => [each.message, each])).values()]);
   if (problem !== undefined) {
-    const effect = effects[plans.some(({ kind }) => kind === "invalid") ? fallbackOf(spec) : "allow"];
+    const fails = plans.some((plan) => plan.kind !== "valid" && !isOmitted(plan, spec));
+    const effect = effects[fails ? fallbackOf(spec) : "allow"];
     return [isFalse("Accepted", problem), repeats("Programmed", "Invalid", `where it is not accepted, ${effect}`)];
   }
   const accepted = isTrue("Accepted", "Accepted", [...missed, ...specWarnings(object)]);

@@ -59,7 +59,7 @@ export function createExtensions(graph: Graph, inputs: Inputs, sources: SiteSour
     extendListener: (key, listener) => {
       if (listener === undefined || listener.udp !== undefined) return listener;
       const { site, port } = siteOf(key);
-      const own = (running.get(site) ?? []).filter(({ ports }) => ports.includes(port));
+      const own = (running.get(site) ?? []).filter(({ ports, closesRules }) => ports.includes(port) && !closesRules);
       if (own.length === 0) return listener;
       const extensions = own.flatMap((each) =>
         each.download === "first" ? standInFor(each, key, listener, inputs) : [each.extension],

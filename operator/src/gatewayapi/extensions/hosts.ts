@@ -16,6 +16,7 @@ import { objectKey, type Store } from "../../core/store/index.ts";
 import { extensionMark } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { isSameOverride } from "../refs/index.ts";
+import { withheld as closed } from "../routes/index.ts";
 import { withEarlyAuthentication } from "./authentication.ts";
 import type { EnvoyFilterView, RoutePatch } from "./envoy-filters.ts";
 import { matchesContext, matchesHost, matchesRoute } from "./patch.ts";
@@ -46,6 +47,14 @@ type SitePatch = RoutePatch & { readonly services?: readonly string[] };
 
 const keyOfService = ({ namespace, name }: Target): string => objectKey(namespace, name);
 
+/** Closes the rules that forward to a Service with one of these extensions. */
+function closedFor(forbidden: readonly string[], host: VirtualHost): VirtualHost {
+  if (forbidden.length === 0) return host;
+  const lacksGuard = (route: Route) =>
+    backendsOf(route).some(({ serviceExtensions }) => serviceExtensions?.some((key) => forbidden.includes(key)));
+  return { ...host, routes: host.routes.map((route) => (lacksGuard(route) ? closed(route) : route)) };
+}
+
 /** Returns a function that adds to a virtual host what the extensions of its listener need. */
 export function createHostExtender(
   graph: Graph,
@@ -72,7 +81,8 @@ export function createHostExtender(
     from: running,
     compute: (atSite, key) => {
       const site = sites.get(key);
-      const extensions = atSite.flatMap(
+      const { closing = [], loaded = [] } = Object.groupBy(atSite, (each) => (each.closesRules ? "closing" : "loaded"));
+      const extensions = loaded.flatMap(
         ({
           extension: { origin, stage, ofService },
           ports,
@@ -89,13 +99,15 @@ export function createHostExtender(
             : [{ origin, name, stage, ofService, services, ports, bufferBytes, builds, withheld }];
         },
       );
-      return { extensions, patches: site ? patchesAt(site, patching.get(key) ?? []) : [] };
+      const forbidden = closing.flatMap(({ extension }) => extension.ofService?.key ?? []);
+      return { extensions, forbidden, patches: site ? patchesAt(site, patching.get(key) ?? []) : [] };
     },
   });
 
-  return (host) => {
-    const { site, port } = siteOf(host.routeTable);
+  return (stated) => {
+    const { site, port } = siteOf(stated.routeTable);
     const all = needs.get(site);
+    const host = closedFor(all?.forbidden ?? [], stated);
     const extensions = all?.extensions.filter(({ ports }) => ports.includes(port)) ?? [];
     if (all === undefined || extensions.length === 0) return host;
     const patches = all.patches.filter(({ match, services }) => services ?? matchesHost(match, host.host, port));

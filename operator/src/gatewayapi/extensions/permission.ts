@@ -14,7 +14,7 @@ const covers = (patterns: readonly string[], namespace: string): boolean =>
 export const outsideRoot = (root: string): Problem =>
   notAllowed("spec.dynamicModule", `TrafficExtension with dynamic_module must be created in root namespace "${root}"`);
 
-/** Why the administrator does not let the extension run. It then has no effect at all. */
+/** Why the administrator does not let the extension run. */
 export function prohibitions(
   { metadata: { namespace = "" }, spec }: TrafficExtension,
   policy: ExtensionPolicy,

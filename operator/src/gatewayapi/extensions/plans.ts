@@ -17,7 +17,7 @@ import { unreadProblem } from "../unread.ts";
 
 /** How a TrafficExtension is translated for one class, before any code is fetched. */
 export type ExtensionPlan =
-  /** The extension is not allowed, and is left out. */
+  /** The extension is not allowed. It is left out, unless it is a guard. */
   | { readonly kind: "forbidden"; readonly problem: Problem }
   /** The extension is invalid, and its fail strategy applies. */
   | { readonly kind: "invalid"; readonly problem: Problem }

@@ -22,6 +22,11 @@ export type Running = {
    */
   readonly download: "first" | "later" | undefined;
   readonly isGuard: boolean;
+  /**
+   * Set for a Service's guard that the Gateway's class does not allow. The rules to that Service are closed, and the listener
+   * stays as it is, so that a team without the right to run code cannot affect the requests of others.
+   */
+  readonly closesRules?: boolean;
   /** Whether the extension's class requires signatures. */
   readonly needsSignature: boolean;
   readonly ports: readonly number[];
@@ -71,6 +76,10 @@ export function fallbackOf(spec: TrafficExtensionSpec): "allow" | "deny" | "erro
   return module.failStrategy === "FAIL_OPEN" ? "allow" : "deny";
 }
 
+/** An extension that its class does not allow is left out, unless it is a guard that fails closed. */
+export const isOmitted = ({ kind }: ExtensionPlan, spec: TrafficExtensionSpec): boolean =>
+  kind === "forbidden" && (!isGuard(spec) || fallbackOf(spec) === "allow");
+
 function stageOf({ phase, wasm, dynamicModule }: TrafficExtensionSpec): TrafficExtension["stage"] {
   if ((wasm ?? dynamicModule)?.type === "NETWORK") return "network";
   return phase === "AUTHN" ? "authn" : phase === "AUTHZ" ? "authz" : "last";
@@ -99,7 +108,7 @@ export function createRunning(
 
   function runningAt(site: Site, object: Stated): readonly Running[] {
     const plan = plans.get(keyOf(object))?.get(site.policy.className);
-    if (plan === undefined || plan.kind === "forbidden") return [];
+    if (plan === undefined || isOmitted(plan, object.spec)) return [];
     const { namespace = "", name = "" } = object.metadata;
     const state = inputs.modules?.get(keyOf(object))?.get(site.policy.className);
     const code = codeFor(site, object, plan, state) ?? { kind: fallbackOf(object.spec) };
@@ -128,6 +137,7 @@ export function createRunning(
         ...common,
         extension: { origin, stage: "last", ofService, code, callouts },
         ports: portsForServices(object, site),
+        closesRules: plan.kind === "forbidden",
       },
     ];
     return all.filter(({ ports }) => ports.length > 0);

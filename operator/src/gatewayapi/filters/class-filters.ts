@@ -12,18 +12,20 @@ import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ClassFilters, ClassView, FilterNeed, FilterView } from "../views.ts";
 
+/** The filters that a class allows in the opaque form. */
+export function allowedBy(mesh: ClassView["mesh"]): readonly string[] {
+  const { allowed = defaultExtensionFilters, alsoAllowed = [] } = mesh?.spec?.extensionFilters ?? {};
+  return [...allowed, ...alsoAllowed];
+}
+
 /** Which filters a class allows, and in which order they run. `root` is the operator's namespace. */
 export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?: string): ClassFilters {
-  const {
-    extensionFilters: { allowed, order, ordering } = {},
-    rootNamespace = root,
-    trafficExtensions,
-  } = mesh?.spec ?? {};
+  const { extensionFilters: { order, ordering } = {}, rootNamespace = root, trafficExtensions } = mesh?.spec ?? {};
   const luaNamespaces = [rootNamespace ?? [], trafficExtensions?.luaNamespaces ?? []].flat();
   const databases = databasesNamedBy(mesh).map(([kind]) => kind);
   return {
     className,
-    allowed: allowed ?? defaultExtensionFilters,
+    allowed: allowedBy(mesh),
     order: order ?? [],
     ...(ordering === "AsWritten" && { isAsWritten: true }),
     luaNamespaces,

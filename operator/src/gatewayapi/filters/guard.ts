@@ -1,6 +1,15 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { restrictsAccess, type Traits, traitsOfName, typedForms, unwrapped } from "../../filters/index.ts";
+import { originAt, type RouteExtension } from "../../core/ir/index.ts";
+import {
+  remainingRemoval,
+  removesByPattern,
+  restrictsAccess,
+  type Traits,
+  traitsOfName,
+  typedForms,
+  unwrapped,
+} from "../../filters/index.ts";
 import { filterNameOf } from "./form.ts";
 
 const knownFields = Object.keys(schemas.HTTPFilter.properties?.["spec"]?.properties ?? {});
@@ -47,3 +56,19 @@ export const isMeantToRestrict = (spec: HTTPFilterSpec): boolean => isMeantTo(re
  */
 export const isMeantAsCredential = (spec: HTTPFilterSpec): boolean =>
   typedForms(spec).some(({ filter }) => traitsOfName(filter).runsInCluster);
+
+/** Whether an HTTPFilter, valid or not, is meant to keep some or all clients from a backend. */
+export const isMeantToKeepOut = (spec: HTTPFilterSpec): boolean =>
+  isMeantToRestrict(spec) || (spec.directResponse?.status ?? 0) >= 400;
+
+/** Whether the targets of an HTTPFilter answer 500 while it cannot be used. */
+export const failsClosed = (spec: HTTPFilterSpec): boolean =>
+  isMeantTo(({ isGuard, tagsClients }) => (isGuard ?? tagsClients) === true, spec) ||
+  isMeantToKeepOut(spec) ||
+  removesByPattern(spec);
+
+/** What runs at the targets of an HTTPFilter that cannot be used, unless it fails closed. */
+export function standInOf(key: string, spec: HTTPFilterSpec): { readonly standIn?: RouteExtension } {
+  const removal = remainingRemoval(spec);
+  return removal ? { standIn: { ...removal, origin: originAt("HTTPFilter", key) } } : {};
+}

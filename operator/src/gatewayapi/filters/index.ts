@@ -1,4 +1,4 @@
-export { classFiltersOf, createClassFilters, disallowance, needOf, notAllowed } from "./class-filters.ts";
+export { allowedBy, classFiltersOf, createClassFilters, disallowance, needOf, notAllowed } from "./class-filters.ts";
 export {
   createBackendGuards,
   createServiceFilters,
@@ -7,7 +7,7 @@ export {
 } from "./service-filters.ts";
 export { connectionRoleOf, guardConnections, notInMesh, onlyLists } from "./address-lists.ts";
 export { conflictProblem, hasChainScope } from "./chain-conflicts.ts";
-export { isMeantToGuard, isMeantToRestrict } from "./guard.ts";
+export { failsClosed, isMeantToGuard, isMeantToKeepOut, isMeantToRestrict, standInOf } from "./guard.ts";
 export {
   type FilterTarget,
   hasTargets,

@@ -3,11 +3,11 @@ import type { Service } from "@gatewright/crd-types/core/v1";
 import { maxWaitingOfService, type RouteExtension, type Server } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { headersOf, needsOwnRoute, traitsOf } from "../../filters/index.ts";
+import { headersOf, needsOwnRoute, removesByPattern, traitsOf } from "../../filters/index.ts";
 import { byAge } from "../created-at.ts";
 import type { FilterNeed, FilterView } from "../views.ts";
 import { chainConflict, hasChainScope } from "./chain-conflicts.ts";
-import { isMeantAsCredential, isMeantToGuard, isMeantToRestrict } from "./guard.ts";
+import { failsClosed, isMeantAsCredential, isMeantToGuard, isMeantToRestrict, standInOf } from "./guard.ts";
 import { needOf } from "./class-filters.ts";
 import { countedFor, requestFilterOf } from "./request-filter.ts";
 import { createFilterTargets, type FilterTargets } from "./target-tables.ts";
@@ -22,6 +22,8 @@ export type ServiceFilter = {
   readonly ports?: readonly number[];
   /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
+  /** What runs in its place if it is unusable, and no guard. */
+  readonly standIn?: RouteExtension;
   /**
    * Set for a credential, which runs in the backend's cluster. As with a guard, requests must not be served without it.
    */
@@ -34,7 +36,7 @@ export type ServiceFilter = {
 };
 
 export type ServiceFilters = {
-  /** The filters, oldest first. Invalid ones are omitted, unless they are guards or credentials. */
+  /** The filters, oldest first. Invalid ones are omitted, unless they are guards or credentials, or have a stand-in. */
   readonly filters: readonly ServiceFilter[];
   /** Keys of HTTPFilters without effect, with the reason in words. */
   readonly conflicts: ReadonlyMap<string, string>;
@@ -154,6 +156,12 @@ const sharesPort = ({ ports: left }: Stated, { ports: right }: Stated): boolean 
 
 const tokenServer = ({ cluster, authority }: Server): Server => ({ cluster: forTokens(cluster), authority });
 
+function unusable(place: Omit<ServiceFilter, "isGuard">, { spec }: HTTPFilter): readonly ServiceFilter[] {
+  if (place.isCredential ?? failsClosed(spec)) return [{ ...place, isGuard: true }];
+  const { standIn } = standInOf(place.key, spec);
+  return standIn ? [{ ...place, isGuard: false, extension: standIn }] : [];
+}
+
 function serviceFilter(
   { key, object, view, ports: names }: Stated,
   serviceKey: string,
@@ -162,21 +170,21 @@ function serviceFilter(
   const ports = names?.flatMap((name) => service?.spec?.ports?.find((port) => port.name === name)?.port ?? []);
   const isCredential = isMeantAsCredential(object.spec);
   const place = { key, ...(ports !== undefined && { ports }), ...(isCredential && { isCredential }) };
-  if (view.kind !== "valid") return isCredential || isMeantToGuard(object.spec) ? [{ ...place, isGuard: true }] : [];
+  if (view.kind !== "valid") return unusable(place, object);
   const { servers } = view;
   const need = needOf(key, view);
   if (needsOwnRoute(traitsOf(view))) return [];
   return [
     {
       ...place,
-      isGuard: traitsOf(view).isGuard === true,
+      isGuard: traitsOf(view).isGuard === true || removesByPattern(object.spec),
       extension: {
         ...countedFor(describeBackend(serviceKey), requestFilterOf(key, view)),
         ...(isCredential && servers && { servers: servers.map(tokenServer) }),
         ...(object.spec.valuesFrom?.some(({ kind = "Secret" }) => kind === "Secret") && { hasSecrets: true }),
       },
       ...(servers && { backends: servers.map(({ backend }) => backend) }),
-      ...(need && { need }),
+      ...(need && { need, ...standInOf(key, object.spec) }),
     },
   ];
 }

@@ -15,7 +15,7 @@ import { parseRouteKey } from "../route-objects.ts";
 import type { TargetingFilter } from "../views.ts";
 import { connectionRoleOf } from "./address-lists.ts";
 import { carriesConnections } from "./form.ts";
-import { isMeantToGuard } from "./guard.ts";
+import { failsClosed, standInOf } from "./guard.ts";
 import { createSelectors, type Selection } from "./selectors.ts";
 import { type FilterTarget, type ParentTarget, parentTargetsOf, routeTargetsOf, targetsOf } from "./targets.ts";
 
@@ -123,7 +123,11 @@ function createRouteTargets(
     });
     return [...named, ...selectorsOf(kind, key)]
       .filter(({ filter }) => !carriesConnections(kind) || connectionRoleOf(specOf(filter)) !== "none")
-      .map((each) => ({ ...each, isGuard: isMeantToGuard(specOf(each.filter)) }))
+      .map((each) => ({
+        ...each,
+        isGuard: failsClosed(specOf(each.filter)),
+        ...standInOf(each.filter, specOf(each.filter)),
+      }))
       .toSorted((left, right) => compareText(left.filter, right.filter));
   };
 }

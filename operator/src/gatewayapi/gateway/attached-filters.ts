@@ -4,8 +4,9 @@
 // Merged into routes, a Gateway's guard could be replaced by a route, since the most specific setting wins in Envoy. A
 // `sectionName` that matches no listener closes nothing, or removing one listener would take the others down.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import type { RouteExtension } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
-import { connectionRoleOf, type FilterTargets, isMeantToGuard, parentTargetsOf } from "../filters/index.ts";
+import { connectionRoleOf, failsClosed, type FilterTargets, parentTargetsOf, standInOf } from "../filters/index.ts";
 import { type ParentKey, parentKey } from "../listener-parents.ts";
 import type { ConnectionRole } from "../views.ts";
 
@@ -14,6 +15,8 @@ export type AttachedFilter = {
   readonly key: string;
   /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
+  /** What runs in its place if it is unusable, and no guard. */
+  readonly standIn?: RouteExtension;
   readonly role?: ConnectionRole;
   /** Set if the filter names the listener itself. */
   readonly namesListener?: true;
@@ -50,7 +53,7 @@ export function createAttachedFilters(
         .toSorted(compareText)
         .map((key) => {
           const spec = filters.get(key)?.spec ?? {};
-          return { key, target, isGuard: isMeantToGuard(spec), role: connectionRoleOf(spec) };
+          return { key, target, isGuard: failsClosed(spec), ...standInOf(key, spec), role: connectionRoleOf(spec) };
         }),
   });
 

@@ -22,6 +22,7 @@ import type { ConflictsOf } from "./claims.ts";
 import { defaultConditions } from "./default-gateways.ts";
 import type { GatewayTlsView } from "./gateway-tls.ts";
 import { portsOf } from "./listener-ports.ts";
+import type { HasGuardedRoute } from "./guarded-routes.ts";
 import { isServing, viewListener } from "./listener-view.ts";
 import { type GatewayParameters, ignoredParameters } from "./parameters.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
@@ -68,6 +69,7 @@ export type GatewaySources = {
   readonly classes: Table<ClassView>;
   readonly stated: Table<StatedListeners>;
   readonly conflictsOf: ConflictsOf;
+  readonly hasGuardedRoute?: HasGuardedRoute;
   readonly gatewayTls: Table<GatewayTlsView>;
   /** Keyed by Gateway key. */
   readonly parameters: Table<GatewayParameters>;
@@ -92,7 +94,14 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
       const proxy = configurationOf(key);
       const placement = inputs.placements.get(key);
       const listeners = checked.map((each) =>
-        viewListener(each, { proxy, id: each.name, conflict: conflicts.get(each.name), placement, serves }),
+        viewListener(each, {
+          proxy,
+          id: each.name,
+          conflict: conflicts.get(each.name),
+          placement,
+          serves,
+          hasGuardedRoute: () => sources.hasGuardedRoute?.(parentKey("Gateway", key), each),
+        }),
       );
       return {
         key,

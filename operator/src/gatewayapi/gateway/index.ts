@@ -34,3 +34,4 @@ export { clientCertificateOf } from "./client-certificate.ts";
 export { indexDefaultGateways } from "./default-gateways.ts";
 export { type CertificateView, parseTlsSecret } from "./certificate.ts";
 export { createGuardRequirements } from "./guard-requirements.ts";
+export { createGuardedRoutes } from "./guarded-routes.ts";

@@ -100,7 +100,7 @@ export function checkListenerFilters(
     attached
       .flat()
       .find(({ key }) => extensionRef?.kind === "HTTPFilter" && key === objectKey(owner.namespace, extensionRef.name));
-  const [inherited = [], targeting = []] = attached.map((list) => list.flatMap(({ filter }) => filter ?? []));
+  const [inherited = [], targeting = []] = attached.map((list) => list.flatMap(runningFor));
   const entries: WrittenFilter[] = [];
   const listed = stated.flatMap((filter, index): readonly Checked[] => {
     const field = `filters.requests[${index}]`;
@@ -253,7 +253,10 @@ function checkAttached(attached: AttachedFilter, context: Context): CheckedAttac
     : { ...attached, filter: { ...filter, isTargeting: true } };
 }
 
-/** An unusable guard closes the listener, and other unusable filters are left out. Their own status has the details. */
+const runningFor = ({ filter, standIn }: CheckedAttached): RequestFilter | [] =>
+  filter ?? (standIn ? { ...standIn, isTargeting: true } : []);
+
+/** An unusable guard closes the listener. Its own status has the details. */
 const unusableGuard = ({ key, isGuard, filter }: CheckedAttached): Problem | [] =>
   isGuard && filter === undefined
     ? unusableFilter(key, `HTTPFilter ${key}, which guards the listener, cannot be used; requests are answered 500`)

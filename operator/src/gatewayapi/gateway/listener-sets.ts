@@ -16,6 +16,7 @@ import type { Admission } from "./admissions.ts";
 import type { ConflictsOf } from "./claims.ts";
 import { acceptedCondition, doubledName } from "./gateways.ts";
 import { portsOf } from "./listener-ports.ts";
+import type { HasGuardedRoute } from "./guarded-routes.ts";
 import { isServing, viewListener } from "./listener-view.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 
@@ -23,6 +24,7 @@ export type ListenerSetSources = {
   readonly admissions: Table<Admission>;
   readonly stated: Table<StatedListeners>;
   readonly conflictsOf: ConflictsOf;
+  readonly hasGuardedRoute?: HasGuardedRoute;
   readonly gateways: Table<GatewayView>;
 };
 
@@ -30,7 +32,7 @@ export type ListenerSetSources = {
 export function createListenerSets(
   graph: Graph,
   { store, placements }: Inputs,
-  { admissions, stated, conflictsOf, gateways }: ListenerSetSources,
+  { admissions, stated, conflictsOf, gateways, hasGuardedRoute }: ListenerSetSources,
 ): Table<ListenerSetView> {
   const { ListenerSet } = store.objects;
   // Invalid listeners of the Gateway do not affect its ListenerSets; only a problem with the whole Gateway does.
@@ -58,6 +60,7 @@ export function createListenerSets(
         conflict: conflicts.get(listener.name),
         placement: placements.get(gateway),
         serves: problem === undefined,
+        hasGuardedRoute: () => hasGuardedRoute?.(parent, listener),
       }),
     );
     const ports = problem === undefined ? portsOf(checked, conflicts) : [];

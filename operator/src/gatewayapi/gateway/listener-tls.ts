@@ -13,6 +13,7 @@ import { optionProblem, parseTlsOptions } from "./tls-options.ts";
 
 /** The Gateway's settings for a listener's port, with the listener's own options. */
 export type ListenerTls = FrontendView & {
+  readonly hasOwnAuthority?: true;
   readonly parameters?: TlsParameters;
   /** Why the listener's options cannot be applied. It must then serve no route. */
   readonly invalid?: Problem;
@@ -52,7 +53,7 @@ export function resolveListenerTls(
   const unresolved = joinProblems(problems);
   return {
     ...parameters,
-    ...(clients ? { clients } : { invalid: noAuthority }),
+    ...(clients ? { clients, hasOwnAuthority: true } : { invalid: noAuthority }),
     ...(unresolved && { unresolved }),
     warnings,
   };

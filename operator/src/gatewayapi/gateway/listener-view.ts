@@ -27,6 +27,7 @@ export type Surroundings = {
   readonly placement: Placement | undefined;
   /** Whether its Gateway or ListenerSet is served at all. */
   readonly serves: boolean;
+  readonly hasGuardedRoute?: () => boolean | undefined;
 };
 
 export function viewListener(checked: CheckedListener, around: Surroundings): ListenerView {
@@ -51,6 +52,7 @@ export function viewListener(checked: CheckedListener, around: Surroundings): Li
     ...(checked.passthrough && { passthrough: true }),
     certificates,
     ...(clients && { clients }),
+    ...(checked.hasOwnAuthority && { hasOwnAuthority: true }),
     ...(checked.tlsParameters && { tlsParameters: checked.tlsParameters }),
     supportedKinds,
     allowedNamespaces,
@@ -60,11 +62,18 @@ export function viewListener(checked: CheckedListener, around: Surroundings): Li
 }
 
 /**
- * Whether a guarded listener that cannot be served still holds its host, so that a listener with a wider hostname does
- * not serve that host without the guard. A listener that has lost its port to another protocol does not.
+ * Whether a listener that cannot be served still holds its host, so that a listener with a wider hostname does not serve
+ * that host without its guards, or those of its routes. A listener that has lost its port to another protocol does not.
  */
-const closesHost = ({ isGuarded, claims, hostname }: CheckedListener, { serves, conflict }: Surroundings): boolean =>
-  isGuarded && claims && serves && hostname !== anyHost && conflict?.reason !== ListenerReasonProtocolConflict;
+const closesHost = (
+  { isGuarded, claims, hostname }: CheckedListener,
+  { serves, conflict, hasGuardedRoute }: Surroundings,
+): boolean =>
+  claims &&
+  serves &&
+  hostname !== anyHost &&
+  conflict?.reason !== ListenerReasonProtocolConflict &&
+  (isGuarded || hasGuardedRoute?.() === true);
 
 /** Whether the listener serves its routes, rather than only reserving its hosts. */
 export const isServing = ({ programmable, blocked }: ListenerView): boolean => programmable && blocked === undefined;

@@ -15,7 +15,7 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import type { ClientValidation, TlsParameters } from "../../core/ir/index.ts";
 import { allowedNamespacesOf, type GroupKind, isHttp, kindsOfProtocol, normalizeHostname } from "../attach/index.ts";
-import { describeProblems, type Problem } from "../problem.ts";
+import { describeProblems, type Problem, warningOf } from "../problem.ts";
 import { formatKind, listed } from "../messages.ts";
 import type { Grants } from "../refs/index.ts";
 import type { Authorities } from "../trust/index.ts";
@@ -48,6 +48,7 @@ export type CheckedListener = {
   readonly certificates: readonly string[];
   /** Validation of client certificates. Undefined: none is requested. */
   readonly clients?: ClientValidation;
+  readonly hasOwnAuthority?: true;
   readonly tlsParameters?: TlsParameters;
   readonly passthrough?: true;
   /** The listener's filters. If they are invalid, the listener is not accepted but still reserves its hosts. */
@@ -108,12 +109,28 @@ export function checkListener(
     filters,
     ...(refusal && { refusal }),
     ...(unresolved && { unresolved }),
-    warnings: [...certificates.warnings, ...(frontend.warnings ?? []), ...foreignOptions(listener)],
+    warnings: [
+      ...certificates.warnings,
+      ...(frontend.warnings ?? []),
+      ...foreignOptions(listener),
+      ...unprotectedHeaders(listener),
+    ],
     isGuarded: filters.hasOwnGuard ?? isGuarded(listener, frontend, owner),
     claims: misstated === undefined,
     serves: refusal === undefined && kinds.supported.length > 0 && (!terminates || certificates.names.length > 0),
   };
 }
+
+const changeable =
+  "a gRPC server's headers are not known in advance, so the routes of other namespaces can replace them; " +
+  "if backends trust these headers, use the protocol HTTP with allowedResponseHeaders";
+
+const unprotectedHeaders = (listener: Listener | ListenerEntry): readonly Problem[] =>
+  filtersOf(listener).flatMap(({ externalAuth }, index) =>
+    externalAuth?.protocol === "GRPC" && (listener.allowedRoutes?.namespaces?.from ?? "Same") !== "Same"
+      ? warningOf("unprotected-header", changeable, `filters.requests[${index}].externalAuth.protocol`)
+      : [],
+  );
 
 /** Makes a listener invalid if it has fields that we cannot read, since one of them may ask for client certificates. */
 const closedBy = (unread: readonly UnreadField[] | undefined, tls: ListenerTls): ListenerTls =>
@@ -135,7 +152,8 @@ const isGuarded = (
 const tlsProblem = ({ refusal, invalid }: ListenerTls, protocol: string): Problem | undefined =>
   refusal ?? (isHttp(protocol) ? undefined : invalid);
 
-const handshakeOf = ({ clients, parameters }: ListenerTls) => ({
+const handshakeOf = ({ clients, hasOwnAuthority, parameters }: ListenerTls) => ({
+  ...(hasOwnAuthority && { hasOwnAuthority }),
   ...(clients && { clients }),
   ...(parameters && { tlsParameters: parameters }),
 });

@@ -1,9 +1,9 @@
-import { keyOfOrigin, mapRuleFilters, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { mapRuleFilters, type Route } from "../../core/ir/index.ts";
 import { describeProblem, type Problem } from "../problem.ts";
 import { type ClassFilters, disallowance } from "../filters/index.ts";
 import { listed } from "../messages.ts";
 import type { RuleView, RulesView } from "../views.ts";
-import { withoutFilters } from "./backend-filters.ts";
+import { inPlaceOf, withoutFilters } from "./backend-filters.ts";
 import { type HttpRouteKind, unavailableTo, withheld } from "./unavailable.ts";
 import { misordersOf, swapsOf, withMisorders, withModifierAt } from "./written-order.ts";
 
@@ -55,10 +55,8 @@ export function routeWhere(
   if (missing.some(({ costs }) => costs === undefined)) return withheld(route);
   if (missing.length === 0) return route;
   const { action } = route;
-  const isKept = ({ isTargeting, origin }: RequestFilter) =>
-    !isTargeting || !missing.some(({ key }) => key === keyOfOrigin(origin));
   return {
-    ...mapRuleFilters(route, (list) => list.filter(isKept)),
+    ...mapRuleFilters(route, (list) => list.flatMap((each) => (each.isTargeting ? inPlaceOf(each, missing) : [each]))),
     action: action.kind === "forward" ? withoutFilters(action, missing, unavailableTo(kind)) : action,
   };
 }

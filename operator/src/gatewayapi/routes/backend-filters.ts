@@ -42,8 +42,17 @@ export function translateBackendFilters(
     ...withLists({}, lists),
     needs: [
       ...needs.map((need) => ({ ...need, costs: "backend" as const })),
-      ...owners.flatMap(({ need, isGuard }) =>
-        need === undefined ? [] : [{ ...need, at: field, costs: isGuard ? ("backend" as const) : ("filter" as const) }],
+      ...owners.flatMap(({ need, isGuard, standIn }) =>
+        need === undefined
+          ? []
+          : [
+              {
+                ...need,
+                at: field,
+                costs: isGuard ? ("backend" as const) : ("filter" as const),
+                ...(standIn && { standIn }),
+              },
+            ],
       ),
     ],
   };
@@ -76,6 +85,13 @@ export function bypassOfGuard(
   );
 }
 
+/** What runs for a filter where the class lacks these needs: the filter itself, its stand-in, or nothing. */
+export function inPlaceOf<F extends RequestFilter>(filter: F, missing: readonly RuleNeed[]): readonly F[] {
+  const need = missing.find(({ key }) => key === keyOfOrigin(filter.origin));
+  if (need === undefined) return [filter];
+  return need.standIn ? [{ ...filter, ...need.standIn }] : [];
+}
+
 /**
  * Removes from an action the backend filters that the Gateway's class does not allow. Where such a filter must not be
  * skipped, as with a guard, the whole backend is removed, and its share of the requests fails.
@@ -99,7 +115,10 @@ export function withoutFilters(
     ...action,
     backends: served.map(({ filters, ...backend }) => ({
       ...backend,
-      ...(filters && mapBackendFilters(filters, (list) => list.filter((filter) => !missed(filter, "filter")))),
+      ...(filters &&
+        mapBackendFilters(filters, (list) =>
+          list.flatMap((filter) => (missed(filter, "filter") ? inPlaceOf(filter, missing) : [filter])),
+        )),
     })),
     ...(weight > 0 && {
       failing: { weight, total, ...(unavailable.status !== 500 && { status: unavailable.status }) },

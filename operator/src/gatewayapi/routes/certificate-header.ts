@@ -1,8 +1,11 @@
 // Backends trust the header in which a Gateway names a client's certificate. So it is protected like the header of a
 // login, wherever a request can reach another namespace: docs/adr/0075.
-import type { ClientSettings, Route } from "../../core/ir/index.ts";
-import type { Graph, Table } from "../../core/lib/index.ts";
+import { checksOf, type ClientSettings, type Route, withLists } from "../../core/ir/index.ts";
+import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { headerModifier } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
+import { parseParentKey } from "../listener-parents.ts";
+import type { ListenerGroup } from "../views.ts";
 import { changedByAuthor } from "./additions.ts";
 import { clusterNamesOf } from "./clusters-of.ts";
 
@@ -24,3 +27,36 @@ export const reachesOthers = (route: Route): boolean =>
 /** Whether the route's author tries to change the header where it is protected. */
 export const changesCertificateHeader = (route: Route): boolean =>
   changedByAuthor(route).includes(certificateHeader) && reachesOthers(route);
+
+/** Finds, by its route table, the namespace of a ListenerSet that names a CA and belongs to another team than its Gateway. */
+export function createTenantAuthorities(graph: Graph, groups: Table<ListenerGroup>) {
+  const sets = graph.index("tenantAuthorities", groups, ({ gateway, namespace, listeners }) =>
+    namespace === namespaceOf(gateway)
+      ? []
+      : listeners.flatMap(({ hasOwnAuthority, routeTable }) => (hasOwnAuthority && routeTable) ?? []),
+  );
+  return (routeTable: string): string | undefined => {
+    const [set] = sets.get(routeTable) ?? [];
+    return set && namespaceOf(parseParentKey(set).key);
+  };
+}
+
+const removal = { filter: headerModifier.name, config: { set: [], add: [], remove: [certificateHeader] } };
+
+/**
+ * A team's own CA can sign any name. So the header reaches only the backends of that team, and those of a team that has
+ * attached its own route to the listener. A cluster that merges backends for sessions does not tell whose they are.
+ */
+export function withoutTenantCertificate(route: Route, tenant: string | undefined): Route {
+  const { action, origin } = route;
+  if (tenant === undefined || action.kind !== "forward") return route;
+  const trusts = ({ cluster }: { readonly cluster: string }) =>
+    [tenant, origin.namespace].includes(namespaceOf(backendOfCluster(cluster)?.key ?? ""));
+  const backends = action.backends.map((backend) =>
+    trusts(backend) ? backend : withLists(backend, { serviceChecks: [removal, ...checksOf(backend)] }),
+  );
+  const mirrors = action.mirrors.map((mirror) =>
+    trusts(mirror) ? mirror : { ...mirror, withoutHeaders: [...(mirror.withoutHeaders ?? []), certificateHeader] },
+  );
+  return { ...route, action: { ...action, backends, mirrors } };
+}

@@ -9,7 +9,7 @@ import type { RouteObject } from "../route-objects.ts";
 import type { FilterView, RulesView, TargetingFilter } from "../views.ts";
 import { namesOf } from "./clusters-of.ts";
 import type { References } from "./references.ts";
-import { createRuleReport, type RuleReport, weightOf } from "./report.ts";
+import { createRuleReport, lostAffinity, type RuleReport, weightOf } from "./report.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
 import { isMet, missedRules, targetedBy } from "./targeting.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
@@ -57,6 +57,7 @@ function shareOut(
     const field = `backendRefs[${index}]`;
     const weight = weightOf(ref, field, report);
     const target = references.backend(ref, "connections");
+    if (target.kind === "cluster" && target.losesAffinity) report.remark(field, lostAffinity, "session-affinity");
     if (target.kind === "unresolved") report.unresolve(field, target);
     else if (target.lacksStandbys)
       report.remark(

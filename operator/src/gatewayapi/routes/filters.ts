@@ -220,7 +220,7 @@ function block(collected: Collected, problem: Unresolved, field: string, report:
 
 /** Adds a filter that targets the rule. If it is unusable, a guard closes the rule, and any other filter is left out. */
 function attach(
-  { filter, isGuard, target }: TargetingFilter & { readonly target: string },
+  { filter, isGuard, standIn, target }: TargetingFilter & { readonly target: string },
   collected: Collected,
   context: FilterContext,
 ): void {
@@ -228,8 +228,16 @@ function attach(
   if (found.kind === "setting") return applySetting(found, "", collected, context);
   if (found.kind === "extension") {
     const extension = { ...found.extension, isTargeting: true } as const;
-    return add({ ...found, extension }, "", target, collected, context, isGuard ? undefined : "filter");
+    return add(
+      { ...found, extension },
+      "",
+      target,
+      collected,
+      context,
+      isGuard ? {} : { costs: "filter", ...(standIn && { standIn }) },
+    );
   }
+  if (standIn) collected.requests.push({ ...standIn, isTargeting: true });
   // The filter's own status says that the route is served without it.
   if (!isGuard) return;
   const message = `HTTPFilter ${filter}, which guards the rule, cannot be used; requests are answered 500`;
@@ -243,7 +251,7 @@ function add(
   counted: string,
   collected: Collected,
   context: FilterContext,
-  costs?: RuleNeed["costs"],
+  ifDisallowed?: Pick<RuleNeed, "costs" | "standIn">,
 ): void {
   if (target.kind === "setting") return applySetting(target, field, collected, context);
   const { report, level } = context;
@@ -251,7 +259,7 @@ function add(
   const traits = traitsOf(extension);
   if (level === "backend" && (needsOwnRoute(traits) || traits.replacesResponses))
     report.refuse(field, `${extension.filter} is supported on rules, not on backends`);
-  if (need !== undefined) collected.needs.push({ ...need, at: report.place(field), ...(costs && { costs }) });
+  if (need !== undefined) collected.needs.push({ ...need, at: report.place(field), ...ifDisallowed });
   const twin = collected.requests.findLast(({ filter }) => filter === extension.filter);
   const isFallback = traits.isCors && extension.except && twin?.isTargeting;
   const why = twin && !isFallback ? whyOnlyOne(traits) : undefined;

@@ -17,7 +17,7 @@ import { brokenGuard, bypassOfGuard, sessionOf, translateBackendFilters } from "
 import { namesOf } from "./clusters-of.ts";
 import { type FilterContext, type Filters, translateFilters } from "./filters.ts";
 import type { FoundBackend } from "./references.ts";
-import { weightOf } from "./report.ts";
+import { lostAffinity, weightOf } from "./report.ts";
 import { type SessionOwner, shareSessions } from "./session-backends.ts";
 import { delaysFailover, missedStandby } from "./slow-failover.ts";
 import type { Unavailable } from "./unavailable.ts";
@@ -159,6 +159,7 @@ const credentialsOfStandbys = ({ endpoints }: Cluster): readonly RequestFilter[]
  */
 function clusterOf(target: FoundBackend, field: string, { sessionOwner, report, isAlone }: ShareContext): Cluster {
   const { cluster, failover, forSessions, session } = target;
+  if (target.losesAffinity && !(sessionOwner ?? session)) report.remark(field, lostAffinity, "session-affinity");
   if (failover === undefined || (sessionOwner ?? session) === undefined) return failover ?? cluster;
   if (sessionOwner !== undefined && !isAlone) {
     report.remark(field, "its standbys take no requests, because the rule keeps sessions among several backends");

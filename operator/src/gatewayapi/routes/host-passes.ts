@@ -4,6 +4,7 @@ import type { Route, RouteDefaults, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { withLimitsAfterRouting } from "../order/index.ts";
 import type { ClassFilters } from "../views.ts";
+import { withoutTenantCertificate } from "./certificate-header.ts";
 import { presentingRoute } from "./client-certificate.ts";
 import { withDefaults } from "./defaults.ts";
 import { withFittedExceptions, withGates } from "./exceptions.ts";
@@ -23,6 +24,8 @@ export type HostContext = {
   readonly cookies: Parameters<typeof settleCookie>[2];
   readonly defaults: RouteDefaults | undefined;
   readonly forwardsCertificates: boolean;
+  /** The namespace of the ListenerSet, if it is a tenant's and names the CA of the host's clients. */
+  readonly tenantWithAuthority: () => string | undefined;
   readonly idleMs: () => number | undefined;
   readonly settings: () => ClassFilters | undefined;
   readonly classFilters: Table<ClassFilters>;
@@ -73,6 +76,12 @@ const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
     reason: "extensions and gates decide whether a request can change its route",
   },
   { apply: (host, { settings }) => withoutOvertaking(host, settings), reason: "it judges the logins that run early" },
+  {
+    apply: forEachRoute((route, { forwardsCertificates, tenantWithAuthority }) =>
+      forwardsCertificates ? withoutTenantCertificate(route, tenantWithAuthority()) : route,
+    ),
+    reason: "its removal must precede the filters that save and restore the header, and is no check of a Service",
+  },
 ];
 
 export const afterAllPasses: Pass = (host, context) => passes.reduce((each, { apply }) => apply(each, context), host);

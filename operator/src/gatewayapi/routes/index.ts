@@ -28,3 +28,4 @@ export { createSplitTables, type SplitView } from "./split-tables.ts";
 export { createRequiredGuards, type RequiredGuards } from "./required-guards.ts";
 export { publicLabel, type RuleAccess } from "./route-access.ts";
 export { covers as coversPaths } from "./exceptions.ts";
+export { withheld } from "./unavailable.ts";

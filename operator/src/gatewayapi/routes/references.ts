@@ -52,6 +52,7 @@ export type FoundBackend = {
   readonly kind: "cluster";
   readonly cluster: Cluster;
   readonly session?: SessionPersistence;
+  readonly losesAffinity?: true;
   readonly picker?: Picker;
   /** The keys of the Service's TrafficExtensions that ask to run at Gateways. */
   readonly extensions?: readonly string[];

@@ -30,16 +30,22 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
   const [first] = problems;
   if (first === undefined) return { kind: "ok" };
   const { reason } = first;
-  if (dropped.length === rules.length) return { kind: "problem", reason, message: describeProblems(problems) };
+  const notes = dropped.flatMap(([index, { hasWiderMatch }]) =>
+    hasWiderMatch
+      ? `rule ${index} has a guard, so it refuses all requests that its invalid match may be meant for`
+      : [],
+  );
+  const message = [describeProblems(problems), ...notes].join("; ");
+  if (dropped.length === rules.length) return { kind: "problem", reason, message };
   // The API requires a PartiallyInvalid message to start with these words.
   const which = `Dropped Rule${dropped.length > 1 ? "s" : ""} ${dropped.map(([index]) => index).join(", ")}`;
   const instead = insteadOf(dropped.map(([, rule]) => rule));
-  return { kind: "partial", reason, message: `${which}, ${instead}: ${describeProblems(problems)}` };
+  return { kind: "partial", reason, message: `${which}, ${instead}: ${message}` };
 }
 
 /**
- * Says what becomes of the requests of dropped rules. A rule with an invalid match takes none: they go on to the
- * remaining rules.
+ * Says what becomes of the requests of dropped rules. An invalid match of a rule without guards takes none: they go on
+ * to the remaining rules.
  */
 function insteadOf(dropped: readonly TranslatedRule[]): string {
   const [answer] = dropped.flatMap(({ routes }) => routes.map(({ route }) => route.action));

@@ -1,7 +1,16 @@
 import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import type { Origin, RequestFilter, Route, RouteAction, SessionPersistence } from "../../core/ir/index.ts";
+import {
+  filtersOfRoute,
+  isClosed,
+  isStandIn,
+  type Origin,
+  type RequestFilter,
+  type Route,
+  type RouteAction,
+  type SessionPersistence,
+} from "../../core/ir/index.ts";
 import { objectKey, trimmed } from "../../core/lib/index.ts";
-import { headersOfAnswer, sessionPersistence } from "../../filters/index.ts";
+import { headersOfAnswer, restrictsAccess, sessionPersistence, traitsOf } from "../../filters/index.ts";
 import type { RankedRoute, RuleView, TargetingFilter, WeightedCluster } from "../views.ts";
 import { type Filters, translateFilters } from "./filters.ts";
 import { translateForward } from "./forward.ts";
@@ -14,6 +23,7 @@ import { createRuleReport, type RuleProblems, type RuleReport } from "./report.t
 import { withRuleFilters } from "./running-order.ts";
 import { withPrivateServices } from "./service-privacy.ts";
 import { combinationsOf, skipping } from "./skipped-settings.ts";
+import { widerMatch } from "./wider-match.ts";
 import { writtenOrderOf } from "./written-order.ts";
 import { parseSession } from "../policies/index.ts";
 import type { UnreadField } from "../../core/store/index.ts";
@@ -27,9 +37,11 @@ export type RulePlace = {
 };
 
 export type TranslatedRule = RuleProblems &
-  Pick<RuleView, "routes" | "needs" | "order"> & {
+  Pick<RuleView, "routes" | "reserves" | "needs" | "order"> & {
     /** Whether one of the rule's matches is invalid for Envoy, and so matches no request. */
     readonly hasLostMatch: boolean;
+    /** Set if an invalid match was replaced by a wider one, because the rule has a guard. */
+    readonly hasWiderMatch?: true;
     /** The rule's own weighted cluster, which its routes may name. */
     readonly weighted?: WeightedCluster;
   };
@@ -114,14 +126,43 @@ function translateWithout(
     invalid,
     unresolved,
     remarks,
-    routes: trimmed(routes),
+    ...withInvalidMatches(
+      routes,
+      matches.flatMap((stated, index) =>
+        translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, place),
+      ),
+      (route) => filters.blocked || keepsOut({ ...route, ...served }),
+    ),
     gates: (!fails && filters.gates) || [],
-    hasLostMatch: translated.includes(undefined),
     ...(needs.length > 0 && { needs }),
     ...(order && { order }),
     ...(forward.weighted && { weighted: forward.weighted }),
   };
 }
+
+const keepsOut = (route: Route): boolean =>
+  (isClosed(route.action) && !isStandIn(route.action)) ||
+  filtersOfRoute(route).some((filter) => restrictsAccess(traitsOf(filter)));
+
+/** Adds the routes that stand for a rule's invalid matches. They take requests only where a guard would be lost. */
+function withInvalidMatches(
+  valid: readonly RankedRoute[],
+  wider: readonly RankedRoute[],
+  isGuarded: (route: Route) => boolean,
+): Pick<TranslatedRule, "routes" | "reserves" | "hasLostMatch" | "hasWiderMatch"> {
+  if (wider[0] === undefined) return { routes: trimmed(valid), hasLostMatch: false };
+  return isGuarded(wider[0].route)
+    ? { routes: [...valid, ...wider], hasLostMatch: false, hasWiderMatch: true }
+    : { routes: valid, hasLostMatch: true, reserves: wider };
+}
+
+const closedRoute = (
+  { match, rank }: ReturnType<typeof widerMatch>,
+  index: number,
+  rule: HTTPRouteRule,
+  place: RulePlace,
+): RankedRoute =>
+  rankedRoute(match, index, rule, place, withRuleFilters({ action: unavailableTo(place.kind) }, []), rank);
 
 /** The filters that target a rule or its route, each once. One that the rule lists too runs only where it is listed. */
 function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RulePlace, all: readonly TargetingFilter[]) {
@@ -158,14 +199,24 @@ function translateSession(rule: HTTPRouteRule, owner: string, report: RuleReport
 
 /**
  * A rule of a route that Envoy rejected. Only Envoy can fully validate regular expressions, so matches that use them
- * are omitted: one of them may be the cause.
+ * are omitted: one of them may be the cause. If the rule may have a guard, wider matches take their place.
  */
-export function failRule(rule: HTTPRouteRule, place: RulePlace): readonly RankedRoute[] {
+export function failRule(
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  targeting: readonly TargetingFilter[] = [],
+): readonly RankedRoute[] {
+  const mayHaveGuard =
+    targetingOf(rule, place, targeting).some(({ isGuard }) => isGuard) ||
+    [rule, ...(rule.backendRefs ?? [])].some(({ filters }) =>
+      filters?.some((each) => each.extensionRef ?? each.externalAuth),
+    );
   const report = createRuleReport(place.index);
   return matchesOf(rule).flatMap((stated, index): readonly RankedRoute[] => {
     const match = translateMatch(stated, `matches[${index}]`, report);
-    if (match === undefined || hasRegex(match)) return [];
-    return [rankedRoute(match, index, rule, place, withRuleFilters({ action: unavailableTo(place.kind) }, []))];
+    if (match && !hasRegex(match)) return [closedRoute({ match, rank: rankOf(match) }, index, rule, place)];
+    const wider = widerMatch(stated, (part) => !hasRegex(part));
+    return mayHaveGuard ? [closedRoute(wider, index, rule, place)] : [];
   });
 }
 
@@ -203,6 +254,7 @@ function rankedRoute(
   rule: HTTPRouteRule,
   place: RulePlace,
   treatment: Treatment,
+  rank = rankOf(match),
 ): RankedRoute {
   const { kind } = place;
   return {
@@ -212,6 +264,6 @@ function rankedRoute(
       match,
       ...treatment,
     }),
-    rank: { ...rankOf(match), ...(kind === "GRPCRoute" && grpcRank(match.path)), rule: place.index, match: index },
+    rank: { ...rank, ...(kind === "GRPCRoute" && grpcRank(match.path)), rule: place.index, match: index },
   };
 }

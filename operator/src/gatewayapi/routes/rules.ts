@@ -67,7 +67,7 @@ export function failRules(route: RuledRoute, rejection: string, targeting: reado
   return {
     createdAt: createdAt(object),
     rules: rules.map((rule, index) =>
-      ruleView(rule, { routes: failRule(rule, { kind, namespace, route: name, index }) }),
+      ruleView(rule, { routes: failRule(rule, { kind, namespace, route: name, index }, targeting) }),
     ),
     clusters: [],
     ...targetedBy(rules, targeting),
@@ -76,9 +76,10 @@ export function failRules(route: RuledRoute, rejection: string, targeting: reado
   };
 }
 
-const ruleView = ({ name }: HTTPRouteRule, { routes, needs, order }: Omit<RuleView, "name">): RuleView => ({
+const ruleView = ({ name }: HTTPRouteRule, { routes, reserves, needs, order }: Omit<RuleView, "name">): RuleView => ({
   ...(name !== undefined && { name }),
   routes,
+  ...(reserves && { reserves }),
   ...(needs && { needs }),
   ...(order && { order }),
 });

@@ -11,18 +11,20 @@ import {
   parseConfigurationKey,
   parseRouteTableKey,
   parseVirtualHostKey,
+  type RequestFilter,
   type Route,
   type RouteDefaults,
   type VirtualHost,
   virtualHostKey,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
+import { restrictsAccess, traitsOf } from "../../filters/index.ts";
 import { anyHost, compareSpecificity, widerHostnames } from "../attach/index.ts";
 import type { ServiceFilters } from "../filters/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView, GatewaySide, RulesView, RuleView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
-import { createCertificateForwarders } from "./certificate-header.ts";
+import { createCertificateForwarders, createTenantAuthorities } from "./certificate-header.ts";
 import { createHostFilters } from "./host-filters.ts";
 import { everyRequest } from "./match.ts";
 import { withOwnPaths } from "./own-paths.ts";
@@ -63,6 +65,7 @@ export function createVirtualHosts(
 ): Table<VirtualHost> {
   const { classFilters, attachments, clientCertificates, reservedHosts, misdirectedHosts } = gatewaySide;
   const forwarders = createCertificateForwarders(graph, gatewaySide.clientSettings);
+  const tenantAt = createTenantAuthorities(graph, gatewaySide.listenerGroups);
   const filtersOf = createHostFilters(graph, gatewaySide, forwarders);
   const routesOf = graph.index("routesOfHost", attachments, hostKeysOf);
   const { receivedRules } = gatewaySide;
@@ -85,7 +88,7 @@ export function createVirtualHosts(
     const owners = parentFiltersOf(routeTable, gatewaySide.serviceFilters);
     const closed = gatewaySide.guards?.closedAt(routeKey, routeTable, host);
     return view.rules.flatMap((stated, index) => {
-      const rule = withParentFilters(stated, owners, httpKind);
+      const rule = withParentFilters(withReserves(stated, routeTable, host), owners, httpKind);
       const place = { statedHost, createdAt, key };
       if (closed?.includes(index)) return closedRoutes(rule).map((ranked) => ({ ...ranked, ...place }));
       // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
@@ -93,6 +96,12 @@ export function createVirtualHosts(
       return contendersIn(rule, parseRouteTableKey(routeTable).proxy, httpKind, place);
     });
   }
+
+  /** The requests of an invalid match must not go on to a route that the listener's guard excepts. */
+  const withReserves = (rule: RuleView, routeTable: string, host: string): RuleView =>
+    rule.reserves && filtersOf(routeTable, host)?.some(exceptsRoutes)
+      ? { ...rule, routes: [...rule.routes, ...rule.reserves] }
+      : rule;
 
   function contendersIn(
     rule: RuleView,
@@ -143,6 +152,7 @@ export function createVirtualHosts(
         cookies: sessionCookies.get(gateway),
         defaults: gatewaySide.routeDefaults?.get(gateway),
         forwardsCertificates: forwarders.get(gateway) === true,
+        tenantWithAuthority: () => tenantAt(routeTable),
         idleMs: () => gatewaySide.clientSettings.get(gateway)?.streamIdleTimeoutMs,
         settings: () => classFilters.get(gateway),
         classFilters,
@@ -151,6 +161,9 @@ export function createVirtualHosts(
     },
   });
 }
+
+const exceptsRoutes = (filter: RequestFilter): boolean =>
+  restrictsAccess(traitsOf(filter)) && filter.except?.some(({ routes }) => routes) === true;
 
 function* hostKeysOf({ parents }: AttachmentView): Generator<string> {
   for (const { listeners } of parents)

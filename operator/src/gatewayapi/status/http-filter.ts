@@ -6,15 +6,17 @@ import {
 } from "@gatewright/crd-types/config/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { defaultExtensionFilters, isRefilledByEdits, traitsOfName } from "../../filters/index.ts";
+import { isRefilledByEdits, remainingRemoval, traitsOfName } from "../../filters/index.ts";
 import { asService } from "../backends/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import {
+  allowedBy,
   carriesConnections,
   classFiltersOf,
   conflictProblem,
   createFilterTargets,
   disallowance,
+  failsClosed,
   filterNameOf,
   type FilterTarget,
   formWarnings,
@@ -266,11 +268,8 @@ export function allowedAnywhere(classes: Table<ClassView>, mesh: Table<MeshView>
   return views.length === 0 ? undefined : [...new Set([...views.flatMap((view) => allowedBy(view.mesh)), ...ofMesh])];
 }
 
-const allowedBy = (mesh: ClassView["mesh"]): readonly string[] =>
-  mesh?.spec?.extensionFilters?.allowed ?? defaultExtensionFilters;
-
 export const notAllowedWords = (filter: string): string =>
-  `no GatewayClass allows ${filter}; add it to spec.extensionFilters.allowed in the MeshConfig of a class`;
+  `no GatewayClass allows ${filter}; add it to spec.extensionFilters.alsoAllowed in the MeshConfig of a class`;
 
 const luaNotAllowed =
   "no GatewayClass allows Lua in this namespace; add it to spec.trafficExtensions.luaNamespaces in the MeshConfig of a class";
@@ -294,7 +293,8 @@ function consequence(filter: HTTPFilter, all: Targets): string {
   const isCredential = isMeantAsCredential(filter.spec);
   const targets = listed([...(isCredential ? [] : others), ...services]);
   if (targets === "") return "";
-  if (!isCredential && !isMeantToGuard(filter.spec)) return `; requests to ${targets} are served without it`;
+  const removed = remainingRemoval(filter.spec) ? ", and without the headers that it sets or removes" : "";
+  if (!isCredential && !failsClosed(filter.spec)) return `; requests to ${targets} are served without it${removed}`;
   const hasConnections =
     all.reaches.some((reach) => reach.kind === "attached" && reach.guardsConnections) ||
     routeTargetsOf(filter).some(

@@ -40,7 +40,7 @@ describe("review()", () => {
     const answerWith = (allowedFilters: readonly string[] | undefined, spec: object = fault) =>
       review(JSON.stringify(reviewOf(filterWith(spec))), { ...surroundings, allowedFilters })?.answer;
     const warning =
-      "spec.filter: no GatewayClass allows envoy.filters.http.fault; add it to spec.extensionFilters.allowed in the MeshConfig of a class";
+      "spec.filter: no GatewayClass allows envoy.filters.http.fault; add it to spec.extensionFilters.alsoAllowed in the MeshConfig of a class";
     assert.deepEqual(answerWith([]), allowed({ warnings: [warning] }));
     assert.deepEqual(answerWith([fault.filter]), allowed());
     assert.deepEqual(answerWith(undefined), allowed());
