@@ -5,6 +5,7 @@ import { writeBeforeTargets } from "./guard-order.ts";
 import { knownOptions } from "./options.ts";
 import { isPortable } from "./origins.ts";
 import { dropOwnPorts } from "./own-ports.ts";
+import { restorePatchNulls } from "./patch-nulls.ts";
 import { type Resolution, resolve } from "./resolve.ts";
 import { settingsKey } from "./settings.ts";
 import type { Referable, Struct } from "./shapes.ts";
@@ -105,6 +106,7 @@ export abstract class KubernetesObject<
     try {
       const manifest = super.toJson();
       dropOwnPorts(manifest);
+      if (this.kind === "MeshConfig") restorePatchNulls(manifest, this.#props);
       return manifest;
     } catch (error) {
       // cdk8s names no field when it meets a value that it cannot write.

@@ -70,6 +70,7 @@ export {
 } from "./extensions/index.ts";
 export { meshSettingsOf } from "./mesh/index.ts";
 export { validateMeshConfig } from "./mesh-config.ts";
+export { patchRefusal } from "./proxy-patches.ts";
 export { addressRequest, assumedAddresses, authorityDataOf, parseTlsSecret } from "./gateway/index.ts";
 export type { UsableCertificate } from "./inputs.ts";
 export { problemsIn } from "./conditions.ts";

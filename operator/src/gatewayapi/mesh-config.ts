@@ -36,7 +36,14 @@ export const classFieldsOf = ({ spec = {} }: MeshConfig): readonly string[] => [
  * The fields of `proxy` that only a class may set. They give Envoy's pod rights, which any author of a Gateway could
  * otherwise obtain by letting the operator create that pod.
  */
-export const classFieldsOfProxy = ["serviceAccount", "volumes", "volumeMounts", "initContainers", "sidecars"] as const;
+export const classFieldsOfProxy = [
+  "serviceAccount",
+  "volumes",
+  "volumeMounts",
+  "initContainers",
+  "sidecars",
+  "patches",
+] as const;
 
 const gatewayFields = new Set(["proxy", "clients", "paths", "routeDefaults", "requireGuards", "telemetry"]);
 
@@ -44,7 +51,7 @@ const gatewayFields = new Set(["proxy", "clients", "paths", "routeDefaults", "re
  * The settings of an access log that only a class may have: a file as its path, and format commands that read more than
  * the request, such as `%ENVIRONMENT(…)%`.
  */
-function classFieldsOfLog({ path = "/dev/stdout", format = "", json = {} }: AccessLog = {}): readonly string[] {
+export function classFieldsOfLog({ path = "/dev/stdout", format = "", json = {} }: AccessLog = {}): readonly string[] {
   const readsMore = (text: string) => formatProblem(text) !== undefined && formatProblem(text, "log") === undefined;
   return [
     ...(path === "/dev/stdout" ? [] : ["spec.telemetry.accessLog.path"]),

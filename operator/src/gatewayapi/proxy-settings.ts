@@ -5,11 +5,13 @@ import { labelValueViolations, qualifiedNameViolations } from "@gatewright/crd-t
 import { ownFolders } from "../core/ir/index.ts";
 import { ownLabels } from "../core/lib/index.ts";
 import type { Problem } from "./problem.ts";
+import { patchProblems } from "./proxy-patches.ts";
 
 export const proxyProblems = ({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] => [
   ...metadataProblems(proxy),
   ...mountProblems(proxy),
   ...updateProblems(proxy),
+  ...patchProblems(proxy.patches),
 ];
 
 export const replacedLabels = ({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] =>

@@ -68,6 +68,7 @@ export type WantedModule = {
     readonly imagePullSecrets?: readonly string[];
     readonly env?: Readonly<Record<string, string>>;
     readonly tolerations?: readonly object[];
+    readonly patches?: readonly { readonly kind: string; readonly value: object }[];
   };
   /** How long a new build or configuration runs on one Envoy of a Gateway before the others get it. */
   readonly firstEnvoyMs?: number;

@@ -284,7 +284,8 @@ statuses:
         value: 192.0.2.1
         routability: ""
     conditions:
-      - Accepted=True Accepted
+      - "Accepted=True Accepted: spec.infrastructure.parametersRef: MeshConfig shop/own drops the class's
+        spec.routeDefaults.http.timeouts.backendRequest; repeat that there, or set spec.gatewayOverrides: Merge for the class"
       - ResolvedRefs=True ResolvedRefs
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned

@@ -189,18 +189,16 @@ type SessionCookies struct {
 
 // TLSParameters are versions and ciphers of TLS.
 //
-// +kubebuilder:validation:XValidation:message="minVersion must not be above maxVersion",rule="self.minVersion <= self.maxVersion"
+// +kubebuilder:validation:XValidation:message="minVersion must not be above maxVersion",rule="!has(self.maxVersion) || (has(self.minVersion) ? self.minVersion : '1.2') <= self.maxVersion"
 type TLSParameters struct {
-	// MinVersion is the oldest version that clients can use.
+	// MinVersion is the oldest version that clients can use. Default: 1.2.
 	//
 	// +optional
-	// +kubebuilder:default="1.2"
 	MinVersion TLSVersion `json:"minVersion,omitempty"`
 
-	// MaxVersion is the newest version that clients can use.
+	// MaxVersion is the newest version that clients can use. Default: 1.3.
 	//
 	// +optional
-	// +kubebuilder:default="1.3"
 	MaxVersion TLSVersion `json:"maxVersion,omitempty"`
 
 	// Ciphers are the cipher suites of TLS 1.2 and older, the preferred one first. Default: ECDHE with AES-GCM or

@@ -76,6 +76,14 @@ type MeshConfigSpec struct {
 	// +optional
 	Proxy *Proxy `json:"proxy,omitempty"`
 
+	// GatewayOverrides says how a Gateway's own MeshConfig overrides that of its class. With Merge, the Gateway inherits
+	// each field that it does not set, at any depth. With Replace, a field such as `proxy.service` or `clients.tls` replaces
+	// the class's whole field. Default: Replace.
+	//
+	// +optional
+	// +kubebuilder:validation:Enum=Merge;Replace
+	GatewayOverrides string `json:"gatewayOverrides,omitempty"`
+
 	// HostAccess lets some Gateways use the ports or the network of nodes. Default: only the class's `proxy.network` can.
 	//
 	// +optional

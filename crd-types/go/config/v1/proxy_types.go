@@ -176,6 +176,14 @@ type Proxy struct {
 	//
 	// +optional
 	Scheduling *ProxyScheduling `json:"scheduling,omitempty"`
+
+	// Patches change the objects that run Envoys, in this order, and after all other settings. While a patch is invalid,
+	// the objects of its kind stay as they are. Only a class can set them.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	Patches []ProxyPatch `json:"patches,omitempty"`
 }
 
 // ProxyAutoscaling adapts the number of Envoys to their load with a HorizontalPodAutoscaler.
@@ -275,6 +283,12 @@ type ProxyService struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=256
 	LoadBalancerSourceRanges []ProxySourceRange `json:"loadBalancerSourceRanges,omitempty"`
+
+	// AllocateLoadBalancerNodePorts says whether a LoadBalancer also gets ports on all nodes, by which clients can bypass
+	// `loadBalancerSourceRanges`. Set it to false if the load balancer does not need them. Default: true.
+	//
+	// +optional
+	AllocateLoadBalancerNodePorts *bool `json:"allocateLoadBalancerNodePorts,omitempty"`
 
 	// NodePorts are fixed node ports for the ports of listeners. Only one Gateway in a cluster can have each. Default:
 	// Kubernetes chooses them.

@@ -1,5 +1,6 @@
 import type { Proxy } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, isFields, listOf } from "../../core/lib/index.ts";
+import { patchedPod } from "./patches.ts";
 import { type PodSettings, podSpec } from "./pod.ts";
 
 /**
@@ -7,7 +8,7 @@ import { type PodSettings, podSpec } from "./pod.ts";
  * and with how much CPU and memory, does not matter.
  */
 export function isAsDeployed(spec: unknown, proxy: Proxy, settings: PodSettings): boolean {
-  const [desired, actual] = [programsOf(podSpec(proxy, settings)), programsOf(spec)];
+  const [desired, actual] = [programsOf(patchedPod(podSpec(proxy, settings), proxy)), programsOf(spec)];
   return desired.length === actual.length && desired.every((each, at) => matches(each, actual[at]));
 }
 

@@ -14,13 +14,17 @@ import type { DesiredObject } from "../../core/lib/index.ts";
 import { accountMetadataOf, labelsOf, metadataOf, selectorLabels } from "./metadata.ts";
 import { infraName } from "./names.ts";
 import type { InfraSettings } from "./infra-settings.ts";
+import { patched } from "./patches.ts";
 import { proxyServices } from "./service.ts";
 import { daemonSetSpec, deploymentSpec } from "./workload.ts";
 
 /** All objects that a Gateway needs in the cluster, in the order in which to apply them. Pure. */
 export function desiredInfra(proxy: Proxy, settings: InfraSettings): readonly DesiredObject[] {
   const objects: unknown[] = new ProxyChart(proxy, settings).toJson();
-  return objects.filter(isObject);
+  return objects
+    .filter(isObject)
+    .map((object) => patched(object, object.kind, proxy.deployment.patches))
+    .filter(isObject);
 }
 
 const isObject = (value: unknown): value is DesiredObject =>
@@ -30,7 +34,7 @@ type Metadata = ReturnType<typeof metadataOf>;
 
 class ProxyChart extends Chart {
   constructor(proxy: Proxy, settings: InfraSettings) {
-    super(new App(), "proxy");
+    super(new App(), "proxy", { labels: { ...settings.commonLabels } });
     const metadata = metadataOf(proxy, settings.controllerName);
     new ServiceAccount(this, "account", {
       metadata: accountMetadataOf(proxy, settings.controllerName),

@@ -1,7 +1,6 @@
 // We create these pods with the operator's rights, so only a class can add containers, volumes and a cloud role. Its
-// Gateways may then not choose image, environment or nodes, or their owners could run code with those rights. Patches
-// of the Deployment would tie users to how we build it, and no validation could tell which give rights. Kubernetes'
-// whole types would make the CRD nearly too large for `kubectl apply`; add a missing field under its usual name.
+// Gateways may then not choose image, environment or nodes, or their owners could run code with those rights.
+// Kubernetes' whole types would make the CRD nearly too large for `kubectl apply`, so rarer fields need a patch.
 import type { Container } from "@gatewright/crd-types/core/v1";
 import type { FurtherContainer, Proxy } from "../../core/ir/index.ts";
 import { imageUser, needsRoot, unprivileged } from "./security.ts";

@@ -14,6 +14,7 @@ export type { InfraSettings } from "./infra-settings.ts";
 export { keepInternal } from "./keep-internal.ts";
 export { infraKinds } from "./kinds.ts";
 export { infraName, labelValue } from "./names.ts";
+export { patched, withoutPatchedEnv } from "./patches.ts";
 export { defaultImage } from "./pod.ts";
 export { imageUser } from "./security.ts";
 export { addressServices, type ServiceSurroundings } from "./service.ts";

@@ -11,6 +11,8 @@ export type InfraSettings = {
   readonly files: Readonly<Record<string, string>>;
   /** Further files of the ConfigMap, in base64. Envoy opens them while it runs, so a change replaces no pod. */
   readonly binaryFiles?: Readonly<Record<string, string>>;
+  /** Labels for all objects and pods. Any other label of the same key takes precedence. */
+  readonly commonLabels?: Readonly<Record<string, string>> | undefined;
   readonly services?: ServiceSurroundings;
   /** `data` of the proxy's Secret: `ca.crt`, `tls.crt` and `tls.key` in base64. */
   readonly identity: Readonly<Record<string, string>>;

@@ -39,7 +39,10 @@ const graceSeconds = 10;
  * ports of nodes.
  */
 export const podTemplate = (proxy: Proxy, settings: InfraSettings): PodTemplateSpec => ({
-  metadata: { labels: labelsOf(proxy, proxy.deployment.podLabels), annotations: podAnnotations(proxy, settings) },
+  metadata: {
+    labels: labelsOf(proxy, { ...settings.commonLabels, ...proxy.deployment.podLabels }),
+    annotations: podAnnotations(proxy, settings),
+  },
   spec: podSpec(proxy, settings),
 });
 

@@ -207,14 +207,18 @@ function serviceSpec(proxy: Proxy, { what, type, value, first }: Planned, ports:
   } = service;
   // A node port can belong to one Service only.
   const nodePorts = what === undefined && type !== "ClusterIP" ? (service.nodePorts ?? []) : [];
+  const closesNodes = type === "LoadBalancer" && service.allocateLoadBalancerNodePorts === false;
   return {
     type,
+    ...(closesNodes && { allocateLoadBalancerNodePorts: false }),
     selector: selectorLabels(proxy),
     // Envoy listens on the same port as the listener.
     ports: (ports.length === 0 ? [placeholder] : ports).map(({ port, protocol }) => {
       const fixed = nodePorts.find((each) => each.port === port && (each.protocol ?? "TCP") === protocol);
       const name = `${protocol.toLowerCase()}-${port}`;
-      return { name, port, targetPort: port, protocol, ...(fixed && { nodePort: fixed.nodePort }) };
+      // Kubernetes keeps a node port that it has allocated, unless the port is set to 0.
+      const nodePort = fixed?.nodePort ?? (closesNodes ? 0 : undefined);
+      return { name, port, targetPort: port, protocol, ...(nodePort !== undefined && { nodePort }) };
     }),
     ...familiesOf(proxy, type, value, first),
     ...(type === "LoadBalancer" && loadBalancerClass !== undefined && { loadBalancerClass }),

@@ -32,6 +32,11 @@ function parseLabel(text: string): { readonly name: string; readonly value: stri
   return { name, value };
 }
 
+function parseLabels(text: string, before: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> {
+  const labels = text.split(",").map(parseLabel);
+  return { ...before, ...Object.fromEntries(labels.map(({ name, value }) => [name, value])) };
+}
+
 export function operatorCommand(io: Io, finish: Finish): Command {
   return new Command("operator")
     .description("Serve the Gateways of a Kubernetes cluster: deploy their Envoys, configure them, and write statuses.")
@@ -76,6 +81,12 @@ export function operatorCommand(io: Io, finish: Finish): Command {
     .option(
       "--agent-image <image>",
       "this operator's image, for module delivery Agent (default: no agents; proxies use the mirror)",
+    )
+    .option("--image-registry <registry>", "a registry with copies of the images of Envoy and the agent")
+    .option("--common-labels <name=value>", "labels for all objects that it creates, separated by commas", parseLabels)
+    .option(
+      "--no-assigned-users",
+      "the platform gives pods no user, although this one runs as another than its image's",
     )
     .option(
       "--module-cache <dir>",

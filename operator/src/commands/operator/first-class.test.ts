@@ -10,7 +10,11 @@ const controllerName = "example.com/edge";
 
 const settingsPath = "/apis/config.aether.io/v1/namespaces/root/meshconfigs/default";
 const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "default", namespace: "root" };
-const asWritten = { extensionFilters: { ordering: "AsWritten" } };
+const asWritten = {
+  extensionFilters: { ordering: "AsWritten" },
+  gatewayOverrides: "Merge",
+  trafficExtensions: { atGateways: true },
+};
 const ofChart = { name: "edge", labels: { "app.kubernetes.io/part-of": "gatewright" } };
 
 function open(

@@ -1,9 +1,19 @@
 // docs/adr/0116-a-class-keeps-its-settings.md, docs/adr/0118-one-function-orders-filters.md
-import { kinds } from "@gatewright/crd-types";
+import { initialSettings, kinds } from "@gatewright/crd-types";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import { type ApiServer, resourcePath } from "../../cluster/kubernetes/index.ts";
 import { createApplyQueue, outcomeOf } from "../../cluster/writer/kubernetes/index.ts";
-import { type Clock, deepEqual, fieldOf, fieldsOf, listOf, type Logger, type Table } from "../../core/lib/index.ts";
+import {
+  type Clock,
+  deepEqual,
+  fieldOf,
+  fieldsOf,
+  listOf,
+  type Logger,
+  mergePatch,
+  ownLabels,
+  type Table,
+} from "../../core/lib/index.ts";
 
 export type FirstClassOptions = {
   readonly api: ApiServer;
@@ -28,12 +38,22 @@ export type FirstClass = {
   readonly close: () => Promise<void>;
 };
 
-/** The settings with which a new installation starts, where these differ from the defaults. */
-const firstSettings = { extensionFilters: { ordering: "AsWritten" } } as const;
+/** Whether settings are those of a new installation. An earlier release, or its CRD, has only some of them. */
+const isInitial = (spec: unknown): boolean =>
+  fieldOf(spec, "extensionFilters") !== undefined && deepEqual(mergePatch(initialSettings, spec), initialSettings);
+
+/**
+ * The marks of the Helm release that a class belongs to. Helm adopts a MeshConfig with these marks, once that release
+ * gets the value `meshConfig`.
+ */
+function releaseOf(owner: GatewayClass | undefined) {
+  const marks = Object.entries(owner?.metadata.annotations ?? {}).filter(([key]) => key.startsWith("meta.helm.sh/"));
+  return marks.length > 0 && { labels: { [ownLabels.managedBy]: "Helm" }, annotations: Object.fromEntries(marks) };
+}
 
 /**
  * Creates the installation's GatewayClass unless it exists. The class of a new installation also gets a MeshConfig with
- * `firstSettings`. Every replica does so before it is ready, so that the class is there when the rollout ends.
+ * `initialSettings`. Every replica does so before it is ready, so that the class is there when the rollout ends.
  */
 export function createFirstClass(options: FirstClassOptions): FirstClass {
   const { api, gatewayClass, controllerName, namespace, classes, gateways, logger, clock } = options;
@@ -60,11 +80,11 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
   }
 
   /** Creates the MeshConfig. The result is `none` if the class has to do without it. */
-  async function createSettings(): Promise<"done" | "none" | "retry"> {
+  async function createSettings(owner: GatewayClass | undefined): Promise<"done" | "none" | "retry"> {
     await options.announce?.();
     const { apiVersion, kind } = kinds.MeshConfig;
     const { name } = parametersRef;
-    const body = { apiVersion, kind, metadata: { name, namespace }, spec: firstSettings };
+    const body = { apiVersion, kind, metadata: { name, namespace, ...releaseOf(owner) }, spec: initialSettings };
     const place = { ...kinds.MeshConfig, namespace };
     const created = await outcomeOf(api.request({ method: "POST", path: resourcePath(place), body }));
     const outcome =
@@ -72,7 +92,7 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
         ? await outcomeOf(api.request({ method: "GET", path: resourcePath({ ...place, name }) }))
         : created;
     // Another replica may have been faster. But an administrator's MeshConfig must not take effect unasked.
-    if (outcome.kind === "done") return deepEqual(fieldOf(outcome.object, "spec"), firstSettings) ? "done" : "none";
+    if (outcome.kind === "done") return isInitial(fieldOf(outcome.object, "spec")) ? "done" : "none";
     logger.warn({ err: "message" in outcome ? outcome.message : outcome.kind }, "cannot create the first MeshConfig");
     return outcome.kind === "failed" || outcome.kind === "unavailable" ? "retry" : "none";
   }
@@ -116,7 +136,7 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
       return undefined;
     }
     const isDue = () => isNew(name) && (classes.get(name) === undefined ? name === gatewayClass : isOfChart(name));
-    const settings = isDue() ? await createSettings() : "none";
+    const settings = isDue() ? await createSettings(existing) : "none";
     if (settings === "retry") return queue.nextRetryMs(name, false);
     const refers = settings === "done" && isDue();
     if (!refers && (classes.get(name) !== undefined || name !== gatewayClass)) return undefined;

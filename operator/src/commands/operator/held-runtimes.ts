@@ -1,4 +1,4 @@
-import { defaultImage } from "../../cluster/infra/index.ts";
+import { defaultImage, withoutPatchedEnv } from "../../cluster/infra/index.ts";
 import { configurationOf, type GatewayKey, type Proxy } from "../../core/ir/index.ts";
 import type { Delivery } from "../../serve/delivery/index.ts";
 import { runtimeOf } from "./proxy-crashes.ts";
@@ -24,7 +24,7 @@ export function createHeldRuntimes({ trials, podSpecOf, proxyImage = defaultImag
         .heldBack()
         .some((each) => each.proxy === configurationOf(gateway) && each.isHeld({ image, env }));
       const spec = waits ? podSpecOf(gateway) : undefined;
-      const standing = spec === undefined ? undefined : runtimeOf(spec);
+      const standing = spec === undefined ? undefined : runtimeOf(withoutPatchedEnv(spec, proxy));
       if (standing === undefined) return proxy;
       held.add(gateway);
       return { ...proxy, deployment: { ...proxy.deployment, ...standing } };

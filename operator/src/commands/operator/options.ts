@@ -36,6 +36,12 @@ export type OperatorOptions = {
   readonly proxyImage?: string;
   /** The image with `gatewright agent`. */
   readonly agentImage?: string;
+  /** The registry with copies of `agentImage`, and of `proxyImage` or its default. */
+  readonly imageRegistry?: string;
+  /** Labels for all objects that the operator creates. */
+  readonly commonLabels?: Readonly<Record<string, string>>;
+  /** If false, the platform gives pods no user. Otherwise the operator infers that from its own user. */
+  readonly assignedUsers?: boolean;
   /** The folder for downloaded modules. Default: one in the temporary folder. */
   readonly moduleCache?: string;
   readonly discoveryIntervalMs: number;

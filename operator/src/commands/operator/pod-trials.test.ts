@@ -23,7 +23,7 @@ const candidate: Candidate = {
 
 describe("the pod of a trial", () => {
   let requests: ApiRequest[];
-  const envoy = (state: object) => ({ containerStatuses: [{ state }] });
+  const envoy = (state: object) => ({ containerStatuses: [{ name: "envoy", state }] });
 
   const passed = envoy({ terminated: { exitCode: 0 } });
   const podWith = (status: object) => ({ apiVersion: "v1", kind: "Pod", metadata: { name: "trial" }, status });

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { ContainerStateTerminated, ContainerStatus, Pod, PodStatus } from "@gatewright/crd-types/core/v1";
 import type { Identity } from "../../cluster/identity/index.ts";
-import { trialFiles, type TrialPod, trialPodSpec } from "../../cluster/infra/index.ts";
+import { patched, trialFiles, type TrialPod, trialPodSpec } from "../../cluster/infra/index.ts";
 import {
   apiFailure,
   type ApiResponse,
@@ -21,6 +21,7 @@ import {
   pause,
   textOf,
 } from "../../core/lib/index.ts";
+import { patchRefusal } from "../../gatewayapi/index.ts";
 import { type ModuleFailure, ownArchitecture } from "../../modules/index.ts";
 import { type Candidate, trialConfiguration, type TryModule } from "../../serve/delivery/index.ts";
 import { timedOut, trialArguments, trialBootstrap, trialFailure, timeoutOf } from "../../serve/envoy/index.ts";
@@ -96,6 +97,9 @@ async function runPod(run: Run, candidate: Candidate) {
     ...(owner && { ownerReferences: [{ apiVersion: "v1", kind: "Pod", ...owner }] }),
   };
   const { sha256, wanted } = candidate;
+  const patches = wanted.envoy?.patches;
+  const refusal = patchRefusal(patches, "TrialPod");
+  if (refusal !== undefined) throw new Error(refusal);
   const spec = trialPodSpec({
     secretName: name,
     sha256,
@@ -106,12 +110,14 @@ async function runPod(run: Run, candidate: Candidate) {
   });
   const bootstrap = Buffer.from(trialBootstrap({ ...candidate, path: trialFiles.module })).toString("base64");
   const data = { ...(await run.identity.proxySecretData(trialConfiguration, undefined)), "envoy.json": bootstrap };
-  const objects = { secrets: { kind: "Secret", data }, pods: { kind: "Pod", spec } };
+  const objects = {
+    secrets: { apiVersion: "v1", kind: "Secret", metadata, data },
+    pods: patched({ apiVersion: "v1", kind: "Pod", metadata, spec }, "TrialPod", patches),
+  };
   const pathOf = (plural: string) => resourcePath({ group: "", version: "v1", plural, namespace });
   let ownPods = 0;
   try {
-    for (const [plural, object] of Object.entries(objects))
-      await create(run, pathOf(plural), { apiVersion: "v1", metadata, ...object });
+    for (const [plural, object] of Object.entries(objects)) await create(run, pathOf(plural), object);
     pods.count += ownPods = 1;
     return await awaitEnd(run, `${pathOf("pods")}/${name}`, timeoutOf(candidate));
   } finally {
@@ -129,10 +135,12 @@ async function runPod(run: Run, candidate: Candidate) {
  * Creates an object for a trial, and tries again after a refusal that may be temporary. Time in which other trials use
  * up a quota does not count towards the limit.
  */
-async function create({ api, clock, signal, onWait, nowMs, askedMs, pods }: Run, path: string, body: object) {
+async function create({ api, clock, signal, onWait, nowMs, askedMs, pods }: Run, path: string, body: unknown) {
   for (let attempt = 0; ; attempt++) {
     signal.throwIfAborted();
-    const answer = await api.request({ method: "POST", path, body, timeoutMs: requestMs }).catch(messageOf);
+    // The API server would otherwise drop a field that a patch has misspelled.
+    const query = { fieldValidation: "Strict" };
+    const answer = await api.request({ method: "POST", path, query, body, timeoutMs: requestMs }).catch(messageOf);
     // "AlreadyExists" counts as success, because the answer to an earlier attempt may have been lost.
     if (typeof answer !== "string" && (isSuccess(answer) || fieldOf(answer.body, "reason") === "AlreadyExists")) return;
     const cause = typeof answer === "string" ? answer : apiFailure(answer);
@@ -189,7 +197,8 @@ async function awaitEnd(
   return undefined;
 }
 
-const envoyIn = (status: PodStatus | undefined) => status?.containerStatuses?.[0]?.state ?? {};
+const envoyIn = (status: PodStatus | undefined) =>
+  status?.containerStatuses?.find(({ name }) => name === "envoy")?.state ?? {};
 
 const causeIn = (status: PodStatus): string | undefined => status.message ?? envoyIn(status).terminated?.reason;
 

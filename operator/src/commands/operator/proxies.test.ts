@@ -32,4 +32,27 @@ describe("createProxies()", () => {
     update(["infra/gw"]);
     assert.deepEqual(wants, [{ kind: "keep" }, undefined]);
   });
+
+  it("holds the objects that an invalid patch is for, and still writes the others", async () => {
+    const patches = [{ kind: "Deployment", value: { metadata: null } }];
+    const proxy = { namespace: "a", name: "gw", uid: "u", className: "gatewright", ports: [], deployment: { patches } };
+    const { promise, resolve } = Promise.withResolvers<Wanted & { kind: "objects" }>();
+    const want = (_: string, wanted: Wanted) => wanted.kind === "objects" && resolve(wanted);
+    createProxies({
+      reconciler: { ir: { proxies: new Map([["a/gw", proxy]]) } } as never,
+      applier: { want, secretData: () => undefined, service: () => undefined } as never,
+      identity: { proxySecretData: () => Promise.resolve({} as never) },
+      isLeader: () => true,
+      controllerName: "gatewright.dev/gateway-controller",
+      crdHasRoutability: () => Promise.resolve(true),
+      ads: { name: "a.test", port: 1 },
+      logger: silentLogger,
+    }).update(["a/gw"]);
+    const { objects, heldKinds } = await promise;
+    const held = objects
+      .filter(({ kind }) => heldKinds?.has(kind))
+      .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+    assert.deepEqual(held, ["ConfigMap gw-gatewright", "Deployment gw-gatewright"]);
+    assert.match(heldKinds?.get("Deployment") ?? "", /patches\[0\].value: must not remove metadata/);
+  });
 });

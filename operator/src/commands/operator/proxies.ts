@@ -6,10 +6,12 @@ import {
   keepInternal,
   loadDesiredInfra,
   type ServiceSurroundings,
+  withoutPatchedEnv,
   withSafeHttp3,
 } from "../../cluster/infra/index.ts";
 import { configurationOf, type GatewayKey, type Proxy } from "../../core/ir/index.ts";
-import { deepEqual, type Logger } from "../../core/lib/index.ts";
+import { deepEqual, type DesiredObject, type Logger } from "../../core/lib/index.ts";
+import { patchRefusal } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { Applier } from "../../cluster/writer/index.ts";
 import type { Runtime } from "../../serve/delivery/index.ts";
@@ -27,6 +29,7 @@ export type ProxiesOptions = {
   /** Envoy's image, unless a MeshConfig sets one. */
   readonly image?: string;
   readonly agentImage?: string;
+  readonly commonLabels?: Readonly<Record<string, string>> | undefined;
   /** Set if the platform gives each pod a user. */
   readonly assignsUsers?: boolean;
   /** Returns the proxy as it may be deployed now. Default: as it was translated. */
@@ -106,7 +109,8 @@ export function createProxies(options: ProxiesOptions): Proxies {
         { gateway: key },
         "module delivery Agent and geoIP need --agent-image; the proxies use the mirror instead, and get no database",
       );
-    const objects = desiredInfra(options.hold?.(key, proxy) ?? proxy, {
+    const objects = desiredInfra(withValidPatches(options.hold?.(key, proxy) ?? proxy), {
+      commonLabels: options.commonLabels,
       controllerName: options.controllerName,
       files: proxyFiles(proxy, ads, image !== undefined),
       ...(proxy.deployment.splitRouteTables && { binaryFiles: keyModuleData() }),
@@ -116,7 +120,12 @@ export function createProxies(options: ProxiesOptions): Proxies {
       assignsUsers: options.assignsUsers === true,
       ...(options.image !== undefined && { image: options.image }),
     });
-    applier.want(key, { kind: "objects", objects, addressServices: addressServices(proxy, services) });
+    applier.want(key, {
+      kind: "objects",
+      objects,
+      addressServices: addressServices(proxy, services),
+      heldKinds: heldKinds(proxy, objects),
+    });
   }
 
   return {
@@ -129,7 +138,27 @@ export function createProxies(options: ProxiesOptions): Proxies {
     },
     runtimeOf: (key, spec) => {
       const proxy = proxies.get(key);
-      return proxy && isAsDeployed(spec, proxy, agentOf(proxy)) ? runtimeOf(spec) : undefined;
+      return proxy && isAsDeployed(spec, proxy, agentOf(proxy)) ? runtimeOf(withoutPatchedEnv(spec, proxy)) : undefined;
     },
   };
+}
+
+/** Leaves out the patches of `heldKinds`. Their objects are not written, but must keep their names to be kept. */
+function withValidPatches(proxy: Proxy): Proxy {
+  const patches = proxy.deployment.patches?.filter(({ kind }, _, all) => patchRefusal(all, kind) === undefined);
+  return patches ? { ...proxy, deployment: { ...proxy.deployment, patches } } : proxy;
+}
+
+/**
+ * The kinds of objects that have an invalid patch. They stay as the cluster has them, so nothing needs to be remembered
+ * for a restart. The ConfigMap stays with its pods, while the Secret still gets new certificates.
+ */
+function heldKinds({ deployment }: Proxy, objects: readonly DesiredObject[]): ReadonlyMap<string, string> {
+  return new Map(
+    objects.flatMap(({ kind }) => {
+      const cause = kind === "ConfigMap" ? (deployment.kind ?? "Deployment") : kind;
+      const refusal = patchRefusal(deployment.patches, cause);
+      return refusal === undefined ? [] : [[kind, `the ${cause} is not written, because ${refusal}`]];
+    }),
+  );
 }

@@ -1,3 +1,5 @@
+import { imageIn } from "@gatewright/crd-types";
+import { defaultImage } from "../../cluster/infra/index.ts";
 import { ClusterError } from "../../cluster/kubernetes/index.ts";
 import {
   createMetrics,
@@ -22,7 +24,7 @@ export async function runOperator(options: OperatorOptions): Promise<OperatorEnd
   try {
     open.push(await listenOn("--health-port", () => serveHealth(options.healthPort, checksOf(progress))));
     open.push(await listenOn("--metrics-port", () => serveMetrics(options.metricsPort, metrics)));
-    await serveUntilAsked(options, { progress, metrics }, ending.signal);
+    await serveUntilAsked(withImagesInRegistry(options), { progress, metrics }, ending.signal);
     return { kind: "ended" };
   } catch (error) {
     if (ending.signal.aborted) return { kind: "ended" };
@@ -32,6 +34,16 @@ export async function runOperator(options: OperatorOptions): Promise<OperatorEnd
     stopListening();
     for (const endpoints of open) await endpoints.close();
   }
+}
+
+function withImagesInRegistry(options: OperatorOptions): OperatorOptions {
+  const { imageRegistry, proxyImage = defaultImage, agentImage } = options;
+  if (imageRegistry === undefined) return options;
+  return {
+    ...options,
+    proxyImage: imageIn(imageRegistry, proxyImage),
+    ...(agentImage !== undefined && { agentImage: imageIn(imageRegistry, agentImage) }),
+  };
 }
 
 /** The state that the health endpoint reports. */

@@ -178,6 +178,7 @@ export {
   withLists,
 } from "./way.ts";
 export { hostOf, membersOf, urlMark } from "./cluster.ts";
+export { applyPatch, patchKeys, type ProxyPatch } from "./proxy-patch.ts";
 export { ownFolders, ownPorts } from "./proxy.ts";
 export type { RetryBudget } from "./traffic-policy.ts";
 export {

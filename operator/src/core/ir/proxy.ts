@@ -1,4 +1,5 @@
 import type { ClientSettings } from "./client-settings.ts";
+import type { ProxyPatch } from "./proxy-patch.ts";
 
 /**
  * The set of Envoys that serve one Gateway. It has no assigned addresses: those are in its placement, which is derived
@@ -98,6 +99,7 @@ export type ProxyDeployment = {
   readonly volumeMounts?: readonly VolumeMount[];
   readonly initContainers?: readonly FurtherContainer[];
   readonly sidecars?: readonly FurtherContainer[];
+  readonly patches?: readonly ProxyPatch[];
   readonly service?: {
     readonly labels?: Readonly<Record<string, string>>;
     readonly internalTrafficPolicy?: "Cluster" | "Local";
@@ -105,6 +107,7 @@ export type ProxyDeployment = {
     readonly type?: "LoadBalancer" | "NodePort" | "ClusterIP";
     readonly loadBalancerClass?: string;
     readonly loadBalancerSourceRanges?: readonly string[];
+    readonly allocateLoadBalancerNodePorts?: boolean;
     readonly nodePorts?: readonly { readonly port: number; readonly protocol?: string; readonly nodePort: number }[];
     /** UDP ports have load balancers of their own. */
     readonly udp?: { readonly annotations?: Readonly<Record<string, string>> };

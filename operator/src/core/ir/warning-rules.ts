@@ -11,6 +11,7 @@ export const warningRules = {
   "session-affinity": "A Service has `sessionAffinity`, which Envoy does not apply.",
 
   // Settings of classes and Gateways
+  "dropped-protection": "A Gateway's own MeshConfig drops a protection of its class, such as source ranges.",
   certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",
 
   // Backends and servers

@@ -21,7 +21,18 @@ export type { DesiredObject } from "./desired-object.ts";
 export { parseDurationMs } from "./duration.ts";
 export { deepEqual } from "./equal.ts";
 export { createFetchStore, type FetchJob, type NextAttempt } from "./fetch-store.ts";
-export { fieldOf, type Fields, fieldsOf, isFields, listOf, parseJson, textOf } from "./fields.ts";
+export { mergePatch } from "./merge-patch.ts";
+export {
+  fieldAt,
+  fieldOf,
+  type Fields,
+  fieldsOf,
+  isFields,
+  listOf,
+  parseJson,
+  removedFields,
+  textOf,
+} from "./fields.ts";
 export { controlHeaders, framingHeaders, isFraming, isHeaderValue, isToken, whyLeftOut } from "./header-syntax.ts";
 export { type Backoff, type BackoffOptions, createBackoff, growingPause, pause, retry } from "./retry.ts";
 export { createFileMemory } from "./file-memory.ts";

@@ -48,7 +48,14 @@ export type ExtensionPolicy = Pick<MeshConfigSpec, "modules" | "trafficExtension
 export function policyOf(className: string, config: ClassView["mesh"], settings: Settings): ExtensionPolicy {
   const { rootNamespace = settings.rootNamespace, modules = {}, trafficExtensions = {} } = config?.spec ?? {};
   const { image, imagePullSecrets = [], env = {}, scheduling: { tolerations = [] } = {} } = config?.spec?.proxy ?? {};
-  const envoy = { ...(image !== undefined && { image }), imagePullSecrets, env, tolerations };
+  const patches = config?.spec?.proxy?.patches?.some(({ kind }) => kind === "TrialPod") && config.spec.proxy.patches;
+  const envoy = {
+    ...(image !== undefined && { image }),
+    imagePullSecrets,
+    env,
+    tolerations,
+    ...(patches && { patches }),
+  };
   return { className, rootNamespace, modules, trafficExtensions, delivery: modulePolicyOf(config), envoy };
 }
 

@@ -2,6 +2,7 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { classFieldsOfProxy } from "../mesh-config.ts";
+import { givesRights } from "../proxy-patches.ts";
 
 /**
  * The fields of `spec.proxy` that a Gateway can override only with `hostAccess`, if its pods use the nodes' network or
@@ -17,7 +18,9 @@ export function ungrantedFields(
 ): readonly string[] {
   const { hostAccess, proxy = {} } = ofClass?.spec ?? {};
   const isOnNodes = (deployment.network ?? "Pod") !== "Pod";
-  const hasRights = classFieldsOfProxy.some((field) => proxy[field] !== undefined);
+  const hasRights = classFieldsOfProxy.some((field) =>
+    field === "patches" ? proxy.patches?.some(givesRights) : proxy[field] !== undefined,
+  );
   if (!(isOnNodes || hasRights) || hostAccess?.namespaces.includes(namespace) === true) return [];
   const fields = guardedFields.filter(
     (field) => (isOnNodes || field !== "network") && !deepEqual(deployment[field], proxy[field]),

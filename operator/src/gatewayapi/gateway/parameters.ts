@@ -9,6 +9,7 @@ import { formatKind, listed } from "../messages.ts";
 import { describeProblem, type Problem, type Subject } from "../problem.ts";
 import type { ClassView } from "../views.ts";
 import { ungrantedFields } from "./host-access.ts";
+import { contradictionIn, droppedProtections, inheriting } from "./overrides.ts";
 
 /** The resolved `spec.infrastructure.parametersRef` of a Gateway. */
 export type GatewayParameters =
@@ -22,6 +23,7 @@ export type GatewayParameters =
       /** The MeshConfig, with only the telemetry that a Gateway may choose. */
       readonly telemetry?: MeshConfig;
       readonly surplus?: Surplus;
+      readonly warnings?: readonly Problem[];
     }
   | { readonly kind: "invalid"; readonly problem: Problem };
 
@@ -70,21 +72,32 @@ function resolveParameters(
   const problem = meshConfigProblem(mesh, rootNamespace);
   if (problem !== undefined)
     return invalid(`MeshConfig ${key}: ${describeProblem(problem)}`, { kind: "MeshConfig", key, trouble: "invalid" });
-  const { clients, paths, routeDefaults, requireGuards } = mesh.spec ?? {};
+  return overriding(mesh, spec.gatewayClassName, classes.get(spec.gatewayClassName)?.mesh);
+}
+
+/** The parameters that a valid MeshConfig gives a Gateway of this class. */
+function overriding(stated: MeshConfig, className: string, ofClass: MeshConfig | undefined): GatewayParameters {
+  const { metadata, spec: own = {} } = stated;
+  const key = keyOf(stated);
+  const mesh = { ...stated, spec: inheriting(own, ofClass?.spec) };
+  const contradiction = ofClass?.spec?.gatewayOverrides === "Merge" ? contradictionIn(mesh.spec) : undefined;
+  if (contradiction !== undefined)
+    return invalid(`MeshConfig ${key}: with the settings of GatewayClass ${className}, ${contradiction}; set both`);
+  const { clients, paths, routeDefaults, requireGuards } = mesh.spec;
   const deployment = deploymentOf(mesh);
-  const ofClass = classes.get(spec.gatewayClassName)?.mesh;
   const merged = mergeDeployments(deploymentOf(ofClass), deployment);
   const ungranted = ungrantedFields(merged, metadata.namespace ?? "", ofClass);
   const cause =
     (merged.network ?? "Pod") === "Pod"
-      ? "the volumes, containers or serviceAccount of the class"
+      ? "the volumes, containers, patches or serviceAccount of the class"
       : `the network ${merged.network}`;
   if (ungranted.length > 0)
     return invalid(
-      `MeshConfig ${key}: with ${cause}, ${listed(ungranted)} can only be set if the MeshConfig of GatewayClass ${spec.gatewayClassName} has ${metadata.namespace} in spec.hostAccess.namespaces`,
+      `MeshConfig ${key}: with ${cause}, ${listed(ungranted)} can only be set if the MeshConfig of GatewayClass ${className} has ${metadata.namespace} in spec.hostAccess.namespaces`,
       { kind: "MeshConfig", key, trouble: "invalid" },
     );
-  const fields = classFieldsOf(mesh);
+  const fields = classFieldsOf(stated);
+  const warnings = droppedProtections(key, own, ofClass?.spec);
   return {
     kind: "valid",
     deployment,
@@ -92,17 +105,21 @@ function resolveParameters(
     ...(paths && { paths }),
     ...(routeDefaults && { routeDefaults }),
     requireGuards,
-    ...(mesh.spec?.telemetry && { telemetry: gatewaysTelemetry(mesh) }),
+    ...(mesh.spec.telemetry && { telemetry: gatewaysTelemetry(mesh) }),
     ...(fields.length > 0 && { surplus: { key, fields } }),
+    ...(warnings.length > 0 && { warnings }),
   };
 }
 
-/** A warning about the fields of a Gateway's MeshConfig that only a class can use, unless its class has the same MeshConfig. */
+/**
+ * Warns of the class's protections that a Gateway's MeshConfig drops, and of its fields that only a class can use,
+ * unless the class has the same MeshConfig.
+ */
 export function ignoredParameters(
   parameters: GatewayParameters | undefined,
   { mesh }: ClassView,
 ): readonly Problem[] | undefined {
-  const { surplus, requireGuards } = parameters?.kind === "valid" ? parameters : {};
+  const { surplus, requireGuards, warnings } = parameters?.kind === "valid" ? parameters : {};
   const messages = [
     surplus !== undefined &&
       (mesh === undefined || keyOf(mesh) !== surplus.key) &&
@@ -111,8 +128,9 @@ export function ignoredParameters(
       mesh?.spec?.requireGuards === true &&
       "ignores spec.requireGuards of its MeshConfig: the GatewayClass requires guards, and a Gateway cannot lift that",
   ].filter((message) => message !== false);
-  if (messages.length === 0) return undefined;
-  return messages.map((message) => ({ reason: "no-effect", field: "spec.infrastructure.parametersRef", message }));
+  if (messages.length === 0) return warnings;
+  const field = "spec.infrastructure.parametersRef";
+  return [...(warnings ?? []), ...messages.map((message) => ({ reason: "no-effect", field, message }))];
 }
 
 /**

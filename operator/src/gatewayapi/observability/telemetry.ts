@@ -94,8 +94,11 @@ function translate(
   }
 
   function logOf(serviceName = gateway ?? "mesh") {
-    const object = configs.find(({ spec }) => spec?.telemetry?.accessLog);
-    const log = writableLogOf(object);
+    const [first, ofClass] = configs.filter(({ spec }) => spec?.telemetry?.accessLog);
+    const inherits = ofClass?.spec?.gatewayOverrides === "Merge" && !first?.spec?.telemetry?.accessLog?.collector;
+    // The MeshConfig that says where the log goes.
+    const object = inherits ? ofClass : first;
+    const log = writableLogOf(first, object);
     const stated = object?.spec?.telemetry?.accessLog?.collector;
     if (!log || !object || !stated || settings.accessLogPath !== undefined) return log;
     const field = "spec.telemetry.accessLog.collector";
@@ -103,11 +106,13 @@ function translate(
     return { ...log, ...(collector && { collector, serviceName }) };
   }
 
-  function writableLogOf(object: MeshConfig | undefined) {
-    const log = accessLogOf(object, settings);
+  function writableLogOf(layout: MeshConfig | undefined, object: MeshConfig | undefined) {
+    const log = accessLogOf(layout, settings);
     if (!log || !object) return log;
-    const { problem } = noting(object, { problem: missingLogVolume(key, log.path, object, inputs) });
-    return problem === undefined ? log : { ...log, path: "stdout" };
+    const { path, origin } = accessLogOf(object, settings) ?? log;
+    const { problem } = noting(object, { problem: missingLogVolume(key, path, object, inputs) });
+    // If Envoy rejects a file, that is the fault of the MeshConfig that names it.
+    return { ...log, path: problem === undefined ? path : "stdout", ...(path !== "stdout" && origin && { origin }) };
   }
 
   const tracing = tracingOf();

@@ -36,6 +36,20 @@ describe("review()", () => {
     typedConfig: { "@type": "type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault" },
   };
 
+  it("warns of each setting that an update of a MeshConfig removes, and of none that it changes", () => {
+    const service = { type: "LoadBalancer", annotations: { a: "1", b: "2" } };
+    const oldObject = meshConfig({
+      requireGuards: true,
+      telemetry: { accessLog: {} },
+      proxy: { replicas: 2, service },
+    });
+    const object = meshConfig({ proxy: { replicas: 3, service: { type: "NodePort" } } });
+    const warnings = ["requireGuards", "telemetry.accessLog", "proxy.service.annotations"].map(
+      (field) => `spec.${field}: this update removes the setting; if you meant to add others, repeat it beside them`,
+    );
+    assert.deepEqual(ask(reviewOf(object, oldObject))?.answer, allowed({ warnings }));
+  });
+
   it("stores a filter that no class allows, with a warning that names the setting", () => {
     const answerWith = (allowedFilters: readonly string[] | undefined, spec: object = fault) =>
       review(JSON.stringify(reviewOf(filterWith(spec))), { ...surroundings, allowedFilters })?.answer;

@@ -1,4 +1,13 @@
-import { deepEqual, type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
+import {
+  deepEqual,
+  fieldAt,
+  fieldOf,
+  type Fields,
+  fieldsOf,
+  isFields,
+  removedFields,
+  textOf,
+} from "../../core/lib/index.ts";
 import { readClusterObject } from "../../cluster/source/kubernetes/index.ts";
 import { storedKindOf, storedKinds, unreadFieldsOf } from "../../core/store/index.ts";
 import {
@@ -36,7 +45,8 @@ export function review(text: string, surroundings: Surroundings): Reviewed | und
   if (kind === undefined || !isFields(object) || leavesSpec(object, oldObject))
     return { ...(kind && { kind }), outcome: "allowed", answer: answerOf({ uid, allowed: true }) };
   const { problems, warnings } = validateObject(kind, { object, isNew: !isFields(oldObject) }, surroundings);
-  const said = warnings.length > 0 && { warnings: warnings.map(describe) };
+  const all = [...warnings, ...(kind === "MeshConfig" && problems.length === 0 ? removals(object, oldObject) : [])];
+  const said = all.length > 0 && { warnings: all.map(describe) };
   if (problems.length === 0) return { kind, outcome: "allowed", answer: answerOf({ uid, allowed: true, ...said }) };
   const status = statusOf(kind, object, problems);
   return { kind, outcome: "refused", answer: answerOf({ uid, allowed: false, status, ...said }) };
@@ -73,6 +83,19 @@ function kindOf({ kind: stated, subResource, operation }: Fields): ValidatedKind
  */
 const leavesSpec = (object: Fields, oldObject: unknown): boolean =>
   isFields(oldObject) && !isDeep(oldObject["spec"]) && deepEqual(object["spec"], oldObject["spec"]);
+
+/** Warns of the settings that an update removes, as applying an example over a class's MeshConfig does. */
+function removals({ spec = {} }: Fields, oldObject: unknown): readonly FieldMessage[] {
+  const before = fieldOf(oldObject, "spec");
+  if (isDeep(before)) return [];
+  const message = "this update removes the setting; if you meant to add others, repeat it beside them";
+  // A setting that goes as a whole gets one warning.
+  const tops = removedFields(before, spec).map((path) => {
+    const depth = path.findIndex((_, at) => fieldAt(spec, ...path.slice(0, at + 1)) === undefined);
+    return path.slice(0, Math.max(2, depth + 1)).join(".");
+  });
+  return [...new Set(tops)].map((path) => ({ field: `spec.${path}`, message }));
+}
 
 function isDeep(root: unknown): boolean {
   let level: readonly unknown[] = [root];

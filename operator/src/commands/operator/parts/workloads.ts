@@ -23,9 +23,10 @@ export function createWorkloads(options: OperatorOptions, replica: Replica, { ap
   const { api, namespace, namespaces, adsName, clusterDomain, discovery, identity, election } = replica;
   const { ads, modules, nodeAuthorizer, reconciler } = replica;
   const adsHost = absoluteName(adsName, clusterDomain);
-  // The operator's pod sets no `runAsUser`. So if it runs in a cluster as another user than its image's, the platform
-  // assigns a user to each pod, as OpenShift does.
-  const assignsUsers = clusterDomain !== undefined && process.getuid?.() !== imageUser;
+  // By default, the operator's pod sets no `runAsUser`. So if it runs in a cluster as another user than its image's, the
+  // platform assigns a user to each pod, as OpenShift does.
+  const assignsUsers =
+    options.assignedUsers !== false && clusterDomain !== undefined && process.getuid?.() !== imageUser;
   const {
     agentImage: image,
     adsPort,
@@ -59,6 +60,7 @@ export function createWorkloads(options: OperatorOptions, replica: Replica, { ap
       prefersIPv6: isIP(options.env["KUBERNETES_SERVICE_HOST"] ?? "") === 6,
     },
     assignsUsers,
+    commonLabels: options.commonLabels,
     logger: options.logger,
     ...(options.proxyImage !== undefined && { image: options.proxyImage }),
     ...(options.agentImage !== undefined && { agentImage: options.agentImage }),

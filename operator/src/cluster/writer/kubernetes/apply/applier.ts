@@ -96,6 +96,8 @@ export type Wanted =
        * cluster rejects the Service, only this address is missing.
        */
       readonly addressServices?: ReadonlyMap<string, string>;
+      /** The kinds whose objects must stay as they are, or absent, each with the reason. */
+      readonly heldKinds?: ReadonlyMap<string, string>;
     }
   /** The Gateway is ours, but its objects are unknown at the moment: existing ones are kept. */
   | { readonly kind: "keep" };
@@ -244,10 +246,10 @@ export function createApplier(options: ApplierOptions): Applier {
     const want = wants.get(gateway);
     if (want?.kind === "keep") return undefined;
     if (want === undefined && (!isComplete || options.isOurs(gateway))) return undefined;
-    const objects = want?.objects ?? [];
-    const results: ApplyResult[] = [];
-    for (const object of objects) {
-      const result = addressed(want?.addressServices, object, await bringAboutObject(gateway, object));
+    const { objects = [], addressServices, heldKinds = new Map<string, string>() } = want ?? {};
+    const results = [...new Set(heldKinds.values())].map((message): ApplyResult => ({ kind: "failed", message }));
+    for (const object of objects.filter(({ kind }) => !heldKinds.has(kind))) {
+      const result = addressed(addressServices, object, await bringAboutObject(gateway, object));
       // The Gateway or its namespace is being deleted. No retry is needed, because the watch will report that.
       if (result.kind === "going") return undefined;
       results.push(result);

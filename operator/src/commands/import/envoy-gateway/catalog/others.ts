@@ -71,12 +71,9 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   ),
   setting(`${kubernetes}.envoyPDB.maxUnavailable`, "proxy.disruption."),
   differs(`${kubernetes}.envoyPDB.minAvailable`, "one Envoy may be unavailable at a time"),
-  leftOut(
-    `${kubernetes}.{envoyHpa,envoyPDB}.patch.* ${service}.allocateLoadBalancerNodePorts`,
-    "the default of Kubernetes applies",
-  ),
+  leftOut(`${kubernetes}.{envoyHpa,envoyPDB}.patch.*`, "add it to proxy.patches of the class's MeshConfig"),
   setting(
-    `${service}.{type,externalTrafficPolicy,loadBalancerClass,{annotations,labels,loadBalancerSourceRanges}.*}`,
+    `${service}.{type,allocateLoadBalancerNodePorts,externalTrafficPolicy,loadBalancerClass,{annotations,labels,loadBalancerSourceRanges}.*}`,
     "proxy.service.",
   ),
   leftOut(`${service}.loadBalancerIP`, "the old load balancer has this address; name one in the Gateway's addresses"),

@@ -1,0 +1,35 @@
+import { mergePatch } from "../lib/index.ts";
+
+/** A class's change of the objects of one kind that run its Envoys. */
+export type ProxyPatch = {
+  /** The kind of the objects, or `TrialPod`. */
+  readonly kind: string;
+  /** Default: `StrategicMerge`. */
+  readonly type?: "StrategicMerge" | "JSONMerge";
+  readonly value: object;
+};
+
+const byName = [
+  "containers",
+  "initContainers",
+  "env",
+  "volumes",
+  "imagePullSecrets",
+  "resourceClaims",
+  "schedulingGates",
+  // Kubernetes replaces this list. We merge it, so that a patch need not repeat the entry that Envoy needs.
+  "sysctls",
+];
+
+/** The lists that a strategic merge patch merges, with the fields that identify their items. */
+export const patchKeys: ReadonlyMap<string, readonly string[]> = new Map([
+  ...byName.map((list): [string, string[]] => [list, ["name"]]),
+  ["volumeMounts", ["mountPath"]],
+  ["volumeDevices", ["devicePath"]],
+  ["hostAliases", ["ip"]],
+  ["topologySpreadConstraints", ["topologyKey"]],
+  ["ports", ["containerPort", "port", "protocol"]],
+]);
+
+export const applyPatch = (object: unknown, { type, value }: ProxyPatch): unknown =>
+  mergePatch(object, value, type === "JSONMerge" ? undefined : (list) => patchKeys.get(list));

@@ -1,0 +1,174 @@
+// Validates the patches of a class without a Gateway, so that the webhook and `check` can do it too. A patch is applied
+// to an outline of its object, which has only what the operator relies on, and must leave that outline intact. Whether
+// Kubernetes accepts the result is for the API server to say.
+import { MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
+import { applyPatch, ownFolders, ownPorts, patchKeys, type ProxyPatch } from "../core/ir/index.ts";
+import {
+  controllerAnnotation,
+  fieldAt,
+  fieldOf,
+  type Fields,
+  fieldsOf,
+  isFields,
+  listOf,
+  ownLabels,
+} from "../core/lib/index.ts";
+import { describeProblem, type Problem } from "./problem.ts";
+
+/** In an outline, a symbol stands for a field that no patch may set or remove. Its description says why. */
+const ours = Symbol("the operator relies on it");
+const use = (field: string) => Symbol(`use ${field}`);
+const allOurs = (...names: readonly string[]): Fields => Object.fromEntries(names.map((name) => [name, ours]));
+
+const labels = allOurs(...Object.values(ownLabels));
+const metadata = {
+  ...allOurs("name", "generateName", "namespace", "uid", "resourceVersion", "ownerReferences", "finalizers"),
+  labels,
+  annotations: allOurs(controllerAnnotation),
+};
+
+const container = (name: string, folders: readonly string[]) => ({
+  name,
+  image: name === "envoy" ? use("spec.proxy.image") : ours,
+  ...allOurs("command", "args", "restartPolicy"),
+  volumeMounts: folders.map((mountPath) => ({ mountPath, ...allOurs("name", "readOnly", "subPath", "subPathExpr") })),
+});
+
+/** A patch may configure the volumes that are named in `empty`, or give them another source. */
+const volumes = (...empty: readonly string[]) => [
+  ...["config", "identity"].map((name) => ({ name, ...allOurs("configMap", "secret") })),
+  ...empty.map((name) => ({ name })),
+];
+
+const envoy = {
+  ...container("envoy", Object.values(ownFolders)),
+  env: ["POD_NAME", "POD_NAMESPACE", "GATEWRIGHT_MEMORY_LIMIT"].map((name) => ({
+    name,
+    ...allOurs("value", "valueFrom"),
+  })),
+  ports: [{ containerPort: ownPorts.management, protocol: "TCP", name: "management" }],
+  readinessProbe: allOurs("httpGet", "tcpSocket", "exec", "grpc"),
+  lifecycle: { preStop: use("spec.proxy.drainSeconds") },
+};
+
+const workload = {
+  ...allOurs("selector", "paused"),
+  template: {
+    metadata: { labels, annotations: allOurs("gatewright.dev/config") },
+    spec: {
+      hostNetwork: use("spec.proxy.network"),
+      securityContext: { sysctls: [{ name: "net.ipv4.ip_unprivileged_port_start", value: "0" }] },
+      containers: [envoy],
+      initContainers: [container("agent", [ownFolders.agent, ownFolders.identity])],
+      volumes: volumes("work", "agent"),
+    },
+  },
+};
+
+/** Any port that the patch names may be that of a listener, and so may a further one. */
+function service(patch: object) {
+  const named = listOf(fieldAt(patch, "spec", "ports")).map(fieldsOf);
+  const address = use("spec.addresses of the Gateway");
+  return {
+    selector: ours,
+    type: use("spec.proxy.service.type"),
+    clusterIP: address,
+    clusterIPs: address,
+    loadBalancerIP: address,
+    ports: [
+      { port: "of a listener" },
+      ...named.map(({ port, protocol = "TCP" }) => ({ port, protocol, targetPort: port })),
+    ],
+  };
+}
+
+const specs: Fields = {
+  Deployment: workload,
+  DaemonSet: workload,
+  HorizontalPodAutoscaler: allOurs("scaleTargetRef"),
+  PodDisruptionBudget: allOurs("selector"),
+  TrialPod: {
+    restartPolicy: ours,
+    nodeSelector: allOurs("kubernetes.io/arch"),
+    containers: [container("envoy", ["/module", "/config", ownFolders.work])],
+    initContainers: [container("download", ["/module", ownFolders.identity, ownFolders.work])],
+    volumes: volumes("work", "module"),
+  },
+};
+
+function outlineOf({ kind, value }: ProxyPatch): Fields {
+  const spec = kind === "Service" ? service(value) : specs[kind];
+  return { metadata, ...(spec !== undefined && { spec }) };
+}
+
+/** Says what a patch has changed in an outline. `path` ends with the name of the field. */
+function breaches(outline: unknown, patched: unknown, path: readonly string[]): readonly string[] {
+  const at = path.join(".").replaceAll(".[", "[");
+  const why = (typeof outline === "symbol" ? outline : ours).description;
+  if (patched === undefined) return [`must not remove ${at}: ${why}`];
+  if (Array.isArray(outline))
+    return listOf(outline).flatMap((item) => {
+      const [key = "", name] = Object.entries(fieldsOf(item))[0] ?? [];
+      const keys = patchKeys.get(path.at(-1) ?? "") ?? [key];
+      const same = listOf(patched).find((other) => keys.every((each) => fieldOf(other, each) === fieldOf(item, each)));
+      return breaches(item, same, [...path, `[${String(name)}]`]);
+    });
+  if (isFields(outline))
+    return Object.entries(outline).flatMap(([name, each]) => breaches(each, fieldOf(patched, name), [...path, name]));
+  return outline === patched ? [] : [`must not set ${at}: ${why}`];
+}
+
+const invalid = (field: string, message: string): Problem => ({ reason: MeshConfigReasonInvalid, field, message });
+
+/** Finds directives that we do not know, and items that cannot be merged for want of their key. */
+function malformed(value: unknown, field: string, isStrategic: boolean): readonly Problem[] {
+  return Object.entries(fieldsOf(value)).flatMap(([name, each]) => {
+    const at = `${field}.${name}`;
+    if (name.startsWith("$") && !(isStrategic && name === "$patch" && (each === "delete" || each === "replace")))
+      return invalid(at, "the only directives are $patch: delete and $patch: replace, with the type StrategicMerge");
+    if (!Array.isArray(each)) return malformed(each, at, isStrategic);
+    const keys = patchKeys.get(name)?.filter((key) => key !== "protocol");
+    return listOf(each).flatMap((item, index) =>
+      fieldOf(item, "$patch") !== "replace" && keys?.every((key) => fieldOf(item, key) === undefined)
+        ? invalid(`${at}[${index}]`, `needs ${keys.join(" or ")}`)
+        : malformed(item, `${at}[${index}]`, isStrategic),
+    );
+  });
+}
+
+const topFields = (kind: string): readonly string[] =>
+  kind === "ServiceAccount"
+    ? ["metadata", "automountServiceAccountToken", "imagePullSecrets", "secrets"]
+    : ["metadata", "spec"];
+
+/** What is wrong with the patches, or with those for one kind. */
+export const patchProblems = (patches: readonly ProxyPatch[] = [], kind?: string): readonly Problem[] =>
+  patches.flatMap((patch, index) => {
+    if (kind !== undefined && patch.kind !== kind) return [];
+    const field = `spec.proxy.patches[${index}].value`;
+    const stray = Object.keys(patch.value).find((name) => !topFields(patch.kind).includes(name));
+    if (stray !== undefined)
+      return invalid(`${field}.${stray}`, `a patch can have only ${topFields(patch.kind).join(", ")}`);
+    const problems = malformed(patch.value, field, patch.type !== "JSONMerge");
+    if (problems.length > 0) return problems;
+    const outline = outlineOf(patch);
+    const [breach] = breaches(outline, applyPatch(outline, patch), []);
+    return breach === undefined ? [] : invalid(field, breach);
+  });
+
+/** Why no object of a kind may be written; undefined if its patches are valid. */
+export function patchRefusal(patches: readonly ProxyPatch[] | undefined, kind: string): string | undefined {
+  const [problem] = patchProblems(patches, kind);
+  return problem && `the class's MeshConfig has an invalid patch: ${describeProblem(problem)}`;
+}
+
+const harmlessFields = /^(name|resources|imagePullPolicy|(liveness|readiness|startup)Probe)$/;
+
+/** Whether a patch may give Envoy's pod rights. Metadata, probes and resources do not. */
+export function givesRights({ kind, value }: ProxyPatch): boolean {
+  const { containers, initContainers, ...others } = fieldsOf(fieldAt(value, "spec", "template", "spec"));
+  const fields = [containers, initContainers].flatMap(listOf).flatMap((each) => Object.keys(fieldsOf(each)));
+  return (
+    kind === "ServiceAccount" || Object.keys(others).length > 0 || !fields.every((name) => harmlessFields.test(name))
+  );
+}

@@ -1,0 +1,129 @@
+// What a Gateway with a MeshConfig of its own keeps of its class's.
+import assert from "node:assert/strict";
+import { manifest } from "../support/manifest.ts";
+import { openCase } from "../support/translation-case.ts";
+import { controllerName, rootNamespace } from "../support/translation.ts";
+
+const [api, group] = ["gateway.networking.k8s.io/v1", "config.aether.io"];
+const key = "team-a/web";
+
+function translated(gatewayOverrides: string, ofClass: object, own: object) {
+  const ref = { group, kind: "MeshConfig", name: "settings" };
+  const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
+  const root = { namespace: rootNamespace };
+  const { ir, statuses } = openCase([
+    {
+      apiVersion: api,
+      kind: "GatewayClass",
+      metadata: { name: "ours" },
+      spec: { controllerName, parametersRef: { ...ref, ...root } },
+    },
+    manifest(`${group}/v1`, "MeshConfig", "settings", { spec: { gatewayOverrides, ...ofClass } }, root),
+    manifest(`${group}/v1`, "MeshConfig", "settings", { spec: own }),
+    manifest(api, "Gateway", "web", {
+      spec: { gatewayClassName: "ours", listeners, infrastructure: { parametersRef: ref } },
+    }),
+  ]);
+  const { problems = [] } = statuses.get(`Gateway ${key}`) ?? {};
+  return {
+    proxy: ir.proxies.get(key),
+    listeners: JSON.stringify([...ir.listeners.keys()].map((each) => ir.listeners.get(each))),
+    said: problems.map(({ reason, message }) => `${reason}: ${message}`).join("\n"),
+  };
+}
+
+const service = (fields: object) => ({ proxy: { service: fields } });
+const tls = (fields: object) => ({ clients: { tls: fields } });
+const log = (accessLog: object) => ({ telemetry: { accessLog } });
+const internal = { loadBalancerSourceRanges: ["192.0.2.0/24"], annotations: { internal: "true" } };
+
+/** The settings of the class, those of the Gateway, what the merged proxy has, and what replacing drops. */
+const cases: readonly (readonly [object, object, object, string])[] = [
+  [
+    service(internal),
+    service({ externalTrafficPolicy: "Local", annotations: { own: "a" } }),
+    {
+      deployment: {
+        service: { ...internal, externalTrafficPolicy: "Local", annotations: { internal: "true", own: "a" } },
+      },
+    },
+    "proxy.service.loadBalancerSourceRanges, spec.proxy.service.annotations.internal",
+  ],
+  [
+    service({ type: "ClusterIP" }),
+    service({ labels: { a: "b" } }),
+    { deployment: { service: { type: "ClusterIP" } } },
+    "proxy.service.type",
+  ],
+  [
+    service(internal),
+    service({ ...internal, udp: { annotations: { own: "a" } } }),
+    { deployment: { service: { udp: { annotations: internal.annotations } } } },
+    "proxy.service.udp.annotations.internal",
+  ],
+  [tls({ minVersion: "1.3" }), tls({ maxVersion: "1.3" }), tls({ minVersion: "1.3" }), "clients.tls.minVersion"],
+  [
+    { proxy: { resources: { limits: { cpu: 2 } } } },
+    { proxy: { resources: { requests: { cpu: 1 } } } },
+    { deployment: { resources: { requests: { cpu: "1" }, limits: { cpu: "2" } } } },
+    "proxy.resources.limits.cpu",
+  ],
+  [
+    { routeDefaults: { http: { timeouts: { request: "9s" } } } },
+    { routeDefaults: { http: { retry: { attempts: 1 } } } },
+    { clients: { routeDefaults: { HTTPRoute: { timeouts: { requestTimeoutMs: 9_000 } } } } },
+    "routeDefaults.http.timeouts.request",
+  ],
+];
+
+describe("a Gateway's own settings", () => {
+  for (const [ofClass, own, proxy, dropped] of cases)
+    it(`keep ${dropped} with Merge, and warn with Replace`, () => {
+      assert.partialDeepStrictEqual(translated("Merge", ofClass, own), { proxy, said: "" });
+      const replaced = translated("Replace", ofClass, own);
+      assert.throws(() => assert.partialDeepStrictEqual(replaced.proxy, proxy));
+      assert.equal(
+        replaced.said.split(";")[0],
+        `dropped-protection: MeshConfig team-a/settings drops the class's spec.${dropped}`,
+      );
+    });
+
+  it("get no warning for what they state, or for what protects nothing", () => {
+    const ofClass = service({ ...internal, type: "LoadBalancer", trafficDistribution: "PreferClose" });
+    for (const own of [
+      service({ ...internal, loadBalancerSourceRanges: ["10.0.0.0/8"] }),
+      service({ type: "ClusterIP" }),
+      {},
+    ])
+      assert.equal(translated("Replace", ofClass, own).said, "");
+  });
+
+  it("get a warning for what no merge can keep", () => {
+    assert.match(translated("Merge", service(internal), service({ type: "NodePort" })).said, /drops.*SourceRanges/);
+    const storedWithDefaults = tls({ minVersion: "1.2", maxVersion: "1.3" });
+    assert.match(translated("Merge", tls({ minVersion: "1.3" }), storedWithDefaults).said, /drops.*minVersion/);
+  });
+
+  it("are refused if they contradict what they inherit", () => {
+    const { proxy, said } = translated("Merge", tls({ minVersion: "1.3" }), tls({ maxVersion: "1.2" }));
+    assert.equal(proxy, undefined);
+    assert.match(said, /^InvalidParameters: .*minVersion is above maxVersion/);
+  });
+
+  it("do not trust the class's header from other proxies", () => {
+    const ofClass = { clients: { trustedProxies: { addresses: ["192.0.2.0/24"], header: "true-client-ip" } } };
+    const { proxy } = translated("Merge", ofClass, { clients: { trustedProxies: { addresses: ["10.0.0.0/8"] } } });
+    assert.deepEqual(Object.keys(proxy?.clients?.trustedProxies ?? {}), ["kind", "ranges"]);
+  });
+
+  it("keep the format and the file of the class's log", () => {
+    const [ofClass, own] = [log({ path: "/tmp/log", format: "masked" }), log({ only: { errors: true } })];
+    assert.match(translated("Merge", ofClass, own).listeners, /"path":"\/tmp\/log","format":"masked\\n","only"/);
+    assert.match(translated("Replace", ofClass, own).said, /accessLog.format, spec.telemetry.accessLog.path/);
+  });
+
+  it("cannot have patches", () => {
+    const { said } = translated("Merge", {}, { proxy: { patches: [{ kind: "Service", value: {} }] } });
+    assert.match(said, /^InvalidParameters: .*not spec.proxy.patches/);
+  });
+});
