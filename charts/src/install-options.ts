@@ -1,7 +1,9 @@
-import { type Schema, unknownFields, validate } from "@gatewright/crd-types/schema";
+import { applyDefaults, type Schema, unknownFields, validate } from "@gatewright/crd-types/schema";
 import { parseAllDocuments, type Tags } from "yaml";
+import type { AdjustingValues } from "./adjusting-values.ts";
 import { type Channel, channels, type Overlay, overlays } from "./crds.ts";
 import { parentValues, requiredValues, valuesOf } from "./helm/values.ts";
+import { isMapping, type Merged, merged } from "./mappings.ts";
 import type { OperatorOptions } from "./operator-options.ts";
 
 /** What is installed beside the operator. */
@@ -21,15 +23,11 @@ export type Extras = {
 };
 
 type Values = Extras &
+  AdjustingValues &
   Omit<OperatorOptions, "namespace" | "operatorCreatesClass"> & {
     /** With `false`, the CRDs of the Gateway API are left out, as with the channel `none`. */
     readonly sharedCrds?: boolean;
   };
-
-/** As in Helm's values, a mapping is merged with its default, and null removes a key. */
-type Merged<T> = T extends readonly unknown[] | string | number | undefined
-  ? T
-  : { readonly [Key in keyof T]?: Merged<T[Key]> | null };
 
 /** The values of the Helm chart, with their defaults, and the options of `gatewright-charts install`. */
 export type InstallationProps = Partial<Omit<Values, "resources" | "meshResources">> &
@@ -54,7 +52,7 @@ export type InstallOptions = {
   readonly channel?: Channel;
   readonly overlay?: Overlay;
   readonly extensionCrds?: boolean;
-  readonly operator: OperatorOptions;
+  readonly operator: OperatorOptions & AdjustingValues;
   readonly extras: Extras;
 };
 
@@ -80,21 +78,6 @@ const asHelm = {
   customTags: (tags: Tags) => tags.filter((tag) => typeof tag === "string" || !tag.tag.endsWith(":timestamp")),
 } as const;
 
-const isMapping = (value: unknown): value is object =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
-/** Merges mappings as Helm does. Between files, a null is kept; over the defaults, it removes its key. */
-function merged(under: object, over: object, nulls: "keep" | "remove"): Readonly<Record<string, unknown>> {
-  const values = new Map<string, unknown>(Object.entries(under));
-  for (const [name, value] of Object.entries(over)) {
-    const before = values.get(name);
-    if (value === null && nulls === "remove") values.delete(name);
-    else if (isMapping(value)) values.set(name, merged(isMapping(before) ? before : {}, value, nulls));
-    else if (value !== undefined) values.set(name, value);
-  }
-  return Object.fromEntries(values);
-}
-
 /**
  * Reads the chart's values from `text`, a file as for Helm's `--values`. `given` overrides the file. If the values are
  * wrong, the result is a sentence that says why.
@@ -110,7 +93,7 @@ export function readValues(text: string, given: object = {}): InstallationProps 
     return error instanceof Error ? error.message : String(error);
   }
   if (!documents.every(isMapping)) return "it must be a mapping of values";
-  const all = Object.entries([...documents, given].reduce((under, over) => merged(under, over, "keep"), {}));
+  const all = Object.entries([...documents, given].reduce<object>((under, over) => merged(under, over, "keep"), {}));
   const values = Object.fromEntries(all.filter(([name]) => !Object.hasOwn(parentValues, name)));
   if ((values["image"] ?? "") === "") return "image is missing: set it, or pass --image";
   const complete = withDefaults(values);
@@ -123,7 +106,7 @@ export function readValues(text: string, given: object = {}): InstallationProps 
 function withDefaults(given: object): Values | string {
   const values = merged(defaults, given, "remove");
   if (values["image"] === "") return "image is missing";
-  const [problem] = [...unknownFields(schema, values), ...validate(schema, values)];
+  const [problem] = [...unknownFields(schema, values), ...validate(schema, applyDefaults(schema, values))];
   if (problem !== undefined) return problem.message;
   // An empty string means unset.
   const stated = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ""));

@@ -1,5 +1,7 @@
-import { ApiObject, App, Chart } from "cdk8s";
+import { ApiObject, App, Chart, JsonPatch } from "cdk8s";
 import type { Construct } from "constructs";
+import { adjust, isSet, type Manifest, namingValues } from "./adjust.ts";
+import { ClassSettings } from "./class-settings.ts";
 import { Crds, ExtensionCrds } from "./crds.ts";
 import { type InstallationProps, type InstallOptions, optionsOf } from "./install-options.ts";
 import { MeshNodes } from "./mesh-nodes.ts";
@@ -17,20 +19,35 @@ import { RateLimitService } from "./rate-limit.ts";
 import { UserRoles } from "./user-roles.ts";
 
 /**
- * All that installs Gatewright, as one chart: what `gatewright-charts install` prints. It has no GatewayClass, since
- * applying one would remove the fields that the administrator has applied to it. The operator creates the class.
+ * All that installs Gatewright, as one chart: what `gatewright-charts install` prints. Without `meshConfig` it has no
+ * GatewayClass, since applying one would remove the fields that the administrator has applied to it. The operator then
+ * creates the class.
  */
 export class Installation extends Chart {
   constructor(scope: Construct, id: string, props: InstallationProps) {
     super(scope, id);
-    const options = optionsOf(props);
-    const parts = partsOf({ ...options, operator: { ...options.operator, operatorCreatesClass: true } });
     // cdk8s writes a file for each chart, also for a nested one. So the parts are drafted in an app of their own.
-    for (const object of parts.flatMap((part) => part.toJson())) {
+    for (const object of objectsOf(props, { operatorCreatesClass: true })) {
       const { namespace, name } = object.metadata;
-      new ApiObject(this, [object.kind, namespace ?? [], name].flat().join(" "), object);
+      const added = new ApiObject(
+        this,
+        [object.kind, namespace ?? [], name].flat().join(" "),
+        namingValues(object, props),
+      );
+      // cdk8s drops nulls, which the patches of a class need.
+      if (object.kind === "MeshConfig") added.addJsonPatch(JsonPatch.replace("/spec", object.spec));
     }
   }
+}
+
+export function objectsOf(
+  props: InstallationProps,
+  more: { operatorCreatesClass?: boolean } = {},
+): readonly Manifest[] {
+  const options = optionsOf(props);
+  const parts = partsOf({ ...options, operator: { ...options.operator, ...more } });
+  // The props still have their nulls, which remove fields.
+  return parts.flatMap((part) => part.toJson().map((object) => adjust(object, props)));
 }
 
 /**
@@ -39,11 +56,6 @@ export class Installation extends Chart {
  */
 export function partsOf({ channel, overlay, extensionCrds, operator, extras }: InstallOptions): readonly Chart[] {
   const app = new App();
-  const monitoring = {
-    ...operator,
-    monitoringLabels: extras.monitoringLabels,
-    fewerSeries: extras.fewerSeries ?? false,
-  };
   return [
     ...(channel === undefined ? [] : [new Crds(app, "crds", channel, overlay)]),
     ...(extensionCrds ? [new ExtensionCrds(app, "extension-crds")] : []),
@@ -53,11 +65,23 @@ export function partsOf({ channel, overlay, extensionCrds, operator, extras }: I
     ...(extras.webhook ? [new OperatorWebhook(app, "operator-webhook", operator)] : []),
     ...(operator.dashboard === true ? [new OperatorDashboard(app, "operator-dashboard", operator)] : []),
     ...(extras.networkPolicy ? [new OperatorNetworkPolicy(app, "network-policy", operator)] : []),
+    ...(isSet(operator.meshConfig) ? [new ClassSettings(app, "class-settings", operator)] : []),
     new Operator(app, "operator", operator),
     ...(operator.mesh ? [new MeshNodes(app, "mesh-nodes", operator)] : []),
     ...(operator.mesh && watchesSomeNamespaces(operator) ? [new MeshRoleBinding(app, "mesh-role", operator)] : []),
     ...(operator.mesh && extras.networkPolicy ? [new MeshNetworkPolicy(app, "mesh-policy", operator)] : []),
     ...(extras.rateLimit ? [new RateLimitService(app, "rate-limit", operator)] : []),
+    ...monitoringOf(app, { operator, extras }),
+  ];
+}
+
+function monitoringOf(app: App, { operator, extras }: InstallOptions): readonly Chart[] {
+  const monitoring = {
+    ...operator,
+    monitoringLabels: extras.monitoringLabels,
+    fewerSeries: extras.fewerSeries ?? false,
+  };
+  return [
     ...(operator.monitoring || extras.serviceMonitor
       ? [new OperatorServiceMonitor(app, "service-monitor", monitoring)]
       : []),

@@ -47,7 +47,7 @@ const metadata = {
  * Turns the schema of a CRD into a JSON schema that rejects unknown fields:
  * https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#specifying-a-structural-schema
  */
-function strict(schema: Schema): Schema {
+export function strict(schema: Schema): Schema {
   const { properties, additionalProperties, items, required } = schema;
   const isOpen = schema["x-kubernetes-preserve-unknown-fields"] === true;
   const isKubernetes = ([keyword, value]: readonly [string, unknown]) =>

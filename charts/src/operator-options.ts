@@ -69,6 +69,8 @@ export type OperatorOptions = {
   readonly monitoring?: boolean;
 };
 
+export const classDescription = "Envoy, deployed and configured by Gatewright";
+
 export const name = "gatewright";
 
 /** The name of cluster-scoped objects. Operators in different namespaces get different names. */

@@ -11,7 +11,10 @@ import {
   Volume,
 } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
+import { isSet } from "./adjust.ts";
+import type { AdjustingValues } from "./adjusting-values.ts";
 import {
+  classDescription,
   classToCreate,
   discardable,
   labels,
@@ -22,6 +25,9 @@ import {
   selectorLabels,
 } from "./operator-options.ts";
 import { noCapabilities, probesAt, specOf } from "./workload.ts";
+
+/** An installation passes on all its values. */
+type Options = OperatorOptions & AdjustingValues;
 
 export const defaultResources = { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } } as const;
 
@@ -44,7 +50,7 @@ export const defaultAffinity = {
 export class Operator extends Chart {
   constructor(scope: Construct, id: string, options: OperatorOptions) {
     super(scope, id);
-    const { namespace, replicas, controllerName, gatewayClass } = options;
+    const { namespace, replicas, controllerName, gatewayClass, podDisruptionBudget, meshConfig }: Options = options;
     const metadata = { name, namespace, labels };
     new Service(this, "service", {
       metadata,
@@ -73,7 +79,7 @@ export class Operator extends Chart {
         resources: options.resources ?? defaultResources,
       }),
     });
-    if (replicas > 1)
+    if (podDisruptionBudget?.enabled ?? replicas > 1)
       new PodDisruptionBudget(this, "disruption-budget", {
         metadata,
         spec: {
@@ -82,10 +88,11 @@ export class Operator extends Chart {
           unhealthyPodEvictionPolicy: "AlwaysAllow",
         },
       });
-    if (gatewayClass !== undefined && classToCreate(options) === undefined)
+    // With `meshConfig`, the chart `ClassSettings` has the class.
+    if (gatewayClass !== undefined && !isSet(meshConfig) && classToCreate(options) === undefined)
       new GatewayClass(this, "gateway-class", {
         metadata: { name: gatewayClass, labels },
-        spec: { controllerName, description: "Envoy, deployed and configured by Gatewright" },
+        spec: { controllerName, description: classDescription },
       });
   }
 }
@@ -123,7 +130,8 @@ const argumentsOf = ({
   mesh,
   dashboard,
   watchNamespaceLabel,
-}: OperatorOptions): string[] =>
+  imageRegistry,
+}: Options): string[] =>
   Object.entries({
     "--namespace": namespace,
     "--controller-name": controllerName,
@@ -135,12 +143,13 @@ const argumentsOf = ({
     ...(mesh === true && { "--mesh-namespace": meshNamespace({ namespace }) }),
     ...(watchNamespaceLabel !== undefined && { "--watch-namespace-label": watchNamespaceLabel }),
     ...(proxyImage !== undefined && { "--proxy-image": proxyImage }),
+    ...(imageRegistry !== undefined && { "--image-registry": imageRegistry }),
     ...(logLevel !== undefined && { "--log-level": logLevel }),
     ...(logFormat !== undefined && { "--log-format": logFormat }),
     ...(dashboard === true && { "--dashboard-port": ports.dashboard }),
   }).map(([option, value]) => `${option}=${value}`);
 
-const operator = (scope: Construct, options: OperatorOptions): ContainerProps => ({
+const operator = (scope: Construct, options: Options): ContainerProps => ({
   name: "operator",
   image: options.image,
   args: [
@@ -149,6 +158,9 @@ const operator = (scope: Construct, options: OperatorOptions): ContainerProps =>
     ...[classToCreate(options) ?? []].flat().map((each) => `--gateway-class=${each}`),
     ...(options.monitoring === true ? ["--route-metrics"] : []),
     ...(options.watchNamespaces ?? []).map((each) => `--watch-namespaces=${each}`),
+    ...Object.keys(options.commonLabels ?? {})
+      .toSorted()
+      .map((key) => `--common-labels=${key}=${options.commonLabels?.[key]}`),
   ],
   // A replica needs its pod's name and UID to make the pod the owner of the objects that it creates for itself. They
   // are then deleted with the pod.

@@ -16,7 +16,9 @@ describe("release()", () => {
     const having = (pattern: RegExp) => [...files].flatMap(([name, text]) => (pattern.test(text) ? name : []));
     assert.deepEqual(having(/^kind: GatewayClass$/m), [
       "gatewright-chart/templates/operator.yaml",
+      "gatewright-chart/templates/class-settings.yaml",
       "gatewright/templates/operator.yaml",
+      "gatewright/templates/class-settings.yaml",
     ]);
     assert.deepEqual(having(/--gateway-class=gatewright/), ["install.yaml"]);
   }).timeout(60_000);

@@ -5,16 +5,16 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { App, type Chart } from "cdk8s";
+import { App, type Chart, Yaml } from "cdk8s";
 import { parseAllDocuments, stringify } from "yaml";
 import { parseArguments } from "../../charts/src/arguments.ts";
 import { Crds, ExtensionCrds, GatewayApiCrds } from "../../charts/src/crds.ts";
-import { optionsOf } from "../../charts/src/install-options.ts";
-import { partsOf } from "../../charts/src/installation.ts";
-import { release, toYaml, writeRelease } from "../../charts/src/release.ts";
+import { objectsOf as typedObjects } from "../../charts/src/installation.ts";
+import { release, writeRelease } from "../../charts/src/release.ts";
 import { findProgram } from "../lab/build.ts";
 import { helmProgram } from "../lab/index.ts";
 import { skipWithout } from "../support/needs.ts";
+import { commonValues } from "../../charts/src/testing/common-values.ts";
 
 const image = "registry.example/gatewright/operator:0.1.0";
 
@@ -22,6 +22,11 @@ const image = "registry.example/gatewright/operator:0.1.0";
 const cases: Readonly<Record<string, object>> = {
   "values of a parent chart": { enabled: true, global: { region: "north" } },
   "no values": {},
+  "the values that most charts have": commonValues,
+  "no disruption budget": { podDisruptionBudget: { enabled: false } },
+  "a budget for one replica": { replicas: 1, podDisruptionBudget: { enabled: true, maxUnavailable: 0 } },
+  "settings without a class": { gatewayClass: "", meshConfig: { requireGuards: true } },
+  "a user of the platform's range": { assignedUsers: true, securityContext: { runAsUser: 1_000_680_000 } },
   "all that is optional": {
     replicas: 1,
     controllerName: "example.com/second",
@@ -84,7 +89,10 @@ const objectsOf = (yaml: string): ReadonlyMap<string, unknown> =>
     parseAllDocuments(yaml, { version: "1.1" })
       .map((document) => document.toJS())
       .filter((object) => object !== null && object.kind !== "Namespace")
-      .map((object) => ({ ...object, metadata: { ...object.metadata, annotations: undefined } }))
+      .map((object) => {
+        const { "helm.sh/resource-policy": _, ...annotations } = object.metadata.annotations ?? {};
+        return { ...object, metadata: { ...object.metadata, annotations } };
+      })
       .map((object) => [`${object.kind} ${object.metadata.namespace}/${object.metadata.name}`, object] as const)
       .toSorted(([a], [b]) => (a < b ? -1 : 1)),
   );
@@ -136,7 +144,7 @@ describe("the Helm chart", function () {
         `install --no-crds --namespace gateways --image ${image} --values ${file}`.split(" "),
       );
       assert.ok(parsed.kind === "install", JSON.stringify(parsed));
-      assert.deepEqual(objectsOf(stdout), objectsOf(toYaml(partsOf(optionsOf(parsed.props)))));
+      assert.deepEqual(objectsOf(stdout), objectsOf(Yaml.stringify(...typedObjects(parsed.props))));
     });
 
   it("runs no pod as root, and names no user where the platform assigns them", () => {
@@ -204,6 +212,10 @@ describe("the Helm chart", function () {
       [{ replicas: "many" }, /replicas/],
       [{ watchNamespaces: ["Shop"] }, /watchNamespaces/],
       [{ watchNamespaceLabel: "team in (a)" }, /watchNamespaceLabel/],
+      [{ meshConfig: { requireGuard: true } }, /requireGuard/],
+      [{ components: { rateLimit: { resource: {} } } }, /resource/],
+      [{ imageRegistry: "https://registry.internal" }, /imageRegistry/],
+      [{ podDisruptionBudget: { minAvailable: 1, maxUnavailable: 1 } }, /podDisruptionBudget/],
       [{ logLevel: "loud" }, /logLevel/],
       [{ controllerName: null }, /controllerName/],
     ] as const) {

@@ -1,7 +1,9 @@
 import { supportedReleases } from "@gatewright/crd-types";
 import { App, type Chart } from "cdk8s";
 import { stringify } from "yaml";
+import { ClassSettings } from "../class-settings.ts";
 import { Crds, ExtensionCrds, GatewayApiCrds } from "../crds.ts";
+import { strict } from "../json-schemas.ts";
 import { MeshNodes } from "../mesh-nodes.ts";
 import { GrafanaDashboards } from "../monitoring/dashboards.ts";
 import { EnvoyPodMonitor } from "../monitoring/pod-monitor.ts";
@@ -14,6 +16,7 @@ import { OperatorWebhook } from "../operator-webhook.ts";
 import { Operator } from "../operator.ts";
 import { RateLimitService } from "../rate-limit.ts";
 import { UserRoles } from "../user-roles.ts";
+import { adjusted, adjustmentFiles } from "./adjust-template.ts";
 import { channelCheck } from "./channel-check.ts";
 import { crdGuard, crdGuardRemoval, guarded, type Manifest } from "./crd-guard.ts";
 import { markedOptions, templateOf } from "./template.ts";
@@ -62,7 +65,7 @@ type Synthesized = { readonly kind: string; readonly metadata: Readonly<Record<s
 
 /** The template conditions for the kinds of objects that are rendered only for certain values. */
 const conditions: Readonly<Record<string, string>> = {
-  PodDisruptionBudget: "gt (int .Values.replicas) 1",
+  PodDisruptionBudget: 'dig "enabled" (gt (int .Values.replicas) 1) (.Values.podDisruptionBudget | default dict)',
   GatewayClass: ".Values.gatewayClass",
 };
 
@@ -71,18 +74,18 @@ const under = (condition: string | undefined, text: string) =>
 
 /**
  * Marks the objects that must outlast an uninstall. A class that Gateways use has a finalizer, so without the operator
- * its deletion would never finish.
+ * its deletion would never finish. Its settings stay with it.
  */
 const lasting = (object: Synthesized): Synthesized =>
-  object.kind === "GatewayClass"
+  object.kind === "GatewayClass" || object.kind === "MeshConfig"
     ? { ...object, metadata: { ...object.metadata, annotations: { "helm.sh/resource-policy": "keep" } } }
     : object;
 
-function templateOfChart(chart: Chart, condition?: string): string {
+function templateOfChart(chart: Chart, condition?: string, byKind = conditions): string {
   const objects = (chart.toJson() as readonly Synthesized[])
     // Helm creates the namespace or uses an existing one.
     .filter(({ kind, metadata }) => kind !== "Namespace" || metadata["name"] !== markedOptions.namespace)
-    .map((object) => under(conditions[object.kind], templateOf(lasting(object))));
+    .map((object) => under(byKind[object.kind], templateOf(lasting(object))));
   return under(condition, objects.join(""));
 }
 
@@ -112,7 +115,11 @@ function commonFiles(app: App, image: string): readonly File[] {
     "operator-guard": templateOfChart(new OperatorGuard(app, "operator-guard", markedOptions), ".Values.guard"),
     "operator-webhook": templateOfChart(new OperatorWebhook(app, "operator-webhook", markedOptions), ".Values.webhook"),
     "operator-dashboard": templateOfChart(new OperatorDashboard(app, "dashboard", markedOptions), ".Values.dashboard"),
-    operator: templateOfChart(new Operator(app, "operator", markedOptions)),
+    operator: templateOfChart(new Operator(app, "operator", markedOptions), undefined, {
+      ...conditions,
+      GatewayClass: "and .Values.gatewayClass (not .Values.meshConfig)",
+    }),
+    "class-settings": templateOfChart(new ClassSettings(app, "class-settings", markedOptions), ".Values.meshConfig"),
     "network-policy": templateOfChart(new OperatorNetworkPolicy(app, "policy", markedOptions), ".Values.networkPolicy"),
     "mesh-nodes": templateOfChart(new MeshNodes(app, "mesh-nodes", markedOptions), ".Values.mesh"),
     "mesh-role": templateOfChart(new MeshRoleBinding(app, "mesh-role", markedOptions), `and .Values.mesh ${isLimited}`),
@@ -139,7 +146,8 @@ function commonFiles(app: App, image: string): readonly File[] {
   return [
     ["values.yaml", valuesFile(image)],
     ["values.schema.json", `${JSON.stringify(valuesSchema(image), undefined, 2)}\n`],
-    ...Object.entries(templates).map(([name, text]) => [`templates/${name}.yaml`, text] as const),
+    ...Object.entries(templates).map(([name, text]) => [`templates/${name}.yaml`, adjusted(name, text)] as const),
+    ...adjustmentFiles,
     ["templates/mesh-guard.yaml", meshGuard],
     ["templates/NOTES.txt", notes],
   ];
@@ -190,7 +198,10 @@ const valuesSchema = (image: string) => ({
       ]),
     ),
     ...Object.fromEntries(
-      Object.entries(valuesOf(image)).map(([name, { schema, description }]) => [name, { description, ...schema }]),
+      Object.entries(valuesOf(image)).map(([name, { schema, description }]) => [
+        name,
+        { description, ...strict(schema) },
+      ]),
     ),
   },
 });

@@ -23,6 +23,8 @@ export const markedOptions = {
   watchNamespaces: [mark("watchNamespaces")],
   watchNamespaceLabel: mark("watchNamespaceLabel"),
   proxyImage: mark("proxyImage"),
+  imageRegistry: mark("imageRegistry"),
+  commonLabels: { [mark("commonLabels")]: "" },
   imagePullSecrets: [{ name: mark("imagePullSecrets") }],
   resources: { limits: { [mark("resources")]: "" } },
   nodeSelector: { [mark("nodeSelector")]: "" },
@@ -60,6 +62,8 @@ type Form =
    * The line is repeated for each item of a list. If the mark is an object's namespace, the whole object is repeated.
    */
   | "each"
+  /** The line is repeated for each entry of a mapping, with `key=value` in place of the mark and its `=`. */
+  | "pairs"
   /** The value is an object or a list, rendered as YAML below its field. */
   | "tree"
   /** The value is a mapping, whose entries are added to the chart's own. */
@@ -75,6 +79,8 @@ const forms: Readonly<Record<string, Form>> = {
   watchNamespaces: "each",
   watchNamespaceLabel: "optional",
   proxyImage: "optional",
+  imageRegistry: "optional",
+  commonLabels: "pairs",
   priorityClassName: "optional",
   logLevel: "optional",
   logFormat: "optional",
@@ -111,6 +117,12 @@ function templateOfLine(line: string): string {
       );
     case "each":
       return `${indent}{{- range ${valueOf(name)} }}\n${line.replace(marks, "{{ . }}")}\n${indent}{{- end }}`;
+    case "pairs":
+      return [
+        `${indent}{{- range $key, $value := ${valueOf(name)} }}`,
+        line.replace(`${mark(name)}=`, "{{ $key }}={{ $value }}"),
+        `${indent}{{- end }}`,
+      ].join("\n");
     case "tree":
       return [
         `${indent}{{- with ${valueOf(name)} }}`,

@@ -1,4 +1,6 @@
 import type { Schema } from "@gatewright/crd-types/schema";
+import { schemas } from "@gatewright/crd-types/schemas";
+import { components } from "../adjustments.ts";
 import { meshDefaults } from "../mesh-nodes.ts";
 import { defaultAffinity, defaultResources } from "../operator.ts";
 import { rateLimitDefaults } from "../rate-limit.ts";
@@ -12,6 +14,49 @@ const texts: Schema = { type: "object", additionalProperties: text() };
 const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const domain = `${label}(\\.${label})*`;
 
+const list = (items: Schema = free): Schema => ({ type: "array", items });
+const named = list({ ...free, required: ["name"] });
+const fields = (properties: Readonly<Record<string, Schema>>): Schema => ({ type: "object", properties });
+const count: Schema = { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }] };
+const labels: Schema = { type: "object", additionalProperties: text({ pattern: "^[A-Za-z0-9_.-]{0,63}$" }) };
+
+/** A value that is empty by default. */
+const empty = (schema: Schema, description: string): Value => ({
+  default: schema.type === "string" ? "" : schema.type === "array" ? [] : {},
+  description,
+  schema,
+});
+
+/** The values of the operator's workload that each of the `components` has too. */
+const workloadValues = {
+  podLabels: empty(labels, "Labels of all pods of this chart. Those of Envoys are in meshConfig"),
+  deploymentAnnotations: empty(texts, "Annotations of the operator's Deployment"),
+  podSecurityContext: empty(free, "Merged with the security context of the operator's pods, such as {fsGroup: 2000}"),
+  securityContext: empty(free, "Merged with the security context of the operator's container"),
+  livenessProbe: empty(free, "Merged with the operator's liveness probe, such as {periodSeconds: 30}"),
+  readinessProbe: empty(free, "Merged with the operator's readiness probe"),
+  startupProbe: empty(free, "Merged with the operator's startup probe"),
+  topologySpreadConstraints: empty(list(), "Replace the constraint that spreads the operator's pods over nodes"),
+  dnsPolicy: empty(text(), "The DNS policy of the operator's pods"),
+  dnsConfig: empty(free, "The DNS settings of the operator's pods"),
+  hostAliases: empty(list(), "Entries of /etc/hosts in the operator's pods"),
+  extraArgs: empty(list(text()), "Further arguments of the operator"),
+  extraEnv: empty(named, "Further environment variables of the operator, such as [{name: HTTPS_PROXY, value: ...}]"),
+  extraEnvFrom: empty(list(), "Secrets and ConfigMaps with further environment variables of the operator"),
+  extraVolumes: empty(named, "Further volumes of the operator's pods"),
+  extraVolumeMounts: empty(named, "Further mounts of the operator's container"),
+};
+
+const component = fields({
+  ...Object.fromEntries(Object.entries(workloadValues).map(([name, { schema }]) => [name, schema])),
+  podAnnotations: texts,
+  resources: free,
+  nodeSelector: free,
+  tolerations: list(),
+  affinity: free,
+  priorityClassName: text(),
+});
+
 /** Values that a parent chart passes to its dependencies. `enabled` is the usual name in a dependency's `condition`. */
 export const parentValues = { global: { type: "object" }, enabled: flag } as const;
 
@@ -22,6 +67,10 @@ export const requiredValues = ["image", "replicas", "controllerName"] as const;
 export const valuesOf = (image: string) =>
   ({
     image: { default: image, description: "The operator's image", schema: text({ minLength: 1 }) },
+    imageRegistry: empty(
+      text({ pattern: "^([A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*)?$" }),
+      "Replaces the registry of all images, Envoy's included, such as registry.internal or registry.internal/mirror",
+    ),
     imagePullPolicy: {
       default: "",
       description: "Always, IfNotPresent or Never; empty: Kubernetes' default for the tag",
@@ -48,6 +97,11 @@ export const valuesOf = (image: string) =>
       description: "The GatewayClass to create; empty: none",
       schema: text({ pattern: `^(${domain})?$` }),
     },
+    meshConfig: empty(
+      schemas.MeshConfig.properties?.["spec"] ?? free,
+      "The settings of that class and its Envoys: the spec of a MeshConfig, such as {proxy: {replicas: 2}}",
+    ),
+    commonLabels: empty(labels, "Labels of all objects and pods, also of those that the operator creates"),
     watchNamespaces: {
       default: [],
       description: "The only namespaces that the operator watches beside its own; they must exist. Empty: all",
@@ -83,6 +137,25 @@ export const valuesOf = (image: string) =>
     },
     podAnnotations: { default: {}, description: "Annotations of the operator's pods", schema: texts },
     priorityClassName: { default: "", description: "The PriorityClass of the operator", schema: text() },
+    ...workloadValues,
+    hostNetwork: {
+      default: false,
+      description: "Runs the operator in the network of its nodes, for an API server that cannot reach pods",
+      schema: flag,
+    },
+    service: empty(fields({ annotations: texts }), "The operator's Service: {annotations: ...}"),
+    serviceAccount: empty(fields({ annotations: texts }), "The operator's ServiceAccount: {annotations: ...}"),
+    podDisruptionBudget: empty(
+      {
+        ...fields({ enabled: flag, minAvailable: count, maxUnavailable: count }),
+        not: { required: ["minAvailable", "maxUnavailable"] },
+      },
+      "enabled, and minAvailable or maxUnavailable. By default, two or more replicas get maxUnavailable: 1",
+    ),
+    components: empty(
+      fields(Object.fromEntries(Object.keys(components).map((name) => [name, component]))),
+      `The values from resources to extraVolumeMounts for the other pods: ${Object.keys(components).join(", ")}`,
+    ),
     logLevel: {
       default: "info",
       description: "The lowest level that is logged: debug, info, warn, error or silent",

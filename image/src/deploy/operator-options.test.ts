@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { namingValues } from "../../../charts/src/adjust.ts";
 import { optionsOf, readValues } from "../../../charts/src/install-options.ts";
 import { partsOf } from "../../../charts/src/installation.ts";
 import { projectRoot } from "../project.ts";
@@ -9,9 +10,10 @@ function deploymentOf(values: string, image: string, operatorCreatesClass = true
   const props = readValues(values, { image });
   if (typeof props === "string") assert.fail(props);
   const options = optionsOf({ ...props, namespace: "system", crds: false });
-  return partsOf({ ...options, operator: { ...options.operator, operatorCreatesClass } })
+  const deployment = partsOf({ ...options, operator: { ...options.operator, operatorCreatesClass } })
     .flatMap((chart) => chart.toJson())
     .find(({ kind }) => kind === "Deployment");
+  return { ...deployment, ...namingValues(deployment, props) };
 }
 
 describe("the commands for a first request", () => {
@@ -39,6 +41,7 @@ describe("the options of an installed operator", () => {
     "watchNamespaces: [shop]": "--watch-namespaces=shop",
     "controllerName: example.com/edge": "--controller-name=example.com/edge",
     "replicas: 3": "replicas",
+    "extraEnv: [{name: HTTPS_PROXY, value: proxy}]": "extraEnv",
     "imagePullSecrets: [{name: registry}]": "imagePullSecrets",
     "resources: {limits: {memory: 2Gi}}": "resources",
   }))

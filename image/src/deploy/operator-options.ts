@@ -12,6 +12,7 @@ type Pod = {
 };
 
 export type OperatorDeployment = {
+  readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> };
   readonly spec: { readonly replicas?: number; readonly template: { readonly spec: Pod } };
 };
 
@@ -32,11 +33,15 @@ const fieldsOf = ({ spec: { replicas, template } }: OperatorDeployment): Readonl
   return { replicas, resources, imagePullSecrets, nodeSelector, tolerations, affinity, priorityClassName };
 };
 
-/** The flags and fields of the installed operator that `next` would remove or change, apart from its image. */
+const valuesOf = ({ metadata }: OperatorDeployment) =>
+  metadata?.annotations?.["gatewright.dev/values"]?.split(",") ?? [];
+
+/** The flags, values and fields of the installed operator that `next` would remove or change, apart from its image. */
 export function lostOptions(installed: OperatorDeployment, next: OperatorDeployment): readonly string[] {
   const [flags, fields] = [argumentsOf(next), fieldsOf(next)];
   return [
     ...argumentsOf(installed).filter((each) => !each.startsWith("--agent-image=") && !flags.includes(each)),
+    ...valuesOf(installed).filter((each) => !valuesOf(next).includes(each)),
     ...Object.entries(fieldsOf(installed)).flatMap(([name, value]) =>
       value === undefined || isDeepStrictEqual(value, fields[name]) ? [] : name,
     ),

@@ -1,0 +1,57 @@
+import { imageIn } from "@gatewright/crd-types";
+import { type Adjustment, adjustments } from "./adjustments.ts";
+import { isMapping, merged } from "./mappings.ts";
+
+const itemsOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const mappingOf = (value: unknown) => (isMapping(value) ? value : {});
+const valueAt = (values: unknown, path: string) => path.split(".").reduce((at, key) => mappingOf(at)[key], values);
+
+/** The JSON of the values that count as not set. */
+export const unsetValues = ["null", "false", '""', "{}", "[]"];
+export const isSet = (value: unknown): boolean => !unsetValues.includes(JSON.stringify(value ?? null));
+
+const ways: Readonly<Record<Adjustment["how"], (before: unknown, value: unknown) => unknown>> = {
+  merge: (before, value) => (isMapping(value) ? merged(mappingOf(before), value, "remove") : value),
+  fill: (before, value) => merged({}, { ...mappingOf(value), ...mappingOf(before) }, "remove"),
+  append: (before, value) => [...itemsOf(before), ...itemsOf(value)],
+  name: (before, value) => {
+    const names = new Set(itemsOf(value).map((item) => valueAt(item, "name")));
+    return [...itemsOf(before).filter((item) => !names.has(valueAt(item, "name"))), ...itemsOf(value)];
+  },
+  registry: (image, registry) => imageIn(String(registry), String(image)),
+};
+
+function changedAt(at: unknown, [key, ...rest]: readonly string[], change: (before: unknown) => unknown): unknown {
+  if (key === undefined) return change(at);
+  if (key === "*") return at && itemsOf(at).map((item) => changedAt(item, rest, change));
+  const changed = changedAt(mappingOf(at)[key], rest, change);
+  return changed === undefined ? at : { ...mappingOf(at), [key]: changed };
+}
+
+export type Manifest = {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly namespace?: string };
+  readonly spec?: unknown;
+};
+
+/** Applies the `adjustments` to an object of the installation. */
+export function adjust(object: Manifest, values: object): Manifest {
+  let adjusted: unknown = object;
+  for (const { value, unless = "", objects, field, how, put = valueAt(values, value) } of adjustments) {
+    const applies = isSet(valueAt(values, value)) && !isSet(valueAt(values, unless));
+    if (applies && new RegExp(`^${objects}$`).test(`${object.kind}/${object.metadata.name}`))
+      adjusted = changedAt(adjusted, field.split("."), (before) => ways[how](before, put));
+  }
+  return { ...object, ...mappingOf(adjusted) };
+}
+
+/**
+ * Lets the operator's Deployment name the adjusting values that are set. `npm run deploy` stops an upgrade that would
+ * reset them, and cannot tell their fields from those that an administrator has patched in.
+ */
+export function namingValues(object: Manifest, values: object): Manifest {
+  const names = new Set(adjustments.flatMap(({ value }) => (isSet(valueAt(values, value)) ? value.split(".", 1) : [])));
+  if (names.size === 0) return object;
+  return adjust(object, { deploymentAnnotations: { "gatewright.dev/values": [...names].toSorted().join(",") } });
+}

@@ -1,0 +1,122 @@
+// Most values only put something of Kubernetes' own format into an object of the installation. This table says where.
+// `adjust.ts` applies it for cdk8s, and `helm/adjust-template.ts` for Helm, so a new value of that sort is one row.
+import { name } from "./operator-options.ts";
+
+export type Adjustment = {
+  /** The path of the value. The adjustment is skipped if that is unset, empty or false. */
+  readonly value: string;
+  /** The path of a value that also makes it be skipped, if it is set. */
+  readonly unless?: string;
+  /** A regular expression for the objects' `Kind/name`. */
+  readonly objects: string;
+  /** The path of the field. `*` stands for each item of a list. */
+  readonly field: string;
+  /**
+   * `merge` merges mappings, replaces lists, and removes a key for a null. `fill` adds the keys that a mapping lacks.
+   * `append` adds items to a list, and `name` also removes the earlier ones of their names. `registry` moves an image.
+   */
+  readonly how: "merge" | "fill" | "append" | "name" | "registry";
+  /** What is put there in place of the value. */
+  readonly put?: unknown;
+};
+
+const operator = `Deployment/${name}`;
+const workloads = "(Deployment|DaemonSet)/.*";
+const pod = "spec.template.spec";
+const containers = `${pod}.containers.*`;
+const initContainers = `${pod}.initContainers.*`;
+
+/** The workloads beside the operator, by their keys in the value `components`. */
+export const components = {
+  mesh: `DaemonSet/${name}-node`,
+  captureTest: `DaemonSet/${name}-capture-test`,
+  rateLimit: `Deployment/${name}-ratelimit`,
+  rateLimitStore: `Deployment/${name}-ratelimit-store`,
+} as const;
+
+type Row = readonly [value: string, field: string, how?: Adjustment["how"]];
+
+const rowsFor = (objects: string, rows: readonly Row[], prefix = ""): readonly Adjustment[] =>
+  rows.map(([value, field, how = "merge"]) => ({ value: prefix + value, objects, field, how }));
+
+const sameNames = (parent: string, ...names: readonly string[]) =>
+  names.map((each): Row => [each, `${parent}.${each}`]);
+
+const ofEachWorkload: readonly Row[] = [
+  ["deploymentAnnotations", "metadata.annotations"],
+  ["podSecurityContext", `${pod}.securityContext`],
+  ["securityContext", `${initContainers}.securityContext`],
+  ...sameNames(containers, "securityContext", "livenessProbe", "readinessProbe", "startupProbe"),
+  ...sameNames(pod, "topologySpreadConstraints", "dnsPolicy", "dnsConfig", "hostAliases"),
+  ["extraArgs", `${containers}.args`, "append"],
+  ["extraEnv", `${containers}.env`, "name"],
+  ["extraEnvFrom", `${containers}.envFrom`, "append"],
+  ["extraVolumes", `${pod}.volumes`, "name"],
+  ["extraVolumeMounts", `${containers}.volumeMounts`, "append"],
+];
+
+/** The operator has these values too, but the chart `Operator` reads them itself. */
+const ofComponents: readonly Row[] = [
+  ["podAnnotations", "spec.template.metadata.annotations"],
+  ...sameNames(containers, "resources"),
+  ...sameNames(initContainers, "resources"),
+  ...sameNames(pod, "nodeSelector", "tolerations", "affinity", "priorityClassName"),
+];
+
+const podLabels: Row = ["podLabels", "spec.template.metadata.labels", "fill"];
+
+const inHostNetwork = {
+  // An old pod holds the ports of its node, so a new one might find no node to start on.
+  strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
+  template: { spec: { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" } },
+};
+
+const budget = `PodDisruptionBudget/${name}`;
+
+/** In the order in which they apply. Of those that `fill` the same key, the first counts. */
+export const adjustments: readonly Adjustment[] = [
+  { value: "hostNetwork", objects: operator, field: "spec", how: "merge", put: inHostNetwork },
+  {
+    value: "hostNetwork",
+    objects: "Namespace/.*",
+    field: "metadata.labels",
+    how: "merge",
+    put: { "pod-security.kubernetes.io/enforce": "privileged" },
+  },
+  // The operator would take a user that is not its image's for one that the platform has assigned.
+  ...["podSecurityContext", "securityContext"].map(
+    (context): Adjustment => ({
+      value: `${context}.runAsUser`,
+      unless: "assignedUsers",
+      objects: operator,
+      field: `${containers}.args`,
+      how: "append",
+      put: ["--no-assigned-users"],
+    }),
+  ),
+  ...rowsFor(operator, ofEachWorkload),
+  ...Object.entries(components).flatMap(([key, objects]) =>
+    rowsFor(objects, [podLabels, ...ofEachWorkload, ...ofComponents], `components.${key}.`),
+  ),
+  ...rowsFor(workloads, [
+    podLabels,
+    ["commonLabels", "spec.template.metadata.labels", "fill"],
+    ["imageRegistry", `${containers}.image`, "registry"],
+    ["imageRegistry", `${initContainers}.image`, "registry"],
+  ]),
+  ...rowsFor(`Service/${name}`, [["service.annotations", "metadata.annotations"]]),
+  ...rowsFor(`ServiceAccount/${name}`, [["serviceAccount.annotations", "metadata.annotations"]]),
+  {
+    value: "podDisruptionBudget.minAvailable",
+    objects: budget,
+    field: "spec",
+    how: "merge",
+    put: { maxUnavailable: null },
+  },
+  ...rowsFor(budget, [
+    ["podDisruptionBudget.minAvailable", "spec.minAvailable"],
+    ["podDisruptionBudget.maxUnavailable", "spec.maxUnavailable"],
+  ]),
+  ...rowsFor("MeshConfig/.*", [["meshConfig", "spec"]]),
+  ...rowsFor(".*", [["commonLabels", "metadata.labels", "fill"]]),
+];

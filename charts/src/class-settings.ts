@@ -1,0 +1,20 @@
+import { GatewayClass, MeshConfig } from "@gatewright/constructs/api";
+import { initialSettings, kinds } from "@gatewright/crd-types";
+import { Chart } from "cdk8s";
+import type { Construct } from "constructs";
+import { classDescription, labels, type OperatorOptions } from "./operator-options.ts";
+
+/** The MeshConfig into which the value `meshConfig` is merged, and the class with a reference to it. */
+export class ClassSettings extends Chart {
+  constructor(scope: Construct, id: string, { namespace, gatewayClass, controllerName }: OperatorOptions) {
+    super(scope, id);
+    const place = { name: "default", namespace };
+    new MeshConfig(this, "settings", { metadata: { ...place, labels }, spec: initialSettings });
+    if (gatewayClass === undefined) return;
+    const { group, kind } = kinds.MeshConfig;
+    new GatewayClass(this, "gateway-class", {
+      metadata: { name: gatewayClass, labels },
+      spec: { controllerName, description: classDescription, parametersRef: { group, kind, ...place } },
+    });
+  }
+}
