@@ -16,7 +16,7 @@ import { objectKey, type Store } from "../../core/store/index.ts";
 import { extensionMark } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { isSameOverride } from "../refs/index.ts";
-import { withheld as closed } from "../routes/index.ts";
+import { withheld as closedRoute } from "../routes/index.ts";
 import { withEarlyAuthentication } from "./authentication.ts";
 import type { EnvoyFilterView, RoutePatch } from "./envoy-filters.ts";
 import { matchesContext, matchesHost, matchesRoute } from "./patch.ts";
@@ -52,7 +52,7 @@ function closedFor(forbidden: readonly string[], host: VirtualHost): VirtualHost
   if (forbidden.length === 0) return host;
   const lacksGuard = (route: Route) =>
     backendsOf(route).some(({ serviceExtensions }) => serviceExtensions?.some((key) => forbidden.includes(key)));
-  return { ...host, routes: host.routes.map((route) => (lacksGuard(route) ? closed(route) : route)) };
+  return { ...host, routes: host.routes.map((route) => (lacksGuard(route) ? closedRoute(route) : route)) };
 }
 
 /** Returns a function that adds to a virtual host what the extensions of its listener need. */
