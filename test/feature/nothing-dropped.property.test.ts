@@ -158,6 +158,10 @@ describe("Each field of the API", () => {
     /^MeshConfig .* spec\.(mesh\.(?!enabled)|modules\.|trafficExtensions\.|backends\.(externalNames|unverifiedTLS))/,
     // No Gateway of this cluster asks for ports of nodes.
     /^MeshConfig .* spec\.hostAccess\./,
+    // No Gateway of this cluster sets a part of what its class sets.
+    /^MeshConfig .* spec\.gatewayOverrides$/,
+    // Its schema has no fields, so all samples are empty.
+    /^MeshConfig .* spec\.proxy\.patches\[0\]\.value$/,
     // This cluster has no globalRateLimit.
     /^MeshConfig .* spec\.rateLimitService\./,
     // The only rule or extension has no use for a name or a rank.
