@@ -15,6 +15,7 @@ import { startHttpServer } from "../support/http-server.ts";
 import { classWithModules, moduleExtension, pullSecret } from "../support/module-manifests.ts";
 import { type ModuleProxy, startModuleProxy } from "../support/module-proxy.ts";
 import { buildModule } from "../support/native-module.ts";
+import { needProgram } from "../support/needs.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
 import { buildWasmPlugin } from "../support/wasm-plugin.ts";
 import { httpGateway, httpRoute, service } from "./support/manifests.ts";
@@ -41,6 +42,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
     let target: Target;
 
     before(async () => {
+      needProgram("cc");
       registry = await startRegistry();
       folder = await mkdtemp(join(tmpdir(), "gatewright-signed-"));
       await writeFile(join(folder, "config.json"), registry.dockerConfig);

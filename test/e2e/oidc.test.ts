@@ -149,7 +149,8 @@ describe("an HTTPFilter with oidc, in a browser", function () {
   before(async () => {
     const [a, b, whole] = await Promise.all([freePort(), freePort(), freePort()]);
     ports = { a, b, whole };
-    [app, balancer, browser] = await Promise.all([startEchoBackend("app"), startBalancer(a), launchBrowser()]);
+    browser = await launchBrowser();
+    [app, balancer] = await Promise.all([startEchoBackend("app"), startBalancer(a)]);
     context = await browser.newContext();
     tab = await context.newPage();
     const callbacks = ["sso", "other", "whole", "more"].map((name) => `/oauth2/${name}/callback`);

@@ -11,6 +11,7 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../support/http-client.ts";
 import { startHttpServer } from "../support/http-server.ts";
+import { needProgram } from "../support/needs.ts";
 import { type ProcessingRequest, startProcessor } from "../support/processor.ts";
 import { type RateLimitService, startRateLimitService } from "../support/rate-limit-service.ts";
 import { allowingClass, atPath, filterRef, rules, typedFilter } from "./support/filters.ts";
@@ -91,6 +92,7 @@ describe("filters that call a server, in the opaque form", function () {
     send({ port: at, host }, "/", { ...options, headers: { "x-key": "k", ...more } });
 
   before(async function () {
+    needProgram("redis-server");
     this.timeout(1_200_000);
     const named = {
       counter: (counter = await startRateLimitService()),

@@ -49,7 +49,7 @@ const selfSigned = makeCertificate({ dnsNames: ["other.example.com"] });
 
 function certificateWithoutSan() {
   const command = "req -x509 -newkey ed25519 -nodes -keyout - -subj /CN=other.example.com";
-  const pem = execFileSync(needProgram("openssl"), command.split(" "), { encoding: "utf8", stdio: "pipe" });
+  const pem = execFileSync("openssl", command.split(" "), { encoding: "utf8", stdio: "pipe" });
   const at = pem.indexOf("-----BEGIN CERTIFICATE");
   return { privateKey: pem.slice(0, at), certificate: pem.slice(at) };
 }
@@ -169,6 +169,7 @@ describe("recipes of the manual", function () {
     eventually({ port: adminPort, host: "localhost" }, "/stats/prometheus", ({ body }) => pattern.test(body));
 
   before(async () => {
+    needProgram("openssl");
     backends = await Promise.all([startEchoBackend("app"), startEchoBackend("canary")]);
     target = { port: await freePort(), host: "app.example" };
     tlsPort = await freePort();

@@ -34,6 +34,7 @@ describe("Access to the operator's modules", function () {
   let wanted: WantedModule;
 
   before(async () => {
+    needProgram("cc");
     needProgram("docker-registry");
     const [registry, { bytes, sha256 }] = await Promise.all([startRegistry(), buildModule()]);
     await pushImage(registry, "hello", "1", { layers: [{ files: { "libhello.so": bytes } }] });

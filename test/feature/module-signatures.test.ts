@@ -38,6 +38,7 @@ describe("Signatures of modules", function () {
   const at = (name: string) => join(folder, name);
 
   before(async function () {
+    needProgram("cc");
     needProgram("docker-registry");
     this.timeout(900_000);
     folder = await mkdtemp(join(tmpdir(), "gatewright-signatures-"));

@@ -10,10 +10,11 @@ const needs = new WeakMap<Runnable | Suite, string>();
 /** Lets helpers skip the test that calls them. The reporter calls this once. */
 export function followTests(runner: Runner): void {
   running = () => runner.currentRunnable;
-  // Mocha runs the `after` hooks of a skipped suite, which then try to stop what has never started.
+  // Mocha runs the `after` hooks of skipped tests, which then try to stop what has never started.
   runner.on("hook", (hook) => {
     const { fn, parent, title } = hook;
-    if (fn === undefined || !title.startsWith('"after') || needOf(parent) === undefined || hook.async) return;
+    if (fn === undefined || !title.startsWith('"after') || hook.async) return;
+    if (![parent, ...(parent?.tests ?? [])].some(needOf)) return;
     hook.fn = async function () {
       try {
         await Reflect.apply(fn, this, []);

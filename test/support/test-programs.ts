@@ -3,6 +3,7 @@ import path from "node:path";
 import { goBuildFlags, goEnvironment } from "../../codegen/src/go/go.ts";
 import { buildPrograms } from "../lab/build.ts";
 import { type GoProgram, rateLimitProgram } from "../lab/programs.ts";
+import { needProgram } from "./needs.ts";
 
 const own = (name: string, folder: string): GoProgram => ({
   name,
@@ -34,6 +35,7 @@ export const testPrograms = {
 
 /** Returns the path of a program. The runner has built it before the tests; under `npx mocha`, this call builds it. */
 export async function testProgram(name: keyof typeof testPrograms): Promise<string> {
+  needProgram("go");
   const [file = ""] = Object.values(await buildPrograms([testPrograms[name]], { report: console.error }));
   return file;
 }

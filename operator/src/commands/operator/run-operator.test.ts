@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type KindName, kinds } from "@gatewright/crd-types";
 import { freePort } from "../../../../test/support/free-port.ts";
+import { needProgram } from "../../../../test/support/needs.ts";
 import { checkMetrics } from "../../../../test/support/promtool.ts";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { infraKinds } from "../../cluster/infra/index.ts";
@@ -119,6 +120,7 @@ describe("runOperator()", () => {
   }
 
   it("is ready when all has been read and proxies are served, leads, and ends when it is asked to", async () => {
+    needProgram("promtool");
     const [healthPort, metricsPort] = [await freePort(), await freePort()];
     let starts = 0;
     const { ended, end } = await start({ healthPort, metricsPort, onStarted: () => starts++ });
