@@ -127,6 +127,10 @@ export type Treatment = {
   readonly guards: readonly string[];
   /** The guards that let it pass, such as rate limits, or that may do so, such as scripts. */
   readonly otherGuards: readonly string[];
+  /** Set if the guards rest on something that Envoy cannot verify, such as "only your proxies can reach the port". */
+  readonly conditions?: readonly string[];
+  /** The servers of error pages, which strangers get too. Each in the form `Service demo/pages:80`. */
+  readonly errorPages?: readonly string[];
 };
 
 /** A URL that may be open, as a line of the exposure has it. `/*` at its end stands for all paths below. */

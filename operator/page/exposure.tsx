@@ -88,9 +88,10 @@ export function ExposureView() {
             </>
           ),
           Backends: ({ answer, remark }) => answer || remark,
-          Guards: ({ guards, otherGuards }) => (
+          Guards: ({ guards, otherGuards, conditions }) => (
             <>
               <p>{guards.join(", ")}</p>
+              {conditions && <p class="facts">only if {conditions.join(", and ")}</p>}
               <p class="facts">{otherGuards.join(", ")}</p>
             </>
           ),

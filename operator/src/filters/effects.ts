@@ -1,8 +1,9 @@
-// Whether a filter keeps strangers out. `exposure`, `diff` and `requireGuards` all go by this:
-// docs/reference/commands/exposure.md#open-or-guarded
+// Whether a single filter keeps strangers out, and what that rests on. `verdict.ts` combines these effects.
 import { type DescMessage, fromBinary, type MessageShape } from "@bufbuild/protobuf";
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { RBAC } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
+import { ExternalProcessorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";
 import {
   type JwtAuthentication,
   JwtAuthenticationSchema,
@@ -12,22 +13,25 @@ import {
   RBACPerRouteSchema,
   RBACSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
-import type {
-  AddressList,
-  AddressRange,
-  ClientSettings,
-  ClientValidation,
-  RequestFilter,
-  RouteMatch,
-} from "../core/ir/index.ts";
+import type { AddressList, ClientValidation, RequestFilter } from "../core/ir/index.ts";
 import { CannotSay } from "../core/replay/index.ts";
 import { all, always, type Condition, type Described, never, not, operandsOf } from "./access/condition.ts";
-import { holdsFor } from "./access/coverage.ts";
 import { conditionOfMatch, preflight } from "./access/matchers.ts";
-import { type Circumstances, type Client, decidesByAddress, isWide, passing } from "./access/rbac.ts";
+import {
+  type AddressSource,
+  codeRefuses,
+  formatRange,
+  guardLabel,
+  isWide,
+  type Network,
+  type Premise,
+  premisesOfAddresses,
+  premisesOfTokens,
+} from "./access/premises.ts";
+import { admittedAddresses, type Client, decidesByAddress, passing } from "./access/rbac.ts";
 import { isOf, restrictsAccess, vouchesForHeaders } from "./kit/index.ts";
-import { respond } from "./list.ts";
-import { buildFilter, isEnvoyFilter, shortNameOf, traitsOf } from "./lookup.ts";
+import { oidc, respond } from "./list.ts";
+import { buildFilter, isEnvoyFilter, isReadable, shortNameOf, traitsOf } from "./lookup.ts";
 
 /**
  * - `guards`: a stranger does not get through.
@@ -39,7 +43,34 @@ import { buildFilter, isEnvoyFilter, shortNameOf, traitsOf } from "./lookup.ts";
  */
 export type Effect = "guards" | "restricts" | "unknown" | "changes" | "skipped" | "refuses";
 
-export type Case = Described & { readonly effect: Effect };
+/** An effect with what it rests on. A guard whose premise is false only `restricts`. */
+export type Judgement = { readonly effect: Effect; readonly premises?: readonly Premise[] };
+
+export type Case = Described & Judgement;
+
+/** Adds premises to a judgement by which strangers stay out. */
+export function restingOn<J extends Judgement>(added: readonly Premise[], judgement: J): J {
+  const { effect, premises: own = [] } = judgement;
+  if (added.length === 0 || (effect !== "guards" && effect !== "refuses")) return judgement;
+  const premises = [...new Set([...own, ...added])];
+  const fails = effect === "guards" && premises.some(({ isFalse }) => isFalse);
+  return { ...judgement, premises, effect: fails ? "restricts" : effect };
+}
+
+/** What the effects of a filter depend on, besides its configuration. */
+export type Circumstances = {
+  /** Whether the filter has values from a Secret, which no condition may show. */
+  readonly isSecret: boolean;
+  /** Whether the filter has the `guardLabel`. */
+  readonly isDeclared: boolean;
+  readonly network: Network;
+};
+
+export const circumstancesOf = (object: HTTPFilter | undefined, network: Network): Circumstances => ({
+  isSecret: object?.spec.valuesFrom !== undefined,
+  isDeclared: object?.metadata.labels?.[guardLabel] === "true",
+  network,
+});
 
 export type Effects = {
   /** The first case that holds for a request applies. The last one always holds. */
@@ -50,7 +81,14 @@ export type Effects = {
   readonly admits?: { readonly when: Condition; readonly isExact: boolean };
 };
 
-export const only = (effect: Effect): readonly Case[] => [{ when: always, shown: always, effect }];
+export const everywhere = (judgement: Judgement): readonly Case[] => [{ when: always, shown: always, ...judgement }];
+
+export const only = (effect: Effect): readonly Case[] => everywhere({ effect });
+
+const guardsIf = (premises: readonly Premise[]): Judgement => restingOn<Judgement>(premises, { effect: "guards" });
+
+/** The judgement on code that has the `guardLabel`. */
+export const declaredGuard = guardsIf([codeRefuses]);
 
 /** The configuration that Envoy gets for this filter, if it has this type. */
 function builtOf<Desc extends DescMessage>(filter: RequestFilter, schema: Desc): MessageShape<Desc> | undefined {
@@ -59,13 +97,34 @@ function builtOf<Desc extends DescMessage>(filter: RequestFilter, schema: Desc):
 }
 
 /** The logins that have no setting by which a request without credentials passes. */
-const strictLogins = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth", "oidc"]);
+const strictLogins = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth"]);
 
+const known = new WeakMap<object, Map<string, Effects>>();
+
+/** The effects of a filter on the requests that its exceptions are not meant for. */
 export function effectsOf(filter: RequestFilter, circumstances: Circumstances): Effects {
-  const traits = traitsOf(filter);
+  const { config, except = [] } = filter;
+  // All uses of an HTTPFilter share its configuration.
+  const shared = typeof config === "object" && config !== null ? config : filter;
+  const [variants, id] = [
+    known.get(shared) ?? new Map<string, Effects>(),
+    JSON.stringify([filter.filter, circumstances]),
+  ];
+  const own = variants.get(id) ?? effectsOfConfig(filter, circumstances);
+  known.set(shared, variants.set(id, own));
+  const ranges = except.flatMap(({ clients = [] }) => clients.map(formatRange)).filter((range) => !isWide(range));
+  if (ranges.length === 0) return own;
+  const premises = premisesOfAddresses("request", ranges, circumstances.network);
+  return { ...own, cases: own.cases.map((each) => restingOn(premises, each)) };
+}
+
+function effectsOfConfig(filter: RequestFilter, circumstances: Circumstances): Effects {
   const type = shortNameOf(filter.filter);
   if (isOf(respond, filter)) return { cases: only("refuses"), status: filter.config.status };
+  if (isOf(oidc, filter))
+    return { cases: everywhere(guardsIf(filter.config.tokenIssuers.flatMap((each) => premisesOfTokens(each, true)))) };
   if (strictLogins.has(type)) return { cases: only("guards") };
+  if (!isReadable(filter)) return { cases: only(traitsOf(filter).isGuard ? "unknown" : "changes") };
   try {
     if (type === "rbac") return effectsOfRbac(filter, circumstances);
     if (type === "jwt") return { cases: casesOfJwt(builtOf(filter, JwtAuthenticationSchema), circumstances.isSecret) };
@@ -76,9 +135,20 @@ export function effectsOf(filter: RequestFilter, circumstances: Circumstances): 
   const asked = type === "ext_authz" ? builtOf(filter, ExtAuthzSchema) : undefined;
   if (asked && !(asked.failureModeAllow || asked.shadowMode || asked.filterEnabled || asked.filterEnabledMetadata))
     return { cases: only("guards") };
-  if (traits.authenticates ?? traits.runsCode ?? (traits.isGuard && traits.changesAnyHeader))
-    return { cases: only("unknown") };
-  return { cases: only(restrictsAccess(traits) && !vouchesForHeaders(traits) ? "restricts" : "changes") };
+  return { cases: everywhere(judgeByTraits(filter, circumstances)) };
+}
+
+function judgeByTraits(filter: RequestFilter, { isDeclared }: Circumstances): Judgement {
+  const traits = traitsOf(filter);
+  if (traits.authenticates) return { effect: "unknown" };
+  if (traits.runsCode ?? (traits.isGuard && traits.changesAnyHeader))
+    return isDeclared && !failsOpen(filter) ? declaredGuard : { effect: "unknown" };
+  return { effect: restrictsAccess(traits) && !vouchesForHeaders(traits) ? "restricts" : "changes" };
+}
+
+function failsOpen(filter: RequestFilter): boolean {
+  const processor = builtOf(filter, ExternalProcessorSchema);
+  return processor !== undefined && (processor.failureModeAllow || processor.observabilityMode);
 }
 
 function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Effects {
@@ -86,9 +156,9 @@ function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Eff
   const written = isEnvoyFilter(filter) ? fromBinary(RBACPerRouteSchema, filter.config.value).rbac?.rules : undefined;
   if (matcher !== undefined) return { cases: only("unknown") };
   if (rules === undefined || written === undefined) return { cases: only("skipped") };
-  const casesOf = (client: Client, effect: Effect): readonly Case[] => {
+  const casesOf = (client: Client, effect: Effect, forged: readonly AddressSource[] = []): readonly Case[] => {
     const conditionIn = (form: RBAC) => {
-      const passes = passing(form, client, circumstances);
+      const passes = passing(form, client, { ...circumstances, forged });
       return effect === "refuses" ? not(passes) : passes;
     };
     const [when, shown] = [conditionIn(rules), conditionIn(written)];
@@ -97,11 +167,20 @@ function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Eff
     const parts = alternatives.length > 1 ? alternatives : [];
     return [...parts.map((part) => ({ when: all([when, part]), shown: part, effect })), { when, shown, effect }];
   };
+  // The requests that only the client's address keeps out. Each case also forges the sources of the cases before it.
+  const doubted = admittedAddresses(written)
+    .map(({ source, ranges }) => ({ source, premises: premisesOfAddresses(source, ranges, circumstances.network) }))
+    .filter(({ premises }) => premises.length > 0);
+  const byAddress = doubted.flatMap(({ premises }, index) => {
+    const forged = doubted.slice(0, index + 1).map(({ source }) => source);
+    return casesOf("clever stranger", "guards", forged).map((each) => restingOn(premises, each));
+  });
   const cases = [
     ...casesOf("someone", "refuses"),
     ...casesOf("everyone", "skipped"),
     ...casesOf("stranger", "restricts"),
     ...casesOf("clever stranger", "unknown"),
+    ...byAddress,
     ...only("guards"),
   ];
   const isExact = !circumstances.isSecret && decidesByAddress(rules);
@@ -114,7 +193,11 @@ function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): r
     const when = match ? conditionOfMatch(match) : never;
     if (isSecret && (when.kind !== "test" || when.value !== "/")) throw new CannotSay("rules with secret values");
     const requirement = type.case === "requirementName" ? config.requirementMap[type.value] : type.value;
-    return { when, shown: when, effect: needsToken(requirement) ? "guards" : "restricts" };
+    return {
+      when,
+      shown: when,
+      ...(needsToken(requirement) ? guardsIf(premisesOfJwt(requirement, config)) : { effect: "restricts" }),
+    };
   });
   const exempt = config.bypassCorsPreflight ? preflight : never;
   return [{ when: exempt, shown: exempt, effect: "skipped" }, ...ofRules, ...only("skipped")];
@@ -127,36 +210,27 @@ function needsToken(requirement: JwtRequirement | undefined): boolean {
   return type?.case === "providerName" || type?.case === "providerAndAudiences";
 }
 
-const hasWide = (ranges: readonly AddressRange[]): boolean =>
-  ranges.some(({ address, prefixLength }) => isWide(`${address}/${prefixLength}`));
+function premisesOfJwt(requirement: JwtRequirement | undefined, config: JwtAuthentication): readonly Premise[] {
+  const type = requirement?.requiresType;
+  if (type?.case === "requiresAll" || type?.case === "requiresAny") {
+    const parts = type.value.requirements.filter(needsToken).map((each) => premisesOfJwt(each, config));
+    return type.case === "requiresAll" && parts.some(({ length }) => length === 0) ? [] : parts.flat();
+  }
+  const { providerName = "", audiences = [] } = type?.case === "providerAndAudiences" ? type.value : {};
+  const provider = config.providers[type?.case === "providerName" ? type.value : providerName];
+  // `subjects` names the accounts that pass.
+  if (provider === undefined || provider.subjects !== undefined) return [];
+  return premisesOfTokens(provider.issuer, audiences.length + provider.audiences.length > 0);
+}
 
 /** The `rbac` filter of a TCP, TLS or UDP port keeps strangers out if it admits only narrow ranges. */
-export function effectOfAddressList({ action, ranges, except }: AddressList): Effect {
-  const isForFew =
-    action === "allow" ? !hasWide(ranges) : ranges.filter(({ prefixLength }) => prefixLength === 0).length === 2;
-  return isForFew && !hasWide(except) ? "guards" : "restricts";
+export function judgeAddressList({ action, ranges, except }: AddressList, isUdp: boolean, network: Network): Judgement {
+  const admitted = [...(action === "allow" ? ranges : []), ...except].map(formatRange);
+  const refusesRest = action === "allow" || ranges.filter(({ prefixLength }) => prefixLength === 0).length === 2;
+  if (!refusesRest || admitted.some(isWide)) return { effect: "restricts" };
+  return guardsIf(admitted.length === 0 ? [] : premisesOfAddresses(isUdp ? "socket" : "connection", admitted, network));
 }
 
-export const effectOfClientValidation = ({ accept }: ClientValidation): Effect =>
-  accept === "valid" ? "guards" : "restricts";
-
-/** Whether a stranger may be among the trusted proxies, and so can state any address for itself. */
-export const trustsEveryone = ({ trustedProxies }: ClientSettings = {}): boolean =>
-  trustedProxies?.kind === "addresses" && hasWide(trustedProxies.ranges);
-
-const known = new WeakMap<RequestFilter, Map<string, readonly Case[]>>();
-
-/**
- * The weakest effect of a filter on the requests of a match. It leaves out those that the filter's author has excepted:
- * by `except`, or as CORS preflights.
- */
-export function effectFor(filter: RequestFilter, match: RouteMatch, circumstances: Circumstances): Effect {
-  const [variants, id] = [known.get(filter) ?? new Map<string, readonly Case[]>(), Object.values(circumstances).join()];
-  const cases = variants.get(id) ?? effectsOf(filter, circumstances).cases;
-  known.set(filter, variants.set(id, cases));
-  for (const { shown, effect } of cases) {
-    const isMet = shown !== preflight && holdsFor(shown, match);
-    if (isMet === true || (isMet === undefined && effect !== "guards" && effect !== "refuses")) return effect;
-  }
-  return "unknown";
-}
+export const judgeClientValidation = ({ accept }: ClientValidation): Judgement => ({
+  effect: accept === "valid" ? "guards" : "restricts",
+});

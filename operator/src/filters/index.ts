@@ -1,6 +1,6 @@
 export * from "./access/condition.ts";
 export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, preflight } from "./access/matchers.ts";
-export type { Circumstances } from "./access/rbac.ts";
+export { codeRefuses, formatRange, guardLabel, type Network, networkOf, type Premise } from "./access/premises.ts";
 export { holds, type Sample, testsIn } from "./access/sample.ts";
 export { findRequest, type Space, tryFindRequest } from "./access/search.ts";
 export { buildTokenCheck } from "./backend-credential/index.ts";
@@ -15,6 +15,7 @@ export * from "./kit/index.ts";
 export { externalAuth, respond, sessionPersistence } from "./list.ts";
 export * from "./lookup.ts";
 export * from "./routing.ts";
+export * from "./verdict.ts";
 export { sandboxed } from "./lua/sandbox.ts";
 export { parseScript, scriptWarnings } from "./lua/script.ts";
 export { restoredCookiesFilter } from "./oidc/request.ts";

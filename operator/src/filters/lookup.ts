@@ -73,7 +73,7 @@ export const refusesWith = (shortName: string, details: string): boolean =>
  * Whether we can decode a filter's configuration. A program that supplies its own `checkExtension` may encode it in
  * another way.
  */
-const isReadable = (filter: RequestFilter): boolean =>
+export const isReadable = (filter: RequestFilter): boolean =>
   !isEnvoyFilter(filter) || filter.config.typeUrl.endsWith(knownFilters.get(filter.filter)?.perRoute.typeName ?? "");
 
 /** Caches which headers each configuration uses. Translation asks for each route, and the answer takes decoding. */

@@ -112,4 +112,5 @@ export { entryText } from "./entry-text.ts";
 export { databaseField, databaseSecretProblems, databasesNamedBy } from "./databases.ts";
 export type { EnrolledPort, Enrolment } from "./enrolment.ts";
 export { publicLabel, type RuleAccess } from "./routes/index.ts";
+export { isDeclaredGuard } from "./extensions/index.ts";
 export { standInUid } from "./route-objects.ts";

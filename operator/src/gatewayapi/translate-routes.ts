@@ -18,6 +18,7 @@ import {
 } from "./backends/index.ts";
 import { createdAt } from "./created-at.ts";
 import {
+  createDeclaredGuards,
   createExtensions,
   createServiceExtensions,
   createServiceUses,
@@ -207,7 +208,8 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     receivers.clusters,
   );
   const { guardRequirements = graph.source<GuardRequirement>("noGuardRequirements") } = gatewaySide;
-  const guards = createRequiredGuards(graph, store, { ...gatewaySide, guardRequirements, rules });
+  const declaredGuards = createDeclaredGuards(graph, store.objects.TrafficExtension, extensions.running);
+  const guards = createRequiredGuards(graph, store, { ...gatewaySide, guardRequirements, rules, declaredGuards });
   // Hosts come last: they join the rules of all routes with the listeners that these are attached to.
   const live = createLiveTables(graph, listenerGroups, [indexCapturedTables(graph, attachments), receivers.rules]);
   const virtualHosts = createVirtualHosts(

@@ -26,7 +26,7 @@ export const withOwnKey = (example: string): string =>
   example.replace(/\{"kty".*?\}/, JSON.stringify(provider.publicKey.export({ format: "jwk" })));
 
 function token(key: KeyObject): string {
-  const claims = [{ alg: "EdDSA" }, { iss: "https://id.example.com", sub: "admin" }];
+  const claims = [{ alg: "EdDSA" }, { iss: "https://id.example.com", aud: "shop", sub: "admin" }];
   const text = claims.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
   return `Bearer ${text}.${sign(undefined, Buffer.from(text), key).toString("base64url")}`;
 }

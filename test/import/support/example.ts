@@ -30,4 +30,4 @@ export const origin = "response access-control-allow-origin";
 export const basic = { "auth-type": "basic", "auth-secret": "users", "auth-realm": "Staff" };
 export const signedIn = { cookie: "probe-login=path=/oauth2/auth&headers=x-auth-request-user" };
 export const moved = { "permanent-redirect": "https://neu.example/start", "permanent-redirect-code": "308" };
-export const inside = { "whitelist-source-range": "10.0.0.0/8" };
+export const inside = { "whitelist-source-range": "10.0.0.0/9" };

@@ -39,7 +39,7 @@ const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"
 export function createLostGuards({ store, translation }: Tables, events: Pick<EventRecorder, "tell">): LostGuards {
   const { rules, attachments, clientSettings, guards } = translation;
   const changedRoutes = [rules.watch(), attachments.watch()];
-  const changedParents = [guards?.listeners.watch(), clientSettings?.watch()];
+  const changedParents = [guards?.listeners.watch(), guards?.extensions?.watch(), clientSettings?.watch()];
   const changedObjects = routeKinds.map((kind) => ({ kind, changes: store.objects[kind].watch() }));
   /** Only of the routes that have had a guard, by `routeKey` and then by listener. */
   const memories = new Map<string, ReadonlyMap<string, Memory>>();
@@ -50,7 +50,8 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
     for (const { kind, changes } of changedObjects)
       for (const key of changes.take()) if (memories.has(routeKey(kind, key))) due.add(routeKey(kind, key));
     const places = new Set(changedParents.flatMap((each) => [...(each?.take() ?? [])]));
-    const isConcerned = ({ parent, gateway }: ParentView) => places.has(parent) || places.has(gateway);
+    const isConcerned = ({ parent, gateway }: ParentView) =>
+      [parent, gateway, `Gateway ${gateway}`].some((key) => places.has(key));
     if (places.size > 0)
       for (const route of attachments.keys()) if (attachments.get(route)?.parents.some(isConcerned)) due.add(route);
     return due;

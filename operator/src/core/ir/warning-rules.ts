@@ -4,6 +4,11 @@
  */
 export const warningRules = {
   // Who passes a guard
+  "forged-address": "A guard admits clients by an address that they can state for themselves.",
+  "proxy-address": "A guard admits the addresses of proxies or nodes, which pass on the requests of strangers too.",
+  "any-audience": "A `jwt` provider has no `audiences`, so the tokens of other applications pass.",
+  "public-issuer": "A login admits every account of an issuer at which anybody can register.",
+  "public-route": "A route is labelled as public, so its guarded rule opens if a targeting guard goes.",
 
   // What reaches a backend or a client
   "cache-key": "A filter tells the backend about the client in a header that the cache does not compare.",

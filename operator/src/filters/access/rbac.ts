@@ -6,10 +6,12 @@ import {
   type RBAC,
   RBAC_Action,
 } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import { deepEqual } from "../../core/lib/index.ts";
 import { matchesHeader } from "../../core/replay/index.ts";
 import { claimsNamespace } from "../kit/index.ts";
 import { all, always, any, type Condition, never, not, test } from "./condition.ts";
 import { conditionOfHeader, conditionOfString, pathPrefix } from "./matchers.ts";
+import { type AddressSource, isWide } from "./premises.ts";
 
 type Term = Permission["rule"] | Principal["identifier"];
 
@@ -22,17 +24,28 @@ type Term = Permission["rule"] | Principal["identifier"];
  */
 export type Client = "everyone" | "stranger" | "clever stranger" | "someone" | "sender";
 
-/** What a verdict on a filter depends on, besides its configuration. */
-export type Circumstances = {
+type Setting = {
   /** Whether the filter has values from a Secret, which no condition may show. */
   readonly isSecret: boolean;
-  /** Whether the Gateway believes any client that states another address for itself. */
-  readonly trustsEveryone: boolean;
+  /** The sources for which a stranger has whichever address helps. */
+  readonly forged?: readonly AddressSource[];
 };
 
 /** The requests with which this client passes. */
-export function passing({ action, policies }: RBAC, client: Client, circumstances: Circumstances): Condition {
-  const { isSecret } = circumstances;
+export function passing(rules: RBAC, client: Client, setting: Setting): Condition {
+  if (client !== "stranger" && client !== "clever stranger") return passingFrom(undefined, rules, client, setting);
+  const [ipv4, ipv6] = [passingFrom(4, rules, client, setting), passingFrom(6, rules, client, setting)];
+  return deepEqual(ipv4, ipv6) ? ipv4 : any([ipv4, ipv6]);
+}
+
+/** `family` is that of the client's address. No address avoids both `0.0.0.0/0` and `::/0`. */
+function passingFrom(
+  family: 4 | 6 | undefined,
+  { action, policies }: RBAC,
+  client: Client,
+  setting: Setting,
+): Condition {
+  const { isSecret } = setting;
   /** `helps` is the value of the term that lets the request pass. */
   function evaluate(term: Term, helps: boolean): Condition {
     const parts = partsOf(term);
@@ -47,7 +60,7 @@ export function passing({ action, policies }: RBAC, client: Client, circumstance
     if (!isSecret && term.case === "header" && term.value.name === ":method") return conditionOfHeader(term.value);
     const sent = client === "sender" && !isSecret ? conditionOfSender(term) : undefined;
     if (sent !== undefined) return sent;
-    return assume(term, client, helps, circumstances) ? always : never;
+    return (isInWholeFamily(term, family) ?? assume(term, client, helps, setting)) ? always : never;
   }
   if (action === RBAC_Action.LOG) return always;
   const allows = action === RBAC_Action.ALLOW;
@@ -75,10 +88,15 @@ function asSegments([exact, below, ...others]: readonly Condition[]): Condition 
     : undefined;
 }
 
-function assume(term: Term, client: Client, helps: boolean, { isSecret, trustsEveryone }: Circumstances): boolean {
+function isInWholeFamily(term: Term, family: 4 | 6 | undefined): boolean | undefined {
+  const range = family && rangeIn(term);
+  return range?.endsWith("/0") ? range.includes(":") === (family === 6) : undefined;
+}
+
+function assume(term: Term, client: Client, helps: boolean, { isSecret, forged = [] }: Setting): boolean {
   if (client === "everyone") return !helps;
   if (client === "someone" || client === "sender") return helps;
-  if (client === "clever stranger" && trustsEveryone && readsStatedAddress(term)) return helps;
+  if (forged.some((source) => source === sourceIn(term))) return helps;
   const range = rangeIn(term);
   if (range !== undefined) return isWide(range) ? helps : false;
   if (isCredential(term, isSecret)) return false;
@@ -87,21 +105,43 @@ function assume(term: Term, client: Client, helps: boolean, { isSecret, trustsEv
   return (isHeader ? matchesHeader(term.value, []) : undefined) ?? !helps;
 }
 
-/** Whether the term is about the address that a trusted proxy states, or about its country or network. */
-const readsStatedAddress = (term: Term): boolean =>
-  term.case === "remoteIp" || (term.case === "header" && term.value.name.startsWith("x-gatewright-"));
+/** Where the term takes the client's address from, if it is about that address, or about its country or network. */
+function sourceIn(term: Term): AddressSource | undefined {
+  if (term.case === "directRemoteIp") return "socket";
+  if (term.case === "sourceIp") return "connection";
+  const isPlace = term.case === "header" && term.value.name.startsWith("x-gatewright-");
+  return term.case === "remoteIp" || isPlace ? "request" : undefined;
+}
+
+/** The ranges by which the rules admit clients, for each source that they use. The easiest to forge comes first. */
+export function admittedAddresses({ action, policies }: RBAC) {
+  function helping(term: Term, helps: boolean): readonly Term[] {
+    if (term.case === "notRule") return helping(term.value.rule, !helps);
+    if (term.case === "notId") return helping(term.value.identifier, !helps);
+    return partsOf(term)?.flatMap((part) => helping(part, helps)) ?? (helps ? [term] : []);
+  }
+  const terms = termsOf(policies).flatMap((term) => helping(term, action === RBAC_Action.ALLOW));
+  return (["request", "connection", "socket"] as const).flatMap((source) => {
+    const own = terms.filter((term) => sourceIn(term) === source);
+    return own.length === 0 ? [] : { source, ranges: own.flatMap((term) => rangeIn(term) ?? []) };
+  });
+}
+
+const termsOf = (policies: RBAC["policies"]): readonly Term[] =>
+  Object.values(policies).flatMap(({ permissions, principals }) => [
+    ...permissions.map(({ rule }) => rule),
+    ...principals.map(({ identifier }) => identifier),
+  ]);
 
 const rangeIn = (term: Term): string | undefined =>
   term.case === "remoteIp" || term.case === "directRemoteIp" || term.case === "sourceIp"
     ? `${term.value.addressPrefix}/${term.value.prefixLen ?? 0}`
     : undefined;
 
-/** Whether a range is so large that a stranger may well be in it, as with `0.0.0.0/0` or `2000::/3`. */
-export const isWide = (range: string): boolean => /\/[0-6]$|^::ffff:.*\/(9[6-9]|10[0-2])$/.test(range);
-
 /** Whether a stranger cannot make the term true. */
 function isCredential(term: Term, isSecret: boolean): boolean {
   if (term.case === "authenticated") return true;
+  if (term.case === "custom") return term.value.typedConfig?.typeUrl.endsWith(".mtls_authenticated.v3.Config") === true;
   if (term.case === "header") {
     const { name, invertMatch, headerMatchSpecifier: wanted } = term.value;
     const isExact = wanted.case === "stringMatch" && wanted.value.matchPattern.case === "exact" && !invertMatch;
@@ -128,7 +168,5 @@ export function decidesByAddress({ policies }: RBAC): boolean {
     if (term.case === "header") return term.value.name === ":method";
     return partsOf(term)?.every(isPlain) ?? ["any", "urlPath", "remoteIp"].includes(term.case ?? "");
   }
-  return Object.values(policies).every(({ permissions, principals }) =>
-    [...permissions.map(({ rule }) => rule), ...principals.map(({ identifier }) => identifier)].every(isPlain),
-  );
+  return termsOf(policies).every(isPlain);
 }

@@ -4,6 +4,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { packAny } from "../../core/proto/index.ts";
 import { buildLookup, databasesIn, envoyFilter, removeResults } from "../kit/index.ts";
+import { certificateCheck, refusingUnverified, verifiedPrincipal } from "./certificates.ts";
 import { rbacChecks } from "./checks.ts";
 import { claimKeysIn, claimTraitsOf } from "./claims.ts";
 import { form } from "./form.ts";
@@ -37,12 +38,13 @@ export const rbac = envoyFilter({
     if (config !== undefined) coverRbacPaths(config);
     const typedConfig = packAny(RBACSchema, config ?? {});
     const headers = resultsReadBy(typedConfig.value);
-    if (databasesIn(headers).length === 0) return { typedConfig };
+    const own = { typedConfig, ...(config?.matcher && { leaders: refusingUnverified(typedConfig.value) }) };
+    if (databasesIn(headers).length === 0) return own;
     // The lookup is required only for enforced rules. Audited ones refuse nothing, even if the database is missing.
     const before = buildLookup({ headers, isRequired: (config?.rules ?? config?.matcher) !== undefined });
-    return { typedConfig, before, beforeWaits: true, after: [removeResults(headers)] };
+    return { ...own, before, beforeWaits: true, after: [removeResults(headers)] };
   },
-  checks: rbacChecks,
+  checks: [...rbacChecks, certificateCheck],
   nested: [
     "envoy.config.rbac.v3.Action",
     "envoy.type.matcher.v3.HttpRequestHeaderMatchInput",
@@ -53,6 +55,7 @@ export const rbac = envoyFilter({
     "envoy.extensions.matching.common_inputs.ssl.v3.DnsSanInput",
     "envoy.extensions.matching.common_inputs.ssl.v3.SubjectInput",
     "envoy.extensions.matching.common_inputs.ssl.v3.UriSanInput",
+    verifiedPrincipal,
   ],
   form,
   replay: replayRbac,

@@ -12,6 +12,7 @@ import type { PathMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher
 import { escapeRegex } from "../../core/lib/index.ts";
 import { anyParameters, byRegex, disguisingSlashes, ignoringParameters } from "../kit/index.ts";
 import { coverMappedAddresses } from "./addresses.ts";
+import { requireVerification } from "./certificates.ts";
 
 /**
  * Changes `config` so that a rule that denies matches a path if it does so with or without the parameters (`;…`), while
@@ -46,6 +47,7 @@ function coverPrincipal(principal: Principal, denies: boolean): void {
   if (identifier.case === "andIds" || identifier.case === "orIds")
     for (const each of identifier.value.ids) coverPrincipal(each, denies);
   coverMappedAddresses(principal);
+  if (!denies) requireVerification(principal);
   const other = identifier.case === "urlPath" && otherReading(identifier.value, denies);
   if (!other) return;
   const unless = other.unless && { identifier: { case: "notId", value: { identifier: other.unless } } as const };

@@ -14,3 +14,4 @@ export { wantedModule } from "./wanted-module.ts";
 export { type DeclaredModule, declaredModules } from "./declared-modules.ts";
 export { unmetNeeds, unsupportedPatches } from "./unmet-needs.ts";
 export { siteOf } from "./sites.ts";
+export { createDeclaredGuards, isDeclaredGuard } from "./declared-guards.ts";

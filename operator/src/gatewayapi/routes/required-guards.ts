@@ -1,8 +1,10 @@
 // Closes the rules that lack a guard, at the Gateways that require one: docs/reference/require-guards.md
+import { keyOfOrigin } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
+import type { WayVerdict } from "../../filters/index.ts";
 import { listed } from "../messages.ts";
-import { describeProblems, type Problem } from "../problem.ts";
+import { describeProblems, type Problem, type RouteRemark } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { GatewaySide, GuardRequirement, ParentView, RankedRoute, RulesView, RuleView } from "../views.ts";
 import {
@@ -11,6 +13,7 @@ import {
   createAccessReader,
   createListenerGuards,
   publicLabel,
+  publicRulesAnnotation,
   type RuleAccess,
 } from "./route-access.ts";
 import { unavailableTo, withheld } from "./unavailable.ts";
@@ -23,17 +26,21 @@ export type RequiredGuards = {
   readonly requirements: Table<GuardRequirement>;
   /** An entry changes when the guards of a listener do. Keyed by `parentKey`. */
   readonly listeners: Table<unknown>;
+  /** An entry changes when the declared guards among a Gateway's TrafficExtensions do. Keyed by `parentKey`. */
+  readonly extensions?: Table<unknown>;
   /** Judges a route whether or not its Gateway requires guards. */
   readonly accessAt: AccessReader;
   /** The closed rules of a route at a parent. */
   readonly closuresAt: (routeKey: string, parent: ParentView) => readonly Closure[];
+  /** The warnings about a route at a parent. */
+  readonly remarksAt?: (routeKey: string, parent: ParentView) => readonly RouteRemark[];
   /** The indexes of the rules of a route that are closed at a host. */
   readonly closedAt: (routeKey: string, routeTable: string, host: string) => readonly number[];
   /** Adds the closed rules to what the route's status says for a parent. */
   readonly withClosures: (routeKey: string, parent: ParentView, view: RulesView) => RulesView;
 };
 
-type GuardSources = Omit<AccessSources, "listenerGuards"> &
+type GuardSources = Omit<AccessSources, "listenerGuards" | "requirements"> &
   Pick<GatewaySide, "attachments" | "listenerGroups"> & { readonly guardRequirements: Table<GuardRequirement> };
 
 const reason = "GuardRequired";
@@ -44,7 +51,7 @@ export function createRequiredGuards(
   { guardRequirements: requirements, attachments, listenerGroups, ...sources }: GuardSources,
 ): RequiredGuards {
   const listenerGuards = createListenerGuards(graph, listenerGroups);
-  const accessAt = createAccessReader(store, { ...sources, listenerGuards });
+  const accessAt = createAccessReader(store, { ...sources, listenerGuards, requirements });
   // Without the setting, this reads nothing else, so that hosts and statuses depend on no more than they need.
   const enforcedAt: AccessReader = (route, parent) => (requirements.get(parent.gateway) ? accessAt(route, parent) : []);
 
@@ -55,16 +62,46 @@ export function createRequiredGuards(
       const remarks = listed([...new Set(own.flatMap((each) => each.remarks))], "; ", 3);
       const { className } = requirements.get(gateway) ?? {};
       const owner = className === undefined ? `Gateway ${gateway}` : `GatewayClass ${className}`;
+      const remedy = sources.rules.get(route)?.missesGuard
+        ? "give the route the rule that a guard names, or correct that guard's sectionName"
+        : `add a guard, or give the route the label ${publicLabel}: "true"`;
       const message =
         `no guard refuses strangers at ${where}${remarks && ` (${remarks})`}, and ${owner} has requireGuards, ` +
-        `so ${effectOn(route)}; add a guard, or give the route the label ${publicLabel}: "true"`;
+        `so ${effectOn(route)}; ${remedy}`;
       return { reason, field: `spec.rules[${rule}]`, message, rule, routeTables: own.map((each) => each.routeTable) };
     });
+  }
+
+  const isOnlyTargeted = ({ passed }: WayVerdict): boolean =>
+    passed.every(({ effect, filter }) => {
+      if (effect !== "guards" || filter === undefined) return true;
+      const { targetRefs, targetSelectors } = store.objects.HTTPFilter.get(keyOfOrigin(filter.origin))?.spec ?? {};
+      return (targetRefs ?? targetSelectors) !== undefined;
+    });
+
+  /** A rule that lists its guard answers 500 without it. One that is only targeted would count as public. */
+  function remarksOf(route: string, all: readonly RuleAccess[]): readonly RouteRemark[] {
+    if (!all.some(({ kind }) => kind === "declared")) return [];
+    if (sources.routeObjects.get(route)?.object.metadata.labels?.[publicLabel] !== "true") return [];
+    const open = new Set(all.flatMap(({ kind, rule }) => (kind === "declared" ? rule : [])));
+    const atRisk = all.filter(
+      ({ kind, rule, passages }) => kind === "guarded" && !open.has(rule) && passages.some(isOnlyTargeted),
+    );
+    const message =
+      `the label ${publicLabel} opens this rule too if its guard is deleted or misses its target; ` +
+      `replace the label by the annotation ${publicRulesAnnotation}, with the names of the public rules`;
+    return [...new Set(atRisk.map(({ rule }) => `spec.rules[${rule}]`))].map((field) => ({
+      field,
+      message,
+      rule: "public-route",
+    }));
   }
 
   return {
     requirements,
     listeners: listenerGuards,
+    extensions: sources.declaredGuards,
+    remarksAt: (route, parent) => remarksOf(route, enforcedAt(route, parent)),
     accessAt,
     closuresAt: (route, parent) => closuresOf(route, parent, enforcedAt(route, parent)),
     closedAt: (route, table, host) =>
@@ -75,8 +112,10 @@ export function createRequiredGuards(
           kind === "unguarded" ? rule : [],
         );
       }),
-    withClosures: (route, parent, view) => {
+    withClosures: (route, parent, stated) => {
       const all = enforcedAt(route, parent);
+      const remarks = remarksOf(route, all);
+      const view = remarks.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...remarks] };
       const closures = closuresOf(route, parent, all);
       const { accepted } = view;
       if (closures.length === 0 || accepted.kind === "problem") return view;

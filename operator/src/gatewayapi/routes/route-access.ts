@@ -1,39 +1,51 @@
-// Whether strangers reach the backends of a route's rules. The verdicts on single filters are those of `exposure`.
+// Whether strangers reach the backends of a route's rules at its listeners, and whether its author has declared that.
 import {
-  type AddressList,
   backendsOf,
   type ClientSettings,
-  exceptedRouteKey,
   filtersOfRoute,
+  keyOfOrigin,
+  parseRouteTableKey,
   type RequestFilter,
   type Route,
-  sequenceOf,
-  waysOf,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { objectKey, type Store } from "../../core/store/index.ts";
+import type { Store } from "../../core/store/index.ts";
 import {
-  effectFor,
-  effectOfAddressList,
-  effectOfClientValidation,
+  circumstancesOf,
+  declaredGuard,
+  guardLabel,
+  judgeAddressList,
+  judgeClientValidation,
+  type Judgement,
+  type Network,
+  networkOf,
+  type WayVerdict,
+  type Passed,
+  type Place,
+  refuseAll,
   shortNameOf,
   traitsOf,
-  trustsEveryone,
+  verdictOn,
+  whoPasses,
 } from "../../filters/index.ts";
-import { isHttp } from "../attach/index.ts";
 import { type RouteObjects, standInUid } from "../route-objects.ts";
-import type { ListenerGroup, ListenerView, ParentView, RulesView } from "../views.ts";
+import type { ListenerGroup, ListenerView, ParentView, RulesView, RuleView } from "../views.ts";
 
 /** The label by which a route's author declares that strangers may reach its backends. */
 export const publicLabel = "gatewright.dev/public";
+
+/** The annotation that declares this for single rules. It lists their names, with commas between them. */
+export const publicRulesAnnotation = "gatewright.dev/public-rules";
 
 /** A rule at one listener. */
 export type RuleAccess = {
   readonly rule: number;
   readonly listener: string;
   readonly routeTable: string;
+  /** For each way to a backend of the rule, who gets through it. */
+  readonly passages: readonly WayVerdict[];
 } & (
-  | /** `declared`: no guard, but the route is labelled as public, or solves a challenge. `no-backend`: the rule forwards nothing. */
+  | /** `declared`: no guard, but the rule is public, solves a challenge, or shows strangers a page. `no-backend`: the rule forwards nothing. */
   { readonly kind: "guarded" | "declared" | "no-backend" }
   /** The rule's only guards except its whole route. */
   | { readonly kind: "excepted" }
@@ -41,14 +53,22 @@ export type RuleAccess = {
   | { readonly kind: "unguarded"; readonly remarks: readonly string[] }
 );
 
-/** Judges the rules of a route at each listener of a parent that serves it. */
-export type AccessReader = (routeKey: string, parent: ParentView) => readonly RuleAccess[];
+/** Judges the rules of a route at each listener of a parent that serves it. Only premises depend on `network`. */
+export type AccessReader = (routeKey: string, parent: ParentView, network?: Network) => readonly RuleAccess[];
 
 /** What a listener contributes to the guards of its routes. */
 export type ListenerGuards = {
   readonly filters: readonly RequestFilter[];
-  /** Whether it refuses the connections of strangers, by their certificates or addresses. */
-  readonly guardsConnections: boolean;
+  readonly addressLists: ListenerView["addressLists"];
+  /** Its check of clients' certificates, if it has one. */
+  readonly certificates: readonly Judgement[];
+};
+
+/** A TrafficExtension that its author has declared a guard. `ofService` is its key, if it runs only for a Service. */
+export type DeclaredGuard = {
+  readonly ports: readonly number[];
+  readonly isForConnections: boolean;
+  readonly ofService: string | undefined;
 };
 
 /** The listeners that have filters or check connections, by `parentKey` and then by name. */
@@ -63,96 +83,137 @@ export const createListenerGuards = (
         groups
           .get(key)
           ?.listeners.filter(hasAny)
-          .map((each) => [each.name, { filters: each.filters ?? [], guardsConnections: guardsConnections(each) }]),
+          .map((each) => [each.name, guardsOfListener(each)]),
       ),
   });
 
-const hasAny = (listener: ListenerView): boolean => listener.filters !== undefined || guardsConnections(listener);
+const hasAny = ({ filters, clients, addressLists }: ListenerView): boolean =>
+  (filters ?? clients ?? addressLists) !== undefined;
 
-const guardsConnections = ({ clients, passthrough, protocol, addressLists }: ListenerView): boolean =>
-  (clients !== undefined && !passthrough && effectOfClientValidation(clients) === "guards") ||
-  (!isHttp(protocol) && admitsFew(addressLists));
-
-const admitsFew = (lists: readonly AddressList[] = []): boolean =>
-  lists.some((list) => effectOfAddressList(list) === "guards");
+const guardsOfListener = ({ filters = [], addressLists, clients, passthrough }: ListenerView): ListenerGuards => ({
+  filters,
+  addressLists,
+  certificates: clients && !passthrough ? [judgeClientValidation(clients)] : [],
+});
 
 export type AccessSources = {
   readonly routeObjects: RouteObjects;
   readonly rules: Table<RulesView>;
   readonly listenerGuards: Table<ReadonlyMap<string, ListenerGuards>>;
   readonly clientSettings: Table<ClientSettings>;
+  /** The Gateways with `requireGuards`. */
+  readonly requirements: Table<unknown>;
+  /** Keyed by `Gateway namespace/name`. */
+  readonly declaredGuards: Table<readonly DeclaredGuard[]>;
 };
 
-/**
- * What a filter does to the strangers among a route's requests. `excepts`: it would refuse them, but excepts the route.
- * A `remark` tells its author why it does not count as a guard.
- */
-type Verdict = "refuses" | "excepts" | "ignores" | { readonly remark: string };
-
 export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
-  function judge(filter: RequestFilter, { match, origin }: Route, gateway: string): Verdict {
-    const { kind, namespace = "", name = "" } = filter.origin ?? {};
-    const key = objectKey(namespace, name);
-    const object = kind === "HTTPFilter" ? objects.HTTPFilter.get(key) : undefined;
-    if (object?.metadata.uid === standInUid) return "refuses";
-    const effect = effectFor(filter, match, {
-      isSecret: object?.spec.valuesFrom !== undefined,
-      trustsEveryone: trustsEveryone(sources.clientSettings.get(gateway)),
-    });
-    if (effect === "guards" || effect === "refuses") {
-      const isExcepted = filter.except?.some(
-        ({ routes, ...others }) => routes?.includes(exceptedRouteKey(origin)) && Object.keys(others).length === 0,
-      );
-      return isExcepted ? "excepts" : "refuses";
-    }
-    if (effect === "changes") return "ignores";
-    const title = kind === undefined ? shortNameOf(filter.filter) : `${kind} ${key}`;
-    return { remark: `${title} ${effect === "unknown" ? "may let" : "lets"} strangers pass` };
-  }
+  const placeOf = (listener: ListenerGuards | undefined, code: readonly DeclaredGuard[], network: Network): Place => ({
+    filters: listener?.filters ?? [],
+    besides: (backend) => [
+      ...(listener?.certificates ?? []),
+      ...code
+        .filter(({ ofService }) => ofService === undefined || backend?.serviceExtensions?.includes(ofService))
+        .map(() => declaredGuard),
+    ],
+    circumstancesOf: ({ origin }) => {
+      const object = origin?.kind === "HTTPFilter" ? objects.HTTPFilter.get(keyOfOrigin(origin)) : undefined;
+      return object?.metadata.uid === standInUid ? undefined : circumstancesOf(object, network);
+    },
+  });
 
-  function ofRule(routes: readonly Route[], listener: ListenerGuards | undefined, gateway: string) {
-    if (listener?.guardsConnections) return { kind: "guarded" } as const;
-    const passed = routes
-      .flatMap((route) =>
-        waysOf({ filters: listener?.filters ?? [] }, route).map((way) =>
-          sequenceOf(way).map((filter) => judge(filter, route, gateway)),
-        ),
-      )
-      .filter((verdicts) => !verdicts.includes("refuses"));
-    if (passed.length === 0) return { kind: "guarded" } as const;
-    const open = passed.filter((verdicts) => !verdicts.includes("excepts"));
-    const remarks = [...new Set(open.flat().flatMap((each) => (typeof each === "string" ? [] : each.remark)))];
-    return open.length === 0 ? ({ kind: "excepted" } as const) : ({ kind: "unguarded", remarks } as const);
-  }
-
-  return (routeKey, { parent, gateway, listeners }) => {
+  return (routeKey, { parent, gateway, listeners }, network = networkOf(sources.clientSettings.get(gateway))) => {
     const view = sources.rules.get(routeKey);
     if (view === undefined) return [];
-    const labels = sources.routeObjects.get(routeKey)?.object.metadata.labels ?? {};
-    const isPublic = labels[publicLabel] === "true";
-    const guards = sources.listenerGuards.get(parent);
+    const { labels = {}, annotations = {} } = sources.routeObjects.get(routeKey)?.object.metadata ?? {};
+    const publicRules = annotations[publicRulesAnnotation]?.split(",").map((name) => name.trim()) ?? [];
+    // If a guard names a rule that the route lacks, any rule may be the one that was meant.
+    const isWhole = view.missesGuard === undefined || sources.requirements.get(gateway) === undefined;
+    const isPublic = isWhole && labels[publicLabel] === "true";
+    const isDeclared = (rule: RuleView) =>
+      isPublic ||
+      (rule.name !== undefined && publicRules.includes(rule.name)) ||
+      (labels[solverLabel] === "true" && forwardingOf(rule).every(solvesChallenge));
+    const declared = sources.declaredGuards.get(`Gateway ${gateway}`) ?? [];
     return listeners.flatMap(({ listener, routeTable, hosts }): readonly RuleAccess[] => {
       if (hosts.length === 0) return [];
-      const own = guards?.get(listener);
-      if (view.tcp ?? view.udp) return [{ rule: 0, listener, routeTable, ...ofConnections(view, own, isPublic) }];
-      return view.rules.map(({ routes }, rule): RuleAccess => {
-        const place = { rule, listener, routeTable };
-        const forwarding = routes.map(({ route }) => route).filter((route) => backendsOf(route).length > 0);
-        if (forwarding.length === 0) return { ...place, kind: "no-backend" };
-        const access = ofRule(forwarding, own, gateway);
-        const isDeclared = isPublic || (labels[solverLabel] === "true" && forwarding.every(solvesChallenge));
-        return { ...place, ...(isDeclared && access.kind !== "guarded" ? { kind: "declared" } : access) };
-      });
+      const own = sources.listenerGuards.get(parent)?.get(listener);
+      const code = declared.filter(({ ports }) => ports.includes(parseRouteTableKey(routeTable).port));
+      if (view.tcp ?? view.udp)
+        return [{ rule: 0, listener, routeTable, ...accessOf(ofConnections(view, own, code, network), isPublic) }];
+      const place = placeOf(own, code, network);
+      return view.rules.map((rule, index) => ({
+        rule: index,
+        listener,
+        routeTable,
+        ...ofRule(rule, place, isDeclared(rule), isWhole),
+      }));
     });
   };
 }
 
-function ofConnections({ tcp, reencrypted, udp }: RulesView, listener: ListenerGuards | undefined, isPublic: boolean) {
-  const forwards = udp?.cluster !== undefined || [tcp, reencrypted].some((each) => each?.backends.length);
-  if (!forwards) return { kind: "no-backend" } as const;
-  if (listener?.guardsConnections === true || admitsFew((udp ?? tcp)?.addressLists))
-    return { kind: "guarded" } as const;
-  return isPublic ? ({ kind: "declared" } as const) : ({ kind: "unguarded", remarks: [] } as const);
+const forwardingOf = ({ routes }: RuleView): readonly Route[] =>
+  routes.map(({ route }) => route).filter((route) => backendsOf(route).length > 0);
+
+/** A rule with a `directResponse` forwards only the requests that skip it, so the response keeps all others out. */
+function ofRule(rule: RuleView, place: Place, isDeclared: boolean, mayBeExcepted: boolean) {
+  const passagesWith = (counts: (gate: RequestFilter) => boolean) =>
+    forwardingOf(rule).flatMap((route) => {
+      const gates = route.skips?.filter((gate) => gate.config === "answer" && counts(gate)) ?? [];
+      const filters = [...(place.filters ?? []), ...gates.map((gate) => ({ ...gate, ...refuseAll }))];
+      return whoPasses(route, { ...place, filters });
+    });
+  const statuses = rule.routes.flatMap(({ route: { action } }) => (action.kind === "respond" ? action.status : []));
+  const refuses = statuses.every((status) => status >= 400 && status < 500);
+  // Another page, such as one for maintenance, is no guard: its exceptions by path declare nothing, and its end is no loss.
+  const showsPage = !refuses && passagesWith(exceptsOnlyClients).every(({ access }) => access === "guarded");
+  return accessOf(
+    passagesWith(() => refuses),
+    isDeclared || showsPage,
+    mayBeExcepted,
+  );
+}
+
+const exceptsOnlyClients = ({ except = [] }: RequestFilter): boolean => except.every(({ clients }) => clients);
+
+function ofConnections(
+  { tcp, reencrypted, udp }: RulesView,
+  listener: ListenerGuards | undefined,
+  code: readonly DeclaredGuard[],
+  network: Network,
+): readonly WayVerdict[] {
+  if (udp?.cluster === undefined && ![tcp, reencrypted].some((each) => each?.backends.length)) return [];
+  const lists = [...(listener?.addressLists ?? []), ...((udp ?? tcp)?.addressLists ?? [])];
+  const passed: readonly Passed[] = [
+    ...(listener?.certificates ?? []),
+    ...code.filter(({ isForConnections }) => isForConnections && udp === undefined).map(() => declaredGuard),
+    ...lists.map((list) => ({
+      ...judgeAddressList(list, udp !== undefined, network),
+      filter: { filter: "rbac", config: list, origin: list.origin },
+    })),
+  ];
+  return [{ ...verdictOn(passed), passed, isExcepted: false }];
+}
+
+function accessOf(passages: readonly WayVerdict[], isDeclared: boolean, mayBeExcepted = true) {
+  if (passages.length === 0) return { kind: "no-backend", passages } as const;
+  const unguarded = passages.filter(({ access }) => access !== "guarded");
+  if (unguarded.length === 0) return { kind: "guarded", passages } as const;
+  if (isDeclared) return { kind: "declared", passages } as const;
+  const open = unguarded.filter(({ isExcepted }) => !isExcepted || !mayBeExcepted);
+  if (open.length === 0) return { kind: "excepted", passages } as const;
+  const remarks = [...new Set(open.flatMap(({ passed }) => passed.flatMap(remarkOn)))];
+  return { kind: "unguarded", passages, remarks } as const;
+}
+
+/** Tells a rule's author why a filter does not count as a guard. */
+function remarkOn({ filter, effect, premises }: Passed): readonly string[] {
+  if (filter === undefined || effect === "changes") return [];
+  const { origin } = filter;
+  const title = origin ? `${origin.kind} ${keyOfOrigin(origin)}` : shortNameOf(filter.filter);
+  if (premises) return [`${title} admits an address that any client can state`];
+  if (effect !== "unknown") return [`${title} lets strangers pass`];
+  return [`${title} may let strangers pass${traitsOf(filter).runsCode ? `, and lacks the label ${guardLabel}` : ""}`];
 }
 
 /** cert-manager puts this label on the routes that it creates for HTTP-01 challenges. */

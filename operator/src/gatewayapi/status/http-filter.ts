@@ -41,6 +41,7 @@ import type { Ancestors } from "./backend-tls.ts";
 import { databaseConditions } from "./databases.ts";
 import { deriveStatuses } from "./derive.ts";
 import { keysConditions } from "./keys.ts";
+import { createDoubtedGuards } from "./doubted-guards.ts";
 import { createLostExceptions } from "./lost-exceptions.ts";
 import { createLostPaths } from "./lost-paths.ts";
 import { createMeshGaps } from "./mesh-gaps.ts";
@@ -83,6 +84,7 @@ export function createFilterStatuses(
   const inEffect = graph.index("classesInEffect", classes, ({ isInEffect }) => (isInEffect ? ["any"] : []));
 
   const lostPathsAt = createLostPaths(graph, virtualHosts);
+  const doubtsOf = createDoubtedGuards(graph, sources);
   const lostExceptionsOf = createLostExceptions(graph, virtualHosts);
   const orderGapsAt = createOrderGaps(graph, virtualHosts, classFilters);
 
@@ -164,6 +166,7 @@ export function createFilterStatuses(
           ...meshGapsOf(filter, backends),
           ...lostPathsAt(key),
           ...lostExceptionsOf(key),
+          ...doubtsOf(key),
           ...routes.missingExceptedOf(filter),
           ...ofOrder,
           ...refillWarnings(view),

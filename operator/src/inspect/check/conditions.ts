@@ -64,7 +64,8 @@ function tellRoutes(translated: Translated, options: ConditionOptions): void {
     for (const problem of problemsOf(view)) reporter.tellProblem(kind, key, problem);
     const atParents = (attachments.get(routeKey)?.parents ?? []).flatMap((parent) => {
       const group = translated.listenerGroups.get(parent.parent);
-      return view && group ? remarksAt(view, parent, remarkableFiltersOf(group), translated.clientSettings) : [];
+      const own = view && group ? remarksAt(view, parent, remarkableFiltersOf(group), translated.clientSettings) : [];
+      return [...own, ...(translated.guards?.remarksAt?.(routeKey, parent) ?? [])];
     });
     for (const remark of [...(view?.remarks ?? []), ...atParents])
       reporter.tell({ kind, key, rule: "no-effect", severity: "warning", ...remark });

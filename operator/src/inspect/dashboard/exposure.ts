@@ -63,6 +63,7 @@ export function redactServed(served: Served, mayRead: MayRead): Served | undefin
       backends: line.backends.map(hide),
       guards: line.guards.map(hide),
       otherGuards: line.otherGuards.map(hide),
+      ...(line.errorPages && { errorPages: line.errorPages.map(hide) }),
     },
   };
 }

@@ -1,9 +1,18 @@
 // What each filter means for the requests that reach it.
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { type Case, type Effects, effectsOf, only, shortNameOf } from "../../filters/index.ts";
+import {
+  type Case,
+  circumstancesOf,
+  type Effects,
+  effectsOf,
+  type Network,
+  only,
+  shortNameOf,
+  traitsOf,
+} from "../../filters/index.ts";
 import { refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
-import { backendOf } from "./backends.ts";
+import { type Backend, backendOf } from "./backends.ts";
 import { always, never } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
 import { exceptionsOf } from "./exceptions.ts";
@@ -19,16 +28,17 @@ export type Filter = Effects & {
   /** Equal for filters that do the same, whatever their names and exceptions are. */
   readonly id: string;
   readonly isGuard: boolean;
+  /** The server from which it takes error pages. */
+  readonly pages?: Backend;
 };
 
-const described = new WeakMap<Configuration, WeakMap<RequestFilter, Filter>>();
-const describedForTrusting: typeof described = new WeakMap();
+const described = new WeakMap<Configuration, WeakMap<RequestFilter, Map<string, Filter>>>();
 
-export function describeFilter(configuration: Configuration, filter: RequestFilter, trustsEveryone = false): Filter {
-  const cache = trustsEveryone ? describedForTrusting : described;
-  const known = cache.get(configuration) ?? new WeakMap<RequestFilter, Filter>();
-  const result = known.get(filter) ?? describe(configuration, filter, trustsEveryone);
-  cache.set(configuration, known.set(filter, result));
+export function describeFilter(configuration: Configuration, filter: RequestFilter, network: Network = {}): Filter {
+  const known = described.get(configuration) ?? new WeakMap<RequestFilter, Map<string, Filter>>();
+  const [variants, id] = [known.get(filter) ?? new Map<string, Filter>(), JSON.stringify(network)];
+  const result = variants.get(id) ?? describe(configuration, filter, network);
+  described.set(configuration, known.set(filter, variants.set(id, result)));
   return result;
 }
 
@@ -39,7 +49,7 @@ const beside = Object.fromEntries(
     .map((name) => [name, undefined]),
 );
 
-function describe(configuration: Configuration, filter: RequestFilter, trustsEveryone: boolean): Filter {
+function describe(configuration: Configuration, filter: RequestFilter, network: Network): Filter {
   const { origin, servers, config } = filter;
   const ref = origin && refOf(origin);
   if (ref !== undefined && configuration.isAssumed?.(ref)) {
@@ -47,8 +57,8 @@ function describe(configuration: Configuration, filter: RequestFilter, trustsEve
     return { name, type: name, ref, id: name, isGuard: true, cases: only("unknown") };
   }
   const type = shortNameOf(filter.filter);
-  const isSecret = configuration.store.objects.HTTPFilter.get(ref?.key ?? "")?.spec.valuesFrom !== undefined;
-  const own = effectsOf(filter, { isSecret, trustsEveryone });
+  const own = effectsOf(filter, circumstancesOf(configuration.store.objects.HTTPFilter.get(ref?.key ?? ""), network));
+  const pages = traitsOf(filter).replacesResponses && servers?.[0] && backendOf(configuration, servers[0].cluster);
   const calls = servers?.map(({ cluster, authority }) => [backendOf(configuration, cluster)?.id, authority]);
   return {
     name: ref ? `${ref.kind} ${ref.key} (${type})` : type,
@@ -56,6 +66,7 @@ function describe(configuration: Configuration, filter: RequestFilter, trustsEve
     ref,
     id: fingerprint([{ ...filter, ...beside }, calls, config]),
     isGuard: own.cases.every(({ effect }) => effect !== "changes"),
+    ...(pages && { pages }),
     ...own,
     cases: reachable([...exceptionsOf(filter).map((each): Case => ({ ...each, effect: "skipped" })), ...own.cases]),
   };

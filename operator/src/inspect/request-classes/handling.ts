@@ -1,5 +1,6 @@
 // What happens to the requests of a class, in a form that can be compared. Names of routes and filters do not count.
 import { compareText } from "../../core/lib/index.ts";
+import { type Access, codeRefuses, type Judgement, verdictOn } from "../../filters/index.ts";
 import type { Ref } from "../overview/index.ts";
 import type { Backend } from "./backends.ts";
 import type { Effect, Filter } from "./filters.ts";
@@ -29,7 +30,7 @@ export const setting = (text: string, id = text): Setting => ({ id, text });
 /** The type of an entry that only marks a position among the filters. Its settings are compared elsewhere. */
 export const positionMark = "position";
 
-export type Applied = Filter & { readonly effect: Effect };
+export type Applied = Filter & Judgement;
 
 /** A part of the requests, and where it ends. */
 export type Share = {
@@ -61,15 +62,17 @@ export type Handling = {
   readonly id: string;
 };
 
-/** Whether a stranger reaches the backend. */
-export type Access = "guarded" | "unknown" | "open";
+export const accessOf = ({ filters }: Share): Access => verdictOn(filters).access;
 
-export const accessOf = ({ filters }: Share): Access =>
-  filters.some(({ effect }) => effect === "guards")
-    ? "guarded"
-    : filters.some(({ effect }) => effect === "unknown")
-      ? "unknown"
-      : "open";
+/** What the guards of a share rest on. */
+export const conditionsOf = ({ filters }: Share): readonly string[] =>
+  verdictOn(filters).doubted.flatMap(({ effect, premises }) =>
+    effect === "guards" ? premises.map(({ text }) => text) : [],
+  );
+
+/** Whether we cannot tell what a filter does, even if its author has declared it a guard. */
+export const isProgram = ({ effect, premises = [] }: Applied): boolean =>
+  effect === "unknown" || premises.includes(codeRefuses);
 
 export const guardsOf = ({ filters }: Share): readonly Applied[] => filters.filter(({ isGuard }) => isGuard);
 

@@ -19,8 +19,9 @@ export { chooseExample, formatExample } from "./example.ts";
 export { describeFilter } from "./filters.ts";
 export { changedInputs, reordered } from "./guard-inputs.ts";
 export {
-  type Access,
   accessOf,
+  conditionsOf,
+  isProgram,
   type Applied,
   type Aspect,
   aspects,

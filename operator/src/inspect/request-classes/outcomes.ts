@@ -4,6 +4,7 @@ import {
   type FilterChain,
   filtersOnWay,
   type ForwardAction,
+  gatewayOf,
   isGuardedLater,
   isGuardExtension,
   isStandIn,
@@ -15,21 +16,25 @@ import {
 } from "../../core/ir/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import {
-  effectOfClientValidation,
+  declaredGuard,
+  everywhere,
   extensionMark,
   gateName,
   hasSettings,
   isOf,
-  trustsEveryone,
+  judgeClientValidation,
+  type Judgement,
+  type Network,
+  networkOf,
 } from "../../filters/index.ts";
-import { listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
+import { isDeclaredGuard, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { connectionWinner, labelOf, problemsOfRule, refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
 import { describeAddressList } from "./address-lists.ts";
 import { type Backend, backendOf, partsOf } from "./backends.ts";
 import { all, always, type Condition, type Described, findRequest, not, type Space } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
-import { describeFilter, type Effect, type Filter, only } from "./filters.ts";
+import { describeFilter, type Filter, only } from "./filters.ts";
 import { fingerprint } from "./fingerprint.ts";
 import {
   createHandling,
@@ -62,11 +67,20 @@ type Plan = Omit<Share, "filters"> & {
 const addressListsAt = ({ listener, chain }: Pick<Entrance, "listener" | "chain">) =>
   (listener?.udp ?? chain?.tcp)?.addressLists ?? [];
 
+function networkAt({ configuration: { ir, isAssumed }, listener }: Entrance): Network {
+  const key = listener && gatewayOf(listener.proxy);
+  return key === undefined || isAssumed?.({ kind: "Gateway", key })
+    ? {}
+    : networkOf(listener?.clients, ir.proxies.get(key));
+}
+
 /** The guards of a whole filter chain: address lists, client certificates and TrafficExtensions. */
 export function filtersOfChain({ configuration, listener, chain }: Entrance): readonly Filter[] {
   const extensions = (chain && listener?.extensions) ?? [];
   return [
-    ...addressListsAt({ listener, chain }).map(describeAddressList),
+    ...addressListsAt({ listener, chain }).map((list) =>
+      describeAddressList(list, listener?.udp !== undefined, networkAt({ configuration, listener })),
+    ),
     ...clientCertificates(chain),
     ...extensions.filter(({ stage }) => chain?.http ?? stage === "network").map((each) => program(configuration, each)),
   ];
@@ -75,7 +89,7 @@ export function filtersOfChain({ configuration, listener, chain }: Entrance): re
 function clientCertificates(chain: FilterChain | undefined): readonly Filter[] {
   const clients = chain?.tls?.clients;
   if (clients === undefined) return [];
-  const [name, cases] = ["client certificate", only(effectOfClientValidation(clients))];
+  const [name, cases] = ["client certificate", everywhere(judgeClientValidation(clients))];
   return [{ name, type: name, ref: undefined, id: fingerprint(clients), isGuard: true, cases }];
 }
 
@@ -89,7 +103,7 @@ function program({ store }: Configuration, extension: TrafficExtension): Filter 
     ref,
     id: fingerprint(spec),
     isGuard: isGuardExtension(extension),
-    cases: only("unknown"),
+    cases: isDeclaredGuard(store.objects.TrafficExtension.get(ref.key)) ? everywhere(declaredGuard) : only("unknown"),
   };
 }
 
@@ -109,7 +123,9 @@ const describeAll = (
       const marked = listener?.extensions?.find(({ ofService }) => ofService?.key === filter.config.key);
       return marked ? program(configuration, marked) : [];
     }
-    return filter.filter === gateName ? [] : describeFilter(configuration, filter, trustsEveryone(listener?.clients));
+    return filter.filter === gateName
+      ? []
+      : describeFilter(configuration, filter, networkAt({ configuration, listener }));
   });
 
 const answer = (status: number, text = String(status), id = String(status)) => ({ status, end: setting(text, id) });
@@ -255,24 +271,17 @@ const mirrorsOf = ({ configuration }: Entrance, { mirrors }: ForwardAction): rea
     );
   });
 
-/** What happens to connections that no HTTP filter chain takes. */
-export function outcomeOfConnections(entrance: Entrance, host: string, port: number): Outcome {
-  const { configuration, listener, chain, service } = entrance;
-  const whole = (rule: Rule | undefined, shares: readonly Plan[]) => ({
-    when: always,
-    shown: always,
-    handling: createHandling(rule, apply(shares, new Map())),
-  });
-  const closed = { weight: 1, end: setting("no connection"), filters: [], settings: {} };
-  if (chain === undefined && service !== undefined) {
-    const name = `Service ${service}:${port}, without Envoy`;
-    const backend = { name, ref: { kind: "Service", key: service }, id: name, standbys: [] };
-    return whole(undefined, [{ ...closed, ...toBackend(backend) }]);
-  }
-  const cluster = listener?.udp?.cluster;
-  const { backends = cluster ? [{ cluster, weight: 1 }] : [], failingWeight = 0 } = chain?.tcp ?? {};
-  if (listener === undefined || backends.length === 0 || addressListsAt(entrance).some(admitsNobody))
-    return whole(undefined, [closed]);
+const closed = { weight: 1, end: setting("no connection"), filters: [], settings: {} };
+
+/** A route that `requireGuards` closes keeps its line in `exposure`, as an HTTP rule does. */
+const closedBy = (found: ReturnType<typeof ruleOf> | undefined): [Rule | undefined, readonly Plan[]] =>
+  found?.reason !== "GuardRequired"
+    ? [undefined, [closed]]
+    : [found.rule, [{ ...closed, end: setting(`no connection (${found.reason})`) }]];
+
+function ruleOfConnections(entrance: Entrance, host: string, port: number) {
+  const { configuration, listener } = entrance;
+  if (listener === undefined) return undefined;
   const stated = listenersOfGateway(configuration.listenerGroups, listener.proxy).filter(
     (each) => each.port === port && (each.protocol === "UDP") === (listener.udp !== undefined),
   );
@@ -283,6 +292,28 @@ export function outcomeOfConnections(entrance: Entrance, host: string, port: num
     listener: owner,
     routeTable: owner?.routeTable,
   });
+  return winner && ruleOf(entrance, winner.ref, winner.ref.key);
+}
+
+/** What happens to connections that no HTTP filter chain takes. */
+export function outcomeOfConnections(entrance: Entrance, host: string, port: number): Outcome {
+  const { configuration, listener, chain, service } = entrance;
+  const whole = (rule: Rule | undefined, shares: readonly Plan[]) => ({
+    when: always,
+    shown: always,
+    handling: createHandling(rule, apply(shares, new Map())),
+  });
+  if (chain === undefined && service !== undefined) {
+    const name = `Service ${service}:${port}, without Envoy`;
+    const backend = { name, ref: { kind: "Service", key: service }, id: name, standbys: [] };
+    return whole(undefined, [{ ...closed, ...toBackend(backend) }]);
+  }
+  const cluster = listener?.udp?.cluster;
+  const { backends = cluster ? [{ cluster, weight: 1 }] : [], failingWeight = 0 } = chain?.tcp ?? {};
+  if ((chain ?? listener?.udp) === undefined || addressListsAt(entrance).some(admitsNobody))
+    return whole(undefined, [closed]);
+  const found = ruleOfConnections(entrance, host, port);
+  if (backends.length === 0) return whole(...closedBy(found));
   const total = backends.reduce((sum, { weight }) => sum + weight, failingWeight);
   const settings = { filters: chain?.tls ? [setting("terminates TLS")] : [] };
   const shares = [
@@ -291,14 +322,14 @@ export function outcomeOfConnections(entrance: Entrance, host: string, port: num
   ].map(({ backend, weight }) =>
     backend ? { weight, ...toBackend(backend), filters: filtersOfChain(entrance), settings } : { ...closed, weight },
   );
-  return whole(winner && ruleOf(entrance, winner.ref, winner.ref.key).rule, shares);
+  return whole(found?.rule, shares);
 }
 
 /** Leaves out the filters that are skipped, and ends a share at a filter that refuses it. */
-const apply = (plans: readonly Plan[], effects: ReadonlyMap<Filter, Effect>): readonly Share[] =>
+const apply = (plans: readonly Plan[], effects: ReadonlyMap<Filter, Judgement>): readonly Share[] =>
   plans.map((plan) => {
     const applied = plan.filters
-      .map((filter) => ({ ...filter, effect: effects.get(filter) ?? filter.cases[0]?.effect ?? "unknown" }))
+      .map((filter) => ({ ...filter, ...(effects.get(filter) ?? filter.cases[0] ?? { effect: "unknown" as const }) }))
       .filter(({ effect }) => effect !== "skipped")
       // Who has passed a guard also passes its copy.
       .filter(
@@ -321,7 +352,7 @@ const apply = (plans: readonly Plan[], effects: ReadonlyMap<Filter, Effect>): re
 /** The most outcomes that one rule may have. */
 const maxOutcomes = 500;
 
-type Division = Described & { readonly effects: ReadonlyMap<Filter, Effect> };
+type Division = Described & { readonly effects: ReadonlyMap<Filter, Judgement> };
 
 /** Divides the requests that meet `match` by the cases of the filters that they pass. */
 export function outcomesOf(
@@ -340,7 +371,7 @@ export function outcomesOf(
           all([division[form], own[form], ...earlier.map((each) => not(each[form]))]);
         const when = narrow("when");
         if (findRequest(all([match, when]), space) === undefined) return [];
-        return [{ when, shown: narrow("shown"), effects: new Map([...division.effects, [filter, own.effect]]) }];
+        return [{ when, shown: narrow("shown"), effects: new Map([...division.effects, [filter, own]]) }];
       }),
     );
     if (divisions.length > maxOutcomes) throw new CannotSay(`more than ${maxOutcomes} combinations of exceptions`);

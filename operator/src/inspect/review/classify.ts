@@ -11,6 +11,7 @@ import {
   describeFilter,
   guardsOf,
   type Handling,
+  isProgram,
   type Pair,
   partsOf,
   type RequestClass,
@@ -80,7 +81,9 @@ export function createClassifier(before: Configuration): (of: RequestClass) => V
     const [earlier, later] = handlings;
     const aspects = aspectsThatDiffer(handlings);
     const isAdded = earlier.rule === undefined && later.rule !== undefined && forwarded(earlier).length === 0;
-    const isBroken = forwarded(earlier).length > 0 && later.shares.every(({ status = 0 }) => status >= 500);
+    const isBroken =
+      forwarded(earlier).length > 0 &&
+      later.shares.every(({ backend, status = 500 }) => backend === undefined && status >= 500);
     const isRemoved =
       isBroken || (earlier.rule !== undefined && later.rule === undefined && forwarded(later).length === 0);
     const isLost = losesGuard(earlier, later);
@@ -171,7 +174,7 @@ function policiesBeforeRewrite({
 
 function changedPrograms(handlings: Pair<Handling>): readonly string[] {
   const [before = [], after = []] = handlings.map(({ shares }) =>
-    shares.flatMap(({ filters }) => filters.filter(({ effect }) => effect === "unknown")),
+    shares.flatMap(({ filters }) => filters.filter(isProgram)),
   );
   const onlyIn = (own: readonly Applied[], other: readonly Applied[]) =>
     own.filter(({ id }) => !other.some((each) => each.id === id));

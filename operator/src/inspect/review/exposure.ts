@@ -57,7 +57,9 @@ function servedBy(of: RequestClass | Undecided): readonly Served[] {
       ...common,
       line: { ...requests, ...treatmentOf(handling, shares), ...remark },
       backends: backends.map(({ ref, pods }) => ({ ...ref, pods })),
-      named: new Map([...backends, ...filters].map(({ name, ref }) => [name, ref])),
+      named: new Map(
+        [...backends, ...filters, ...filters.flatMap(({ pages }) => pages ?? [])].map(({ name, ref }) => [name, ref]),
+      ),
     };
   });
 }

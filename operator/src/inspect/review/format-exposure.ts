@@ -1,7 +1,7 @@
 import { counted, printable } from "../../core/lib/index.ts";
 import { cell, code, formatPlace, formatRequests, gapLines, markdownSection, textOf, textSection } from "./markup.ts";
 import type { Access, Exposure, Line } from "./results.ts";
-import { listSome } from "./treatment.ts";
+import { distinct, listSome } from "./treatment.ts";
 
 const words: Readonly<Record<Access, string>> = {
   open: "open",
@@ -18,7 +18,7 @@ const shorten = (text: string): string => text.replaceAll(/\b(?:Service|HTTPFilt
 const cellsOf = (line: Line): readonly string[] => [
   words[line.access],
   formatRequests(line),
-  shorten(line.answer),
+  shorten([line.answer, ...(line.errorPages ?? []).map((server) => `error pages of ${server}`)].join(", ")),
   shorten([...line.guards, ...line.otherGuards, ...(line.remark ? [line.remark] : [])].join(", ")),
   shorten(line.rule),
 ];
@@ -30,8 +30,16 @@ const tablesOf = ({ lines }: Exposure) => [
   ),
 ];
 
-function sectionsOf({ partlyGuarded, sharedHosts, notAllowed = [], gaps }: Exposure) {
+function conditionsOf(lines: readonly Line[]): readonly string[] {
+  const all = lines.flatMap(({ url, conditions = [] }) => conditions.map((text) => ({ url, text })));
+  return [...Map.groupBy(all, ({ text }) => text)].map(
+    ([text, own]) => `${text}: ${listSome(distinct(own.map(({ url }) => url)), 3)}`,
+  );
+}
+
+function sectionsOf({ lines, partlyGuarded, sharedHosts, notAllowed = [], gaps }: Exposure) {
   return Object.entries({
+    "Guarded only if": conditionsOf(lines),
     "Reached with and without a guard": partlyGuarded.map(
       ({ backend, guarded, unguarded }) =>
         `${backend}: without at ${listSome(unguarded, 3)}; with at ${listSome(guarded, 3)}`,

@@ -2,6 +2,7 @@ import { listenersOfGateway } from "../../gatewayapi/index.ts";
 import type { Ref } from "../overview/index.ts";
 import {
   accessOf,
+  conditionsOf,
   describeEnds,
   describeRequests,
   type Handling,
@@ -41,6 +42,8 @@ export function treatmentOf({ rule, shares: all }: Handling, shares = all): Trea
   const filters = shares.filter((share) => accessOfShare(share) === access).flatMap((share) => share.filters);
   const namesOf = (effects: readonly string[]) =>
     distinct(filters.filter(({ effect }) => effects.includes(effect)).map(({ name }) => name));
+  const conditions = access === "guarded" ? distinct(shares.flatMap(conditionsOf)) : [];
+  const errorPages = distinct(filters.flatMap(({ pages }) => pages?.name ?? []));
   return {
     rule: rule?.label ?? "",
     backends: distinct(
@@ -50,6 +53,8 @@ export function treatmentOf({ rule, shares: all }: Handling, shares = all): Trea
     access,
     guards: namesOf(["guards"]),
     otherGuards: namesOf(["restricts", "unknown"]),
+    ...(conditions.length > 0 && { conditions }),
+    ...(errorPages.length > 0 && { errorPages }),
   };
 }
 

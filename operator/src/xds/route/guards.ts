@@ -1,15 +1,6 @@
 // Compares the guards of a host's routes, for the requests that a backend may read as those of another route.
-import {
-  filtersOfRoute,
-  isClosed,
-  isSkippedOnRule,
-  type RequestFilter,
-  type Route,
-  sequenceOf,
-  type VirtualHost,
-  waysOf,
-} from "../../core/ir/index.ts";
-import { choosesClients, isEnvoyFilter, traitsOf } from "../../filters/index.ts";
+import { filtersOfRoute, isClosed, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import { choosesClients, filtersOnWays, isEnvoyFilter, traitsOf } from "../../filters/index.ts";
 import { knownFilters } from "../extension/index.ts";
 
 export type Guard = {
@@ -65,14 +56,18 @@ function guardsOf(route: Route, filters: readonly RequestFilter[], overridden: r
     const override = overrides?.find(({ extension }) => extension === name);
     return { id: JSON.stringify([name, override?.filterName, override?.config]), except: [], choosesClients: false };
   });
-  const ways = waysOf({ filters }, route).map((way) => [...ofModules, ...sequenceOf(way).flatMap(identify)]);
+  const ways = filtersOnWays({ filters }, route).map(({ inEffect }) => [...ofModules, ...inEffect.flatMap(identify)]);
   const some = ways.flat();
   return { some, all: some.filter((guard) => ways.every((guards) => enforces(guards, guard))) };
 }
 
+/** The guards of a listener that except some routes by name. They still apply to the paths that no route takes. */
+export const guardsOfRest = ({ filters = [] }: VirtualHost): readonly Guard[] =>
+  filters.filter(({ except }) => except?.some(({ routes }) => routes)).flatMap(identify);
+
 function identify(filter: RequestFilter): readonly Guard[] {
   const traits = traitsOf(filter);
-  if (!(traits.isGuard ?? traits.restricts ?? traits.limitsBody) || isSkippedOnRule(filter)) return [];
+  if (!(traits.isGuard ?? traits.restricts ?? traits.limitsBody)) return [];
   const { origin, except: entries = [] } = filter;
   const id =
     traits.limitsBody && isEnvoyFilter(filter)

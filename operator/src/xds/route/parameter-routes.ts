@@ -54,7 +54,7 @@ export function createParameterRoutes(
   const byStart = Map.groupBy(all, ({ start }) => start);
   const overlaps = overlapsOf(byStart.keys());
   const overlapping = (own: Candidate) => (overlaps.get(own.start) ?? []).flatMap((start) => byStart.get(start) ?? []);
-  const withoutHeaders = createHeaderRemoval(all);
+  const withoutHeaders = createHeaderRemoval(host, all);
 
   function withReadings(own: Candidate, built: readonly RouteInit[], build: Build): readonly RouteInit[] {
     if (own.guards.some.length === 0 && own.route.match.path.kind !== "regex") return built;

@@ -1,0 +1,125 @@
+// Who gets through a rule: docs/reference/commands/exposure.md#open-or-guarded
+import {
+  backendsOf,
+  exceptedRouteKey,
+  type FilterException,
+  isSkippedOnRule,
+  type PathMatch,
+  type RequestFilter,
+  type Route,
+  sequenceOf,
+  type VirtualHost,
+  waysOf,
+  type WeightedBackend,
+} from "../core/ir/index.ts";
+import { parseRegex } from "../core/lib/index.ts";
+import { holdsFor } from "./access/coverage.ts";
+import { preflight } from "./access/matchers.ts";
+import { formatRange, isWide, type Premise } from "./access/premises.ts";
+import { type Circumstances, effectsOf, type Judgement, restingOn } from "./effects.ts";
+
+/** Whether a stranger reaches a backend. */
+export type Access = "guarded" | "unknown" | "open";
+
+export type Verdict<J extends Judgement> = {
+  readonly access: Access;
+  /** The guards that keep strangers out only if their premises hold. None if one guard does so without any. */
+  readonly doubted: readonly (J & { readonly premises: readonly Premise[] })[];
+};
+
+/** Whether a stranger gets past everything that a request passes: the checks of its connection, and its filters. */
+export function verdictOn<J extends Judgement>(passed: readonly J[]): Verdict<J> {
+  const guards = passed.filter(({ effect }) => effect === "guards");
+  const isCertain = guards.some(({ premises }) => premises === undefined);
+  const doubted = isCertain
+    ? []
+    : passed.flatMap((each) => (each.premises ? [{ ...each, premises: each.premises }] : []));
+  if (guards.length > 0) return { access: "guarded", doubted };
+  return { access: passed.some(({ effect }) => effect === "unknown") ? "unknown" : "open", doubted };
+}
+
+type Listener = Pick<VirtualHost, "filters">;
+
+/**
+ * The filters on the way to each of a route's backends. Those `inEffect` have only the
+ * exceptions that hold for the route. All its requests skip the others.
+ */
+export const filtersOnWays = (listener: Listener, route: Route) =>
+  waysOf(listener, route).map((way) => {
+    const all = sequenceOf(way).map((filter) => atRoute(filter, route));
+    return { inEffect: all.filter((each) => !isSkippedOnRule(each)), skipped: all.filter(isSkippedOnRule) };
+  });
+
+function atRoute(filter: RequestFilter, { origin }: Route): RequestFilter {
+  if (!filter.except?.some(({ routes }) => routes)) return filter;
+  const { except: stated, ...rest } = filter;
+  const except = stated.flatMap(({ routes, ...entry }) => {
+    if (routes === undefined) return entry;
+    return routes.includes(exceptedRouteKey(origin)) ? (isForEverybody(entry) ? {} : entry) : [];
+  });
+  return except.length > 0 ? { ...rest, except } : rest;
+}
+
+/** Whether an exception takes the requests of strangers, whatever these ask for. */
+const isForEverybody = ({ hostnames, methods, unless, path, clients }: FilterException): boolean =>
+  (hostnames ?? methods ?? unless) === undefined &&
+  (path === undefined || takesAnyPath(path)) &&
+  (clients?.map(formatRange).some(isWide) ?? true);
+
+/** An expression that matches such arbitrary paths singles out none. */
+const arbitraryPaths = ["/zq9", "/Qz/x-7/j.k_"];
+
+function takesAnyPath({ kind, value }: PathMatch): boolean {
+  if (kind !== "regex") return kind === "prefix" && value === "/";
+  const regex = parseRegex(value);
+  return regex.kind !== "invalid" && arbitraryPaths.every(regex.matches);
+}
+
+/** The place at which a rule is served. */
+export type Place = Listener & {
+  /** What the requests to a backend pass besides filters: the check of certificates, and TrafficExtensions. */
+  readonly besides: (backend: WeightedBackend | undefined) => readonly Judgement[];
+  /** Undefined for a filter that stands in for a missing one, and is assumed to guard. */
+  readonly circumstancesOf: (filter: RequestFilter) => Circumstances | undefined;
+};
+
+export type Passed = Judgement & { readonly filter?: RequestFilter };
+
+export type WayVerdict = Verdict<Passed> & {
+  readonly passed: readonly Passed[];
+  /** Whether a filter would refuse strangers, but excepts the whole route. */
+  readonly isExcepted: boolean;
+};
+
+/**
+ * Who gets through a route to each of its backends. It leaves out the requests that a guard's author has singled out:
+ * by `except`, or as CORS preflights.
+ */
+export const whoPasses = (route: Route, place: Place): readonly WayVerdict[] =>
+  filtersOnWays(place, route).map(({ inEffect, skipped }, index) => {
+    const judge = (filter: RequestFilter) => weakestEffect(filter, route, place.circumstancesOf(filter));
+    const passed: readonly Passed[] = [
+      ...place.besides(backendsOf(route)[index]),
+      ...inEffect.map((filter): Passed => {
+        const own = judge(filter);
+        return {
+          filter,
+          ...(own.effect !== "changes" && filter.except?.some(isForEverybody) ? { effect: "skipped" } : own),
+        };
+      }),
+    ];
+    return { ...verdictOn(passed), passed, isExcepted: skipped.some((each) => judge(each).effect === "guards") };
+  });
+
+/** A filter that refuses everybody counts as one that guards. */
+function weakestEffect(filter: RequestFilter, { match }: Route, circumstances: Circumstances | undefined): Judgement {
+  let weakest: Judgement = { effect: "guards" };
+  for (const each of circumstances ? effectsOf(filter, circumstances).cases : []) {
+    const isMet = each.shown !== preflight && holdsFor(each.shown, match);
+    if (isMet === false) continue;
+    if (each.effect !== "guards" && each.effect !== "refuses") return each;
+    weakest = restingOn(each.premises ?? [], weakest);
+    if (isMet) break;
+  }
+  return weakest;
+}

@@ -1,0 +1,34 @@
+import type { TrafficExtension as Stated } from "@gatewright/crd-types/extensions/v1alpha1";
+import { keyOfOrigin } from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { guardLabel } from "../../filters/index.ts";
+import type { DeclaredGuard } from "../routes/index.ts";
+import { isGuard } from "./phase.ts";
+import { fallbackOf, type Running } from "./running.ts";
+
+/** The label counts only on an extension that refuses requests while its code cannot run. */
+export const isDeclaredGuard = (object: Stated | undefined): boolean =>
+  object?.metadata.labels?.[guardLabel] === "true" && isGuard(object.spec) && fallbackOf(object.spec) !== "allow";
+
+/** The declared guards that run at each site. A listener may still serve without a module that is being fetched. */
+export const createDeclaredGuards = (
+  graph: Graph,
+  objects: Table<Stated>,
+  running: Table<readonly Running[]>,
+): Table<readonly DeclaredGuard[]> =>
+  graph.map("declaredGuards", {
+    from: running,
+    compute: (all) => {
+      const declared = all
+        .filter(
+          ({ extension, download }) =>
+            download !== "first" && isDeclaredGuard(objects.get(keyOfOrigin(extension.origin))),
+        )
+        .map(({ ports, extension: { stage, ofService } }) => ({
+          ports,
+          isForConnections: stage === "network",
+          ofService: ofService?.key,
+        }));
+      return declared.length === 0 ? undefined : declared;
+    },
+  });

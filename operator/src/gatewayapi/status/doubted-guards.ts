@@ -1,0 +1,59 @@
+// Warns a guard's author of a premise on which it rests, if no other guard keeps strangers out of a rule.
+import { filtersOfRoute, keyOfOrigin, type WarningRule } from "../../core/ir/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
+import { type Network, networkOf } from "../../filters/index.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import { standInUid } from "../route-objects.ts";
+import type { RulesView } from "../views.ts";
+import type { StatusSources } from "./sources.ts";
+
+type Doubt = { readonly filter: string; readonly rule: WarningRule; readonly message: string };
+
+const hasFilters = ({ rules = [], tcp, udp }: Partial<RulesView> = {}): boolean =>
+  (udp ?? tcp)?.addressLists !== undefined ||
+  rules.some(({ routes }) => routes.some(({ route }) => route.skips !== undefined || filtersOfRoute(route).length > 0));
+
+/** Returns a function that gives the warnings for an HTTPFilter. */
+export function createDoubtedGuards(
+  graph: Graph,
+  { attachments, clientSettings, guards, proxies, rules }: StatusSources,
+): (filter: string) => readonly Problem[] {
+  // Indexes, so that other edits of a Gateway do not judge its routes again.
+  const having = (name: string, trait: keyof Network) =>
+    graph.index(name, proxies, (proxy, key) => (proxy.uid !== standInUid && networkOf({}, proxy)[trait] ? [key] : []));
+  const [withNat, fenced] = [having("gatewaysWithSourceNat", "hasSourceNat"), having("fencedGateways", "isFenced")];
+  const networkAt = (gateway: string): Network => ({
+    ...networkOf(clientSettings?.get(gateway)),
+    hasSourceNat: withNat.get(gateway) !== undefined,
+    isFenced: fenced.get(gateway) !== undefined,
+  });
+  const doubts = graph.map("doubtedGuards", {
+    from: attachments,
+    compute: ({ parents }, route) => {
+      const hasOwn = hasFilters(rules.get(route));
+      const guarded = parents.filter(({ parent }) => hasOwn || guards?.listeners.get(parent) !== undefined);
+      const found = guarded.flatMap((parent) =>
+        (guards?.accessAt(route, parent, networkAt(parent.gateway)) ?? [])
+          .flatMap(({ passages }) => passages.flatMap(({ doubted }) => doubted))
+          .flatMap(({ filter, premises }) =>
+            premises.flatMap(({ warning }): Doubt | [] =>
+              warning ? { filter: keyOfOrigin(filter?.origin), ...warning } : [],
+            ),
+          ),
+      );
+      return found.length === 0 ? undefined : new Map(found.map((each) => [`${each.filter} ${each.message}`, each]));
+    },
+  });
+  const routesOf = graph.index("routesOfDoubt", doubts, (own) => own.keys());
+  // Equal doubts of many routes count once, so that a further route does not change what a status reads.
+  const distinct = graph.map("distinctDoubts", {
+    from: routesOf,
+    compute: ([route = ""], id) => doubts.get(route)?.get(id),
+  });
+  const ofFilter = graph.index("doubtsOfFilter", distinct, ({ filter }) => [filter]);
+  return (key) =>
+    [...(ofFilter.get(key) ?? [])]
+      .toSorted()
+      .flatMap((id) => distinct.get(id) ?? [])
+      .map(({ rule, message }) => warningOf(rule, message));
+}
