@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { createHttpClient, expectOk, readBody } from "../../operator/src/modules/http/index.ts";
 import { ImageError, messageOf } from "./image-error.ts";
 
 export type Digest = { readonly algorithm: "sha256" | "sha512"; readonly hex: string };
@@ -34,20 +35,27 @@ export async function kept(
 export type Fetched = { readonly kind: "found"; readonly bytes: Uint8Array } | { readonly kind: "missing" };
 
 const patienceMs = 120_000;
+const maxBytes = 1 << 28;
 
-/** Fetches a file by HTTP. */
-export async function fetchFile(url: string): Promise<Fetched> {
-  const host = new URL(url).host;
-  const unreachable = (why: string) =>
-    new ImageError(`${host} cannot be reached: ${why}. Give another mirror with --mirror, or build on a --base.`);
-  const response = await fetch(url, { signal: AbortSignal.timeout(patienceMs) }).catch((error: unknown) => {
-    const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
-    throw unreachable(messageOf(cause));
+/** Fetches a file by HTTP, through the user's forward proxy if there is one. The caller must verify its hash. */
+export async function fetchFile(address: string): Promise<Fetched> {
+  const url = new URL(address);
+  const insecureHosts = url.protocol === "http:" ? [url.host] : [];
+  const client = createHttpClient({
+    content: "packages",
+    addresses: { allowsLoopback: true },
+    insecureHosts,
+    stallMs: patienceMs,
   });
-  if (response.status === 404) return { kind: "missing" };
-  if (!response.ok) throw unreachable(`it answers ${response.status}`);
-  const bytes = await response.arrayBuffer().catch((error: unknown) => {
-    throw unreachable(messageOf(error));
-  });
-  return { kind: "found", bytes: new Uint8Array(bytes) };
+  try {
+    const response = await client.get(url, { isPinned: true, signal: AbortSignal.timeout(patienceMs) });
+    if (response.status !== 404)
+      return { kind: "found", bytes: await readBody(await expectOk(response, url.pathname), maxBytes, url.pathname) };
+    response.body.destroy();
+    return { kind: "missing" };
+  } catch (error) {
+    throw new ImageError(
+      `${url.host} cannot be reached: ${messageOf(error)}. Give another mirror with --mirror, or build on a --base.`,
+    );
+  }
 }

@@ -24,7 +24,7 @@ export function mirrorOf(archive: Archive, given: Mirrors, env: NodeJS.ProcessEn
       "no mirror of Debian is known",
       `Set $${variables.debian} to the URL of one (https://www.debian.org/mirror/list), or build the Dockerfile.`,
     );
-  if (!/^https?:\/\//.test(url))
+  if (!/^https?:\/\//.test(url) || !URL.canParse(url))
     throw new ImageError(`the mirror ${url} is not reached by HTTP: give one that is, as ${options[archive]} URL`);
   return url.replace(/\/+$/, "");
 }
