@@ -330,12 +330,22 @@ describe("gatewright import", function () {
     assert.match(space.read("out/shop/a.yaml"), /io\/ttl/);
   });
 
-  it("asks before hosts leave a restricted load balancer", async () => {
+  it("keeps a load balancer private, and asks about its other annotations", async () => {
     const spec = { type: "LoadBalancer", loadBalancerSourceRanges: ["10.0.0.0/8"] };
-    space.give(
-      objectsOf({ ingresses: [a], others: [{ ...service("ingress-nginx-controller", 80, "ingress-nginx"), spec }] }),
-    );
-    assert.match((await space.run()).out, /load-balancer: to decide, .* may be public.*loadBalancerSourceRanges/);
+    const internal = {
+      "service.beta.kubernetes.io/aws-load-balancer-scheme": "internal",
+      "service.beta.kubernetes.io/azure-load-balancer-internal": "true",
+      "networking.gke.io/load-balancer-type": "Internal",
+    };
+    const runWith = (annotations: object) => {
+      const metadata = { name: "ingress-nginx-controller", namespace: "ingress-nginx", annotations };
+      space.give(objectsOf({ ingresses: [a], others: [{ ...service(metadata.name, 80), metadata, spec }] }));
+      return space.run();
+    };
+    assert.doesNotMatch((await runWith(internal)).out, /load-balancer: to decide/);
+    for (const kept of [...Object.keys(internal), "10.0.0.0/8"]) assert.ok(space.result().includes(kept), kept);
+    const { out } = await runWith({ ...internal, "metallb.io/loadBalancerIPs": "10.0.0.1" });
+    assert.match(out, /load-balancer: to decide, .* may be public: metallb/);
   });
 
   it("quotes a snippet as text in Markdown", async () => {

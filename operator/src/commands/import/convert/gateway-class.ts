@@ -1,12 +1,12 @@
 // Converts the global settings of ingress-nginx. They go into a new GatewayClass, so that other Gateways do not change.
 import type { ClientPolicy, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { defaultExtensionFilters } from "../../../filters/index.ts";
-import { dig, textsOf } from "../input/objects.ts";
 import { type Controller, isOn, trustedRanges } from "../nginx/controller.ts";
 import { usualIdleSeconds } from "../nginx/settings.ts";
 import { parseCount } from "../nginx/values.ts";
 import { accessLogOf } from "./access-log.ts";
 import { databasesOf } from "./geoip.ts";
+import { loadBalancerOf } from "./load-balancer.ts";
 import { configGroup, gatewayFile, manifest, nameOf } from "./output.ts";
 import { type Conversion, formatSeconds } from "./scope.ts";
 
@@ -16,7 +16,7 @@ const maxTrustedRanges = 64;
 /** Adds the GatewayClass and its MeshConfig. Returns the name of the class. */
 export function addGatewayClass(conversion: Conversion): string {
   const { controller, options, output, notes, needs } = conversion;
-  confirmExposure(conversion);
+  const service = loadBalancerOf(conversion);
   const slashes = notes.ask(
     { topic: "escaped-slashes", difference: "escaped-slashes" },
     "nginx passes %2F in paths on, which GitLab and npm registries need; Gatewright answers with a redirect to the path with /",
@@ -39,6 +39,7 @@ export function addGatewayClass(conversion: Conversion): string {
     ...(slashes === "keep" && { paths: { escapedSlashes: "KeepUnchanged" } }),
     ...(slashes === "keep-all" && { paths: { escapedSlashes: "KeepUnchanged", repeatedSlashes: "KeepUnchanged" } }),
     ...(needs.has("unverified TLS") && { backends: { unverifiedTLS: "Allow" } }),
+    ...(service && { proxy: { service } }),
     ...(geoIP && { geoIP }),
     ...(accessLog && { telemetry: { accessLog } }),
   };
@@ -156,22 +157,4 @@ function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolea
     notes.confirm({ source, topic: "proxy-real-ip-cidr" }, `only the first ${maxTrustedRanges} ranges are trusted`);
   if (/TLSv1(?!\.[23])/.test(config.get("ssl-protocols") ?? ""))
     notes.confirm({ source, topic: "ssl-protocols" }, "versions below TLS 1.2 are left out");
-}
-
-/**
- * Asks the user to confirm if the Service of ingress-nginx has settings that may keep it private. The Gateway gets a
- * new load balancer without them, and internal hosts must not become public unnoticed.
- */
-function confirmExposure({ notes, controller: { service } }: Conversion): void {
-  if (service === undefined) return;
-  const { spec, metadata } = service.value;
-  const settings = [
-    ...textsOf(dig(metadata, "annotations"))
-      .keys()
-      .filter((name) => !/helm\.sh|kubectl\.|argoproj|prometheus/.test(name)),
-    ...["loadBalancerSourceRanges", "loadBalancerClass"].filter((field) => dig(spec, field) !== undefined),
-    ...(dig(spec, "type") === "LoadBalancer" ? [] : ["type"]),
-  ];
-  const message = `the Gateway gets a new load balancer, which may be public; these settings of the controller's Service are not imported: ${settings.join(", ")}`;
-  if (settings.length > 0) notes.confirm({ source: service, topic: "load-balancer" }, message);
 }
