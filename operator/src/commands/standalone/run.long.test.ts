@@ -319,6 +319,14 @@ spec: {targetSelectors: [{kind: Gateway}]}`,
     }
   });
 
+  it("does not start with a guard that it cannot read", async () => {
+    const spec = "spec: {targetRefs: [{name: blue}], basicAuth: [}";
+    await write("login.yaml", `apiVersion: config.aether.io/v1\nkind: HTTPFilter\nmetadata: {name: login}\n${spec}\n`);
+    assert.equal(await exitOf(await start()), 1);
+    assert.match(output, /login\.yaml:4.* HTTPFilter login cannot be read, and its targets would be served without it/);
+    assert.doesNotMatch(output, /Envoy is ready/);
+  });
+
   it("exits with 1 for --strict if there are problems, and keeps running otherwise", async () => {
     await write("routes.yaml", routes("nowhere"));
     assert.equal(await exitOf(await start("--strict")), 1);

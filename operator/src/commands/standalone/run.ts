@@ -57,7 +57,7 @@ export type StandaloneOptions = {
   readonly onEndRequest: (listener: () => void) => () => void;
 };
 
-/** How standalone mode has ended: `ended` on request, or `problems` if `strict` is set and there are problems. */
+/** How standalone mode has ended: `ended` on request, or `problems` for an unreadable guard, or any error with `strict`. */
 export type StandaloneEnd =
   { readonly kind: "ended" | "problems" } | { readonly kind: "failed"; readonly message: string };
 
@@ -200,6 +200,11 @@ async function serve(
     }
     if (await Promise.race([source.start().then(() => false), isAskedToEnd])) return { kind: "ended" };
     if (tooMuch !== undefined) return { kind: "failed", message: tooMuch };
+    const unread = unreadGuard(source);
+    if (unread !== undefined) {
+      logger.error({}, unread);
+      return { kind: "problems" };
+    }
     isServing = true;
     reconciler.synced();
     void session.settled().then(() => {
@@ -218,6 +223,14 @@ async function serve(
     dashboard?.close();
     await statusFiles?.close();
   }
+}
+
+function unreadGuard(source: FileSource): string | undefined {
+  const [first] = problemsOfFiles(source.problems().filter(({ hidesGuard }) => hidesGuard));
+  const what = first?.object ?? "a guard";
+  return (
+    first && `${first.place}: ${what} cannot be read, and its targets would be served without it: ${first.message}`
+  );
 }
 
 async function hasProblems({ settled, board }: Session, fileProblems: () => readonly Problem[]): Promise<boolean> {

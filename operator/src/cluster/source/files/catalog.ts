@@ -180,7 +180,9 @@ function problemsOf(file: string, { content, entries }: File): readonly SourcePr
   const severity = others.some(({ problem }) => problem.severity === "error") ? "error" : "warning";
   const them = others.length === 1 ? "it" : "them";
   const message = `… and ${more(others.length, "problem")} in this file: fix some of these to see ${them}, or run \`gatewright check\``;
-  const rest: readonly SourceProblem[] = others.length === 0 ? [] : [{ severity, file, message }];
+  const hidesGuard = others.some(({ problem }) => problem.hidesGuard);
+  const rest: readonly SourceProblem[] =
+    others.length === 0 ? [] : [{ severity, file, message, ...(hidesGuard && { hidesGuard }) }];
   return [...content.problems, ...told, ...rest];
 }
 

@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import type { StoredKind } from "../../../core/store/index.ts";
 import { decode } from "@gatewright/crd-types/text";
 import { hintFor } from "./hints.ts";
+import { seemsToGuard } from "./invalid-guard.ts";
 import { countProblem, maxFileBytes } from "./limits.ts";
 import { createLocator, lineOfFirstContent } from "./locate.ts";
 import { parseDocument, type LineMessage } from "./parse.ts";
@@ -75,10 +76,18 @@ function readDocuments(parts: readonly DocumentText[], previous: FileContent | u
     const digest = hash("sha1", refusal + text, "base64");
     const isBrief = problemCount >= maxToldProblems;
     const known = previous?.byHash.get(digest)?.reading;
-    const reading = known !== undefined && (isBrief || !known.isBrief) ? known : readDocument(part, isBrief);
+    const reading =
+      known !== undefined && (isBrief || !known.isBrief) ? known : markHiddenGuard(readDocument(part, isBrief), part);
     problemCount += reading.problems.length;
     return { linesBefore, hash: digest, reading };
   });
+}
+
+function markHiddenGuard(reading: Reading, { text }: DocumentText): Reading {
+  const { objects, problems } = reading;
+  const error = objects.length === 0 && problems.find(({ severity }) => severity === "error");
+  if (!error || !seemsToGuard(text)) return reading;
+  return { ...reading, problems: problems.map((each) => (each === error ? { ...each, hidesGuard: true } : each)) };
 }
 
 function readDocument(part: DocumentText, isBrief: boolean): Reading {

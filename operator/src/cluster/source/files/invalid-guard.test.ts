@@ -49,7 +49,17 @@ describe("an invalid guard in a file", () => {
       const { changes, problems } = load(text);
       assert.deepEqual(changes, []);
       assert.match(problems[0]?.message ?? "", /\(it protects no target until this is fixed\)$/);
+      assert.equal(problems[0]?.hidesGuard, true);
     });
+
+  it("is told from other documents that cannot be read", () => {
+    const hides = (text: string) => load(text).problems.some(({ hidesGuard }) => hidesGuard);
+    assert.ok(hides(filter(valid).replace("HTTPFilter", "HTTPFiltre")));
+    assert.ok(hides(`{"apiVersion": "config.aether.io/v1", "kind": "HTTPFilter", "spec": {"targetRefs": [}`));
+    assert.ok(!hides(filter("basicAuth: [")));
+    assert.ok(!hides(filter(`${valid}, [`).replace("HTTPFilter", "ServicePolicy")));
+    assert.ok(!Object.values(closing).some(hides));
+  });
 
   it("gives way to a valid object of the same name", () => {
     const { changes } = load(`${closing["an unknown field"]}---\n${filter(valid)}`);

@@ -1,7 +1,7 @@
 // An invalid guard is kept, because leaving it out would let in the requests that it is meant to refuse.
 //
 // A last valid version still wins, and a syntax error closes nothing. Otherwise each half-written edit would be an
-// outage.
+// outage. At the start there is no such version, so standalone mode does not start with a guard that it cannot read.
 import { kinds } from "@gatewright/crd-types";
 import { applyDefaults } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields, listOf, nearestName, textOf } from "../../../core/lib/index.ts";
@@ -27,6 +27,15 @@ const guardKinds: Readonly<Partial<Record<StoredKind, { readonly needsTargets: b
 };
 
 export const mayGuard = (kind: string): boolean => Object.hasOwn(guardKinds, kind);
+
+/** Whether a document from which nothing could be read seems to be a guard with targets, even if either is misspelled. */
+export function seemsToGuard(text: string): boolean {
+  const content = text.replaceAll(/#.*/g, "");
+  const [, kind = ""] = /^kind: *["']?(\w+)/m.exec(content) ?? /\bkind["']?: *["']?(\w+)/.exec(content) ?? [];
+  if (kind === "TrafficExtension") return true;
+  const isGuard = mayGuard(kind) || (!isStoredKind(kind) && content.includes(kinds.HTTPFilter.group));
+  return isGuard && /\bt[ar]{1,2}get_?(s|refs?|selectors?)?\b/i.test(content);
+}
 
 /** Whether a name is safe as part of a file name, since an object's key names its status file. */
 const isUsableName = (name: string): boolean => /^\w[\w.-]{0,252}$/.test(name);
