@@ -11,12 +11,14 @@ import { checkLogins } from "./logins.ts";
 import { checkMeshNodes } from "./mesh-nodes.ts";
 import { checkMtls } from "./mtls.ts";
 import { checkNetworkPlugin } from "./network-plugin.ts";
+import { checkNetworkPolicies } from "./network-policies.ts";
 import { checkNodeIdentity } from "./node-identity.ts";
 import { checkNotes } from "./notes.ts";
 import { checkOperatorRights } from "./operator-rights.ts";
 import { checkLeader, checkOperator } from "./operator.ts";
 import { checkOwnCrds } from "./own-crds.ts";
 import { checkProduction } from "./production.ts";
+import { checkRateLimitService } from "./rate-limit-service.ts";
 import { checkRouteTables } from "./route-tables.ts";
 import { checkGatewayServices, checkOperatorService } from "./services.ts";
 import { checkSignatures } from "./signatures.ts";
@@ -43,7 +45,9 @@ export const checks: Readonly<Record<string, Check>> = {
   notes: checkNotes,
   logins: checkLogins,
   signatures: checkSignatures,
+  "rate-limit-service": checkRateLimitService,
   "network-plugin": checkNetworkPlugin,
+  "network-policies": checkNetworkPolicies,
   "mesh-nodes": checkMeshNodes,
   "node-identity": checkNodeIdentity,
   mtls: checkMtls,

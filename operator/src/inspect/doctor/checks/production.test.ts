@@ -3,7 +3,9 @@ import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
 import { clusterFacts } from "../cluster-facts.ts";
 import { createReader } from "../reader.ts";
+import { checkNetworkPolicies } from "./network-policies.ts";
 import { checkProduction } from "./production.ts";
+import { checkRateLimitService } from "./rate-limit-service.ts";
 
 const controllerName = "gatewright.dev/gateway-controller";
 const list = (...items: readonly object[]) => ({ items });
@@ -14,7 +16,7 @@ const envoysOf = (name: string, replicas: number) => ({
 const gateways = (metadata: object, spec = {}) => ({
   "v1/gateways": list({
     metadata: { namespace: "shop", name: "web", ...metadata },
-    spec: { gatewayClassName: "ours", ...spec },
+    spec: { gatewayClassName: "ours", listeners: [], ...spec },
   }),
 });
 
@@ -28,7 +30,11 @@ const ready = {
   ...gateways({}),
 };
 
-async function diagnose(changes: Readonly<Record<string, object | undefined>>, isProduction = true) {
+async function diagnose(
+  changes: Readonly<Record<string, object | undefined>>,
+  isProduction = true,
+  check = checkProduction,
+) {
   const api: ApiServer = {
     ...createFakeApiServer(),
     request: async ({ path }) => {
@@ -36,8 +42,8 @@ async function diagnose(changes: Readonly<Record<string, object | undefined>>, i
       return { status: body === undefined ? 404 : 200, body };
     },
   };
-  const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName, nowMs: 0 };
-  const results = await checkProduction(clusterFacts(createReader(api), { ...options, isProduction }));
+  const options = { namespace: "system", mesh: true, kubernetesVersion: "v1.37.2", controllerName, nowMs: 0 };
+  const results = await check(clusterFacts(createReader(api), { ...options, isProduction }));
   return results.map(({ verdict, message }) => `${verdict} ${message}`).join("\n");
 }
 
@@ -79,5 +85,36 @@ describe("the doctor's checklist for production", () => {
   ] as const)
     it(title, async () => assert.match(await diagnose(changes), expected));
 
+  it("names a shared Gateway whose external names can lead anywhere", async () => {
+    const shared = gateways({}, { listeners: [{ allowedRoutes: { namespaces: { from: "All" } } }] });
+    assert.match(await diagnose(shared), /^warning .*shop\/web connect to any address/);
+    for (const limit of [
+      { "shop/networkpolicies": list({ spec: { policyTypes: ["Egress"] } }) },
+      { "system/meshconfigs/default": { spec: { requireGuards: true, backends: { externalNames: "Deny" } } } },
+    ])
+      assert.match(await diagnose({ ...shared, ...limit }), /^ok .*$/);
+  });
+
   it("says nothing unless the user asks", async () => assert.equal(await diagnose(unguarded, false), ""));
+});
+
+describe("the doctor, about protections outside of Gatewright", () => {
+  it("names the users' NetworkPolicies beside the mesh", async () => {
+    const policyIn = (namespace: string) => ({ "v1/networkpolicies": list({ metadata: { namespace, name: "db" } }) });
+    assert.match(await diagnose(policyIn("shop"), false, checkNetworkPolicies), /^warning .*shop\/db$/);
+    assert.equal(await diagnose(policyIn("system"), false, checkNetworkPolicies), "");
+  });
+
+  it("looks for the domain of the user's own rate limit service", async () => {
+    const withFile = (file: string) => ({
+      "system/meshconfigs": list({ spec: { rateLimitService: { name: "own" } } }),
+      "system/configmaps": list({ metadata: { name: "limits" }, data: { file } }),
+    });
+    assert.match(
+      await diagnose(withFile("domain: other"), false, checkRateLimitService),
+      /^warning .*own allows every/,
+    );
+    assert.match(await diagnose(withFile("domain: gatewright\n"), false, checkRateLimitService), /^ok /);
+    assert.equal(await diagnose({}, false, checkRateLimitService), "");
+  });
 });

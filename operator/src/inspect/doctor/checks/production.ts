@@ -6,6 +6,7 @@ import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import type { Check, ClusterFacts } from "../cluster-facts.ts";
 import { pathOf } from "../reader.ts";
 import { orOk, type Result, warning } from "../result.ts";
+import { networkPoliciesIn } from "./network-policies.ts";
 
 const prometheusRule = { group: "monitoring.coreos.com", version: "v1", plural: "prometheusrules" };
 const ours = { query: { labelSelector: "app.kubernetes.io/managed-by=gatewright" } };
@@ -28,7 +29,7 @@ export const checkProduction: Check = async (cluster) => {
     );
   for (const gateway of served.gateways) {
     const ofClass = served.classes.find(({ metadata }) => metadata.name === gateway.spec.gatewayClassName);
-    problems.push(...(await problemsOf(gateway, ofClass, cluster)));
+    problems.push(...(await problemsOf(gateway, ofClass, cluster)), ...(await openEgress(gateway, ofClass, cluster)));
   }
   return orOk(problems, "replicas, requireGuards, alerts and pruning are as the checklist asks");
 };
@@ -79,6 +80,25 @@ async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, c
       warning(`${pruner.tool} may prune ${title}, which then loses its address`, `annotate it with ${pruner.remedy}`),
     );
   return problems;
+}
+
+/** The owner of an external name can make it resolve to any address. */
+async function openEgress({ metadata, spec }: Gateway, ofClass: GatewayClass | undefined, cluster: ClusterFacts) {
+  const { reader } = cluster;
+  const admitted = [spec.allowedListeners, ...spec.listeners.map(({ allowedRoutes }) => allowedRoutes)];
+  if (!admitted.some((each) => ["All", "Selector"].includes(each?.namespaces?.from ?? ""))) return [];
+  const reference = ofClass?.spec.parametersRef;
+  const settings =
+    reference && (await reader.get<MeshConfig>(pathOf(kinds.MeshConfig, cluster.namespace, reference.name)));
+  if (settings?.spec?.backends?.externalNames === "Deny") return [];
+  const policies = await networkPoliciesIn(reader, metadata.namespace);
+  if (policies.some((policy) => policy.spec?.policyTypes?.includes("Egress"))) return [];
+  return [
+    warning(
+      `the routes of other namespaces can make Gateway ${metadata.namespace}/${metadata.name} connect to any address, by an external name`,
+      "limit the egress of its Envoys by a NetworkPolicy, or set spec.backends.externalNames: Deny in the class's MeshConfig",
+    ),
+  ];
 }
 
 /** The GitOps tool that manages a Gateway, unless it is told to keep it. */
