@@ -9,6 +9,7 @@ export const initialSettings = {
   extensionFilters: { ordering: "AsWritten" },
   gatewayOverrides: "Merge",
   trafficExtensions: { atGateways: true },
+  defaultGateways: { namespaces: [] },
 } as const satisfies MeshConfigSpec;
 
 /**

@@ -15,7 +15,7 @@ import {
 } from "../support/backend-objects.ts";
 import type { Manifest } from "../support/translation.ts";
 import type { FaultLab } from "./support/fault-lab.ts";
-import { backend, route } from "./support/manifests.ts";
+import { backend, route, systemNamespace } from "./support/manifests.ts";
 import { useSharedLab } from "./support/shared-lab.ts";
 
 describeInLab("backends of other kinds than Service in a cluster", function () {
@@ -43,7 +43,7 @@ function describeBackends(): void {
       return (await faults.lab.run([...curl, `http://${faults.address}/admin`])).stdout === status || undefined;
     });
 
-  it("attaches a route to a default Gateway, and says so on both", async () => {
+  it("attaches a route to a default Gateway that the class allows, and says so on both", async () => {
     const usual = route("homeless", { gateway: "steady" });
     await apply({ ...usual, spec: { ...usual.spec, parentRefs: [], useDefaultGateways: "All" } });
     const scope = (defaultScope: string) =>
@@ -55,6 +55,9 @@ function describeBackends(): void {
         `--patch=${JSON.stringify({ spec: { defaultScope } })}`,
       ]);
     await scope("All");
+    await faults.becomes("gateway/steady", ".status.conditions", /allows no default Gateway in namespace faults/);
+    const patch = `--patch=${JSON.stringify({ spec: { defaultGateways: { namespaces: ["faults"] } } })}`;
+    await faults.lab.kubectl(["patch", "meshconfig/default", `--namespace=${systemNamespace}`, "--type=merge", patch]);
     await faults.answers("homeless.example", "200");
     await faults.becomes("gateway/steady", ".status.conditions", /"status":"True","type":"DefaultGateway"/);
     await faults.becomes("httproute/homeless", ".status.parents", /"status":"True","type":"Accepted".*"name":"steady"/);

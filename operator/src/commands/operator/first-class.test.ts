@@ -13,6 +13,7 @@ const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "de
 const asWritten = {
   extensionFilters: { ordering: "AsWritten" },
   gatewayOverrides: "Merge",
+  defaultGateways: { namespaces: [] },
   trafficExtensions: { atGateways: true },
 };
 const ofChart = { name: "edge", labels: { "app.kubernetes.io/part-of": "gatewright" } };
