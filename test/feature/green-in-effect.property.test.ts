@@ -107,7 +107,7 @@ function objectsOf(world: World) {
   ];
   return [
     object("MeshConfig", "class", {
-      mesh: { enabled: world.mesh !== "off" },
+      mesh: { enabled: world.mesh !== "off", failureMode: "Closed" },
       extensionFilters: { allowed: [`envoy.filters.http.${world.isAllowed ? "rbac" : "csrf"}`] },
     }),
     object("GatewayClass", "ours", {

@@ -329,7 +329,11 @@ describe("a ServicePolicy with mtls", () => {
 
     it("runs several filters of SCOPE_INBOUND at the receiver, and warns while their port has no mTLS", async () => {
       const inbound = guard("cart, sectionName: http").replace("spec: {", "spec: { scope: SCOPE_INBOUND,");
-      await apply(inbound, inbound.replace("name: guard", "name: second"));
+      await apply(
+        mesh("{ enabled: true, failureMode: Closed }"),
+        inbound,
+        inbound.replace("name: guard", "name: second"),
+      );
       assert.match(ofGuard().join(), /^guard-skipped: SCOPE_INBOUND needs a ServicePolicy with mtls/);
       assert.deepEqual(waysOf("shop/edge|80"), ["shop/cart|80 guard second"]);
       await apply(enrol("cart"));
@@ -345,6 +349,7 @@ describe("a ServicePolicy with mtls", () => {
 
     it("warns that pods skip the guard of a Service that the mesh cannot capture", async () => {
       const skipped = "guard-skipped: pods reach Service shop/cart without this guard, because";
+      await apply(mesh("{ enabled: true, failureMode: Closed }"));
       assert.deepEqual(ofGuard(), []);
       await apply(service("cart").replace("name: http, port: 80", "name: shop, port: 81"));
       assert.equal(ofGuard()[0], `${skipped} no port is declared as HTTP; set appProtocol`);

@@ -27,6 +27,8 @@ import {
   createFilterServers,
   createFilterTargets,
   createRateLimitService,
+  createServiceFilters,
+  type ServiceFilters,
   type FilterTargets,
   type RateLimitService,
   indexUrlBackends,
@@ -84,6 +86,7 @@ import {
 import { createEnrolments, type Enrolments, withMtls, withReceivedImports } from "./mtls/index.ts";
 import { createTelemetry } from "./observability/index.ts";
 import { createGrants, type Grants } from "./refs/index.ts";
+import { withOwnCredentials } from "./routes/index.ts";
 import { type Authorities, authorityKey, createAuthorities } from "./trust/index.ts";
 import type { RouteSources } from "./translate-routes.ts";
 import type { ClassView, GatewaySide, ListenerSetView, TelemetryView } from "./views.ts";
@@ -109,6 +112,8 @@ export function createGatewaySide(
     readonly backendTraffic: BackendTrafficPolicies;
     readonly backendReports: BackendReports;
     readonly overlapsOf: OverlapsOf;
+    readonly grants: Grants;
+    readonly serviceFilters: Table<ServiceFilters>;
     readonly telemetry: Table<TelemetryView>;
     readonly filteredPorts: FilteredPorts;
     readonly filterTargets: FilterTargets;
@@ -179,12 +184,13 @@ export function createGatewaySide(
   // Parameters decide whether a Gateway is served at all.
   const parameters = createParameters(graph, inputs, own, classes);
   const clientSettings = createClientSettings(graph, inputs, { own, classes, parameters });
+  const serviceFilters = createServiceFilters(graph, inputs.store, filters, filterTargets);
   const telemetry = createTelemetry(graph, inputs, {
     classes,
     mesh,
     parameters,
     grants,
-    readBackend,
+    readBackend: withOwnCredentials(readBackend, serviceFilters),
     backendLimits,
     clientCertificates,
   });
@@ -252,6 +258,8 @@ export function createGatewaySide(
     rateLimitService,
     ...backends,
     readBackend,
+    grants,
+    serviceFilters,
     telemetry,
     listenerBackendKeys: [
       ...asked.listenerBackendKeys,

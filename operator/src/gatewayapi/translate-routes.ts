@@ -107,6 +107,7 @@ export type RouteSources = {
   readonly podsOf?: PodsOf;
   /** Tables whose keys are those of the backends that listeners refer to. */
   readonly listenerBackendKeys: readonly Table<unknown>[];
+  readonly serviceFilters?: Table<ServiceFilters>;
   readonly telemetry?: Table<TelemetryView>;
   /** The names of the clusters that listeners need. */
   readonly listenerClusters: Table<readonly string[]>;
@@ -157,7 +158,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const calledBy = (view: FilterView) =>
     providersOf(view).flatMap(({ backend, fallback }) => backend ?? fallback ?? []);
   const ofProviders = graph.index("backendsOfProviders", filters, (view) => calledBy(view).map(({ key }) => key));
-  const serviceFilters = createServiceFilters(graph, store, filters, targets);
+  const serviceFilters = gatewaySide.serviceFilters ?? createServiceFilters(graph, store, filters, targets);
   const failover = createFailover(store, { grants, readBackend, servicePolicies, serviceFilters });
   const enrolments = gatewaySide.enrolments ?? createEnrolments(graph, inputs, mesh);
   const enrolledPods = createEnrolledPods(graph, store, enrolments, serviceFilters);

@@ -1,4 +1,4 @@
-import { filtersOfHost, type Ir, parseUseKey, useKey, type VirtualHost } from "../core/ir/index.ts";
+import { filtersOfHost, type Ir, type Listener, parseUseKey, useKey, type VirtualHost } from "../core/ir/index.ts";
 import type { Graph, Sensitive, Table } from "../core/lib/index.ts";
 import { secretsOf, tokenClusterOf } from "../filters/index.ts";
 import { buildTokenCluster } from "./provider-calls.ts";
@@ -15,18 +15,31 @@ const secretsIn = (host: VirtualHost) => filtersOfHost(host).flatMap(secretsOf);
 
 const tokenClustersIn = (host: VirtualHost) => filtersOfHost(host).flatMap((filter) => tokenClusterOf(filter) ?? []);
 
-/** The secrets that filters name. A proxy gets only those of its own hosts. */
-export function createFilterSecrets(graph: Graph, { virtualHosts }: Ir): FilterSecrets {
-  const uses = graph.index("xds filter secret uses", virtualHosts, (host) =>
-    secretsIn(host).map(({ name }) => useKey(host.proxy, name)),
+const secretsOfCollectors = ({ accessLog, filterChains }: Listener) =>
+  [accessLog, ...filterChains.map(({ http }) => http?.tracing)]
+    .flatMap((each) => each?.collector?.credentials ?? [])
+    .flatMap(secretsOf);
+
+/** The secrets that filters name. A proxy gets only those of its own hosts and collectors. */
+export const createFilterSecrets = (graph: Graph, { virtualHosts, listeners }: Ir) => ({
+  ofFilters: secretsAt(graph, "filter", virtualHosts, secretsIn),
+  ofCollectors: secretsAt(graph, "collector", listeners, secretsOfCollectors),
+});
+
+function secretsAt<User extends Pick<Listener, "proxy">>(
+  graph: Graph,
+  kind: string,
+  users: Table<User>,
+  usedBy: (user: User) => ReturnType<typeof secretsOf>,
+): FilterSecrets {
+  const uses = graph.index(`xds ${kind} secret uses`, users, (user) =>
+    usedBy(user).map(({ name }) => useKey(user.proxy, name)),
   );
-  const hosts = graph.index("xds filter secret hosts", virtualHosts, (host) => secretsIn(host).map(({ name }) => name));
-  const values = graph.map("xds filter secrets", {
-    from: hosts,
-    compute: (hostKeys, name): Sensitive | undefined => {
-      const [first = ""] = hostKeys;
-      const host = virtualHosts.get(first);
-      return host && secretsIn(host).find((secret) => secret.name === name)?.value;
+  const values = graph.map(`xds ${kind} secrets`, {
+    from: graph.index(`xds ${kind} secret users`, users, (user) => usedBy(user).map(({ name }) => name)),
+    compute: ([first = ""], name): Sensitive | undefined => {
+      const user = users.get(first);
+      return user && usedBy(user).find((secret) => secret.name === name)?.value;
     },
     equal: (left, right) => left.equals(right),
   });

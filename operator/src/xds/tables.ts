@@ -93,14 +93,14 @@ export function createXdsTables(
     });
 
   const { bundles, uses: bundleUses } = createTrustBundles(graph, ir);
-  const ofFilters = createFilterSecrets(graph, ir);
+  const { ofFilters, ofCollectors } = createFilterSecrets(graph, ir);
   const secrets = builds(
     "secret",
-    [ir.secrets, bundles, ofFilters.values],
+    [ir.secrets, bundles, ofFilters.values, ofCollectors.values],
     (name) =>
       map(ir.secrets.get(name), buildSecret) ??
       map(bundles.get(name), (pem) => buildTrustBundle(name, pem)) ??
-      map(ofFilters.values.get(name), (value) => buildGenericSecret(name, value)),
+      map(ofFilters.values.get(name) ?? ofCollectors.values.get(name), (value) => buildGenericSecret(name, value)),
   );
   // Dependents read only whether a secret is usable, so a new certificate does not rebuild them.
   const usableSecrets = graph.map("xds usable secrets", {
@@ -201,7 +201,11 @@ export function createXdsTables(
         clusterFor(name, use) ?? tokenClusters.get(use) ?? tunnels.cluster.get(use) ?? blank.cluster.get(use),
     ),
     endpoint: resources("endpoint", [ir.clusterUses], (name) => endpoints.get(name)?.encoded),
-    secret: resources("secret", [ir.secretUses, ofFilters.uses, ...bundleUses], (name) => secrets.get(name)?.encoded),
+    secret: resources(
+      "secret",
+      [ir.secretUses, ofFilters.uses, ofCollectors.uses, ...bundleUses],
+      (name) => secrets.get(name)?.encoded,
+    ),
     extension: resources(
       "extension",
       [extensionGroups, entries, blank.extension],

@@ -1,5 +1,5 @@
 import type { Origin } from "./origin.ts";
-import type { Server } from "./request-filter.ts";
+import type { RequestFilter, Server } from "./request-filter.ts";
 
 /** What the Envoys of one configuration report about requests. */
 export type Telemetry = {
@@ -11,7 +11,11 @@ export type Telemetry = {
 };
 
 /** Receives OTLP over gRPC. */
-export type Collector = Server & { readonly headers: readonly { readonly name: string; readonly value: string }[] };
+export type Collector = Server & {
+  readonly headers: readonly { readonly name: string; readonly value: string }[];
+  /** The credentials that its cluster adds. */
+  readonly credentials?: readonly RequestFilter[];
+};
 
 export type AccessLog = {
   /** A file's path, or `stdout`. */

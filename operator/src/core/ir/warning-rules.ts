@@ -20,6 +20,10 @@ export const warningRules = {
   certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",
 
   // Backends and servers
+  "mesh-fails-open": "Pods reach a Service without its guard while their node's Envoy is down.",
+  "plaintext-allowed":
+    "A port with mTLS also takes plaintext, whose clients skip its filters and can claim any identity.",
+  "secret-shared": "A Secret of a Service's filter goes to the Gateway of a team that may only route to the Service.",
 
   // Rules and filters that miss their purpose
   script: "A Lua script uses something that its sandbox does not provide, or has code that cannot take effect.",

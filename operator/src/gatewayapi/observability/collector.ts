@@ -1,5 +1,6 @@
 import type { TracingProvider } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import type { Collector } from "../../core/ir/index.ts";
+import { tokenClusterOf } from "../../filters/index.ts";
 import type { Resolve } from "../backends/index.ts";
 import { serverAt } from "../filters/index.ts";
 import type { Problem } from "../problem.ts";
@@ -24,7 +25,12 @@ export function resolveCollector(
     return { problem: { ...problem, field: `${field}.backendRef` } };
   }
   const lowerCase = headers.map(({ name, value }) => ({ name: name.toLowerCase(), value }));
-  return { collector: { ...serverAt(resolved.cluster), headers: lowerCase } };
+  const { credentials } = resolved.cluster;
+  if (credentials?.some((each) => tokenClusterOf(each) !== undefined)) {
+    const message = "a collector's backendCredential must be a header, not oauth2";
+    return { problem: { reason: "Invalid", field: `${field}.backendRef`, message } };
+  }
+  return { collector: { ...serverAt(resolved.cluster), headers: lowerCase, ...(credentials && { credentials }) } };
 }
 
 /**

@@ -1,4 +1,4 @@
-// A backend's credentials and standbys apply only to the traffic that rules forward, not to mirrors or the calls of
+// A backend's credentials and standbys apply to the traffic that rules forward, but not to mirrors or the calls of
 // filters. So that traffic has its own clusters, which this file builds.
 import type { Cluster } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
@@ -43,6 +43,24 @@ function forConnections(
   };
 }
 
+/** A backend's cluster with its credentials: under its own name, and as the variant that adds them. */
+function authenticating(view: BackendView & { readonly kind: "service" }, filters: readonly ServiceFilter[]) {
+  const own = view.enrolled?.receiver === "own" ? view.cluster : carrying(view.cluster, filters);
+  return {
+    own,
+    cluster: own.credentials ? { ...own, name: withCredentials(own.name, credentialHeadersOf(own)) } : own,
+  };
+}
+
+/** For collectors, which get their credentials, but have no standbys. */
+export const withOwnCredentials =
+  (read: BackendReader, serviceFilters: Table<ServiceFilters>): BackendReader =>
+  (key) => {
+    const view = read(key);
+    if (view.kind === "invalid") return view;
+    return { ...view, cluster: authenticating(view, filtersAt(serviceFilters, parseBackendKey(key))).cluster };
+  };
+
 /** Gives each backend its `forwarded`, if it has credentials or standbys. */
 export const withForwarded =
   (read: BackendReader, serviceFilters: Table<ServiceFilters>, { standbysOf }: Failover): BackendReader =>
@@ -53,9 +71,7 @@ export const withForwarded =
     const standbys = transport === "udp" ? undefined : standbysOf(backend, transport);
     if (!isOfRequests(transport))
       return standbys ? forConnections(view, standbys, standbysOf(backend, "http") ?? []) : view;
-    const own =
-      view.enrolled?.receiver === "own" ? view.cluster : carrying(view.cluster, filtersAt(serviceFilters, backend));
-    const cluster = own.credentials ? { ...own, name: withCredentials(own.name, credentialHeadersOf(own)) } : own;
+    const { own, cluster } = authenticating(view, filtersAt(serviceFilters, backend));
     if (!standbys?.length) return own.credentials ? { ...view, forwarded: { cluster } } : view;
     const others = standbys.map(({ cluster: of, filters, ...host }) => ({ ...carrying(of, filters), ...host }));
     const forSessions = sessionCluster(cluster.name, own, others);

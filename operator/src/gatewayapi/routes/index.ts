@@ -17,7 +17,7 @@ export { createVirtualHosts, misdirected } from "./virtual-hosts.ts";
 export { comparePrecedence, decidingCriterion, type Standing } from "./precedence.ts";
 export { createRemarkableFilters, remarkableFiltersOf, remarksAt } from "./listener-remarks.ts";
 export { createFailover, type Failover, indexStandbys } from "./failover.ts";
-export { carrying, withForwarded } from "./forwarded.ts";
+export { carrying, withForwarded, withOwnCredentials } from "./forwarded.ts";
 export { type ReceivedRule, receivedRule } from "./received-rule.ts";
 export { inRunningOrder, withRuleFilters } from "./running-order.ts";
 export { withUsersForExtensions } from "./service-logins.ts";

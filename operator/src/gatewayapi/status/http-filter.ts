@@ -53,6 +53,7 @@ import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
 import { createGuardGaps, type Gap } from "./guard-gaps.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import { createRouteReach, type RoutePlace } from "./route-targets.ts";
+import { sharedSecrets } from "./shared-secrets.ts";
 import { createSkips } from "./skipped-guards.ts";
 import type { StatusSources } from "./sources.ts";
 
@@ -164,6 +165,7 @@ export function createFilterStatuses(
           ...gaps,
           ...(isMeantToRestrict(filter.spec) ? backends.flatMap((target) => skipsOf(target) ?? []) : []),
           ...meshGapsOf(filter, backends),
+          ...sharedSecrets(filter, backends, requesting, sources.grants),
           ...lostPathsAt(key),
           ...lostExceptionsOf(key),
           ...doubtsOf(key),

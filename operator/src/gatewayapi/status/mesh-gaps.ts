@@ -6,7 +6,7 @@ import { describeBackend } from "../backend-objects.ts";
 import { type FilterTarget, isInbound, isMeantToRestrict } from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { carriesRequests, isHeadless, meshSettingsOf, tcpPortsOf } from "../mesh/index.ts";
-import type { Problem } from "../problem.ts";
+import { type Problem, warningOf } from "../problem.ts";
 import type { Ancestors } from "./backend-tls.ts";
 import type { StatusSources } from "./sources.ts";
 
@@ -38,16 +38,28 @@ export function createMeshGaps(
   function bypassOf(target: FilterTarget): readonly Problem[] {
     const why = meshSettingsOf(mesh) && whyUncaptured(target);
     const message = `pods reach ${describeBackend(target.service)} without this guard, because ${why}`;
-    return why === undefined ? [] : [{ reason: "guard-skipped", field: target.field, message }];
+    return why === undefined ? lapseOf(target) : [{ reason: "guard-skipped", field: target.field, message }];
   }
 
-  /** Without mTLS, a filter runs in the Envoys of callers. Only an enrolled port has one at its destination. */
-  function plaintextOf(target: FilterTarget): readonly Problem[] {
+  /** A port with mTLS stays closed without an Envoy. */
+  function lapseOf(target: FilterTarget): readonly Problem[] {
+    if (meshSettingsOf(mesh)?.failureMode !== "open") return [];
+    if (store.objects.Service.get(target.service) === undefined || isEnrolled(target)) return [];
+    const message = `pods reach ${describeBackend(target.service)} without this guard while their node's Envoy is down; set mesh.failureMode: Closed in the mesh's MeshConfig`;
+    return [warningOf("mesh-fails-open", message, target.field)];
+  }
+
+  function isEnrolled(target: FilterTarget): boolean {
     const enrolled = (enrolments?.portsOf.get(target.service) ?? []).filter(({ carries }) => carries === "requests");
     const ports = portsOf(store.objects.Service.get(target.service), target);
     const declared = ports.filter(carriesRequests);
     const needed = declared.length > 0 ? declared : ports;
-    if (needed.length > 0 && needed.every((each) => enrolled.some(({ port }) => port === each.port))) return [];
+    return needed.length > 0 && needed.every((each) => enrolled.some(({ port }) => port === each.port));
+  }
+
+  /** Without mTLS, a filter runs in the Envoys of callers. Only an enrolled port has one at its destination. */
+  function plaintextOf(target: FilterTarget): readonly Problem[] {
+    if (isEnrolled(target)) return [];
     const message =
       `SCOPE_INBOUND needs a ServicePolicy with mtls for the HTTP ports of ${describeBackend(target.service)}; ` +
       "until then, only the Envoys of callers run the filter, and a direct connection to a pod skips it";

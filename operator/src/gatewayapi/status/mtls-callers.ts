@@ -7,8 +7,14 @@ import { describeBackend } from "../backend-objects.ts";
 import type { Enrolment } from "../enrolment.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Enrolments } from "../mtls/index.ts";
-import type { Problem } from "../problem.ts";
+import { type Problem, warningOf } from "../problem.ts";
 import type { Ancestors } from "./backend-tls.ts";
+
+const plaintextAllowed = warningOf(
+  "plaintext-allowed",
+  "clients without mTLS skip the Service's filters, and can claim any identity in x-forwarded-client-cert; remove it once all clients have moved",
+  "spec.mtls.plaintext",
+);
 
 export function createCallerWarnings(
   graph: Graph,
@@ -47,7 +53,9 @@ export function createCallerWarnings(
   }
 
   return (policy) => {
-    const { callers } = policy.spec.mtls ?? {};
+    const { callers, plaintext } = policy.spec.mtls ?? {};
+    // The schema allows no callers beside it.
+    if (plaintext === "Allow") return portsOf.get(keyOf(policy)) ? [plaintextAllowed] : [];
     const { trustDomain } = (callers && trust.get(nodesConfiguration)) ?? {};
     if (callers === undefined || trustDomain === undefined) return [];
     const ports = [...(portsOf.get(keyOf(policy)) ?? [])].toSorted().flatMap((key) => wanted.get(key) ?? []);

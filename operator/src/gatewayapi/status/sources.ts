@@ -7,6 +7,7 @@ import type { BackendLimits, Http3View, OverlapsOf } from "../gateway/index.ts";
 import type { MeshView, XMeshView } from "../mesh/index.ts";
 import type { EnrolledPods, Enrolments } from "../mtls/index.ts";
 import type { BackendTlsView, BackendTrafficPolicies, ServicePolicies } from "../policies/index.ts";
+import type { Grants } from "../refs/index.ts";
 import type { Failover, RequiredGuards, SplitView } from "../routes/index.ts";
 import type {
   AttachmentView,
@@ -57,6 +58,7 @@ export type StatusSources = {
   readonly backendReports?: BackendReports;
   readonly rules: Table<RulesView>;
   readonly filterTargets?: FilterTargets;
+  readonly grants?: Grants;
   readonly rateLimitService?: RateLimitService;
   readonly telemetry: Table<TelemetryView>;
 };

@@ -92,13 +92,15 @@ export function assume(changes: readonly Change[], options: AssumeOptions): Assu
   return { changes: [...made.values()], names: new Set(made.keys()) };
 }
 
+export const assumedMesh = "gatewright-assumed";
+
 const meshOf = (controllerName: string): Change => ({
   kind: "XMesh",
-  key: "gatewright-assumed",
+  key: assumedMesh,
   object: {
     apiVersion: "gateway.networking.x-k8s.io/v1alpha1",
     kind: "XMesh",
-    metadata: { name: "gatewright-assumed", generation: 1 },
+    metadata: { name: assumedMesh, generation: 1 },
     spec: { controllerName },
   },
 });

@@ -18,6 +18,7 @@ import { deepEqual } from "../../core/lib/index.ts";
 import type { StoredKind } from "../../core/store/index.ts";
 import { checkExtension } from "../../xds/index.ts";
 import { namespaceOf } from "../overview/index.ts";
+import { assumedMesh } from "./assumed.ts";
 import { tellExtensions } from "./extensions.ts";
 import { tellDatabaseSecrets, tellModuleSources } from "./module-sources.ts";
 import type { Reporter } from "./reporter.ts";
@@ -186,13 +187,16 @@ function tellStatuses({ statuses, filters, store }: Translated, options: Conditi
   // The rules that refer to the filter already report that it is not allowed.
   const isToldElsewhere = (key: string, { subject }: Problem) =>
     subject?.trouble === "not-allowed" && !hasTargets(store.objects.HTTPFilter.get(key) ?? { spec: {} });
+  // A mesh that the files lack may fail closed.
+  const isCertain = ({ reason }: Problem) =>
+    reason !== "mesh-fails-open" || !options.assumed.has(`XMesh ${assumedMesh}`);
   for (const name of statuses.keys()) {
     const desired = statuses.get(name);
     if (desired === undefined || options.assumed.has(name)) continue;
     const { kind, key, problems = [] } = desired;
     if (kind === "TrafficExtension" || kind === "EnvoyFilter") continue;
     if (kind === "HTTPFilter" && filters.get(key)?.kind === "invalid") continue;
-    for (const problem of problems) {
+    for (const problem of problems.filter(isCertain)) {
       // `tellListenerOrder` reports these.
       if (options.mayBeAsWritten && problem.reason === "filter-order") continue;
       const isByLabels = kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsSets(store, key);

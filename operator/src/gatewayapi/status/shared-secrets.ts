@@ -1,0 +1,40 @@
+// A team that may route to a Service can do so on a Gateway of its own, whose Envoys then get the Secrets of the
+// Service's filters. A Gateway in a namespace that may not route to the Service is taken to be the platform's.
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import { nodesConfiguration } from "../../core/ir/index.ts";
+import { namespaceOf } from "../../core/lib/index.ts";
+import { keyOf, storedKinds } from "../../core/store/index.ts";
+import { describeBackend, parseBackendName } from "../backend-objects.ts";
+import { dataRefsOf, type FilterTarget } from "../filters/index.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import type { Grants } from "../refs/index.ts";
+import type { Ancestors } from "./backend-tls.ts";
+
+type Named = { readonly kind: keyof typeof storedKinds; readonly key: string };
+
+export function sharedSecrets(
+  filter: HTTPFilter,
+  targets: readonly FilterTarget[],
+  requesting: Ancestors["requesting"],
+  grants: Grants | undefined,
+): readonly Problem[] {
+  const permits = (from: Named["kind"], namespace: string, { kind, key }: Named) =>
+    grants?.permits(
+      { group: storedKinds[from].group, kind: from, namespace },
+      { group: storedKinds[kind].group, kind, namespace: namespaceOf(key), name: key.slice(key.indexOf("/") + 1) },
+    );
+
+  function warningAt(gateway: string, { service, field }: FilterTarget): readonly Problem[] {
+    const [team, backend] = [namespaceOf(gateway), parseBackendName(service)];
+    if (gateway === nodesConfiguration || team === filter.metadata.namespace) return [];
+    if (!permits("HTTPRoute", team, backend) && !permits("GRPCRoute", team, backend)) return [];
+    const secret = dataRefsOf({ kind: "HTTPFilter", key: keyOf(filter), object: filter }).find(
+      (ref) => ref.kind === "Secret" && !permits("Gateway", team, ref),
+    );
+    if (secret === undefined) return [];
+    const message = `the owner of Gateway ${gateway} can read Secret ${secret.key}, because it serves ${describeBackend(service)}; if that is intended, grant the Secret to the Gateways of namespace ${team} by a ReferenceGrant`;
+    return [warningOf("secret-shared", message, field)];
+  }
+
+  return targets.flatMap((target) => requesting([target.service]).flatMap((gateway) => warningAt(gateway, target)));
+}
