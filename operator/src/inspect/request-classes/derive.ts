@@ -7,6 +7,7 @@ import { refOf, routeKeyOf } from "../explain/index.ts";
 import { certificateOf, selectionOf } from "./backends.ts";
 import { all, always, any, type Condition, findRequest, not, type Sample, type Space } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
+import { limitsOf, recounted, withOtherCount } from "./counts.ts";
 import type { Handling } from "./handling.ts";
 import { filtersOfChain, type Outcome } from "./outcomes.ts";
 import { indexRoutes } from "./overlaps.ts";
@@ -72,7 +73,18 @@ export function deriveChanges(
       host ? touched.has(virtualHostKey(host.routeTable, host.host)) : !chain?.http && touched.size > 0,
     );
   const locations = portsOf(before, after, renamed).values().flatMap(sitesOf);
-  return derive(locations.filter((location) => !isSame(location)));
+  const { same = [], other = [] } = Object.groupBy(locations, (location) => (isSame(location) ? "same" : "other"));
+  const { classes, searches } = derive(other);
+  const moved = recounted(classes, same);
+  return {
+    searches,
+    classes: classes.flatMap((each): Derivation["classes"] => {
+      const [earlier, later] = each.handlings;
+      if (earlier === undefined || later === undefined) return [each];
+      if (moved.has(each)) return [{ ...each, handlings: [earlier, withOtherCount(later)] }];
+      return earlier.id === later.id ? [] : [each];
+    }),
+  };
 }
 
 /** The classes of requests that Gateways serve: those that differ from a configuration without any. */
@@ -149,7 +161,8 @@ function createDivision(location: Location) {
           ).flat();
         for (const before of earlier.outcomes)
           for (const after of later.outcomes)
-            if (before.handling.id !== after.handling.id) add([earlier, later], [before, after], rivals(), siblings);
+            if (before.handling.id !== after.handling.id || limitsOf(after.handling).length > 0)
+              add([earlier, later], [before, after], rivals(), siblings);
       }
   }
 
@@ -161,7 +174,8 @@ function createDivision(location: Location) {
   ): void {
     const own = [...routes, ...outcomes];
     const handlings = mapPair(outcomes, ({ handling }) => handling);
-    const when = all([...own.map((each) => each.when), affected(handlings), ...rivals.map((rival) => not(rival.when))]);
+    const differing = handlings[0].id === handlings[1].id ? always : affected(handlings);
+    const when = all([...own.map((each) => each.when), differing, ...rivals.map((rival) => not(rival.when))]);
     // All that one of our own routes refuses is one class, whichever rules took these requests otherwise.
     const refusing = routes.findIndex((route, side) => outcomes[side] && isRefusal(route, outcomes[side]));
     const key = JSON.stringify(

@@ -30,6 +30,8 @@ export type Filter = Effects & {
   readonly isGuard: boolean;
   /** The server from which it takes error pages. */
   readonly pages?: Backend;
+  /** Set for a limit. Requests with the same name share a count, which counts.ts compares. */
+  readonly count?: { readonly name: string; readonly isLocal: boolean };
 };
 
 const described = new WeakMap<Configuration, WeakMap<RequestFilter, Map<string, Filter>>>();
@@ -67,6 +69,7 @@ function describe(configuration: Configuration, filter: RequestFilter, network: 
     id: fingerprint([{ ...filter, ...beside }, calls, config]),
     isGuard: own.cases.every(({ effect }) => effect !== "changes"),
     ...(pages && { pages }),
+    ...(traitsOf(filter).limit && { count: { name: filter.counter ?? ref?.key ?? "", isLocal: "counter" in filter } }),
     ...own,
     cases: reachable([...exceptionsOf(filter).map((each): Case => ({ ...each, effect: "skipped" })), ...own.cases]),
   };
