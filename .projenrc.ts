@@ -147,6 +147,7 @@ const packages: readonly Package[] = [
     fields: {
       ...typesOf({
         "proto/*": "dist/generated/proto/*",
+        internal: "dist/internal/index",
         protobuf: "dist/protobuf/index",
         rules: "dist/rules/index",
         schema: "dist/schema/index",
@@ -159,6 +160,7 @@ const packages: readonly Package[] = [
         "./crds/*": "./src/generated/crds/*",
         "./proto/descriptors.binpb": "./src/generated/proto/descriptors.binpb",
         "./proto/*": entry("./src/generated/proto/*.ts", "./dist/generated/proto/*.js"),
+        "./internal": entry("./src/internal/index.ts", "./dist/internal/index.js"),
         "./protobuf": entry("./src/protobuf/index.ts", "./dist/protobuf/index.js"),
         "./rules": entry("./src/rules/index.ts", "./dist/rules/index.js"),
         "./schema": entry("./src/schema/index.ts", "./dist/schema/index.js"),
@@ -199,7 +201,7 @@ const packages: readonly Package[] = [
     dir: "check",
     description: "What a cluster, Gatewright and Envoy would say of objects: `gatewright check` for programs",
     format: "commonjs",
-    build: `rm -rf dist && node bundle.ts && ${copyScripts("../operator/src/filters")} && tsc -p tsconfig.build.json && ${commonjs}`,
+    build: `rm -rf dist && node bundle.ts && tsc -p tsconfig.build.json && ${commonjs}`,
     compiled: ["src/api.ts"],
     fields: {
       main: "./dist/index.js",

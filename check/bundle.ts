@@ -1,8 +1,19 @@
-// Bundles what `src/index.ts` reaches of the operator. Files of crd-types are read where they are installed.
-import { writeFileSync } from "node:fs";
+// Bundles what `src/index.ts` reaches of the operator, with the files that it reads.
+import { globSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { build } from "esbuild";
+import { brotliCompressSync, constants } from "node:zlib";
+import { build, type Plugin } from "esbuild";
 import { writeNotices } from "../packaging/src/notices.ts";
+
+const embedding: Plugin = {
+  name: "embedded files",
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /^node:fs$/ }, ({ importer }) =>
+      /import\.meta\.(resolve|dirname)/.test(readFileSync(importer, "utf8"))
+        ? { path: path.join(import.meta.dirname, "src/bundled/files.ts") }
+        : undefined,
+    ),
+};
 
 const { metafile } = await build({
   absWorkingDir: import.meta.dirname,
@@ -16,11 +27,36 @@ const { metafile } = await build({
   minify: true,
   keepNames: true,
   define: { "import.meta.resolve": "resolveFile", "import.meta.dirname": "kitFolder", "import.meta.url": "undefined" },
-  inject: ["src/bundled/resolve.ts", "src/bundled/rules.ts"],
+  inject: ["src/bundled/files.ts", "src/bundled/rules.ts"],
+  external: ["./embedded.js"],
+  plugins: [embedding],
   metafile: true,
   logLevel: "warning",
 });
 writeNotices(import.meta.dirname, [metafile]);
+
+/** Most of a CRD is descriptions, which the checks do not read. */
+const withoutDescriptions = (yaml: string): string =>
+  yaml.replaceAll(/^( +)description: .+\n(?:\1 .*\n|\n)*/gm, '$1description: ""\n');
+
+function pack(file: string): string {
+  const content = file.endsWith(".yaml") ? withoutDescriptions(readFileSync(file, "utf8")) : readFileSync(file);
+  return brotliCompressSync(content, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }).toString("base64");
+}
+
+const embedded = Object.entries({
+  "../crd-types/src/generated": ["crds/{standard,experimental}/*.yaml", "proto/descriptors.binpb"],
+  "../operator/src": ["filters/**/*.lua"],
+}).flatMap(([folder, patterns]) => {
+  const cwd = path.join(import.meta.dirname, folder);
+  return globSync(patterns, { cwd })
+    .toSorted()
+    .map((file) => [file, pack(path.join(cwd, file))]);
+});
+writeFileSync(
+  path.join(import.meta.dirname, "dist/embedded.js"),
+  `module.exports = ${JSON.stringify(Object.fromEntries(embedded))};\n`,
+);
 
 // The package loads the bundle at the first call, so that a cdk8s app that has switched its checks off never does.
 const functions = ["checkObjects", "translateObjects", "exposeObjects", "diffObjects"];

@@ -184,7 +184,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   },
   review: {
     folders: ["check", "explain", "gatewayapi", "ir", "lib", "overview", "request-classes", "source", "store"],
-    libraries: [],
+    libraries: ["@gatewright/crd-types"],
   },
   envoy: { folders: ["lib"], libraries: [] },
   node: {

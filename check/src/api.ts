@@ -34,6 +34,12 @@ export type CheckOptions = {
   readonly rootNamespace?: string;
   /** Objects that the cluster is known to have besides the checked ones. References to them get no finding. */
   readonly existing?: readonly ObjectId[];
+  /** The values of placeholders such as `${DOMAIN}`, by name. */
+  readonly values?: Readonly<Record<string, string | number | boolean>>;
+  /** The names of what exposures and diffs need not see, such as `HelmRelease shop/backup` or `${OFFICE}`. */
+  readonly accept?: readonly string[];
+  /** What exposures and diffs take for the placeholders without a value. Default: samples that fit their fields. */
+  readonly samples?: Readonly<Record<string, string | number | boolean>>;
 };
 
 /**
@@ -91,6 +97,8 @@ export type Outcome = {
 export type Configuration = {
   /** Follows a request through the configuration, and sends nothing. Throws if the request is malformed. */
   readonly request: (request: Request) => Outcome;
+  /** The objects that may generate further routes, such as `HelmRelease shop/admin`, without the accepted ones. */
+  readonly unrendered?: readonly string[];
 };
 
 /**

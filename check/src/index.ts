@@ -1,6 +1,7 @@
 // `gatewright check`, `explain`, `diff` and `exposure` for objects in memory. They are published as a bundle, so that users
 // need not install the operator.
 import { check, type CheckOptions, translateInputs } from "../../operator/src/inspect/check/index.ts";
+import { unrenderedAmong } from "../../operator/src/inspect/review/index.ts";
 import type * as api from "./api.ts";
 import { inputsOf } from "./inputs.ts";
 import { outcomeOf } from "./outcome.ts";
@@ -40,8 +41,15 @@ function optionsOf(options: api.CheckOptions): CheckOptions {
     rootNamespace: options.rootNamespace ?? "gatewright-system",
     nowMs: Date.now(),
     existing,
+    values: options.values,
   };
 }
+
+const reviewOptionsOf = (options: api.CheckOptions) => ({
+  ...optionsOf(options),
+  accepted: options.accept,
+  samples: options.samples,
+});
 
 export const checkObjects: typeof api.checkObjects = (objects, options = {}) =>
   check(inputsOf(objects), optionsOf(options)).findings.map(({ severity, file, field, rule, message, hint }) => ({
@@ -56,16 +64,17 @@ export const checkObjects: typeof api.checkObjects = (objects, options = {}) =>
 export const translateObjects: typeof api.translateObjects = (given, stated = {}) => {
   const options = optionsOf(stated);
   const { objects, outside } = withOutsideGateways(given, options.gatewayClass);
-  const { translated, fileOf } = translateInputs(inputsOf(objects), options);
+  const { translated, fileOf, objects: read } = translateInputs(inputsOf(objects), options);
   const notes = [...outside].map(
     (key) => `Gateway ${key} is not among the objects, and is assumed to serve HTTP on port 80 and HTTPS on port 443.`,
   );
   const place = (kind: string, key: string) => fileOf(kind, key) || undefined;
-  return { request: (request) => outcomeOf(translated, request, place, notes) };
+  const unrendered = unrenderedAmong(read).filter((name) => !stated.accept?.includes(name));
+  return { request: (request) => outcomeOf(translated, request, place, notes), unrendered };
 };
 
 export const exposeObjects: typeof api.exposeObjects = (objects, { allowed, ...options } = {}) =>
-  exposureOf(objects, optionsOf(options), allowed);
+  exposureOf(objects, reviewOptionsOf(options), allowed);
 
 export const diffObjects: typeof api.diffObjects = (before, after, options = {}) =>
-  diffOf(before, after, optionsOf(options));
+  diffOf(before, after, reviewOptionsOf(options));

@@ -3,8 +3,6 @@ import type * as api from "./api.ts";
 import { inputsOf } from "./inputs.ts";
 import { madeUpSecret, withOutsideGateways } from "./outside-gateways.ts";
 
-const sourceOf = (objects: readonly api.NamedObject[]) => review.fromInputs(inputsOf(objects));
-
 const withoutMadeUp = (version: review.Version): review.Version => ({
   ...version,
   assumed: new Set([...version.assumed].filter((name) => !name.endsWith(`/${madeUpSecret}`))),
@@ -12,6 +10,9 @@ const withoutMadeUp = (version: review.Version): review.Version => ({
 
 const gapsOf = ({ gaps }: review.Diff | review.Exposure): readonly string[] =>
   gaps.map(({ object, text }) => (object === undefined ? text : `${object}: ${text}`));
+
+const adviceOn = ({ gaps }: review.Diff | review.Exposure) =>
+  review.adviceOn(gaps, "the setting `values`", "the setting `accept`");
 
 const notesOn = (outside: Iterable<string>): readonly string[] =>
   [...outside].map(
@@ -26,10 +27,10 @@ export function exposureOf(
   const list = review.readAllowed(allowed);
   if (list.kind === "invalid") throw new TypeError(`the list of what may be open: ${list.message}`);
   const { objects, outside } = withOutsideGateways(given, options.gatewayClass);
-  const version = withoutMadeUp(review.translateVersion(sourceOf(objects), options));
+  const version = withoutMadeUp(review.translateVersion(review.readSide(inputsOf(objects), options), options));
   const found = review.exposure(version, Infinity, allowed && list.entries);
   const { lines, partlyGuarded, sharedHosts, notAllowed = [], notes } = found;
-  const text = review.exposureAsText({ ...found, notes: [...notesOn(outside), ...notes] });
+  const text = review.exposureAsText({ ...found, notes: [...adviceOn(found), ...notesOn(outside), ...notes] });
   return { lines, partlyGuarded, sharedHosts, notAllowed, gaps: gapsOf(found), text };
 }
 
@@ -48,15 +49,19 @@ export function diffOf(
   // A Gateway that one side has is not outside: the other side lacks it.
   const { outside } = withOutsideGateways([...before, ...after], options.gatewayClass);
   const isAssumed = [...earlier.outside, ...later.outside].every((key) => outside.has(key));
-  const sources = isAssumed
-    ? ([sourceOf(earlier.objects), sourceOf(later.objects)] as const)
-    : ([sourceOf(before), sourceOf(after)] as const);
+  const sources = review.readSides(
+    [inputsOf(isAssumed ? earlier.objects : before), inputsOf(isAssumed ? later.objects : after)],
+    options,
+  );
   const [old, now] = review.translateVersions(sources, options);
   const found = review.diff([withoutMadeUp(old), withoutMadeUp(now)], maxClasses);
   return {
     kinds: review.changeKinds.filter((kind) => kind in found.counts),
     changes: found.changes.filter(({ isMinor }) => !isMinor),
     gaps: gapsOf(found),
-    text: review.diffAsText({ ...found, notes: [...notesOn(isAssumed ? outside : []), ...found.notes] }),
+    text: review.diffAsText({
+      ...found,
+      notes: [...adviceOn(found), ...notesOn(isAssumed ? outside : []), ...found.notes],
+    }),
   };
 }

@@ -6,17 +6,20 @@ import { withoutNamespaceErrors } from "./missing-namespaces.ts";
 import { existingOf, routeOfOtherTeam } from "./missing-objects.ts";
 import { createServers, standInsForOthers } from "./other-controllers.ts";
 import { productOf } from "./origins.ts";
-import { contentOf, idOf, inNamespace, type Input, type Rendered, render } from "./rendered.ts";
+import { contentOf, idOf, inNamespace, type Input, type Rendered } from "./rendered.ts";
 import type { Cluster } from "./settings.ts";
 import { bypassedGuards } from "./shared-hosts.ts";
 import { gapsOfSharedRoutes } from "./shared-routes.ts";
-import { readSurroundings } from "./surroundings.ts";
+import { contradictionsIn, readSurroundings } from "./surroundings.ts";
+import { asWritten } from "./written.ts";
 
 /** Something that the checks could not do. It fails no synthesis, and `rule` lets an app acknowledge it. */
 export type Note = { readonly rule: string; readonly message: string };
 
 export type Examination = Input & {
   readonly cluster: Cluster;
+  /** What exposures and diffs get. They must know the placeholders, and the copies that contradict each other. */
+  readonly unsettled: Input;
   /** The names of its placeholders, in the order that decides their samples. */
   readonly placeholders: readonly string[];
   /** The findings about the app's objects, and those that they cause in the surroundings. */
@@ -39,13 +42,16 @@ function once<Value>(compute: () => Value): () => Value {
 
 const isError = ({ severity }: Finding): boolean => severity === "error";
 
+/** Whether a step of the checks has crashed, or the objects were too many for it. */
+const isFailure = ({ rule }: Finding): boolean => rule === "internal" || rule === "file";
+
 /**
  * `own` can replace the cluster's objects, as by those of an earlier version. With the `placeholders` of another
  * examination, the two use the same samples.
  */
 export function examine(
   cluster: Cluster,
-  own: readonly Rendered[] = cluster.objects.map(render),
+  own: readonly Rendered[] = asWritten(cluster),
   placeholders: readonly string[] = [],
 ): Examination {
   const { settings } = cluster;
@@ -53,6 +59,7 @@ export function examine(
     strict: _,
     surroundings,
     values,
+    accept = [],
     defaultNamespace,
     otherClasses: _c,
     otherGateways: _g,
@@ -70,7 +77,9 @@ export function examine(
     // The surroundings may have an earlier version of the app's own objects.
     const first = new Map(rendered.toReversed().map((each) => [idOf(each), each]));
     const distinct = rendered.filter((each) => ownNames.has(each.name) || first.get(idOf(each)) === each);
-    return withSamples({ rendered: distinct, options }, placeholders);
+    const isForeign = (each: Rendered) => each.name !== "" && !ownNames.has(first.get(idOf(each))?.name ?? "");
+    const copies = contradictionsIn(rendered.filter(isForeign), rendered);
+    return { ...withSamples({ rendered: distinct, options }, placeholders), distinct, copies };
   }
 
   const sampled = assemble(own);
@@ -103,9 +112,26 @@ export function examine(
   const assumedRouteOf = (finding: Finding) =>
     settings.isComplete === true ? undefined : routeOfOtherTeam(finding, rendered);
 
+  /** What keeps the checks from seeing the cluster. These findings have no name, since they concern the whole app. */
+  function obstacles(): readonly Finding[] {
+    const warning = { severity: "warning", name: "", field: "" } as const;
+    const contradictions = sampled.copies
+      .filter((copy) => !accept.includes(idOf(copy)))
+      .map((copy) => ({
+        ...warning,
+        rule: "duplicate-object",
+        message: `the surroundings have ${idOf(copy)} twice, and only the first is checked: ${[sampled.distinct.find((each) => idOf(each) === idOf(copy))?.name, copy.name].join(" and ").replaceAll("surroundings: ", "")}`,
+        hint: "name only this cluster's files, or pass the other app",
+      }));
+    const failures = checked()
+      .filter(isFailure)
+      .map(({ message }) => ({ ...warning, rule: "internal", message: `the app was not fully checked: ${message}` }));
+    return [...contradictions, ...failures];
+  }
+
   const findings = once(() => {
     const caused = checked()
-      .filter((finding) => finding.name !== "" && (isOwn(finding) || !occursWith(0, finding)))
+      .filter((finding) => finding.name !== "" && !isFailure(finding) && (isOwn(finding) || !occursWith(0, finding)))
       .filter((finding) => assumedRouteOf(finding) === undefined)
       .flatMap(servers.judge);
     const places = { own, all: rendered, rootNamespace: settings.rootNamespace ?? "gatewright-system" };
@@ -114,8 +140,10 @@ export function examine(
         ? withoutNamespaceErrors(caused, places, (namespace) => assemble(own, namespace).findings())
         : caused;
     const isServed = rendered.some((each) => /^Gateway$|Route$/.test(each.object.kind) && !servers.isOfOther(each));
-    const canFollow = isServed && !caused.some((finding) => isError(finding) && isOwn(finding));
+    const canFollow =
+      isServed && !checked().some(isFailure) && !caused.some((finding) => isError(finding) && isOwn(finding));
     return [
+      ...obstacles(),
       ...judged,
       ...(canFollow ? bypassedGuards(rendered, options) : []).filter(
         (each) => isOwn(each) || surroundings !== undefined,
@@ -190,6 +218,10 @@ export function examine(
 
   return {
     cluster,
+    unsettled: {
+      rendered: [...sampled.distinct, ...sampled.copies],
+      options: { ...options, accept, samples: sampled.samples },
+    },
     placeholders: sampled.placeholders,
     rendered,
     options,

@@ -12,6 +12,7 @@ import { render } from "./rendered.ts";
 import type { Problem } from "./resolve.ts";
 import { type Cluster, clusterNameOf } from "./settings.ts";
 import { failsWith } from "./strictness.ts";
+import { asWritten, unwrittenObjects } from "./written.ts";
 
 const acknowledged = new WeakMap<IConstruct, Set<string>>();
 
@@ -41,7 +42,7 @@ export function problemsIn(cluster: Cluster): {
   const own = objects.map(render);
   const holes = objects.flatMap((object, index) => undefinedEntries(object, own[index]?.object)).filter(isOpen);
   if (holes.length > 0) return { problems: holes };
-  const examination = examine(cluster, own);
+  const examination = examine(cluster, asWritten(cluster, own));
   const byPath = new Map(objects.map((object) => [object.node.path, object]));
   const problems = [
     ...ofReferences,
@@ -64,6 +65,8 @@ function problemOf(
   const text = inAppTerms(severity === "warning" ? finding.message.replace(/; allowed are .*/, "") : finding.message);
   const message = hint ? `${text} (${hint})` : text;
   if (object === undefined) {
+    const scope = name === "" ? cluster.root : cluster.objects.find(({ chart }) => chart.node.path === name)?.chart;
+    if (scope !== undefined) return [{ construct: scope, severity, field, rule, message }];
     const effect = `the app affects another app's object (${name}): ${field === "" ? "" : `${field}: `}${message}`;
     const names = examination.causesOf(finding);
     const causes: readonly IConstruct[] = cluster.objects.filter(({ node }) => names.includes(node.path));
@@ -78,7 +81,7 @@ function hintFor({ severity, rule, field, message, hint }: Finding, object: ApiO
   if (object && /(\.port|\.port\.number) in body must be of type integer: "string"/.test(message))
     return hintForNamedPort(useAt(object, field)?.origin);
   if (rule === "not-among-files" && object) return hintForMissing(object, field, cluster);
-  if (rule === "duplicate-object")
+  if (rule === "duplicate-object" && object)
     return 'if the two go to different clusters, name the cluster of each chart with setCluster(chart, "NAME"), or with the context gatewright.dev/cluster';
   if (rule === "NotAllowed" && severity === "warning" && hint?.includes("MeshConfig"))
     return "the MeshConfig of the GatewayClass may allow it; add both to the app, or to the setting `surroundings`";
@@ -125,7 +128,9 @@ export function reportOn(clusters: readonly Cluster[]): Report {
   const [first] = clusters;
   const fails = (problem: Problem) => clusters.some(({ settings }) => failsWith(settings, problem));
   const canBeWritten = first !== undefined && results.every(({ examination }) => examination !== undefined);
-  const ofOutput = (canBeWritten ? mistakesOfOutput(first.root) : []).filter(isOpen);
+  const ofOutput = (canBeWritten ? [...mistakesOfOutput(first.root), ...unwrittenObjects(first.root)] : []).filter(
+    isOpen,
+  );
   const notes = results.flatMap(({ cluster: { name, objects }, examination }) =>
     (examination?.notes() ?? [])
       .filter(({ rule }) => objects.some((construct) => isOpen({ construct, rule })))

@@ -1,5 +1,7 @@
 // Reads manifests, which may have any form: an app can be wrong, and surroundings come from files.
 
+export { entriesIn, isWithin } from "@gatewright/crd-types/internal";
+
 export type Fields = Readonly<Record<string, unknown>>;
 
 export const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null;
@@ -17,21 +19,6 @@ export function textAt(value: unknown, field: string): string | undefined {
   const text = valueAt(value, field);
   return typeof text === "string" ? text : undefined;
 }
-
-export type Entry = { readonly field: string; readonly key: string; readonly value: unknown };
-
-/** All members of a value, at any depth. `key` is empty for the items of lists. */
-export function entriesIn(value: unknown, at = ""): readonly Entry[] {
-  if (!isFields(value)) return [];
-  const own = Array.isArray(value)
-    ? [...value].map((item, index) => ({ field: `${at}[${index}]`, key: "", value: item }))
-    : Object.entries(value).map(([key, inner]) => ({ field: at === "" ? key : `${at}.${key}`, key, value: inner }));
-  return own.flatMap((entry) => [entry, ...entriesIn(entry.value, entry.field)]);
-}
-
-/** Whether `field` is `outer`, or a part of it. */
-export const isWithin = (field: string, outer: string): boolean =>
-  outer === "" || field === outer || field.startsWith(`${outer}.`) || field.startsWith(`${outer}[`);
 
 /** A copy in which `change` has replaced each text, number and boolean. It must keep their types. */
 export const mapValues = <Whole>(whole: Whole, change: (value: unknown) => unknown): Whole =>

@@ -9,7 +9,7 @@ export const settingsKey = "gatewright.dev/check";
 const clusterKey = "gatewright.dev/cluster";
 
 /** The value of the context key `gatewright.dev/check`, which describes the app's cluster. */
-export type CheckSettings = Omit<CheckOptions, "existing"> & {
+export type CheckSettings = Omit<CheckOptions, "existing" | "samples" | "values"> & {
   /**
    * With `"all"`, each warning that is not acknowledged fails the synthesis. With `true`, only the warnings that 0.4.0
    * had do, so that an upgrade does not stop the app.
@@ -33,7 +33,7 @@ export type CheckSettings = Omit<CheckOptions, "existing"> & {
 /** `ClusterSettings` for programs that read `strict` as a Boolean. */
 export type ReleasedSettings = Omit<CheckSettings, "strict"> & { readonly strict?: boolean };
 
-const lists = ["surroundings", "otherClasses", "otherGateways"] as const;
+const lists = ["surroundings", "otherClasses", "otherGateways", "accept"] as const;
 const known = [
   "strict",
   "isComplete",

@@ -1,11 +1,14 @@
 // Reads the objects that other apps put into an app's cluster.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { findKind } from "@gatewright/crd-types";
+import { isOfGatewayApi } from "@gatewright/crd-types/internal";
 import { Construct } from "constructs";
-import { isFields, listAt, textAt } from "./json.ts";
+import { isFields, listAt, textAt, valueAt } from "./json.ts";
 import { parseAllDocuments } from "./libraries.ts";
 import type { Manifest } from "./origins.ts";
-import { inNamespace, type Rendered, render } from "./rendered.ts";
+import { idOf, inNamespace, type Rendered, render } from "./rendered.ts";
 import { type Cluster, clustersOf } from "./settings.ts";
 
 const fail = (message: string): never => {
@@ -63,4 +66,25 @@ export function manifestsIn(value: unknown): readonly Manifest[] {
   if (Array.isArray(value)) return value.flatMap(manifestsIn);
   if (isManifest(value)) return [value];
   return isFields(value) ? listAt(value, "items").flatMap(manifestsIn) : [];
+}
+
+/** The objects that differ from an earlier one of the same name, in a way that the checks of `all` may notice. */
+export function contradictionsIn(around: readonly Rendered[], all: readonly Rendered[]): readonly Rendered[] {
+  const copies = [...Map.groupBy(around, idOf).values()].filter((group) => group.length > 1);
+  if (copies.length === 0) return [];
+  const specs = JSON.stringify(all.map(({ object }) => isOfGatewayApi(object) && valueAt(object, "spec")));
+  const isNamed = (text: string) => specs.includes(JSON.stringify(text));
+  const essenceOf = ({ object }: Rendered) => ({
+    ...object,
+    metadata: Object.fromEntries(
+      Object.entries(valueAt(object, "metadata.labels") ?? {}).filter(([key]) => isNamed(key)),
+    ),
+    status: undefined,
+  });
+  const isRead = ({ object }: Rendered) =>
+    findKind(object.apiVersion, object.kind) !== undefined &&
+    (isOfGatewayApi(object) || object.kind === "Namespace" || isNamed(object.metadata.name));
+  return copies.flatMap(([first, ...others]) =>
+    first && isRead(first) ? (others.find((each) => !isDeepStrictEqual(essenceOf(each), essenceOf(first))) ?? []) : [],
+  );
 }

@@ -1,19 +1,26 @@
 // Validates an app's objects at synthesis, as a cluster, Gatewright and Envoy would.
 import { App } from "cdk8s";
 import type { Construct, IConstruct } from "constructs";
-import { describeProblem, reportOn } from "./findings.ts";
+import { describeProblem, type Report, reportOn } from "./findings.ts";
 import { watchObjects } from "./kubernetes-object.ts";
-import { clustersOf } from "./settings.ts";
+import { type Cluster, clustersOf, settingsKey } from "./settings.ts";
+import { readSurroundings } from "./surroundings.ts";
+import { asWritten, isReadingChart, watchCharts } from "./written.ts";
 
 const apps = new WeakSet<IConstruct>();
 /** The apps that have a high-level construct. Errors fail only their synthesis. */
 const enforced = new WeakSet<IConstruct>();
 const problems = new WeakMap<IConstruct, string[]>();
+/** The apps that `synth` or `synthYaml` is writing. */
+const inSynthesis = new WeakSet<IConstruct>();
+/** The state in which an app has last passed the checks. */
+const passed = new WeakMap<IConstruct, string>();
 
 /** The kinds that route or filter requests. An installation and a Gateway's infrastructure have none of them. */
 const routingKinds =
   /^(Gateway|ListenerSet|\w+Route|\w+Filter|TrafficExtension|XBackend|(BackendTLS|Service|X\w+)Policy)$/;
 
+watchCharts((root) => inSynthesis.has(root));
 watchObjects((object) => {
   if (routingKinds.test(object.kind)) checkAtSynth(object.node.root);
 });
@@ -35,7 +42,7 @@ function checkAtSynth(root: IConstruct): void {
   // This validation returns no errors itself, but hands each to the construct that it concerns: cdk8s validates those
   // after the root, and prefixes each error with the path of the construct that returned it.
   root.node.addValidation({
-    validate: () => (isDone() || (enforced.has(root) ? checkAll : tryCheckAll)(root, warned), []),
+    validate: () => (isReadingChart() || isDone() || (enforced.has(root) ? checkAll : tryCheckAll)(root, warned), []),
   });
 }
 
@@ -45,27 +52,28 @@ function checkAtSynth(root: IConstruct): void {
  */
 function watchSynth(app: App): () => boolean {
   let asked = 0;
-  let isSynth = false;
   const once =
     <Result>(synth: () => Result) =>
     (): Result => {
-      [asked, isSynth] = [0, true];
+      asked = 0;
+      inSynthesis.add(app);
       try {
         return synth();
       } finally {
-        isSynth = false;
+        inSynthesis.delete(app);
       }
     };
   app.synth = once(app.synth.bind(app));
   app.synthYaml = once(app.synthYaml.bind(app));
-  return () => isSynth && asked++ > 0;
+  return () => inSynthesis.has(app) && asked++ > 0;
 }
 
-/** An app of only generated constructs must synthesize even if the checks cannot read it. */
+/** An app of only generated constructs must synthesize even if the checks cannot read it, unless it is strict. */
 function tryCheckAll(root: IConstruct, warned: Set<string>): void {
   try {
     checkAll(root, warned);
   } catch (error) {
+    if (root.node.tryGetContext(settingsKey)?.strict) throw error;
     printOnce(`warning: the app was not checked: ${error instanceof Error ? error.message : String(error)}`, warned);
   }
 }
@@ -75,16 +83,35 @@ function printOnce(text: string, warned: Set<string>): void {
   warned.add(text);
 }
 
+/** All that the checks read. Undefined if it cannot be read, which they then report. */
+function stateOf(root: IConstruct, clusters: readonly Cluster[]): string | undefined {
+  try {
+    const states = clusters.map((each) => [
+      each.name,
+      { ...each.settings, surroundings: readSurroundings(each) },
+      asWritten(each),
+    ]);
+    return JSON.stringify([enforced.has(root), states]);
+  } catch {
+    return undefined;
+  }
+}
+
 function checkAll(root: IConstruct, warned: Set<string>): void {
   const clusters = clustersOf(root).filter(({ isChecked }) => isChecked);
   for (const construct of root.node.findAll()) problems.get(construct)?.splice(0);
   if (clusters.length === 0) return;
+  // A tool that writes the charts one by one lets cdk8s validate the whole app for each.
+  const state = inSynthesis.has(root) ? undefined : stateOf(root, clusters);
+  if (state !== undefined && passed.get(root) === state) return;
   const report = reportOn(clusters);
+  const fails = ({ severity, isStrict }: Report["problems"][number]) =>
+    (severity === "error" && enforced.has(root)) || isStrict;
+  if (state !== undefined && !report.problems.some(fails)) passed.set(root, state);
   // The validation of each object reports what is wrong with its references.
   for (const problem of report.problems.filter(({ rule }) => rule !== "construct")) {
     const text = describeProblem(problem);
-    if ((problem.severity === "error" && enforced.has(root)) || problem.isStrict)
-      problemsOf(problem.construct).push(text);
+    if (fails(problem)) problemsOf(problem.construct).push(text);
     else printOnce(`warning: [${problem.construct.node.path}] ${text}`, warned);
   }
   for (const note of report.notes) printOnce(`note: ${note}`, warned);
@@ -96,6 +123,6 @@ function problemsOf(construct: IConstruct): string[] {
   if (known !== undefined) return known;
   const own: string[] = [];
   problems.set(construct, own);
-  construct.node.addValidation({ validate: () => own });
+  construct.node.addValidation({ validate: () => (isReadingChart() ? [] : own) });
   return own;
 }

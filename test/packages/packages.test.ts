@@ -366,6 +366,22 @@ describe("packages that are installed from tarballs", function () {
     assert.equal(run(process.execPath, ["--eval", script]), "undefined\ncheck/dist/engine.js\n");
   });
 
+  it("give the same findings in a bundle, far from node_modules", () => {
+    copyFileSync(path.join(import.meta.dirname, "apps/findings.ts"), path.join(project, "findings.mts"));
+    const bundle = path.join(folder, "bundle.cjs");
+    run(path.join(root, "node_modules/.bin/esbuild"), [
+      "findings.mts",
+      "--bundle",
+      "--platform=node",
+      `--outfile=${bundle}`,
+    ]);
+    const printed = run(process.execPath, ["findings.mts"]);
+    rmSync(path.join(project, "findings.mts"));
+    assert.match(printed, /^401 guarded\n[^]*shop\/csrf envoy/);
+    assert.match(printed, /shop\/sticky unknown-field/);
+    assert.equal(run(process.execPath, [bundle], folder), printed);
+  });
+
   it("run the example of a shop", () => {
     copyFileSync(path.join(root, "constructs/examples/shop.ts"), path.join(project, "shop.ts"));
     tool("ts-node", "shop.ts");

@@ -13,7 +13,8 @@ import { changeKinds } from "../../operator/src/inspect/review/index.ts";
 import { gatewayClass, joinDocuments } from "../e2e/support/manifests.ts";
 import { manifest } from "../explain/support/tables.ts";
 import { captureIo } from "../support/capture-io.ts";
-import { login, route, rule, shop, takeover } from "./support/site.ts";
+import { release } from "./support/gitops.ts";
+import { gateway, login, route, rule, shop, takeover } from "./support/site.ts";
 
 describe("the commands diff and exposure", () => {
   let folder: string;
@@ -51,6 +52,8 @@ describe("the commands diff and exposure", () => {
       "new.yaml": shop + takeover,
       "more.yaml": takeover,
       "open.yaml": "# Public\n- http://shop.io/api\n- {url: 'http://shop.io/login', backends: ['Service blog/app:80']}",
+      "late.yaml": gateway + release() + route("shop/api", [rule("/api")], "${HOST}"),
+      "values.yaml": "HOST: shop.io",
       "some.yaml": "- http://shop.io/api",
       "wrong.yaml": "- {uri: 'http://shop.io/'}",
       config: JSON.stringify({
@@ -97,9 +100,19 @@ describe("the commands diff and exposure", () => {
       "exposure @old.yaml - --allow @open.yaml",
       1,
       /Cannot say:\n {2}HTTPRoute shop\/bad/,
-      route("shop/bad", [], "${HOST}"),
+      route("shop/bad", [], "No_Host"),
     ],
     ["exposure @new.yaml --allow @wrong.yaml", 2, /wrong.yaml: entry 1 has the unknown field uri/],
+    ["exposure @late.yaml --allow @some.yaml --values @values.yaml", 1, /with --accept: HelmRelease shop\/admin/],
+    [
+      "exposure @late.yaml --allow @some.yaml --values @values.yaml --accept -",
+      0,
+      /but accepted/,
+      "- HelmRelease shop/admin",
+    ],
+    ["exposure @late.yaml --accept @values.yaml", 2, /values.yaml: it must be a YAML list of names/],
+    ["check @late.yaml --values @values.yaml", 0, /in 3 objects/],
+    ["check @late.yaml --values @some.yaml", 2, /some.yaml: it must be a YAML map/],
     ["exposure -", 2, /found no Gateway and no route/, login],
     [`exposure ${cluster} -o json`, 0, /"guards": \[\s+"HTTPFilter shop\/lan/],
   ];

@@ -12,6 +12,7 @@ import {
 } from "../../operator/src/inspect/review/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
+import { release } from "./support/gitops.ts";
 import {
   allowing,
   basicAuth,
@@ -77,8 +78,6 @@ const cors = { type: "CORS", cors: { allowOrigins: ["*"] } };
 const edgeLogin = manifest("HTTPFilter", "edge/login", basicAuth);
 const ofClass = (spec: object) =>
   classWith("own", spec) + gatewayWith([listener("HTTP", 80)], { gatewayClassName: "own" });
-const release = (values: object) =>
-  `---\n${JSON.stringify({ apiVersion: "helm.toolkit.fluxcd.io/v2", kind: "HelmRelease", metadata: { name: "admin", namespace: "shop" }, spec: { values } })}\n`;
 const inOrder = (...filters: readonly (string | object)[]) =>
   ofClass({ extensionFilters: { ordering: "AsWritten" } }) +
   filter("ops", { rbac: { policies: [{ name: "ops", permissions: [{ header: { name: "x-a", value: "1" } }] }] } }) +
@@ -172,8 +171,8 @@ describe("diff", () => {
       gateway + plain + filter("login", { ...basicAuth, targetRefs: [{ name: "app" }] }),
     ],
     "an invalid object that stays": [
-      site(rule("/")) + route("shop/bad", [], "${HOST}"),
-      site(rule("/"), rule("/")) + route("shop/bad", [], "${HOST}"),
+      site(rule("/")) + route("shop/bad", [], "No_Host"),
+      site(rule("/"), rule("/")) + route("shop/bad", [], "No_Host"),
     ],
     ...Object.fromEntries(
       [
@@ -441,8 +440,8 @@ describe("diff", () => {
       ["http://shop.io/a\\b.+: cannot-say", "http://shop.io/a\\b.: cannot-say"],
     ],
     "an invalid object that changes": [
-      gateway + route("shop/bad", [rule("/")], "${HOST}"),
-      gateway + route("shop/bad", [rule("/a")], "${HOST}"),
+      gateway + route("shop/bad", [rule("/")], "No_Host"),
+      gateway + route("shop/bad", [rule("/a")], "No_Host"),
       ["gap: HTTPRoute shop/bad"],
     ],
     "a guard for a Service that is not in the files": [

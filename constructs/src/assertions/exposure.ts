@@ -8,12 +8,12 @@ export class Exposure {
   /** The exposure of the whole cluster that `scope` goes to, as the app is now. Throws if the app has errors there. */
   static of(scope: IConstruct): Exposure {
     const examination = renderValidApp("Exposure.of", scope);
-    const { rendered, options, assumptions } = examination;
+    const { rendered, options } = examination.unsettled;
     const ask: Exposure["ask"] = (allowed) => {
       const answer = exposeObjects(rendered, { ...options, ...(allowed && { allowed }) });
       return { ...answer, text: withLateValues(answer.text, examination) };
     };
-    return new Exposure(ask, assumptions());
+    return new Exposure(ask, examination.assumptions());
   }
 
   /** One line for each class of requests, with its `url`, `rule`, `backends` and `guards`. */

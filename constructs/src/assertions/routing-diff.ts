@@ -1,8 +1,8 @@
 import { type Change, type ChangeKind, type Diff, diffObjects } from "@gatewright/check";
 import type { IConstruct } from "constructs";
 import { examine } from "../examine.ts";
-import { render } from "../rendered.ts";
 import { manifestsIn } from "../surroundings.ts";
+import { asWritten } from "../written.ts";
 import { withNamesOf } from "./generated-names.ts";
 import { renderValidApp, withLateValues } from "./valid-app.ts";
 
@@ -33,9 +33,11 @@ export class RoutingDiff {
     const { cluster } = isManifests(before) ? later : renderValidApp("RoutingDiff.between", before);
     const objects = isManifests(before)
       ? manifestsIn(before).map((object, index) => ({ name: `before[${index}]`, object }))
-      : cluster.objects.map(render);
+      : asWritten(cluster);
     const earlier = examine(cluster, objects, later.placeholders);
-    const diff = diffObjects(withNamesOf(later.cluster, cluster, earlier.rendered), later.rendered, later.options);
+    const [old, now] = [earlier.unsettled, later.unsettled];
+    const options = { ...now.options, samples: { ...old.options.samples, ...now.options.samples } };
+    const diff = diffObjects(withNamesOf(later.cluster, cluster, old.rendered), now.rendered, options);
     return new RoutingDiff({ ...diff, text: withLateValues(diff.text, earlier, later) });
   }
 

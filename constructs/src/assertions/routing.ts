@@ -1,4 +1,5 @@
 import { type Configuration, type Request, translateObjects } from "@gatewright/check";
+import { formatPlaceholder, usesIn } from "@gatewright/crd-types/internal";
 import type { IConstruct } from "constructs";
 import type { Examination } from "../examine.ts";
 import { knownOptions } from "../options.ts";
@@ -77,7 +78,23 @@ export class Routing {
     const alternatives = [...outcome.alternatives, ...doubts];
     const way = [outcome.text.trimEnd(), ...doubts.map((doubt) => `Or else: ${doubt}`), ""].join("\n");
     const text = this.examination ? withLateValues(way, this.examination) : way;
+    const unseen = outcome.route === undefined && (outcome.status ?? 404) === 404 ? this.unseen() : [];
+    if (unseen.length > 0)
+      throw new Error(
+        `${title}\nCannot say: no rule takes the request, but these were not seen: ${unseen.join(", ")}. Add them to the setting \`values\`, \`surroundings\` or \`accept\`.\n\n${text}`,
+      );
     return new RoutedRequest(title, { ...outcome, alternatives, text }, this.objects, this.hasChanged);
+  }
+
+  /** The placeholders and generators that may give a request a rule. */
+  private unseen(): readonly string[] {
+    const { rendered = [], options = {} } = this.examination?.unsettled ?? {};
+    const ofMatches = rendered
+      .flatMap(usesIn)
+      .filter(({ field }) => /^spec\.(hostnames|listeners\[\d+\]\.(hostname|port)|rules\[\d+\]\.matches)/.test(field))
+      .map(({ name }) => formatPlaceholder(name))
+      .filter((name) => !options.accept?.includes(name));
+    return [...new Set([...ofMatches, ...(this.configuration.unrendered ?? [])])];
   }
 }
 

@@ -3,7 +3,7 @@ import { type Examination, examine } from "../examine.ts";
 import { describeProblem, problemsIn } from "../findings.ts";
 import { clusterOf } from "../settings.ts";
 
-/** Renders the whole cluster that `scope` goes to. Throws if it has errors that would fail the synthesis. */
+/** Renders the whole cluster that `scope` goes to. Throws if it has errors, or if the checks could not see it. */
 export function renderValidApp(caller: string, scope: IConstruct): Examination {
   if (!Construct.isConstruct(scope)) throw new TypeError(`${caller}: pass an app, or a construct in one`);
   const cluster = clusterOf(caller, scope);
@@ -11,7 +11,7 @@ export function renderValidApp(caller: string, scope: IConstruct): Examination {
   if (!cluster.isChecked) return examine(cluster);
   const { problems, examination } = problemsIn(cluster);
   const errors = problems
-    .filter(({ severity }) => severity === "error")
+    .filter(({ severity, rule }) => severity === "error" || rule === "internal" || rule === "duplicate-object")
     .map((problem) => `\n  [${problem.construct.node.path}] ${describeProblem(problem)}`);
   if (errors.length > 0) throw new Error(`${caller}: the app has errors:${errors.join("")}`);
   return examination ?? examine(cluster);

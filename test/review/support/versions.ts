@@ -3,7 +3,9 @@ import {
   type Allowed,
   diff,
   exposure,
-  fromInputs,
+  readSide,
+  readSides,
+  type ReviewOptions,
   translateVersion,
   translateVersions,
   type Version,
@@ -16,15 +18,22 @@ export const options = {
   isComplete: false,
 };
 
-const sourceOf = (name: string, text: string) => fromInputs([{ name, bytes: Buffer.from(text) }]);
+const inputsOf = (name: string, text: string) => [{ name, bytes: Buffer.from(text) }];
 
-export const versionsOf = (before: string, after: string, isComplete = false): readonly [Version, Version] =>
-  translateVersions([sourceOf("old.yaml", before), sourceOf("new.yaml", after)], { ...options, isComplete });
+export function versionsOf(
+  before: string,
+  after: string,
+  isComplete = false,
+  more: Partial<ReviewOptions> = {},
+): readonly [Version, Version] {
+  const settings = { ...options, isComplete, ...more };
+  return translateVersions(readSides([inputsOf("old.yaml", before), inputsOf("new.yaml", after)], settings), settings);
+}
 
 export const diffOf = (before: string, after: string, maxClasses = 100) => diff(versionsOf(before, after), maxClasses);
 
 export const exposureOf = (text: string, allowed?: readonly Allowed[], maxLines = 1_000) =>
-  exposure(translateVersion(sourceOf("all.yaml", text), options), maxLines, allowed);
+  exposure(translateVersion(readSide(inputsOf("all.yaml", text), options), options), maxLines, allowed);
 
 export const findingsOf = (text: string) =>
   check([{ name: "all.yaml", bytes: Buffer.from(text) }], { ...options, channel: "experimental", nowMs: 0 }).findings;

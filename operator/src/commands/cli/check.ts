@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Finish, Io } from "./io.ts";
-import { classOption, controllerOption } from "./options.ts";
+import { classOption, controllerOption, valuesOption } from "./options.ts";
 import type { CheckCommandOptions } from "./run-check.ts";
 
 // Copies of the checker's constants, so that help and usage errors need not load its code.
@@ -32,6 +32,7 @@ export function checkCommand(io: Io, finish: Finish): Command {
         .argParser(kubernetesMinor)
         .default(minors.newest, `1.${minors.newest}`),
     )
+    .addOption(valuesOption())
     .option("--envoy", "also validate with a real Envoy: GATEWRIGHT_ENVOY, or found in PATH, or downloaded", false)
     .option("--against <context>", "also validate by a dry run in the cluster of this kubeconfig context")
     .option("--kubeconfig <file>", "the kubeconfig for --against; also KUBECONFIG")

@@ -37,3 +37,6 @@ export function objectName(text: string): string {
   if (/^[a-z0-9.-]+\/[a-z0-9.-]+$/.test(text)) return text;
   throw new InvalidArgumentError("It must be of the form namespace/name.");
 }
+
+export const valuesOption = (): Option =>
+  new Option("--values <file>", "a YAML map with the values of variables that a GitOps tool fills in later");

@@ -15,6 +15,7 @@ import { type ApiServer, ApiUnreachableError, checkApiServer, ClusterError } fro
 import { printable, printableLines } from "../../core/lib/index.ts";
 import { connectCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
+import { OptionFileError, readValues } from "./option-files.ts";
 import { rootNamespace } from "./options.ts";
 import { productVersion } from "./version.ts";
 
@@ -26,6 +27,7 @@ export type CheckCommandOptions = {
   readonly overlay?: string;
   /** The minor release of Kubernetes, such as 37. */
   readonly kubernetesVersion: number;
+  readonly values?: string;
   readonly envoy: boolean;
   readonly against?: string;
   readonly kubeconfig?: string;
@@ -44,7 +46,8 @@ export async function runCheck(paths: readonly string[], options: CheckCommandOp
       api.close();
     }
   } catch (error) {
-    if (!(error instanceof ClusterError) && !(error instanceof ApiUnreachableError)) throw error;
+    if (!(error instanceof ClusterError || error instanceof ApiUnreachableError || error instanceof OptionFileError))
+      throw error;
     io.err(`error: ${printable(error.message)}\n`);
     return exitCodes.failed;
   }
@@ -93,6 +96,7 @@ async function checkPaths(
     gatewayClass,
     rootNamespace,
     nowMs: Date.now(),
+    values: await readValues(options.values, io),
   };
   const checked = options.envoy ? await withEnvoy(read.inputs, settings, io) : check(read.inputs, settings);
   if (checked === undefined) return exitCodes.failed;

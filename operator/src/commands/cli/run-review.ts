@@ -1,11 +1,12 @@
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
-import { decode, parseDocument, splitDocuments } from "../../cluster/source/index.ts";
 import { printable, printableJson } from "../../core/lib/index.ts";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
 import {
+  adviceOn,
   type Allowed,
   applyTo,
   type Cluster,
+  type Diff,
   diff,
   diffAsMarkdown,
   diffAsText,
@@ -15,17 +16,23 @@ import {
   fromCluster,
   fromInputs,
   readAllowed,
+  readSide,
+  readSides,
   ReviewError,
+  type ReviewOptions,
   type Source,
   translateVersion,
   translateVersions,
 } from "../../inspect/review/index.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
+import { OptionFileError, readAccepted, readDocuments, readValues } from "./option-files.ts";
 
 type CommonOptions = {
   readonly output: "text" | "json" | "markdown";
   readonly maxClasses: number;
   readonly complete: boolean;
+  readonly accept?: string;
+  readonly values?: string;
   readonly context?: string;
   readonly kubeconfig?: string;
   readonly operatorNamespace: string;
@@ -44,25 +51,30 @@ export type ExposureOptions = CommonOptions & { readonly allow?: string };
 
 const isCluster = ({ context, kubeconfig }: CommonOptions): boolean => (context ?? kubeconfig) !== undefined;
 
-const settingsOf = (options: CommonOptions) => ({
+const settingsOf = async (options: CommonOptions, io: Io): Promise<ReviewOptions> => ({
   ...options,
   rootNamespace: options.operatorNamespace,
   isComplete: options.complete,
+  accepted: await readAccepted(options.accept, io),
+  values: await readValues(options.values, io),
 });
 
 export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io): Promise<ExitCode> =>
   reporting(io, async () => {
-    const result = diff(
-      translateVersions(await readSides(paths, options, io), settingsOf(options)),
-      options.maxClasses,
-    );
+    const settings = await settingsOf(options, io);
+    const result = diff(translateVersions(await sidesOf(paths, options, settings, io), settings), options.maxClasses);
     const format = { text: diffAsText, markdown: diffAsMarkdown, json: printableJson }[options.output];
-    io.out(format(result, options.all));
+    io.out(format(withAdvice(result), options.all));
     const { failOn = ["any"] } = options;
     return Object.keys(result.counts).some((kind) => failOn.includes(kind) || failOn.includes("any"));
   });
 
-async function readSides(paths: readonly string[], options: DiffOptions, io: Io): Promise<readonly [Source, Source]> {
+async function sidesOf(
+  paths: readonly string[],
+  options: DiffOptions,
+  settings: ReviewOptions,
+  io: Io,
+): Promise<readonly [Source, Source]> {
   const { old: moreOld = [], new: moreNew = [] } = options;
   // A single path is the side that no option names.
   const count = isCluster(options) || (paths.length === 1 && moreOld.length > 0 && moreNew.length === 0) ? 0 : 1;
@@ -73,8 +85,10 @@ async function readSides(paths: readonly string[], options: DiffOptions, io: Io)
   if (later.length === 0 || isCluster(options) === earlier.length > 0 || (isCluster(options) && paths.length > 1))
     throw new ReviewError("name the old and the new manifests, or a cluster with --context and only the new manifests");
   if (earlier.includes("-") && later.includes("-")) throw new ReviewError("only one side can be standard input");
-  const files = fromInputs(await readInputs(later, io));
-  if (!isCluster(options)) return [fromInputs(await readInputs(earlier, io)), files];
+  const inputs = await readInputs(later, io);
+  if (!isCluster(options)) return readSides([await readInputs(earlier, io), inputs], settings);
+  // The cluster has the real values, from which any sample would differ.
+  const files = fromInputs(inputs, { values: settings.values ?? {} });
   const cluster = await readCluster(options, io, files);
   return [fromCluster(cluster), applyTo(cluster, files)];
 }
@@ -84,20 +98,35 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
     if (isCluster(options) === paths.length > 0)
       throw new ReviewError("name either files and folders, or a cluster with --context");
     const allowed = options.allow === undefined ? undefined : await readAllowedFile(options.allow, io);
+    const settings = await settingsOf(options, io);
     const source = isCluster(options)
       ? fromCluster(await readCluster(options, io))
-      : fromInputs(await readInputs(paths, io));
-    const result = exposure(translateVersion(source, settingsOf(options)), options.maxClasses, allowed);
-    io.out({ text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](result));
+      : readSide(await readInputs(paths, io), settings);
+    const result = exposure(translateVersion(source, settings), options.maxClasses, allowed);
+    io.out(
+      { text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](withAdvice(result)),
+    );
     return result.notAllowed !== undefined && result.notAllowed.length + result.gaps.length > 0;
   });
+
+const withAdvice = <Result extends Pick<Diff, "gaps" | "notes">>(result: Result): Result => ({
+  ...result,
+  notes: [...adviceOn(result.gaps, "--values", "--accept"), ...result.notes],
+});
 
 /** `run` resolves to whether the command has found something that fails it. */
 async function reporting(io: Io, run: () => Promise<boolean>): Promise<ExitCode> {
   try {
     return (await run()) ? exitCodes.problems : exitCodes.ok;
   } catch (error) {
-    if (!(error instanceof ReviewError || error instanceof ClusterError || error instanceof ApiUnreachableError))
+    if (
+      !(
+        error instanceof ReviewError ||
+        error instanceof OptionFileError ||
+        error instanceof ClusterError ||
+        error instanceof ApiUnreachableError
+      )
+    )
       throw error;
     io.err(`error: ${printable(error.message)}\n`);
     return exitCodes.failed;
@@ -116,15 +145,8 @@ async function readInputs(paths: readonly string[], io: Io): Promise<readonly In
 }
 
 async function readAllowedFile(path: string, io: Io): Promise<readonly Allowed[]> {
-  const [input] = await readInputs([path], io);
-  if (input === undefined || input.isFound || !("bytes" in input)) throw new ReviewError(`${path} is not a file`);
-  const text = decode(input.bytes);
-  if (typeof text !== "string") throw new ReviewError(`${path}:${text.line}: ${text.message}`);
-  return splitDocuments(text).flatMap((document) => {
-    const parsed = parseDocument(document);
-    if (parsed.kind !== "value")
-      throw new ReviewError(`${path}:${document.linesBefore + parsed.line}: ${parsed.message}`);
-    const list = readAllowed(parsed.value);
+  return (await readDocuments(path, io)).flatMap((document) => {
+    const list = readAllowed(document);
     if (list.kind === "invalid") throw new ReviewError(`${path}: ${list.message}`);
     return list.entries;
   });

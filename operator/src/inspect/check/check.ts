@@ -1,5 +1,6 @@
 import { type Change, storedKinds } from "../../core/store/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
+import type { LateValues } from "./as-applied.ts";
 import { askEnvoy, type Validate } from "./ask-envoy.ts";
 import { assume } from "./assumed.ts";
 import { tellListenerOrder } from "./filter-order.ts";
@@ -31,6 +32,8 @@ export type CheckOptions = {
   readonly nowMs: number;
   /** The objects that the cluster is known to have although the files lack them, each as `kind key`. */
   readonly existing?: ReadonlySet<string>;
+  /** The values of placeholders. With them, defaults are filled in too. */
+  readonly values?: LateValues["values"];
 };
 
 export type CheckResult = {
@@ -61,20 +64,23 @@ export async function checkWithEnvoy(
 
 /**
  * Translates the objects in these files, so that requests can be followed through them. Stand-ins take the place of
- * missing objects, and modules are assumed to load. Throws if the files are too large.
+ * missing objects, and modules are assumed to load. Throws if the files are too large, or if a step fails.
  */
 export function translateInputs(inputs: readonly Input[], options: CheckOptions) {
   const { result, rendered, written } = inspect(inputs, options, true);
   if (rendered === undefined) throw new RangeError(result().findings.find(({ rule }) => rule === "file")?.message);
+  const { findings, objects } = result();
+  const crash = findings.find(({ rule }) => rule === "internal");
+  if (crash !== undefined) throw new Error(crash.message);
   const translated: Translated = rendered.translated;
-  return { translated, fileOf: (kind: string, key: string) => written.get(`${kind} ${key}`)?.document.file };
+  return { translated, objects, fileOf: (kind: string, key: string) => written.get(`${kind} ${key}`)?.document.file };
 }
 
 function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules = false) {
   const { controllerName, gatewayClass, rootNamespace, nowMs, isComplete } = options;
   const served = { ...createServed(options.channel, options.kubernetesMinor), hasOverlay: options.hasOverlay === true };
   const tally = createTally();
-  const { objects, changes, written, passedOver, skipped, foreign } = readInputs(inputs, served, tally);
+  const { objects, changes, written, passedOver, skipped, foreign } = readInputs(inputs, served, tally, options);
   const result = (): CheckResult => ({
     findings: arrange(tally.findings()),
     objects,

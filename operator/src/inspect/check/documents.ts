@@ -42,6 +42,12 @@ export type WrittenObject = {
   /** The path in the document; the object may be an item of a List. */
   readonly path: Path;
   readonly value: Readonly<Record<string, unknown>>;
+  /** The object with its placeholders, if `value` has samples for them. */
+  readonly unsampled?: Readonly<Record<string, unknown>>;
+  /** The names of the placeholders in the spec as it is written, with or without values. */
+  readonly variables?: readonly string[];
+  /** The entries of a Secret or ConfigMap whose data are encrypted or late. `value` lacks them. */
+  readonly unknownData?: Readonly<Record<string, unknown>>;
 };
 
 const part = /\.?([^.[\]]+)|\[(\d+)\]|\["((?:[^"\\]|\\.)*)"\]|\[([^\]]+)\]/y;

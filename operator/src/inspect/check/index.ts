@@ -10,3 +10,5 @@ export { type Channel, channels, kubernetesMinors } from "./served.ts";
 export { assume } from "./assumed.ts";
 export { type Manifests, readManifests } from "./manifests.ts";
 export { translateOnce } from "./translate.ts";
+export type { LateValues } from "./as-applied.ts";
+export { indexMakers } from "./releases.ts";

@@ -1,4 +1,5 @@
 import type { Change } from "../../core/store/index.ts";
+import type { LateValues } from "./as-applied.ts";
 import { parsePath } from "./documents.ts";
 import type { Finding } from "./finding.ts";
 import { type Input, type ReadObjects, readInputs } from "./read.ts";
@@ -17,9 +18,9 @@ export type Manifests = Pick<ReadObjects, "objects" | "written"> & {
   readonly place: (kind: string, key: string, field?: string) => string | undefined;
 };
 
-export function readManifests(inputs: readonly Input[]): Manifests {
+export function readManifests(inputs: readonly Input[], late?: LateValues): Manifests {
   const tally = createTally();
-  const { objects, changes, written, foreign } = readInputs(inputs, createAnyChannel(), tally);
+  const { objects, changes, written, foreign } = readInputs(inputs, createAnyChannel(), tally, late);
   const inMemory = new Set(inputs.flatMap((input) => ("values" in input ? input.name : [])));
   function place(kind: string, key: string, field = ""): string | undefined {
     const { document, path = [] } = written.get(`${kind} ${key}`) ?? {};

@@ -22,6 +22,7 @@ import {
 } from "../../cluster/source/index.ts";
 import { type Change, storedKindOf, storedKinds } from "../../core/store/index.ts";
 import { type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
+import { asApplied, inNamespacesOfMakers, type LateValues } from "./as-applied.ts";
 import { type Definition, readDefinition } from "./definitions.ts";
 import { createDocument, type Document, parsePath, unwritten, type WrittenObject } from "./documents.ts";
 import { type Finding, type Identity, nobody } from "./finding.ts";
@@ -53,17 +54,22 @@ export type ReadObjects = {
 };
 
 /** Reads everything and validates each object by itself, as the API server would. */
-export function readInputs(inputs: readonly Input[], served: Served, tally: Tally): ReadObjects {
+export function readInputs(inputs: readonly Input[], served: Served, tally: Tally, late: LateValues = {}): ReadObjects {
   const files = sortOut(inputs);
   for (const warning of files.warnings) tally.add(warning);
-  const reader = createReader(files, served, tally);
+  const reader = createReader(files, served, tally, late);
   for (const input of files.manifests) reader.readFile(input);
   return reader.finish();
 }
 
 type Parsed = WrittenObject & Identity;
 
-function createReader({ manifests, skipped, isKustomized }: Sorted, served: Served, { add: report, isOpen }: Tally) {
+function createReader(
+  { manifests, skipped, isKustomized }: Sorted,
+  served: Served,
+  { add: report, isOpen }: Tally,
+  late: LateValues,
+) {
   const objects: Parsed[] = [];
   const definitions = new Map<string, Extract<Definition, { kind: "definition" }>>();
   const changes: Change[] = [];
@@ -119,7 +125,8 @@ function createReader({ manifests, skipped, isKustomized }: Sorted, served: Serv
       for (const problem of readObjects(value, path).problems) reportAt(document, nobody, [], problem);
       return;
     }
-    const object: Parsed = { document, path, value, ...identify(value) };
+    const applied = asApplied(value, late);
+    const object: Parsed = { document, path, ...applied, ...identify(applied.value) };
     objects.push(object);
     const definition = readDefinition(value);
     if (definition?.kind === "definition") definitions.set(`${definition.group}/${definition.of}`, definition);
@@ -182,6 +189,8 @@ function createReader({ manifests, skipped, isKustomized }: Sorted, served: Serv
     const name = `${object.kind} ${key}`;
     if (written.has(name)) return;
     written.set(name, object);
+    // It exists, and a stand-in supplies its data.
+    if (object.unknownData !== undefined) return;
     const mayLackHash = read.length === 0 && object.kind === "TrafficExtension";
     const usable = mayLackHash ? readObjects(withAnyHash(value), path, served).objects : read;
     for (const { kind, object: whole } of usable) changes.push(...withGeneration(kind, key, whole));
@@ -223,7 +232,7 @@ function createReader({ manifests, skipped, isKustomized }: Sorted, served: Serv
     group === "" && kind === "Namespace" && !/[a-z0-9]/i.test(name) && isKustomized(document.file);
 
   function finish(): ReadObjects {
-    const all = objects.map((object) => placed(object, definitions));
+    const all = inNamespacesOfMakers(objects).map((object) => placed(object, definitions));
     for (const object of all.filter((each) => !isPlaceholder(each))) {
       noteDuplicate(object);
       validate(object);

@@ -20,6 +20,8 @@ export type AssumeOptions = {
   readonly mayLack: (kind: string, namespace: string) => boolean;
   /** The objects that some version has, valid or not, each as `kind key`. */
   readonly written: ReadonlySet<string>;
+  /** Those of them whose data are encrypted or late, and so are made up too. */
+  readonly withUnknownData: ReadonlySet<string>;
 };
 
 export const nameOf = ({ kind, key }: Ref): string => `${kind} ${key}`;
@@ -36,7 +38,7 @@ export function assumeMissing(changes: readonly Change[], options: AssumeOptions
       ...impliedReferences(change, change.object, rootNamespace),
     ])
     .filter(({ from }) => !/^spec\.(parentRef|targetRef|gatewayClassName)/.test(from.field ?? ""));
-  const missing = references.filter(({ to }) => isMissing(to));
+  const missing = references.filter(({ to }) => isMissing(to) || options.withUnknownData.has(nameOf(to)));
   const objects = [...Map.groupBy(missing, ({ to }) => nameOf(to)).values()].flatMap((uses) => {
     const to = uses[0]?.to;
     // A compressor conflicts with no other filter. What the real filter does stays unknown.

@@ -13,19 +13,12 @@ import { nameOf } from "./assumptions.ts";
 import { changedObjects, createCauseFinder } from "./causes.ts";
 import { createClassifier, type Verdict, withOtherSettings } from "./classify.ts";
 import { describeEdits } from "./edits.ts";
-import {
-  forbiddenKinds,
-  notesOn,
-  notesOnEdits,
-  objectsWithoutNamespace,
-  unreadParts,
-  unseenObjects,
-  usersOf,
-} from "./gaps.ts";
+import { forbiddenKinds, notesOn, notesOnEdits, objectsWithoutNamespace, unseenObjects, usersOf } from "./gaps.ts";
+import { createListenerJudge, notesOnAdmission } from "./listeners.ts";
 import { type Change, type ChangeKind, changeKinds, type Diff, type Gap } from "./results.ts";
 import { distinct, requestsOf, treatmentOf } from "./treatment.ts";
 import { unexplained } from "./unexplained.ts";
-import { unrenderedEdits } from "./unrendered.ts";
+import { unseenBetween } from "./unseen/index.ts";
 import { createTranslator, requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
 
 export function translateVersions(sources: Pair<Source>, options: ReviewOptions): Pair<Version> {
@@ -42,10 +35,11 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
   const changed = changedObjects(versions);
   const renamed = renamedGateways(versions);
   const classify = createClassifier(before.configuration);
+  const withUnseenRoutes = createListenerJudge(versions);
   const judged = deriveChanges(before.configuration, after.configuration, renamed).classes.map(
     (of): Judged =>
       of.kind === "class"
-        ? { of, ...classify(of) }
+        ? { of, ...withUnseenRoutes(classify(of), of) }
         : { of, kinds: ["cannot-say"], differences: [], remarks: [`diff does not evaluate ${of.reason}`] },
   );
   const isMinor = createMinorTest(judged);
@@ -72,16 +66,16 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
     );
   const rest = sorted.filter((each) => !chosen.has(each));
   const major = rest.filter((each) => !isMinor(each));
-  const unseen = new Map(
+  const touched = new Map(
     [...changed, ...usersOf(after, changed)].map(({ kind, key }) => [nameOf({ kind, key }), { kind, key }]),
   );
-  const unread = [...unreadParts(after, before), ...unreadParts(before, after)];
+  const shown = new Set(judged.flatMap(({ of }) => of.handlings.flatMap(({ rule }) => (rule ? nameOf(rule.ref) : []))));
+  const unseen = unseenBetween(versions, changed, shown);
   const gaps = distinctGaps([
     ...forbiddenKinds(after),
     ...objectsWithoutNamespace(after),
-    ...unread,
-    ...unrenderedEdits(versions, unread),
-    ...unseenObjects(versions, [...unseen.values()]),
+    ...unseen.gaps,
+    ...unseenObjects(versions, [...touched.values()]),
     ...unexplained(versions, changed, renamed),
   ]);
   const kinds = [
@@ -100,6 +94,8 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
     notes: [
       ...[...renamed].map(([from, to]) => `Gateway ${from} is compared with ${to}, which may get another address.`),
       ...notesOnEdits(versions, changed),
+      ...notesOnAdmission(versions, changed),
+      ...unseen.notes,
       ...notesOn(after, before),
     ],
   };

@@ -10,9 +10,10 @@ import {
 } from "../request-classes/index.ts";
 import { type Allowed, allows } from "./allowed.ts";
 import { nameOf } from "./assumptions.ts";
-import { forbiddenKinds, isDetached, notesOn, unreadParts, unseenObjects } from "./gaps.ts";
+import { forbiddenKinds, isDetached, notesOn, unseenObjects } from "./gaps.ts";
 import type { Exposure, Line } from "./results.ts";
 import { accessOfShare, distinct, listSome, placeOf, requestsOf, treatmentOf } from "./treatment.ts";
+import { unseenIn } from "./unseen/index.ts";
 import { createTranslator, requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
 
 /** A line with the objects that it names. */
@@ -130,8 +131,15 @@ export function translateVersion(source: Source, options: ReviewOptions): Versio
 export function exposure(version: Version, maxLines: number, allowed?: readonly Allowed[]): Exposure {
   const served = listServed(version.configuration);
   const routes = [...version.objects.values()].filter((each) => routeKeyOf(each) !== "" || each.kind === "Gateway");
-  // Of ours, a route that only a MeshConfig may let through can be open, and so is a gap.
-  const { ours = [], foreign = [] } = Object.groupBy(routes, (ref) => (isDetached(version, ref) ? "foreign" : "ours"));
+  const { gateways } = version.configuration;
+  const servesNothing = ![...gateways.keys()].some((key) => gateways.get(key)?.served);
+  // Of ours, a route that only a MeshConfig may let through can be open, and so is a gap. If nothing is served, so are
+  // our Gateways that are not accepted, or the empty table would pass.
+  const isRefused = ({ kind, key }: Ref) => servesNothing && kind === "Gateway" && gateways.get(key) !== undefined;
+  const { ours = [], foreign = [] } = Object.groupBy(routes, (ref) =>
+    isDetached(version, ref) && !isRefused(ref) ? "foreign" : "ours",
+  );
+  const unseen = unseenIn(version);
   const open = served.filter(isUnguarded);
   const unused = (allowed ?? []).filter((entry) => !open.some(({ line }) => allows(entry, line))).map(({ url }) => url);
   const notAllowed = open.filter(({ line }) => allowed?.some((entry) => allows(entry, line)) === false);
@@ -140,10 +148,11 @@ export function exposure(version: Version, maxLines: number, allowed?: readonly 
     ...(allowed && {
       notAllowed: notAllowed.map(({ line, rule }) => ({ ...line, ...(rule && placeOf(version, rule)) })),
     }),
-    gaps: [...forbiddenKinds(version), ...unreadParts(version), ...unseenObjects([version], ours)],
+    gaps: [...forbiddenKinds(version), ...unseen.gaps, ...unseenObjects([version], ours)],
     notes: [
       ...(unused.length > 0 ? [`Allowed, but not open: ${listSome(unused)}.`] : []),
       ...(foreign.length > 0 ? [`Not served by Gatewright: ${listSome(foreign.map(nameOf), 3)}.`] : []),
+      ...unseen.notes,
       ...notesOn(version),
     ],
   };

@@ -52,14 +52,14 @@ function sectionsOf({ lines, partlyGuarded, sharedHosts, notAllowed = [], gaps }
   });
 }
 
-function summaryOf({ lines, leftOut, notAllowed }: Exposure): string {
+function summaryOf({ lines, leftOut, notAllowed, gaps }: Exposure): string {
   const counts = Object.entries(words).flatMap(([access, word]) => {
     const { length } = lines.filter((line) => line.access === access);
     return length > 0 ? `${word}: ${length}` : [];
   });
   const refused = notAllowed?.length ? ` Not allowed: ${notAllowed.length}.` : "";
   const shown = `${counted(lines.length, "class", "classes")} of requests${leftOut ? " shown" : ""}`;
-  return `${shown}${counts.length > 0 ? ` (${counts.join(", ")})` : ""}.${refused}`;
+  return `${shown}${counts.length > 0 ? ` (${counts.join(", ")})` : ""}.${refused}${gaps.length > 0 ? " Cannot say whether more is open." : ""}`;
 }
 
 const omissionsOf = ({ leftOut }: Exposure): readonly string[] =>

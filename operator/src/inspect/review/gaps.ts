@@ -6,11 +6,10 @@ import { disallowancesOf } from "../../gatewayapi/index.ts";
 import type { Finding, Input } from "../check/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
 import { objectAt, type Ref, referencesOf } from "../overview/index.ts";
-import type { Configuration, Pair } from "../request-classes/index.ts";
+import { type Configuration, omit, type Pair } from "../request-classes/index.ts";
 import { nameOf } from "./assumptions.ts";
 import type { Gap } from "./results.ts";
 import { distinct, listSome, placeOf } from "./treatment.ts";
-import { generatorsIn } from "./unrendered.ts";
 import type { Version } from "./versions.ts";
 
 const refOf = ({ kind, namespace, name }: Pick<Finding, "kind" | "namespace" | "name">): Ref => ({
@@ -20,13 +19,46 @@ const refOf = ({ kind, namespace, name }: Pick<Finding, "kind" | "namespace" | "
 
 const contentOf = (input: Input): string | undefined => ("bytes" in input ? hash("sha256", input.bytes) : undefined);
 
-/** The objects and files that could not be read. Those that `other` has in the same form are left out. */
-export function unreadParts({ manifests }: Version, other?: Version): readonly Gap[] {
-  const unread = (manifests?.findings ?? []).filter(
+/** The findings that leave an object or a file out. A second copy of an object counts only if it differs. */
+function omissionsIn({ manifests }: Version): readonly Finding[] {
+  const found = (manifests?.findings ?? []).filter(
     ({ severity, rule, kind }) =>
       (severity === "error" || rule === "not-rendered" || rule === "duplicate-object") &&
       (kind === "" || isStoredKind(kind)),
   );
+  const copies = Map.groupBy((found.length > 0 && manifests?.objects) || [], (object) => nameOf(refOf(object)));
+  return found.filter((finding) => {
+    if (finding.rule !== "duplicate-object") return true;
+    const [first, ...others] = (copies.get(nameOf(refOf(finding))) ?? []).map(({ value, unknownData }) => [
+      omit(value, "metadata status"),
+      Object.entries(fieldsOf(fieldOf(value["metadata"], "labels"))).filter(([key]) => !key.includes(".fluxcd.")),
+      unknownData,
+    ]);
+    return others.some((other) => !deepEqual(first, other));
+  });
+}
+
+/** One gap for each object or place. */
+function gapsFor(findings: readonly Finding[]): readonly Gap[] {
+  const gaps = findings.map((finding): Gap => {
+    const { kind, file, line, field, rule, message } = finding;
+    // A message about a Secret, or about text that may be one, may quote its value.
+    const mayQuote = (kind === "Secret" && rule !== "duplicate-object") || rule === "yaml";
+    const why = mayQuote ? "it is not valid; gatewright check says why" : `${field && `${field}: `}${message}`;
+    const object = kind && nameOf(refOf(finding));
+    return { ...(object && { object }), place: `${file}:${line}`, text: `left out: ${why}`, name: object || file };
+  });
+  return [...new Map(gaps.toReversed().map((gap) => [gap.object ?? gap.place, gap])).values()].toReversed();
+}
+
+/** The templates, unreadable files and contradicting copies. Unlike an invalid object, they may reach the cluster. */
+export const unsettledParts = (version: Version): readonly Gap[] =>
+  gapsFor(omissionsIn(version).filter(({ rule }) => /^(not-rendered|duplicate-object|yaml|file)$/.test(rule)));
+
+/** The objects and files that could not be read. Those that `other` has in the same form are left out. */
+export function unreadParts(version: Version, other?: Version): readonly Gap[] {
+  const { manifests } = version;
+  const unread = omissionsIn(version);
   if (unread.length === 0) return [];
   const contents = new Set(other?.manifests?.inputs.flatMap((input) => contentOf(input) ?? []));
   const same = new Set(manifests?.inputs.flatMap((input) => (contents.has(contentOf(input) ?? "") ? input.name : [])));
@@ -39,26 +71,21 @@ export function unreadParts({ manifests }: Version, other?: Version): readonly G
       own.get(name)?.map(({ value }) => value),
       others?.get(name)?.map(({ value }) => value),
     );
-  const gaps = unread
-    .filter((finding) => !same.has(finding.file) && !isSame(nameOf(refOf(finding))))
-    .map((finding): Gap => {
-      const { kind, file, line, field, rule, message } = finding;
-      // A message about a Secret, or about text that may be one, may quote its value.
-      const mayQuote = kind === "Secret" || rule === "yaml";
-      const why = mayQuote ? "it is not valid; gatewright check says why" : `${field && `${field}: `}${message}`;
-      return { ...(kind && { object: nameOf(refOf(finding)) }), place: `${file}:${line}`, text: `left out: ${why}` };
-    });
-  return [...new Map(gaps.toReversed().map((gap) => [gap.object ?? gap.place, gap])).values()].toReversed();
+  return gapsFor(unread.filter((finding) => !same.has(finding.file) && !isSame(nameOf(refOf(finding)))));
 }
 
 /** The messages of the conditions that say why an object, or a parent or listener of it, is not accepted. */
-function rejectionsOf({ statuses }: Configuration, ref: Ref): readonly string[] {
+function rejectionsOf({ statuses }: Configuration, ref: Ref, type = "Accepted"): readonly string[] {
   const status = statuses.get(nameOf(ref))?.status;
   return [status, ...listOf(fieldOf(status, "parents")), ...listOf(fieldOf(status, "listeners"))]
     .flatMap((holder) => listOf(fieldOf(holder, "conditions")).map(fieldsOf))
-    .filter((condition) => condition["type"] === "Accepted" && condition["status"] === "False")
+    .filter((condition) => condition["type"] === type && condition["status"] === "False")
     .map(({ message }) => textOf(message));
 }
+
+/** Whether an object, or a part of it, is not accepted or has a reference that fails. */
+export const failsInPart = ({ configuration }: Version, ref: Ref): boolean =>
+  ["Accepted", "ResolvedRefs"].some((type) => rejectionsOf(configuration, ref, type).length > 0);
 
 function whyNotServed(configuration: Configuration, gateway: string): string {
   const name = configuration.store.objects.Gateway.get(gateway)?.spec.gatewayClassName ?? "";
@@ -101,11 +128,11 @@ export function notesOnEdits([before, after]: Pair<Version>, changed: readonly R
     ...idleRoutes(after, kept),
     ...idleRoutes(before, removed).map((note) => `Before its removal: ${note}`),
   ];
-  const missingIn = ({ objects, assumed }: Version, refs: Iterable<Ref>) =>
+  const missingIn = ({ objects, assumed, manifests }: Version, refs: Iterable<Ref>) =>
     [...refs]
       .flatMap((ref) => referencesOf(ref, objects.get(nameOf(ref))?.object))
       .map(({ to }) => nameOf(to))
-      .filter((name) => assumed.has(name));
+      .filter((name) => assumed.has(name) && !manifests?.written.has(name));
   const wanted = distinct(missingIn(after, changed));
   const known = new Set(wanted.length > 0 ? missingIn(before, before.objects.values()) : []);
   const unknown = wanted.filter((name) => !known.has(name));
@@ -199,14 +226,14 @@ export function objectsWithoutNamespace(version: Version): readonly Gap[] {
   });
 }
 
-/** What the answer takes for granted. With two versions, the generators that differ are gaps instead. */
+/** What the answer takes for granted. */
 export function notesOn(version: Version, other?: Version): readonly string[] {
   const { assumed, manifests } = version;
   const names = [...assumed].filter((name) => !name.startsWith("ReferenceGrant ")).toSorted();
   const isSpecial = (name: string) => /^(Gateway|GatewayClass|ListenerSet|Namespace) /.test(name);
   const ofKind = (kind: string) =>
     names.filter((name) => name.startsWith(`${kind} `)).map((name) => name.slice(kind.length + 1));
-  const unrendered = other === undefined ? distinct(generatorsIn(version)) : [];
+  const hasUnknownData = (name: string) => manifests?.written.get(name)?.unknownData !== undefined;
   const note = (items: readonly string[], say: (list: string) => string) =>
     items.length > 0 ? [say(listSome(items, 3))] : [];
   return [
@@ -223,10 +250,10 @@ export function notesOn(version: Version, other?: Version): readonly string[] {
       (list) => `Not in the input, and assumed to have the labels that listeners select: Namespace ${list}.`,
     ),
     ...note(
-      names.filter((name) => !isSpecial(name)),
+      names.filter((name) => !isSpecial(name) && !hasUnknownData(name)),
       (list) => `Not in the input, and assumed to exist: ${list}.`,
     ),
-    ...note(unrendered, (list) => `Not rendered, so routes that they generate are missing here: ${list}.`),
+    ...note(names.filter(hasUnknownData), (list) => `Encrypted or late, and assumed to have valid data: ${list}.`),
     ...(manifests?.foreignPolicies || other?.manifests?.foreignPolicies
       ? [
           "Policies of other implementations have no effect in Gatewright, and so none here; gatewright check lists them.",

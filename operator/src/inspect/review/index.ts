@@ -5,6 +5,8 @@ export { exposure, listServed, type Served, tabulate, translateVersion } from ".
 export { diffAsMarkdown, diffAsText } from "./format-diff.ts";
 export { exposureAsMarkdown, exposureAsText } from "./format-exposure.ts";
 export * from "./results.ts";
+export { readSide, readSides } from "./samples.ts";
+export { adviceOn, unrenderedAmong } from "./unseen/index.ts";
 export {
   applyTo,
   type Cluster,

@@ -48,7 +48,11 @@ export type Place = {
 };
 
 /** Something in the input whose effect on requests is not known. */
-export type Gap = Place & { readonly text: string };
+export type Gap = Place & {
+  readonly text: string;
+  /** The name by which a user can accept that it was not seen. Absent if it cannot be accepted. */
+  readonly name?: string;
+};
 
 /** In the order of their importance. */
 export const changeKinds = [

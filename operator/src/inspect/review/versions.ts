@@ -2,7 +2,7 @@
 import { memoryProblem } from "../../cluster/source/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { type Input, type Manifests, readManifests, translateOnce } from "../check/index.ts";
+import { type Input, type LateValues, type Manifests, readManifests, translateOnce } from "../check/index.ts";
 import { type Ref, withDefaultClass } from "../overview/index.ts";
 import type { Configuration } from "../request-classes/index.ts";
 import { assumeMissing, nameOf } from "./assumptions.ts";
@@ -12,13 +12,15 @@ export class ReviewError extends Error {
   override readonly name = "ReviewError";
 }
 
-export type ReviewOptions = {
+export type ReviewOptions = LateValues & {
   readonly controllerName: string;
   /** The GatewayClass that is assumed to exist. */
   readonly gatewayClass: string;
   readonly rootNamespace: string;
   /** If true, files are taken to be all that the cluster has. */
   readonly isComplete: boolean;
+  /** The names of what may stay unseen. */
+  readonly accepted?: readonly string[] | undefined;
 };
 
 /** What a user may read of a cluster. */
@@ -44,10 +46,11 @@ export type Version = Source & {
   readonly assumed: ReadonlySet<string>;
   /** Whether no object can be missing from the input. */
   readonly isComplete: boolean;
+  readonly accepted: readonly string[];
 };
 
-export function fromInputs(inputs: readonly Input[]): Source {
-  const manifests = readManifests(inputs);
+export function fromInputs(inputs: readonly Input[], late?: LateValues): Source {
+  const manifests = readManifests(inputs, late);
   const tooMuch = memoryProblem(manifests.changes);
   if (tooMuch !== undefined) throw new ReviewError(tooMuch);
   return { changes: manifests.changes, manifests };
@@ -84,10 +87,18 @@ export function createTranslator(sources: readonly Source[], options: ReviewOpti
     ...sources.flatMap(({ manifests }) => [...(manifests?.written.keys() ?? [])]),
   ]);
   const mayLack = cluster?.isUnread ?? (() => !options.isComplete);
-  const standIns = assumeMissing(all, { ...options, written, mayLack });
+  const withUnknownData = new Set(
+    sources.flatMap(({ manifests }) =>
+      [...(manifests?.written ?? [])].flatMap(([name, { unknownData }]) => (unknownData ? name : [])),
+    ),
+  );
+  const standIns = assumeMissing(all, { ...options, written, withUnknownData, mayLack });
   const assumed = new Set(standIns.map(nameOf));
   return (source) => {
-    const translated = translateOnce([...fallback, ...standIns, ...source.changes], {
+    const own = standIns.filter(
+      (each) => !withUnknownData.has(nameOf(each)) || source.manifests?.written.get(nameOf(each))?.unknownData,
+    );
+    const translated = translateOnce([...fallback, ...own, ...source.changes], {
       controllerName,
       rootNamespace,
       nowMs: Date.now(),
@@ -103,6 +114,7 @@ export function createTranslator(sources: readonly Source[], options: ReviewOpti
       objects: new Map(source.changes.map((change) => [nameOf(change), change])),
       assumed,
       isComplete: options.isComplete || cluster !== undefined,
+      accepted: options.accepted ?? [],
     };
   };
 }
@@ -114,7 +126,7 @@ export function requireGateways(versions: readonly Version[]): void {
     ({ manifests }) => manifests?.findings.filter(({ severity }) => severity === "error") ?? [],
   );
   if (error !== undefined) {
-    const hint = error.message.includes("${") ? "; substitute the variables first, as flux envsubst does" : "";
+    const hint = error.message.includes("${") ? "; give the variable a value" : "";
     throw new ReviewError(`${error.file}:${error.line}: ${error.message}${hint}`);
   }
   const kinds = new Set(versions.flatMap(({ changes }) => changes.map(({ kind }) => kind)));

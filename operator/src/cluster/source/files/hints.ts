@@ -34,6 +34,7 @@ const commonMistakes: readonly (readonly [RegExp, string])[] = [
     "this field is Aether's; use spec.telemetry, or an XTelemetryPolicy",
   ],
   [/Invalid value: "[^"]*\$\{[A-Z]\w*\}/, "a variable was not substituted: run envsubst first"],
+  [/Invalid value: "[^"]*\.PLACEHOLDER_/, "the renderer could not decrypt a variable: give it a value with --values"],
   [/hostname(?:s\[\d+\])?: Invalid value: "\*"/, "omit it to match all hosts"],
   [/(?:\.to|CertificateRefs)\[\d+\]\.group: Required value$/, 'Services, Secrets and ConfigMaps have group: ""'],
   [/\.group: Invalid value: "[^"]*\/v\d\w*"/, "a group has no version"],

@@ -1,0 +1,62 @@
+// A GitOps tool decrypts objects, fills in their variables and gives them a namespace before it applies them.
+import { hash } from "node:crypto";
+import { filled, givenOrDefault, hasLateData, lookupIn, usesIn, type Values } from "@gatewright/crd-types/internal";
+import { type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
+import { storedKindOf, storedKinds } from "../../core/store/index.ts";
+import type { WrittenObject } from "./documents.ts";
+import type { Identity } from "./finding.ts";
+import { indexMakers, targetNamespaceOf } from "./releases.ts";
+
+/** `values` are the user's, and `samples` are made up. Without either, placeholders are plain text. */
+export type LateValues = { readonly values?: Values | undefined; readonly samples?: Values | undefined };
+
+type Applied = Pick<WrittenObject, "value" | "unsampled" | "variables" | "unknownData">;
+
+const ciphertext = /^ENC\[AES256_GCM,/;
+
+/** Whether SOPS has encrypted this entry, or a renderer has put a placeholder there, which may be in Base64. */
+const isEncrypted = (entry: unknown): boolean =>
+  ciphertext.test(textOf(entry)) || /^(\.\.PLACEHOLDER_|Li5QTEFDRUhPTERFUl)/.test(textOf(entry));
+
+/** Outside of data, an encrypted value is a late one. */
+const withPlaceholders = (object: Fields): Fields =>
+  JSON.parse(JSON.stringify(object), (_, each: unknown) =>
+    ciphertext.test(textOf(each)) ? `\${ENCRYPTED_${hash("sha256", textOf(each)).slice(0, 8).toUpperCase()}}` : each,
+  );
+
+export function asApplied(written: Fields, { values, samples }: LateValues): Applied {
+  const { sops, ...rest } = written;
+  const plain = isFields(sops) ? rest : written;
+  const kind = storedKindOf(textOf(written["apiVersion"]), textOf(written["kind"]));
+  const { data, stringData, binaryData, type: _, ...shell } = plain;
+  const entries = { ...fieldsOf(data), ...fieldsOf(binaryData), ...fieldsOf(stringData) };
+  const withValues = (object: Fields) => (values ? filled(object, givenOrDefault(values, object)) : object);
+  const isUnknown =
+    (kind === "Secret" || kind === "ConfigMap") &&
+    (Object.values(entries).some(isEncrypted) || (values !== undefined && hasLateData(withValues(plain))));
+  const known = isUnknown ? shell : plain;
+  const unsampled = withValues(isFields(sops) ? withPlaceholders(known) : known);
+  const value = samples && kind ? filled(unsampled, lookupIn(samples)) : unsampled;
+  const variables = kind && values && usesIn({ name: "", object: known["spec"] }).map(({ name }) => name);
+  return {
+    value,
+    ...(variables && { variables }),
+    ...(value !== unsampled && { unsampled }),
+    ...(isUnknown && { unknownData: entries }),
+  };
+}
+
+/** Many charts leave it to their release to name the namespace. */
+export function inNamespacesOfMakers<Each extends WrittenObject & Identity>(objects: readonly Each[]): readonly Each[] {
+  const makers = objects.filter(targetNamespaceOf);
+  if (makers.length === 0) return objects;
+  const makersOf = indexMakers(makers);
+  return objects.map((object) => {
+    const kind = storedKindOf(textOf(object.value["apiVersion"]), object.kind);
+    const lacksOne = object.namespace === "" && (kind === undefined || storedKinds[kind].namespaced);
+    const [namespace] = lacksOne ? makersOf(object).map(targetNamespaceOf) : [];
+    if (namespace === undefined) return object;
+    const metadata = { ...fieldsOf(object.value["metadata"]), namespace };
+    return { ...object, namespace, ...(kind && { value: { ...object.value, metadata } }) };
+  });
+}

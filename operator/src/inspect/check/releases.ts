@@ -1,0 +1,77 @@
+// Pairs the objects that generate others, such as Flux's releases and Argo CD's applications, with their output. The
+// tools mark what they apply with labels or annotations, and so do their renderers.
+import { type Fields, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import type { Identity } from "./finding.ts";
+
+type Manifest = Identity & { readonly value: Fields };
+
+const fluxGroups = ["helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io", "resourceset.fluxcd.controlplane.io"];
+
+/** What an object says about its maker, the most exact first. */
+function marksOn({ value: { metadata } }: Manifest): readonly string[] {
+  const stated = { ...fieldsOf(fieldOf(metadata, "labels")), ...fieldsOf(fieldOf(metadata, "annotations")) };
+  const text = (key: string) => textOf(stated[key]);
+  const application = text("argocd.argoproj.io/tracking-id").split(":")[0] || text("argocd.argoproj.io/instance");
+  const exact = [
+    ...fluxGroups
+      .filter((group) => text(`${group}/name`))
+      .map((group) => `${group} ${text(`${group}/namespace`)}/${text(`${group}/name`)}`),
+    ...(application ? [`application ${application}`] : []),
+    ...listOf(fieldOf(metadata, "ownerReferences"))
+      .map(fieldsOf)
+      .map(({ kind, name }) => `owner ${textOf(kind)} ${textOf(fieldOf(metadata, "namespace"))}/${textOf(name)}`),
+  ];
+  const instance = text("meta.helm.sh/release-name") || text("app.kubernetes.io/instance");
+  if (exact.length > 0 || instance === "") return exact;
+  const namespace = text("meta.helm.sh/release-namespace") || textOf(fieldOf(metadata, "namespace"));
+  const isOfHelm = text("app.kubernetes.io/managed-by") === "Helm";
+  return [...(isOfHelm ? [`release ${namespace}/${instance}`] : []), `instance ${instance}`];
+}
+
+/** The namespace that a release or application gives to objects without one. Empty if it gives none. */
+export const targetNamespaceOf = ({ kind, namespace, value: { spec } }: Manifest): string =>
+  textOf(fieldOf(spec, "targetNamespace") ?? fieldOf(fieldOf(spec, "destination"), "namespace")) ||
+  (kind === "HelmRelease" ? namespace : "");
+
+/** The marks that the output of this object has. */
+function marksBy(maker: Manifest): readonly string[] {
+  const { group, kind, namespace, name } = maker;
+  const spec = fieldsOf(maker.value["spec"]);
+  const ofHelm = (release: string) => [`release ${targetNamespaceOf(maker)}/${release}`, `release /${release}`];
+  switch (`${group} ${kind}`) {
+    case "helm.toolkit.fluxcd.io HelmRelease": {
+      const byDefault = [textOf(spec["targetNamespace"]), name].filter(Boolean).join("-");
+      return [`${group} ${namespace}/${name}`, ...ofHelm(textOf(spec["releaseName"]) || byDefault)];
+    }
+    case "kustomize.toolkit.fluxcd.io Kustomization":
+      return [`${group} ${namespace}/${name}`];
+    case "fluxcd.controlplane.io ResourceSet":
+      return [`resourceset.${group} ${namespace}/${name}`];
+    case "helm.cattle.io HelmChart":
+      return ofHelm(name);
+    case "argoproj.io Application": {
+      const tracked = [`application ${name}`, `application ${namespace}_${name}`];
+      const [source, ...others] = listOf(spec["sources"] ?? [spec["source"]])
+        .map(fieldsOf)
+        .filter(({ chart, path }) => chart ?? path);
+      // The label of an instance does not tell which of several sources was rendered, and people write it by hand too.
+      if (source === undefined || others.length > 0) return tracked;
+      const isPlain = ["chart", "helm", "kustomize", "plugin"].every((field) => source[field] === undefined);
+      const release = textOf(fieldOf(source["helm"], "releaseName")) || name;
+      return [...tracked, ...ofHelm(release), ...(isPlain ? [`instance ${name}`] : [])];
+    }
+    default:
+      return [`owner ${kind} ${namespace}/${name}`];
+  }
+}
+
+/** Returns a function that finds the makers of an object among these. A mark that fits several names none. */
+export function indexMakers<Each extends Manifest>(objects: readonly Each[]): (object: Manifest) => readonly Each[] {
+  const marked = objects.flatMap((maker) => marksBy(maker).map((mark) => ({ mark, maker })));
+  const byMark = Map.groupBy(marked, ({ mark }) => mark);
+  return (object) =>
+    marksOn(object).flatMap((mark) => {
+      const makers = (byMark.get(mark) ?? []).map(({ maker }) => maker).filter((maker) => maker !== object);
+      return new Set(makers.map(({ namespace, name }) => `${namespace}/${name}`)).size === 1 ? makers : [];
+    });
+}

@@ -1,0 +1,53 @@
+// What the edit of a listener means for the routes that the input lacks, such as those of charts or other repositories.
+import { deepEqual, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import type { Ref } from "../overview/index.ts";
+import { accessOf, mapPair, type Pair, type RequestClass } from "../request-classes/index.ts";
+import { nameOf } from "./assumptions.ts";
+import type { Verdict } from "./classify.ts";
+import { distinct } from "./treatment.ts";
+import { generatorsIn } from "./unseen/index.ts";
+import type { Version } from "./versions.ts";
+
+/**
+ * Returns a function that adds to a verdict. Requests that no rule takes reach nothing, so they cannot lose a guard. But
+ * they do if routes are missing: if a generator is not rendered, accepted or not, or if their Gateway has no route at all.
+ */
+export function createListenerJudge(versions: Pair<Version>): (verdict: Verdict, of: RequestClass) => Verdict {
+  const [, after] = versions;
+  const hasRoutes = (gateway: string | undefined) =>
+    versions.some(({ configuration: { attachments } }) =>
+      [...attachments.keys()].some((key) => attachments.get(key)?.parents.some((each) => each.gateway === gateway)),
+    );
+  return (verdict, { handlings, entrances, isUnusual, site }) => {
+    if (isUnusual || handlings.some(({ rule }) => rule) || entrances[1].chain?.http === undefined) return verdict;
+    const [was, is] = mapPair(handlings, ({ shares }) =>
+      shares.some((share) => share.refusedBy ?? accessOf(share) === "guarded"),
+    );
+    if (!was || is) return verdict;
+    if (generatorsIn(after).unrendered.length === 0 && (after.isComplete || hasRoutes(site.gateway))) return verdict;
+    return {
+      ...verdict,
+      kinds: distinct(["lost-guard", ...verdict.kinds]),
+      remarks: [...verdict.remarks, "routes that are not in the input lose this guard"],
+    };
+  };
+}
+
+/** Names the listeners that admit other routes than before. */
+export const notesOnAdmission = (versions: Pair<Version>, changed: readonly Ref[]): readonly string[] =>
+  (versions[1].isComplete ? [] : changed).flatMap((ref) => {
+    const [before, after] = mapPair(versions, ({ objects }) => {
+      const spec = fieldOf(objects.get(nameOf(ref))?.object, "spec");
+      const ofListeners = listOf(fieldOf(spec, "listeners"))
+        .map(fieldsOf)
+        .map(({ name, allowedRoutes }) => [`allowedRoutes at listener ${textOf(name)}`, allowedRoutes] as const);
+      return new Map<string, unknown>(
+        spec ? [...ofListeners, ["allowedListeners", fieldOf(spec, "allowedListeners")]] : [],
+      );
+    });
+    return [...after]
+      .filter(([field, allowed]) => before.has(field) && !deepEqual(before.get(field), allowed))
+      .map(
+        ([field]) => `${nameOf(ref)} has other ${field}, which may attach or detach routes that are not in the input.`,
+      );
+  });

@@ -1,0 +1,65 @@
+// Reads versions whose objects have placeholders without values. Each gets a sample, the same in all versions.
+import {
+  chooseForms,
+  filled,
+  type Forms,
+  lookupIn,
+  sampleOf,
+  usesIn,
+  type Values,
+} from "@gatewright/crd-types/internal";
+import { check, type Input } from "../check/index.ts";
+import { mapPair, type Pair } from "../request-classes/index.ts";
+import { distinct } from "./treatment.ts";
+import { isTranslated, objectsOf } from "./unseen/entry.ts";
+import { fromInputs, type ReviewOptions, type Source } from "./versions.ts";
+
+function samplesFor(sources: readonly Source[], options: ReviewOptions): Values {
+  const sides = sources.map((source) =>
+    objectsOf(source)
+      .filter(isTranslated)
+      .map(({ value }, index) => ({ name: String(index), object: value }))
+      .filter((each) => usesIn(each).length > 0),
+  );
+  const names = distinct(
+    sides
+      .flat()
+      .flatMap(usesIn)
+      .map(({ name }) => name),
+  );
+  const sampleFor = (forms: Forms, name: string) => {
+    const sample = sampleOf(forms, name, 1 + names.indexOf(name)) ?? "";
+    // A list of what may be open names hosts, so their samples must not depend on the other placeholders.
+    const isNamed = typeof sample === "string" && /^[A-Z][A-Z\d_]{0,40}[A-Z\d]$/.test(name);
+    return isNamed ? sample.replace(/(?<=late-)\d+/, name.toLowerCase().replaceAll("_", "-")) : sample;
+  };
+  const samplesOf = (forms: Forms) =>
+    Object.fromEntries([...forms.keys()].map((name) => [name, sampleFor(forms, name)]));
+  const settings = { ...options, channel: "experimental", hasOverlay: true, nowMs: Date.now() } as const;
+  const chosen = sides.flatMap((objects) => [
+    ...chooseForms(objects.flatMap(usesIn), (forms) => {
+      const lookup = lookupIn(samplesOf(forms));
+      const inputs = objects.map(({ name, object }) => ({ name, values: [filled(object, lookup)] }));
+      return check(inputs, settings).findings.map((finding) => ({ ...finding, name: finding.file }));
+    }).chosen,
+  ]);
+  return samplesOf(new Map(chosen));
+}
+
+/** Returns a function that reads one of these sides. */
+function createSampler(
+  sides: readonly (readonly Input[])[],
+  options: ReviewOptions,
+): (inputs: readonly Input[]) => Source {
+  const { values = {} } = options;
+  const plain = new Map(options.samples ? [] : sides.map((inputs) => [inputs, fromInputs(inputs, { values })]));
+  const samples = options.samples ?? samplesFor([...plain.values()], options);
+  return (inputs) =>
+    (Object.keys(samples).length === 0 && plain.get(inputs)) || fromInputs(inputs, { values, samples });
+}
+
+export const readSide = (inputs: readonly Input[], options: ReviewOptions): Source =>
+  createSampler([inputs], options)(inputs);
+
+export const readSides = (sides: Pair<readonly Input[]>, options: ReviewOptions): Pair<Source> =>
+  mapPair(sides, createSampler(sides, options));

@@ -1,0 +1,154 @@
+// The objects that generate others. We render none of them, but look for their output in the input.
+import { dirname, normalize, relative, sep } from "node:path";
+import { entriesIn } from "@gatewright/crd-types/internal";
+import { deepEqual, fieldOf, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
+import { indexMakers } from "../../check/index.ts";
+import { omit, type Pair } from "../../request-classes/index.ts";
+import type { Gap } from "../results.ts";
+import type { Version } from "../versions.ts";
+import { differing, entryFor, essenceOf, isTranslated, objectsOf, titleOf, type Written } from "./entry.ts";
+
+/** The kinds that can generate any object, by their groups. */
+const generators = new Map(
+  Object.entries({
+    "helm.toolkit.fluxcd.io": ["HelmRelease"],
+    "kustomize.toolkit.fluxcd.io": ["Kustomization"],
+    "fluxcd.controlplane.io": ["ResourceSet"],
+    "argoproj.io": ["Application", "ApplicationSet"],
+    "kustomize.config.k8s.io": ["Kustomization", "Component"],
+    "helm.cattle.io": ["HelmChart", "HelmChartConfig"],
+    "fleet.cattle.io": ["GitRepo", "HelmOp", "Bundle"],
+    "helm.crossplane.io": ["Release"],
+    "kappctrl.k14s.io": ["App"],
+    "packaging.carvel.dev": ["PackageInstall"],
+    "configsync.gke.io": ["RootSync", "RepoSync"],
+  }),
+);
+
+/** The groups that name our objects, but generate none that lasts. cert-manager's routes serve only its challenges. */
+const isPassive = (group: string): boolean => /^[^.]*$|(^|\.)((x-)?k8s|cert-manager)\.io$/.test(group);
+
+const ofRoute = /\b(parentRefs?|gatewayRefs)"?:/;
+const ofOurObject = /"apiVersion":"(gateway\.networking|config\.aether)/;
+
+function isGenerator(written: Written): boolean {
+  const { group, kind, value } = written;
+  // If even its kind is encrypted, an object can be anything.
+  if (generators.get(group)?.includes(kind) || kind.startsWith("${")) return true;
+  if (isPassive(group) || isTranslated(written)) return false;
+  const spec = JSON.stringify(value["spec"] ?? {});
+  return ofRoute.test(spec) || ofOurObject.test(spec);
+}
+
+/** Whether a kustomization only lists the manifests and folders beside it, so that they are its output. */
+function isPlainList({ group, value, document: { file } }: Written, files: readonly string[]): boolean {
+  if (group !== "kustomize.config.k8s.io" || Object.keys(omit(value, "apiVersion kind resources")).length > 0)
+    return false;
+  const listed = listOf(value["resources"]).map((each) => normalize(`${textOf(each)}${sep}`));
+  const beside = files
+    .filter((each) => each !== file)
+    .map((each) => relative(dirname(file), each) + sep)
+    .filter((each) => !each.startsWith(`..${sep}`));
+  return (
+    beside.every((each) => listed.some((entry) => each.startsWith(entry))) &&
+    listed.every((entry) => beside.some((each) => each.startsWith(entry)))
+  );
+}
+
+/** Returns a function that finds the sources of a generator, and the ConfigMaps and Secrets with its values. */
+function indexInputs(objects: readonly Written[]): (generator: Written) => readonly Written[] {
+  const byName = Map.groupBy(objects, ({ kind, name }) => `${kind} ${name}`);
+  const namedBy = ({ namespace, value }: Written) => {
+    const { chartRef, sourceRef, chart, valuesFrom, inputsFrom, postBuild } = fieldsOf(value["spec"]);
+    const ofChart = fieldOf(fieldOf(chart, "spec"), "sourceRef");
+    return [chartRef, sourceRef, ofChart, valuesFrom, inputsFrom, fieldOf(postBuild, "substituteFrom")]
+      .flat()
+      .map(fieldsOf)
+      .flatMap((ref) => {
+        // Kustomize may still give either of them a namespace.
+        const wanted = textOf(ref["namespace"]) || namespace;
+        const isThere = (each: Written) =>
+          wanted === "" || each.namespace === wanted || !fieldOf(each.value["metadata"], "namespace");
+        return byName.get(`${textOf(ref["kind"])} ${textOf(ref["name"])}`)?.filter(isThere) ?? [];
+      });
+  };
+  return (generator) => namedBy(generator).flatMap((input) => [input, ...namedBy(input)]);
+}
+
+function survey(objects: readonly Written[]) {
+  const all = objects.filter(isGenerator);
+  const output = all.length === 0 ? [] : objects;
+  const made = new Set(output.flatMap(indexMakers(all)));
+  const files = [...new Set(output.map(({ document }) => document.file))];
+  const unrendered = all.filter((each) => !made.has(each) && !isPlainList(each, files));
+  return { all, rendered: [...made], unrendered, inputsOf: indexInputs(output) };
+}
+
+export const unrenderedAmong = (objects: readonly Written[]): readonly string[] =>
+  survey(objects).unrendered.map(titleOf);
+
+const surveys = new WeakMap<Version, ReturnType<typeof survey>>();
+
+export function generatorsIn(version: Version): ReturnType<typeof survey> {
+  const known = surveys.get(version) ?? survey(objectsOf(version));
+  surveys.set(version, known);
+  return known;
+}
+
+export const unrenderedIn = (version: Version): readonly Gap[] =>
+  [...new Map(generatorsIn(version).unrendered.map((each) => [titleOf(each), each])).values()].map((each) =>
+    entryFor(each, "it may generate routes or guards, and its output is not in the input"),
+  );
+
+/** The sources that no generator of the input uses. One in the cluster may. */
+function looseSources(version: Version): readonly Written[] {
+  const { all, inputsOf } = generatorsIn(version);
+  const used = new Set(all.flatMap(inputsOf));
+  return objectsOf(version).filter((each) => each.group === "source.toolkit.fluxcd.io" && !used.has(each));
+}
+
+/** The parts of a generator's values that plainly describe routes. */
+const routesOf = (generator: Written, version: Version): readonly unknown[] =>
+  [generator, ...generatorsIn(version).inputsOf(generator)]
+    .flatMap(({ value }) => entriesIn(omit(value, "metadata status")))
+    .filter(({ key, value }) =>
+      typeof value === "string"
+        ? ofRoute.test(value)
+        : /^(http)?routes?$/i.test(key) || Object.keys(fieldsOf(value)).some((name) => ofRoute.test(`${name}:`)),
+    )
+    .map(({ value }) => value);
+
+/** The edits of generators whose effect their output does not show. */
+export function editedGenerators(versions: Pair<Version>): readonly Gap[] {
+  const withInputs = (generator: Written, version: Version) =>
+    [generator, ...generatorsIn(version).inputsOf(generator)].map(essenceOf);
+  const routesIn = (version: Version, title: string) =>
+    generatorsIn(version).all.flatMap((each) => (titleOf(each) === title ? routesOf(each, version) : []));
+  const text = "it differs, and may generate routes or guards: compare the rendered manifests";
+  const edited = differing(versions, (version) => generatorsIn(version).unrendered, withInputs).map((each): Gap => {
+    const { name = "", ...gap } = entryFor(each, text);
+    // Whoever accepted the generator did not know these routes. A cluster's side has no generators to compare.
+    return versions[0].cluster || deepEqual(routesIn(versions[0], name), routesIn(versions[1], name))
+      ? { ...gap, name }
+      : { ...gap, text: "the routes in its values differ: compare the rendered manifests" };
+  });
+  const encryptedValues = (version: Version) => {
+    const { rendered, inputsOf } = generatorsIn(version);
+    const inputs = rendered.filter(({ kind }) => kind === "HelmRelease").flatMap(inputsOf);
+    return [...new Set(inputs)].filter(({ unknownData }) => unknownData);
+  };
+  return [
+    ...edited,
+    ...differing(versions, looseSources).map((each) => entryFor(each, text)),
+    ...differing(versions, encryptedValues).map((each) =>
+      entryFor(each, "its encrypted data differ, and are the values of a release"),
+    ),
+  ];
+}
+
+/** The changed custom resources that are not known to generate anything, although their operators may. */
+export function editedCustomResources(versions: Pair<Version>): readonly string[] {
+  const isCustom = (each: Written) =>
+    !isPassive(each.group) && !isTranslated(each) && !isGenerator(each) && !each.group.endsWith(".fluxcd.io");
+  return differing(versions, (version) => objectsOf(version).filter(isCustom)).map(titleOf);
+}

@@ -1,0 +1,98 @@
+// The list of what was not seen, for commands and assertions: docs/reference/commands/diff.md#what-was-not-seen
+import { deepEqual, fieldsOf, listOf } from "../../../core/lib/index.ts";
+import type { Ref } from "../../overview/index.ts";
+import { mapPair, omit, type Pair } from "../../request-classes/index.ts";
+import { nameOf } from "../assumptions.ts";
+import { unreadParts, unsettledParts } from "../gaps.ts";
+import type { Gap } from "../results.ts";
+import { distinct, listSome } from "../treatment.ts";
+import type { Version } from "../versions.ts";
+import { editedCustomResources, editedGenerators, unrenderedIn } from "./generators.ts";
+import { decidingPlaceholders, editedPlaceholders } from "./late-values.ts";
+import { editsForOtherTools } from "./other-tools.ts";
+
+export { generatorsIn, unrenderedAmong } from "./generators.ts";
+
+export type Unseen = { readonly gaps: readonly Gap[]; readonly notes: readonly string[] };
+
+/** The two versions of a file are in different folders, so the end of its path names it. */
+const accepts = (entry: string, { name, object }: Gap): boolean =>
+  name === entry || (object === undefined && name?.endsWith(`/${entry}`) === true);
+
+const namesOf = (gaps: readonly Gap[]): readonly string[] => distinct(gaps.flatMap(({ name }) => name ?? []));
+
+const noteOn = (title: string, names: readonly string[]): readonly string[] =>
+  names.length === 0 ? [] : [`${title}: ${listSome(names, 3)}.`];
+
+function withoutAccepted(all: readonly Gap[], { accepted }: Version): Unseen {
+  const { gaps = [], taken = [] } = Object.groupBy(all, (gap) =>
+    accepted.some((entry) => accepts(entry, gap)) ? "taken" : "gaps",
+  );
+  return { gaps, notes: noteOn("Not seen, but accepted", namesOf(taken)) };
+}
+
+/** The notes that say how to settle these gaps. `values` and `accept` are the caller's names for those options. */
+export function adviceOn(gaps: readonly Gap[], values: string, accept: string): readonly string[] {
+  const names = namesOf(gaps);
+  return [
+    ...noteOn(
+      `Give values to these with ${values}`,
+      names.filter((name) => /^[${]\{/.test(name)),
+    ),
+    ...noteOn(`If you know that these cannot change the answer, list them with ${accept}`, names),
+  ];
+}
+
+/** What may open more than the version shows. */
+export const unseenIn = (version: Version): Unseen =>
+  withoutAccepted([...unreadParts(version), ...unrenderedIn(version), ...decidingPlaceholders([version])], version);
+
+/** What an object means to others: a route takes their requests, or hands them its own, whatever its timeouts are. */
+function reachOf({ objects }: Version, ref: Ref): unknown {
+  const { metadata, spec, ...rest } = fieldsOf(objects.get(nameOf(ref))?.object);
+  return [
+    omit(fieldsOf(metadata)["labels"], "helm.sh/chart app.kubernetes.io/version"),
+    omit(spec, "rules"),
+    listOf(fieldsOf(spec)["rules"]).map((rule) => omit(rule, "timeouts retry")),
+    omit(rest, "status"),
+  ];
+}
+
+/**
+ * What may change more requests than the versions show: the edits that were not seen, and what was not seen beside an
+ * edit that may affect it. `shown` names the routes that have a changed class of requests.
+ */
+export function unseenBetween(versions: Pair<Version>, changed: readonly Ref[], shown: ReadonlySet<string>): Unseen {
+  const [before, after] = versions;
+  const unread = [...unreadParts(after, before), ...unreadParts(before, after)];
+  const edited = [
+    ...unread,
+    ...editedGenerators(versions),
+    ...editsForOtherTools(versions, unread),
+    ...editedPlaceholders(versions),
+  ];
+  const isSettled = (ref: Ref) =>
+    deepEqual(...mapPair(versions, (version) => reachOf(version, ref))) &&
+    (shown.has(nameOf(ref)) ||
+      deepEqual(...mapPair(versions, ({ objects }) => fieldsOf(objects.get(nameOf(ref))?.object)["spec"])));
+  const reaching = changed.filter((ref) => !/^(Pod|XTelemetryPolicy)$/.test(ref.kind) && !isSettled(ref));
+  const named = new Set(edited.map(({ name, object }) => name ?? object));
+  const standing = [...unsettledParts(after), ...unrenderedIn(after), ...decidingPlaceholders(versions)].filter(
+    ({ name }) => !named.has(name),
+  );
+  const cause = `, so the edit of ${listSome(reaching.map(nameOf), 1)} may do more than is shown`;
+  const [affected, idle] = reaching.length > 0 ? [standing, []] : [[], withoutAccepted(standing, after).gaps];
+  const { gaps, notes } = withoutAccepted(
+    [...edited, ...affected.map((gap) => ({ ...gap, text: gap.text + cause }))],
+    after,
+  );
+  const custom = editedCustomResources(versions).filter((name) => !named.has(name));
+  return {
+    gaps,
+    notes: [
+      ...notes,
+      ...noteOn("Not seen, and not affected by the edits", namesOf(idle)),
+      ...noteOn("Changed, of other projects' kinds, and assumed to generate no route or guard", custom),
+    ],
+  };
+}

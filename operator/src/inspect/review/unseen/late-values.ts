@@ -1,0 +1,158 @@
+// A sample shows what happens for one value of a placeholder. This file finds the placeholders for which another value
+// could give another verdict. A field counts as deciding unless it is listed here.
+import { entriesIn, filled, formatPlaceholder, placeholdersIn, usesIn } from "@gatewright/crd-types/internal";
+import { deepEqual, type Fields, fieldOf, textOf } from "../../../core/lib/index.ts";
+import { referencesOf } from "../../overview/index.ts";
+import { mapPair, type Pair } from "../../request-classes/index.ts";
+import { failsInPart } from "../gaps.ts";
+import type { Gap } from "../results.ts";
+import { distinct } from "../treatment.ts";
+import type { Version } from "../versions.ts";
+import { differing, entryFor, isTranslated, objectsOf, titleOf, type Written } from "./entry.ts";
+
+const formOf = ({ unsampled, value }: Written): Fields => unsampled ?? value;
+const usesOf = (each: Written) => usesIn({ name: "", object: formOf(each) });
+const translatedIn = (version: Version) => objectsOf(version).filter(isTranslated);
+
+/** The fields that decide neither which rule takes a request, nor whether it passes a guard. */
+const undeciding = new RegExp(
+  `(^|\\.)(${`annotations status data binaryData addresses infrastructure timeouts retry sessionPersistence cors
+    responseHeaderModifier requestRedirect urlRewrite\\.hostname certificateRefs \\w+From issuer audiences clientID cookieDomain
+    scopes realm url \\w+(URI|URL|Endpoint|Timeout) timeout requests per burst inlineCode body telemetry proxy
+    requestHeaderModifier\\.\\w+\\[\\d+\\]\\.value`.replaceAll(/\s+/g, "|")})($|[.[])`,
+);
+const ofHost = /\.hostname(s\[\d+\])?$/;
+const ofIdentity = /(^metadata|Refs?(\[\d+\])?)\.(name|namespace)$/;
+
+/** The literal start and end of a name, and all from its first placeholder on. */
+function partsOf(name: string) {
+  const literals = filled(name, () => "\0").split("\0");
+  const [start = "", end = ""] = [literals[0], literals.at(-1)];
+  return { start, end, rest: name.slice(start.length) };
+}
+
+/** Whether it depends on the values that two names are equal, or that one is a wildcard for the other. */
+function mayMeet(one: string, other: string): boolean {
+  const [left, right] = mapPair([one, other], partsOf);
+  if (left.rest === right.rest) return false;
+  const isCovered = (wide: string, { end }: typeof left) => wide.startsWith("*") && end.endsWith(wide.slice(1));
+  if (isCovered(one, right) || isCovered(other, left)) return false;
+  // Names that start alike, placeholders included, differ in what follows.
+  const [shared = ""] = /^[^/]*\//.exec(one) ?? [];
+  if (shared !== "" && other.startsWith(shared)) return mayMeet(one.slice(shared.length), other.slice(shared.length));
+  const starts = mapPair([left, right], ({ start }) => (start.startsWith("*") ? "" : start));
+  const ends = mapPair([left, right], ({ end }) => end.replace(/^\*/, ""));
+  return (
+    (starts[0].startsWith(starts[1]) || starts[1].startsWith(starts[0])) &&
+    (ends[0].endsWith(ends[1]) || ends[1].endsWith(ends[0]))
+  );
+}
+
+/** A hostname, or the key of an object of the kind `of`. */
+type Name = { readonly of: string; readonly text: string; readonly isOfRoute?: boolean };
+
+function namesIn(written: Written): readonly Name[] {
+  const { kind, namespace } = written;
+  const form = formOf(written);
+  const stated = (field: string) => textOf(fieldOf(form["metadata"], field));
+  const own = {
+    kind,
+    key: [namespace && (stated("namespace") || namespace), stated("name")].filter(Boolean).join("/"),
+  };
+  const references = referencesOf(own, form).filter(({ from }) => !undeciding.test(from.field ?? ""));
+  const matching = /^(Gateway|ListenerSet|HTTPFilter|\w+Route)$/.test(kind) && form["spec"];
+  const hosts = entriesIn(matching, "spec").filter(({ field }) => ofHost.test(field) && !undeciding.test(field));
+  return [
+    ...[own, ...references.map(({ to }) => to)].map((ref) => ({ of: ref.kind, text: ref.key })),
+    ...hosts.map(({ value }) => ({ of: "host", text: textOf(value), isOfRoute: kind.endsWith("Route") })),
+  ];
+}
+
+/** The placeholders of names that may turn out to be, or to cover, another name of the input. */
+function ambiguous(objects: readonly Written[], isComparison: boolean): ReadonlySet<string> {
+  const names = [...new Map(objects.flatMap(namesIn).map((name) => [JSON.stringify(name), name])).values()];
+  const found = new Set<string>();
+  for (const alike of Map.groupBy(names, ({ of }) => of).values())
+    for (const { text, isOfRoute } of alike) {
+      const open = placeholdersIn(text).filter((name) => !found.has(name));
+      // Routes that share a host take requests from each other, but open none.
+      const meets = (other: Name) => (isComparison || !isOfRoute || !other.isOfRoute) && mayMeet(text, other.text);
+      if (open.length > 0 && alike.some(meets)) for (const name of open) found.add(name);
+    }
+  return found;
+}
+
+const isLeftOut = ({ objects, manifests }: Version, title: string): boolean =>
+  manifests?.written.has(title) === true && !objects.has(title);
+
+/** The objects that fail in part, and those that they refer to. A sample may be the cause. */
+const failingIn = (version: Version): ReadonlySet<string> =>
+  new Set(
+    version.changes
+      .filter((change) => failsInPart(version, change))
+      .flatMap((change) => [change, ...referencesOf(change, change.object).map(({ to }) => to)])
+      .map(({ kind, key }) => `${kind} ${key}`),
+  );
+
+/** The placeholders on whose values the exposure of one version, or the comparison of two, may depend. */
+export function decidingPlaceholders(versions: readonly Version[]): readonly Gap[] {
+  const objects = versions.flatMap(translatedIn).filter(({ kind }) => kind !== "Secret" && kind !== "ConfigMap");
+  const uses = objects.flatMap((written) => usesOf(written).map((use) => ({ ...use, written })));
+  if (uses.length === 0) return [];
+  const isComparison = versions.length > 1;
+  const unclear = ambiguous(objects, isComparison);
+  const failing = new Set(versions.flatMap((version) => [...failingIn(version)]));
+  const specsOf = (kinds: RegExp) =>
+    JSON.stringify(objects.map(({ kind, value }) => kinds.test(kind) && value["spec"]));
+  const [ofFilters, ofListeners] = [specsOf(/Filter|Extension/), specsOf(/^(Gateway|ListenerSet)$/)];
+
+  function decides({ name, field, written }: (typeof uses)[number]): boolean {
+    const { kind } = written;
+    if (versions.some((version) => isLeftOut(version, titleOf(written)))) return true;
+    if (undeciding.test(field)) return false;
+    const label = /^metadata\.labels\.(.*)/.exec(field)?.[1];
+    if (label !== undefined)
+      return placeholdersIn(label).length > 0 || (ofFilters + ofListeners).includes(`"${label}"`);
+    if (ofHost.test(field)) return unclear.has(name);
+    if (failing.has(titleOf(written))) return true;
+    if (field === "metadata.namespace" && ofListeners.includes('"Selector"')) return true;
+    if (ofIdentity.test(field)) return unclear.has(name);
+    if (/^(Service(Policy)?|EndpointSlice|Pod|BackendTLSPolicy|X\w+)$/.test(kind))
+      return /selector|target|mtls/i.test(field);
+    // A guard may target a single port of a Service.
+    if (/\.backendRefs?(\[\d+\])?\.port$/.test(field)) return ofFilters.includes('"sectionName"');
+    // Whatever requests a rule takes, they have its line, unless a filter tells them apart.
+    const isOfRule = /\.(matches\[|weight$|urlRewrite\.)/.test(field);
+    return isComparison || !isOfRule || /"(except|publicPaths|permissions|typedConfig|match)"/.test(ofFilters);
+  }
+
+  return [...Map.groupBy(uses.filter(decides), ({ name }) => name).values()].flatMap(([first]) => {
+    if (first === undefined) return [];
+    const name = formatPlaceholder(first.name);
+    return {
+      ...entryFor(first.written, `the answer may depend on ${name}, which has no value`, name),
+      field: first.field,
+    };
+  });
+}
+
+/** The edits that samples and made-up values hide. */
+export function editedPlaceholders(versions: Pair<Version>): readonly Gap[] {
+  const sampled = (version: Version) => translatedIn(version).filter(({ unsampled }) => unsampled);
+  const readsAlike = (each: Written) =>
+    deepEqual(...mapPair(versions, ({ manifests }) => manifests?.written.get(titleOf(each))?.value["spec"]));
+  const ofFields = differing(versions, sampled, (each) => formOf(each)["spec"])
+    .filter((each) => readsAlike(each) && usesOf(each).some(({ field }) => field.startsWith("spec")))
+    .map((each) => entryFor(each, "it differs in a late value"));
+  const used = distinct(versions.flatMap(translatedIn).flatMap(({ variables = [] }) => variables));
+  const ofVariables = used.flatMap((name) =>
+    differing(
+      versions,
+      (version) => objectsOf(version).filter(({ unknownData = {} }) => Object.hasOwn(unknownData, name)),
+      ({ unknownData }) => unknownData?.[name],
+    )
+      .filter((each) => versions.every(({ manifests }) => manifests?.written.has(titleOf(each))))
+      .map((each) => entryFor(each, `the encrypted value of ${formatPlaceholder(name)} differs`)),
+  );
+  return [...ofFields, ...ofVariables];
+}

@@ -1,0 +1,85 @@
+// The edits of what other tools decrypt, render or act on. `diff` does none of that, so it cannot say what they do.
+import { hash } from "node:crypto";
+import { basename, dirname, sep } from "node:path";
+import { readForeignPolicy } from "../../../cluster/source/index.ts";
+import { fieldOf, textOf } from "../../../core/lib/index.ts";
+import { referencesOf } from "../../overview/index.ts";
+import { mapPair, type Pair } from "../../request-classes/index.ts";
+import { nameOf } from "../assumptions.ts";
+import type { Gap } from "../results.ts";
+import type { Version } from "../versions.ts";
+import { differing, entryFor, isTranslated, objectsOf, titleOf, type Written } from "./entry.ts";
+
+/** The kinds from which operators make a Secret: of Sealed Secrets, External Secrets, Vault, 1Password and cert-manager. */
+const secretMakers = /^((Sealed|External|Vault(Static|Dynamic|PKI))Secret|OnePasswordItem|Certificate)$/;
+
+/** The objects that become a Secret which a side refers to, and which is assumed since the files lack it. */
+const makersOfSecrets = ({ manifests, assumed }: Version): readonly Written[] =>
+  (manifests?.objects ?? []).filter(({ kind, namespace, name, value: { spec } }) => {
+    if (!secretMakers.test(kind)) return false;
+    const target = fieldOf(spec, "target") ?? fieldOf(spec, "destination");
+    const made = textOf(fieldOf(target, "name") ?? fieldOf(spec, "secretName")) || name;
+    return assumed.has(`Secret ${namespace || "default"}/${made}`);
+  });
+
+const foreignPolicies = ({ manifests }: Version): readonly Written[] =>
+  (manifests?.foreignPolicies ? manifests.objects : []).filter(
+    (each) => !isTranslated(each) && readForeignPolicy(each.value) !== undefined,
+  );
+
+/** The Secrets and ConfigMaps whose unknown data differ in an entry that both versions read. */
+function unknownData(versions: Pair<Version>): readonly Written[] {
+  const unknownIn = (version: Version) => objectsOf(version).filter((each) => each.unknownData);
+  if (versions.flatMap(unknownIn).length === 0) return [];
+  const [earlier, later] = mapPair(versions, ({ changes }) =>
+    Map.groupBy(
+      changes.flatMap((change) => referencesOf(change, change.object)),
+      ({ to }) => nameOf(to),
+    ),
+  );
+  const entriesRead = (each: Written) =>
+    later.get(titleOf(each))?.map(({ fields }) => each.unknownData?.[textOf(fields["key"])] ?? each.unknownData);
+  return differing(versions, unknownIn, entriesRead).filter(
+    (each) => earlier.has(titleOf(each)) && later.has(titleOf(each)),
+  );
+}
+
+/** The files of folders with a chart or a kustomization that gave no object, such as values and patches, by their content. */
+function sourcesOf({ manifests }: Version): ReadonlyMap<string, string> {
+  const { inputs = [], objects = [] } = manifests ?? {};
+  const roots = inputs.flatMap(({ name }) =>
+    /^(Chart|kustomization)\.ya?ml$/.test(basename(name)) ? dirname(name) + sep : [],
+  );
+  const read = new Set(objects.map(({ document }) => document.file));
+  const isSource = (name: string) =>
+    !read.has(name) && roots.some((root) => root === `.${sep}` || name.startsWith(root));
+  return new Map(
+    inputs.flatMap((input) =>
+      "bytes" in input && isSource(input.name) ? [[hash("sha256", input.bytes), input.name] as const] : [],
+    ),
+  );
+}
+
+/** `known` are the gaps that may already name a file. */
+export function editsForOtherTools(versions: Pair<Version>, known: readonly Gap[]): readonly Gap[] {
+  const [before, after] = mapPair(versions, sourcesOf);
+  const onlyIn = (own: typeof before, other: typeof before) =>
+    [...own].flatMap(([content, name]) => (other.has(content) ? [] : name));
+  const added = onlyIn(after, before);
+  const files = [
+    ...added,
+    ...onlyIn(before, after).filter((name) => !added.some((each) => basename(each) === basename(name))),
+  ];
+  const text = "this file of a chart or kustomization differs: compare the rendered manifests";
+  const entries = (objects: readonly Written[], why: string) => objects.map((each) => entryFor(each, why));
+  // A cluster's side has only the kinds that we translate, so it cannot show whether policies differ.
+  const policies = versions[0].cluster ? [] : differing(versions, foreignPolicies);
+  return [
+    ...entries(unknownData(versions), "its data differ, and are encrypted or late"),
+    ...entries(differing(versions, makersOfSecrets), "it differs, so the Secret that it becomes may differ too"),
+    ...entries(policies, "it differs, and belongs to another implementation"),
+    ...files.flatMap((file) =>
+      known.some(({ place }) => place?.startsWith(`${file}:`)) ? [] : { place: `${file}:1`, text, name: file },
+    ),
+  ];
+}

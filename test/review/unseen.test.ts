@@ -1,0 +1,264 @@
+import assert from "node:assert/strict";
+import {
+  diff,
+  diffAsText,
+  exposure,
+  fromInputs,
+  type ReviewOptions,
+  translateVersion,
+} from "../../operator/src/inspect/review/index.ts";
+import { manifest } from "../explain/support/tables.ts";
+import { document, release } from "./support/gitops.ts";
+import {
+  allowing,
+  basicAuth,
+  filter,
+  gateway,
+  gatewayWith,
+  listener,
+  login,
+  parentRefs,
+  route,
+  rule,
+} from "./support/site.ts";
+import { diffOf, exposureOf, findingsOf, options, versionsOf } from "./support/versions.ts";
+
+const plain = route("shop/shop", [rule("/")]);
+const guarded = gateway + login + route("shop/shop", [rule("/", "app", ["login"])]);
+const edgeLogin = manifest("HTTPFilter", "edge/login", {
+  ...basicAuth,
+  targetRefs: [{ kind: "Gateway", name: "web" }],
+});
+const accepting = { accepted: ["HelmRelease shop/admin"] };
+const ofFlux = (group: string) => ({ labels: { [`${group}/name`]: "admin", [`${group}/namespace`]: "shop" } });
+const ofHelm = { labels: { "app.kubernetes.io/instance": "admin", "app.kubernetes.io/managed-by": "Helm" } };
+const output = (metadata: object, key = "shop/admin") => document("apps/v1", "Deployment", key, {}, metadata);
+const rendered = output(ofFlux("helm.toolkit.fluxcd.io"));
+
+const unseenIn = (text: string) => exposureOf(text).gaps.map(({ name }) => name);
+const compare = (before: string, after: string, more: Partial<ReviewOptions> = {}) =>
+  diff(versionsOf(before, after, false, more), 100);
+const kindsOf = (...args: Parameters<typeof compare>) => Object.keys(compare(...args).counts);
+
+describe("an object that generates others", () => {
+  const application = (tag: string) =>
+    document("argoproj.io/v1alpha1", "Application", "argocd/admin", {
+      spec: { source: { chart: "admin", targetRevision: tag }, destination: { namespace: "shop" } },
+    });
+  const custom =
+    (apiVersion: string, kind: string, spec = {}) =>
+    (tag: string) =>
+      document(apiVersion, kind, "shop/admin", { spec: { tag, ...spec } });
+  const cases = {
+    "a release with Flux's labels": [(tag: string) => release({ tag }), ofFlux("helm.toolkit.fluxcd.io")],
+    "a release with Helm's labels": [(tag: string) => release({ tag }), ofHelm],
+    "a Kustomization": [
+      custom("kustomize.toolkit.fluxcd.io/v1", "Kustomization"),
+      ofFlux("kustomize.toolkit.fluxcd.io"),
+    ],
+    "an application with Argo CD's annotation": [
+      application,
+      { annotations: { "argocd.argoproj.io/tracking-id": "admin:apps/Deployment:shop/admin" } },
+    ],
+    "an application with Helm's labels": [application, ofHelm],
+    "a platform's kind that names a Gateway": [
+      custom("platform.io/v1", "App", { parentRefs }),
+      { ownerReferences: [{ kind: "App", name: "admin" }] },
+    ],
+  } as const;
+  for (const [title, [generator, marks]] of Object.entries(cases))
+    it(`is seen only with its output, as ${title}`, () => {
+      const [bare, whole] = [
+        (tag: string) => gateway + generator(tag),
+        (tag: string) => gateway + generator(tag) + output(marks),
+      ];
+      assert.deepEqual([unseenIn(bare("1")).length, unseenIn(whole("1")).length], [1, 0]);
+      assert.deepEqual(kindsOf(bare("1"), bare("2")), ["cannot-say"]);
+      assert.deepEqual(kindsOf(whole("1"), whole("2")), []);
+      assert.deepEqual(kindsOf(whole("1"), bare("1")), ["cannot-say"]);
+    });
+
+  it("is not paired with a namesake's output, or by a label that people write", () => {
+    assert.deepEqual(unseenIn(gateway + release() + output(ofHelm, "blog/admin")), ["HelmRelease shop/admin"]);
+    const byHand = output({ labels: { "app.kubernetes.io/instance": "admin" } });
+    assert.deepEqual(unseenIn(gateway + application("1") + byHand), ["Application argocd/admin"]);
+  });
+
+  it("gives its namespace to output without one", () => {
+    const own = document(
+      "gateway.networking.k8s.io/v1",
+      "HTTPRoute",
+      "/admin",
+      { spec: { parentRefs, rules: [rule("/", "app", ["login"])] } },
+      ofHelm,
+    );
+    assert.partialDeepStrictEqual(exposureOf(gateway + login + release() + own).lines, [
+      { access: "guarded", backends: ["Service shop/app:80"] },
+    ]);
+  });
+
+  it("differs with its chart, unless it is rendered or accepted", () => {
+    const site = (tag: string) =>
+      gateway +
+      release({}, { chartRef: { kind: "OCIRepository", name: "admin" } }) +
+      custom("source.toolkit.fluxcd.io/v1", "OCIRepository")(tag);
+    assert.deepEqual(
+      compare(site("1"), site("2")).gaps.map(({ name }) => name),
+      accepting.accepted,
+    );
+    assert.deepEqual(kindsOf(site("1") + rendered, site("2") + rendered), []);
+    assert.deepEqual(kindsOf(site("1"), site("2"), accepting), []);
+  });
+
+  it("is not accepted for an edit of the routes in its values", () =>
+    assert.deepEqual(kindsOf(gateway + release(), gateway + release({ web: { parentRefs } }), accepting), [
+      "cannot-say",
+    ]));
+
+  it("loses the login of a Gateway, even if it is accepted", () => {
+    const site = guarded + release();
+    assert.ok(kindsOf(site + edgeLogin, site, accepting).includes("lost-guard"));
+    assert.match(
+      diffAsText(compare(gateway + edgeLogin, gateway)),
+      /Lost guard:[^]*routes that are not in the input lose/,
+    );
+  });
+
+  it("may be affected by the routes that a listener admits, but not by another route's timeout", () => {
+    const closed = gatewayWith([listener("HTTP", 80, { allowedRoutes: {} })]);
+    assert.deepEqual(kindsOf(gateway + release(), closed + release()), ["cannot-say"]);
+    assert.match(diffAsText(compare(gateway, closed)), /Gateway edge\/web has other allowedRoutes at listener http-80/);
+    const slow = route("shop/shop", [rule("/", "app", [], { timeouts: { request: "9s" } })]);
+    assert.deepEqual(kindsOf(gateway + release() + plain, gateway + release() + slow), ["timeouts"]);
+  });
+
+  it("gets a note if its kind is not known", () => {
+    const site = (tag: string) => gateway + custom("platform.io/v1", "App")(tag);
+    assert.match(diffAsText(compare(site("1"), site("2"))), /assumed to generate no route or guard: App shop\/admin/);
+  });
+
+  it("needs no output as a kustomization that only lists all files beside it", () => {
+    const gapsWith = (fields: string) => {
+      const files = {
+        a: gateway,
+        b: edgeLogin,
+        kustomization: `apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n${fields}`,
+      };
+      const inputs = Object.entries(files).map(([name, text]) => ({
+        name: `site/${name}.yaml`,
+        bytes: Buffer.from(text),
+      }));
+      return exposure(translateVersion(fromInputs(inputs), options), 1).gaps.length;
+    };
+    const lists = ["[a.yaml, ./b.yaml]", "[a.yaml]", "[a.yaml, b.yaml, ../more]", "[a.yaml, b.yaml]\nnamePrefix: a-"];
+    assert.deepEqual(
+      lists.map((list) => gapsWith(`resources: ${list}`)),
+      [0, 1, 1, 1],
+    );
+  });
+});
+
+describe("a Gateway whose class is not accepted", () => {
+  it("keeps exposure from passing", () => {
+    const parametersRef = { group: "other.io", kind: "Proxy", name: "p" };
+    const own = manifest("GatewayClass", "/gatewright", { controllerName: options.controllerName, parametersRef });
+    assert.match(exposureOf(own + gateway + plain).gaps[0]?.text ?? "", /GatewayClass gatewright is not accepted/);
+  });
+});
+
+describe("two copies of an object", () => {
+  it("count as not seen only if they differ", () => {
+    assert.deepEqual(unseenIn(gateway + gateway), []);
+    const both = gateway + gatewayWith([listener("HTTP", 81)]);
+    assert.deepEqual(unseenIn(both), ["Gateway edge/web"]);
+    assert.ok(kindsOf(both, both + plain).includes("cannot-say"));
+  });
+});
+
+describe("an encrypted Secret", () => {
+  const secret = (name: string, data: string, key = ".htpasswd") =>
+    document("v1", "Secret", `shop/${name}`, {
+      data: { [key]: `ENC[AES256_GCM,data:${data},type:str]` },
+      sops: { mac: data },
+    });
+
+  it("exists, and has valid data", () => {
+    const site = guarded + secret("users", "a") + manifest("Service", "shop/app", { ports: [{ port: 80 }] });
+    assert.deepEqual(
+      findingsOf(site).filter(({ kind, message }) => kind === "Secret" || message.includes("Secret")),
+      [],
+    );
+    const { lines, gaps } = exposure(versionsOf(site, site, true)[0], 10);
+    assert.deepEqual([lines.map(({ access }) => access), gaps], [["guarded"], []]);
+  });
+
+  it("matters only if something reads it", () => {
+    const edit = (name: string) => kindsOf(guarded + secret(name, "a"), guarded + secret(name, "b"));
+    assert.deepEqual([edit("database"), edit("users")], [[], ["cannot-say"]]);
+    assert.ok(kindsOf(guarded + secret("users", "a"), guarded).includes("removed"));
+  });
+
+  it("matters as the values of a release, and as a variable with a made-up value", () => {
+    const reading = gateway + rendered + release({}, { valuesFrom: [{ kind: "Secret", name: "values" }] });
+    assert.deepEqual(kindsOf(reading + secret("values", "a"), reading + secret("values", "b")), ["cannot-say"]);
+    const site = (data: string) => gateway + route("shop/shop", [rule("/")], "${HOST}") + secret("all", data, "HOST");
+    assert.deepEqual(kindsOf(site("a"), site("b"), { values: { HOST: "shop.io" } }), ["cannot-say"]);
+  });
+});
+
+describe("a placeholder", () => {
+  const site = (listening: string, host: string, filters: readonly string[] = []) =>
+    gatewayWith([listener("HTTP", 80, { hostname: listening })]) +
+    login +
+    route("shop/shop", [rule("/", "app", filters)], host);
+
+  for (const domain of ["${DOMAIN}", "..PLACEHOLDER_DOMAIN..", "{{ .Values.domain }}"])
+    it(`needs no value as the domain of all hosts, in the form ${domain}`, () => {
+      const own = (filters?: readonly string[]) => site(`*.${domain}`, `a.${domain}`, filters);
+      assert.deepEqual(kindsOf(own(["login"]), own()), ["lost-guard", "guards"]);
+    });
+
+  it("needs a value where it decides which listener a route gets", () => {
+    const [before, after] = [site("*.shop.io", "a.${DOMAIN}", ["login"]), site("*.shop.io", "a.${DOMAIN}")];
+    assert.deepEqual([unseenIn(after), kindsOf(before, after)], [["${DOMAIN}"], ["cannot-say"]]);
+    assert.deepEqual(kindsOf(before, after, { values: { DOMAIN: "shop.io" } }), ["lost-guard", "guards"]);
+    assert.deepEqual(unseenIn(site("*.shop.io", "${APP}.shop.io")), []);
+  });
+
+  it("needs a value in a guard, but not in a timeout", () => {
+    const rules = [rule("/", "app", ["lan"], { timeouts: { request: "${WAIT}" } })];
+    assert.deepEqual(unseenIn(gateway + filter("lan", allowing("${OFFICE}")) + route("shop/shop", rules)), [
+      "${OFFICE}",
+    ]);
+  });
+});
+
+describe("the count of a limit", () => {
+  const limits = (form: string) =>
+    gateway + ["one", "two"].map((name) => filter(name, { [form]: { requests: 5, per: "1h" } })).join("");
+  const limited = (path: string, name: string) => rule(path, "app", [name]);
+  const changes = (before: string, after: string) =>
+    diffOf(before, after).changes.flatMap(({ url, kinds, isMinor }) => (isMinor ? [] : `${url} ${kinds.join()}`));
+
+  for (const host of ["shop.io", "other.io"])
+    it(`changes if a rule of ${host} stops or starts to share it, but not with its name`, () => {
+      const site = (first: string, second: string) =>
+        limits("globalRateLimit") +
+        route("shop/a", [limited("/a", first)]) +
+        route("shop/b", [limited("/b", second)], host);
+      assert.deepEqual(changes(site("one", "one"), site("one", "two")), [`http://${host}/b guards`]);
+      assert.deepEqual(changes(site("one", "two"), site("one", "one")), [`http://${host}/b guards`]);
+      assert.deepEqual(changes(site("one", "one"), site("two", "two")), []);
+    });
+
+  it("changes if a rule with a local limit is split, but not if rules change places", () => {
+    const site = (...paths: readonly string[]) =>
+      limits("localRateLimit") +
+      route(
+        "shop/a",
+        paths.map((path) => limited(path, "one")),
+      );
+    assert.deepEqual(changes(site("/"), site("/", "/b")), ["http://shop.io/b guards"]);
+    assert.deepEqual(changes(site("/a", "/b"), site("/b", "/a")), []);
+  });
+});
