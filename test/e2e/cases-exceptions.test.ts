@@ -35,6 +35,18 @@ describe("an open route beside a guarded one", function () {
   };
   filter("size", { targetRefs: onListener("limited"), bodyLimit: { maxSize: "1Ki" } });
 
+  const policies = [{ name: "docs", permissions: [{ pathPrefix: "/docs" }] }];
+  const alone = { policy: { rbac: { policies } }, rest: { basicAuth, except: [{ routes: [{ name: "rest" }] }] } };
+  for (const [name, spec] of Object.entries(alone)) {
+    listener(name, { protocol: "HTTP", tls: undefined });
+    filter(name, { ...spec, targetRefs: onListener(name) });
+    route(name, [{ ...atPath("/docs"), ...to("app") }]);
+    it(`passes on no header that names a guarded path without a rule: ${name}`, async () => {
+      const answer = await ask(name, "/docs", { headers: { "x-original-url": "/admin" } });
+      assert.deepEqual([answer.status, answer.echo?.headers["x-original-url"]], [200, undefined]);
+    });
+  }
+
   for (const [name, form] of Object.entries(forms))
     describe(`in the form ${name}`, () => {
       backend(

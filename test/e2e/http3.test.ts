@@ -250,6 +250,8 @@ describe("HTTP/3", function () {
     await bothGet(200, { port: other, host: "a.test" });
     await bothGet(200, { port: other, host: "a.test", identity: stranger });
     await bothGet(200, { port: other, host: "a.test", path: "/member", identity: member });
+    const identity = makeCertificate({ dnsNames: ["member"] });
+    await bothGet(403, { port: other, host: "a.test", path: "/member", identity });
   });
 
   it("takes the client's address only from trusted proxies, and announces another port on request", async () => {

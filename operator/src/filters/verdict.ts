@@ -12,11 +12,12 @@ import {
   waysOf,
   type WeightedBackend,
 } from "../core/ir/index.ts";
-import { parseRegex } from "../core/lib/index.ts";
+import { deepEqual, parseRegex } from "../core/lib/index.ts";
 import { holdsFor } from "./access/coverage.ts";
-import { preflight } from "./access/matchers.ts";
+import { everyPath, preflight } from "./access/matchers.ts";
 import { formatRange, isWide, type Premise } from "./access/premises.ts";
-import { type Circumstances, effectsOf, type Judgement, restingOn } from "./effects.ts";
+import { testsIn } from "./access/sample.ts";
+import { type Circumstances, circumstancesOf, effectsOf, type Judgement, restingOn } from "./effects.ts";
 
 /** Whether a stranger reaches a backend. */
 export type Access = "guarded" | "unknown" | "open";
@@ -73,6 +74,15 @@ function takesAnyPath({ kind, value }: PathMatch): boolean {
   if (kind !== "regex") return kind === "prefix" && value === "/";
   const regex = parseRegex(value);
   return regex.kind !== "invalid" && arbitraryPaths.every(regex.matches);
+}
+
+/** The parts of a request by which a filter's own policies decide who gets through. */
+export function partsDecidingAt(filter: RequestFilter): readonly ("path" | "method")[] {
+  const { cases } = effectsOf(filter, circumstancesOf(undefined, {}));
+  const tests = cases.flatMap(({ shown }) => (shown === preflight ? [] : testsIn(shown)));
+  return (["path", "method"] as const).filter((part) =>
+    tests.some((each) => each.on === part && !deepEqual(each, everyPath)),
+  );
 }
 
 /** The place at which a rule is served. */

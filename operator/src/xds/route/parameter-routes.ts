@@ -50,11 +50,11 @@ export function createParameterRoutes(
   host: VirtualHost,
 ): (index: number, built: readonly RouteInit[], build: Build) => readonly RouteInit[] {
   const all = guardsOfRoutes(host).map((each, index) => ({ ...each, index, start: startOf(each.route.match.path) }));
-  if (all.length === 0) return (_, built) => built;
+  if (all.length === 0 && host.filters === undefined) return (_, built) => built;
   const byStart = Map.groupBy(all, ({ start }) => start);
   const overlaps = overlapsOf(byStart.keys());
   const overlapping = (own: Candidate) => (overlaps.get(own.start) ?? []).flatMap((start) => byStart.get(start) ?? []);
-  const withoutHeaders = createHeaderRemoval(host, all);
+  const withoutHeaders = createHeaderRemoval<Candidate>(host, all, overlapping);
 
   function withReadings(own: Candidate, built: readonly RouteInit[], build: Build): readonly RouteInit[] {
     if (own.guards.some.length === 0 && own.route.match.path.kind !== "regex") return built;
@@ -72,7 +72,7 @@ export function createParameterRoutes(
 
   return (index, built, build) => {
     const own = all[index];
-    return own ? withoutHeaders(own, () => overlapping(own), withReadings(own, built, build)) : built;
+    return withoutHeaders(index, own ? withReadings(own, built, build) : built);
   };
 }
 
