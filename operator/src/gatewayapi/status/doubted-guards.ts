@@ -1,4 +1,5 @@
 // Warns a guard's author of a premise on which it rests, if no other guard keeps strangers out of a rule.
+import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { filtersOfRoute, keyOfOrigin, type WarningRule } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
 import { type Network, networkOf } from "../../filters/index.ts";
@@ -17,7 +18,7 @@ const hasFilters = ({ rules = [], tcp, udp }: Partial<RulesView> = {}): boolean 
 export function createDoubtedGuards(
   graph: Graph,
   { attachments, clientSettings, guards, proxies, rules }: StatusSources,
-): (filter: string) => readonly Problem[] {
+): (filter: string, spec: HTTPFilterSpec) => readonly Problem[] {
   // Indexes, so that other edits of a Gateway do not judge its routes again.
   const having = (name: string, trait: keyof Network) =>
     graph.index(name, proxies, (proxy, key) => (proxy.uid !== standInUid && networkOf({}, proxy)[trait] ? [key] : []));
@@ -51,9 +52,14 @@ export function createDoubtedGuards(
     compute: ([route = ""], id) => doubts.get(route)?.get(id),
   });
   const ofFilter = graph.index("doubtsOfFilter", distinct, ({ filter }) => [filter]);
-  return (key) =>
+  return (key, spec) =>
     [...(ofFilter.get(key) ?? [])]
       .toSorted()
       .flatMap((id) => distinct.get(id) ?? [])
-      .map(({ rule, message }) => warningOf(rule, message));
+      .map(({ rule, message }) => warningOf(rule, message, fieldAbout(rule, spec)));
+}
+
+function fieldAbout(rule: WarningRule, spec: HTTPFilterSpec): string {
+  if (rule.endsWith("address") && spec.except?.some(({ clientCIDRs }) => clientCIDRs)) return "spec.except";
+  return `spec.${(["jwt", "oidc", "rbac"] as const).find((form) => spec[form]) ?? "typedConfig"}`;
 }

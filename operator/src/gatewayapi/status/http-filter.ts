@@ -168,7 +168,7 @@ export function createFilterStatuses(
           ...sharedSecrets(filter, backends, requesting, sources.grants),
           ...lostPathsAt(key),
           ...lostExceptionsOf(key),
-          ...doubtsOf(key),
+          ...doubtsOf(key, filter.spec),
           ...routes.missingExceptedOf(filter),
           ...ofOrder,
           ...refillWarnings(view),

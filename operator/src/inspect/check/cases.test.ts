@@ -213,7 +213,7 @@ spec: {modules: {enabled: true, fetch: ${JSON.stringify(fetch)}}}`).includes(
       told(`apiVersion: config.aether.io/v1
 kind: HTTPFilter
 metadata: {name: f, namespace: team-a}
-spec: {jwt: {providers: [${JSON.stringify({ name: "p", ...provider })}]}}
+spec: {jwt: {providers: [${JSON.stringify({ name: "p", audiences: ["a"], ...provider })}]}}
 ---
 ${route(uses("f"))}`);
     assert.deepEqual(findings({ issuer: "https://id.example.com" }), []);

@@ -26,7 +26,7 @@ describe("check: rbac by claims", () => {
   const policies = [{ name: "guests", principals: [{ claim: { name: "role", value: "guest" } }] }];
   const noGuests = (more = {}) => object(config, "HTTPFilter", "deny", { rbac: { action: "DENY", policies }, ...more });
   const token = object(config, "HTTPFilter", "token", {
-    jwt: { providers: [{ name: "p", issuer: "https://i.test" }] },
+    jwt: { providers: [{ name: "p", audiences: ["a"], issuer: "https://i.test" }] },
   });
   const routed = (...filters: readonly string[]) => [
     object("v1", "Service", "app", { ports: [{ port: 80 }] }),
