@@ -449,6 +449,20 @@ describe("cache", function () {
       await gateway.when("versioned.example", page.path, ({ body }) => body === "2");
     });
 
+    it("keeps apart the entries of unnamed rules that change places", async () => {
+      const page = gateway.page({ headers: fresh }, "", "swapped.example");
+      const both = [{ ...rule("/", "cache"), ...ifHeader("/", "x-staff") }, rule("/", "cache")];
+      await gateway.product.write("swapped.yaml", httpRoute("swapped", "swapped.example", rules(...both)));
+      await gateway.when("swapped.example", "/", ({ status }) => status === 200);
+      assert.equal(await page.bodies({ "x-staff": "1" }), "1");
+      await gateway.product.write(
+        "swapped.yaml",
+        httpRoute("swapped", "swapped.example", rules(...both.toReversed(), atPath("/new"))),
+      );
+      await gateway.when("swapped.example", "/new", ({ status }) => status === 500);
+      assert.equal(await page.bodies({}), "2");
+    });
+
     it("on a Gateway or a Service is for the rules without one", async () => {
       for (const target of [atGateway("gw"), { targetRefs: [{ name: "app" }] }]) {
         const page = gateway.page({ headers: fresh }, "/plain");

@@ -173,7 +173,7 @@ describe("HTTPFilters on a Gateway, with real traffic", function () {
     await write(filter("typo", { ...onGateway("shopp"), ...needs("x-pass") }));
     assert.equal(
       (await accepted("typo", "False", "TargetNotFound")).message,
-      "spec.targetRefs[0].sectionName: Gateway team-a/gw has no listener named shopp; it has listeners shop, blog; requests to Gateway team-a/gw stay open",
+      "spec.targetRefs[0].sectionName: Gateway team-a/gw has no listener named shopp; it has listeners shop, blog; requests to Gateway team-a/gw stay open, unless the Gateway has requireGuards",
     );
     await answer([200, 200, 200]);
   });

@@ -115,4 +115,19 @@ describe("requireGuards, with real traffic", function () {
       30_000,
     );
   });
+
+  for (const target of [
+    { kind: "Gateway", name: "gw" },
+    { kind: "Service", name: "app" },
+  ])
+    it(`closes a public route while a guard names a section that its ${target.kind} lacks`, async () => {
+      await gateway.write("route.yaml", route("HTTPRoute", { "gatewright.dev/public": "true" }));
+      await gateway.write("guard.yaml", guard({ targetRefs: [{ ...target, sectionName: "renamed" }] }));
+      await answers(ports.second, 500);
+      await gateway.statusWhen("HTTPRoute", "team-a", "app", (file) =>
+        JSON.stringify(file).includes("correct the sectionName in HTTPFilter team-a/office"),
+      );
+      await gateway.remove("guard.yaml");
+      await answers(ports.second, 200);
+    });
 });

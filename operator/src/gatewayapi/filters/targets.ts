@@ -24,7 +24,7 @@ import {
   routeKinds,
   scopeOf,
 } from "./form.ts";
-import { isMeantToGuard } from "./guard.ts";
+import { isMeantToGuard, isMeantToRestrict } from "./guard.ts";
 import { absentBackend, describeBackend } from "../backend-objects.ts";
 
 /** A backend that an HTTPFilter names, in its own namespace. */
@@ -101,7 +101,12 @@ export function withOpenRequests({ metadata: { namespace = "" }, spec }: HTTPFil
     problem.subject?.trouble === "missing"
       ? "the requests that this target is meant to guard"
       : `requests to ${ref ? `${ref.kind} ${objectKey(namespace, ref.name)}` : "it"}`;
-  const unless = placesOf(spec).length > 1 ? ", unless another target covers them" : "";
+  const lacksSection = problem.reason === HTTPFilterReasonTargetNotFound && problem.field?.endsWith(".sectionName");
+  const remedies = [
+    ...(placesOf(spec).length > 1 ? ["another target covers them"] : []),
+    ...(lacksSection && isMeantToRestrict(spec) ? ["the Gateway has requireGuards"] : []),
+  ];
+  const unless = remedies.length > 0 ? `, unless ${remedies.join(" or ")}` : "";
   return { ...problem, message: `${problem.message}; ${requests} stay open${unless}` };
 }
 

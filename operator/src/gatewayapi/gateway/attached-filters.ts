@@ -2,7 +2,7 @@
 // before a route is selected.
 //
 // Merged into routes, a Gateway's guard could be replaced by a route, since the most specific setting wins in Envoy. A
-// `sectionName` that matches no listener closes nothing, or removing one listener would take the others down.
+// `sectionName` that matches no listener closes no listener, or removing one listener would take the others down.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { RouteExtension } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";

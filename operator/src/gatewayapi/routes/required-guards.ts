@@ -7,6 +7,7 @@ import { listed } from "../messages.ts";
 import { describeProblems, type Problem, type RouteRemark } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { GatewaySide, GuardRequirement, ParentView, RankedRoute, RulesView, RuleView } from "../views.ts";
+import { createMissedSections } from "./missed-sections.ts";
 import {
   type AccessReader,
   type AccessSources,
@@ -40,7 +41,7 @@ export type RequiredGuards = {
   readonly withClosures: (routeKey: string, parent: ParentView, view: RulesView) => RulesView;
 };
 
-type GuardSources = Omit<AccessSources, "listenerGuards" | "requirements"> &
+type GuardSources = Omit<AccessSources, "listenerGuards" | "missedSection" | "requirements"> &
   Pick<GatewaySide, "attachments" | "listenerGroups"> & { readonly guardRequirements: Table<GuardRequirement> };
 
 const reason = "GuardRequired";
@@ -51,20 +52,25 @@ export function createRequiredGuards(
   { guardRequirements: requirements, attachments, listenerGroups, ...sources }: GuardSources,
 ): RequiredGuards {
   const listenerGuards = createListenerGuards(graph, listenerGroups);
-  const accessAt = createAccessReader(store, { ...sources, listenerGuards, requirements });
+  const missedSection = createMissedSections(graph, store);
+  const accessAt = createAccessReader(store, { ...sources, listenerGuards, missedSection, requirements });
   // Without the setting, this reads nothing else, so that hosts and statuses depend on no more than they need.
   const enforcedAt: AccessReader = (route, parent) => (requirements.get(parent.gateway) ? accessAt(route, parent) : []);
 
-  function closuresOf(route: string, { gateway }: ParentView, all: readonly RuleAccess[]): readonly Closure[] {
+  function closuresOf(route: string, { parent, gateway }: ParentView, all: readonly RuleAccess[]): readonly Closure[] {
     const unguarded = all.filter((each) => each.kind === "unguarded");
     return [...Map.groupBy(unguarded, ({ rule }) => rule)].map(([rule, own]) => {
       const where = `listener${own.length > 1 ? "s" : ""} ${listed(own.map(({ listener }) => listener))}`;
       const remarks = listed([...new Set(own.flatMap((each) => each.remarks))], "; ", 3);
       const { className } = requirements.get(gateway) ?? {};
       const owner = className === undefined ? `Gateway ${gateway}` : `GatewayClass ${className}`;
-      const remedy = sources.rules.get(route)?.missesGuard
+      const view = sources.rules.get(route);
+      const astray = missedSection(parent, view?.rules[rule]);
+      const remedy = view?.missesGuard
         ? "give the route the rule that a guard names, or correct that guard's sectionName"
-        : `add a guard, or give the route the label ${publicLabel}: "true"`;
+        : astray
+          ? `correct the sectionName in HTTPFilter ${astray}, which names no listener or port`
+          : `add a guard, or give the route the label ${publicLabel}: "true"`;
       const message =
         `no guard refuses strangers at ${where}${remarks && ` (${remarks})`}, and ${owner} has requireGuards, ` +
         `so ${effectOn(route)}; ${remedy}`;

@@ -30,6 +30,7 @@ import {
 } from "../../filters/index.ts";
 import { type RouteObjects, standInUid } from "../route-objects.ts";
 import type { ListenerGroup, ListenerView, ParentView, RulesView, RuleView } from "../views.ts";
+import type { MissedSection } from "./missed-sections.ts";
 
 /** The label by which a route's author declares that strangers may reach its backends. */
 export const publicLabel = "gatewright.dev/public";
@@ -103,6 +104,7 @@ export type AccessSources = {
   readonly clientSettings: Table<ClientSettings>;
   /** The Gateways with `requireGuards`. */
   readonly requirements: Table<unknown>;
+  readonly missedSection: MissedSection;
   /** Keyed by `Gateway namespace/name`. */
   readonly declaredGuards: Table<readonly DeclaredGuard[]>;
 };
@@ -131,7 +133,6 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
     const isWhole = view.missesGuard === undefined || sources.requirements.get(gateway) === undefined;
     const isPublic = isWhole && labels[publicLabel] === "true";
     const isDeclared = (rule: RuleView) =>
-      isPublic ||
       (rule.name !== undefined && publicRules.includes(rule.name)) ||
       (labels[solverLabel] === "true" && forwardingOf(rule).every(solvesChallenge));
     const declared = sources.declaredGuards.get(`Gateway ${gateway}`) ?? [];
@@ -142,12 +143,11 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
       if (view.tcp ?? view.udp)
         return [{ rule: 0, listener, routeTable, ...accessOf(ofConnections(view, own, code, network), isPublic) }];
       const place = placeOf(own, code, network);
-      return view.rules.map((rule, index) => ({
-        rule: index,
-        listener,
-        routeTable,
-        ...ofRule(rule, place, isDeclared(rule), isWhole),
-      }));
+      return view.rules.map((rule, index) => {
+        const isIntact = !sources.requirements.get(gateway) || sources.missedSection(parent, rule) === undefined;
+        const access = ofRule(rule, place, (isPublic && isIntact) || isDeclared(rule), isWhole && isIntact);
+        return { rule: index, listener, routeTable, ...access };
+      });
     });
   };
 }
