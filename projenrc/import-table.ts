@@ -38,6 +38,7 @@ const translationSteps = [
   "mtls",
   "observability",
   "extensions",
+  "warnings",
   "status",
 ];
 

@@ -330,7 +330,7 @@ describeWithHttp3("credentials", function (protocol) {
     through("opaque-token", filterRef("opaque-token"));
     object("v1", "Secret", "users", { stringData: { ".htpasswd": `ada:{SHA}${hash("sha1", "pw", "base64")}` } });
     filtered("basic", { basicAuth: { usersFrom: { name: "users" } } });
-    object("v1", "Secret", "api-keys", { stringData: { ada: "key" } });
+    object("v1", "Secret", "api-keys", { stringData: { ada: "key", bob: "Bearer second" } });
     filtered("key", { apiKeyAuth: { keysFrom: { name: "api-keys" }, header: "Authorization" } });
     for (const [name, header, scheme, credentials] of [
       ["token", "authorization", "bEaReR", tokenOf({})],
@@ -344,6 +344,11 @@ describeWithHttp3("credentials", function (protocol) {
           assert.deepEqual([await answerTo(start + credentials), await answerTo(`${start}wrong`)], [200, 401], start);
         assert.equal(await answerTo(`Other ${credentials}`), 401);
       });
+
+    it("may be part of a stored API key", async () => {
+      const answerTo = async (authorization: string) => (await ask("key", "/", { headers: { authorization } })).status;
+      assert.deepEqual(await Promise.all(["Bearer second", "Bearer third", "Bearer"].map(answerTo)), [200, 401, 401]);
+    });
 
     filtered("optional", { jwt: { providers: [provider], optional: true } });
     it("does not hide an invalid token where tokens are optional", async () => {

@@ -4,6 +4,7 @@ export { codeRefuses, formatRange, guardLabel, type Network, networkOf, type Pre
 export { holds, type Sample, testsIn } from "./access/sample.ts";
 export { findRequest, type Space, tryFindRequest } from "./access/search.ts";
 export { buildTokenCheck } from "./backend-credential/index.ts";
+export { anyOriginWarning } from "./cors/index.ts";
 export * from "./effects.ts";
 export { maxPageBytes } from "./error-pages/index.ts";
 export { gateOf } from "./exception-gate/index.ts";
@@ -17,7 +18,7 @@ export * from "./lookup.ts";
 export * from "./routing.ts";
 export * from "./verdict.ts";
 export { sandboxed } from "./lua/sandbox.ts";
-export { parseScript, scriptWarnings } from "./lua/script.ts";
+export { parseScript, refusesClients, scriptWarnings } from "./lua/script.ts";
 export { restoredCookiesFilter } from "./oidc/request.ts";
 export { noteSessionEndpoint, sessionEndpoint } from "./session/index.ts";
 export { buildRespond, refuseAll } from "./respond/index.ts";

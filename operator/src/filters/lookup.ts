@@ -15,6 +15,7 @@ import {
   helperReplays,
   type KnownFilter,
   type NamedFilter,
+  type OpaqueWarning,
   type OtherFilters,
   type OwnPath,
   type Passage,
@@ -179,7 +180,10 @@ export const hasSettings = ({ filter }: RequestFilter): boolean => byName.get(fi
 const others: OtherFilters = { traitsOf, headersOf, shortNameOf, buildFilter };
 
 export const remarkOn = (filter: RequestFilter, passage: Passage): FilterWarning | undefined =>
-  byName.get(filter.filter)?.remarkOn?.(filter, passage, others);
+  isReadable(filter) ? byName.get(filter.filter)?.remarkOn?.(filter, passage, others) : undefined;
+
+export const opaqueWarningsOf = (filter: RequestFilter): readonly OpaqueWarning[] =>
+  (isReadable(filter) ? byName.get(filter.filter)?.opaqueWarningsOf?.(filter.config) : undefined) ?? [];
 
 /**
  * The name in Envoy of a filter's final script. It has a slash, so that no virtual host takes it for an entry of the

@@ -114,3 +114,4 @@ export type { EnrolledPort, Enrolment } from "./enrolment.ts";
 export { publicLabel, type RuleAccess } from "./routes/index.ts";
 export { isDeclaredGuard } from "./extensions/index.ts";
 export { standInUid } from "./route-objects.ts";
+export { identityOfMatch } from "./warnings/index.ts";

@@ -1242,7 +1242,9 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - 'Accepted=True Accepted: spec.rules[0]: has a guard at listener tenants of Gateway infra/good, but strangers reach its backends
+            at listener plain; attach the route only to tenants, with sectionName in spec.parentRefs, or guard both listeners, or give the
+            route the label gatewright.dev/public: "true"'
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: bad
@@ -1250,7 +1252,9 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - 'Accepted=True Accepted: spec.rules[0]: has a guard at listener missing of Gateway infra/bad, but strangers reach its backends
+            at listener good; attach the route only to missing, with sectionName in spec.parentRefs, or guard both listeners, or give the
+            route the label gatewright.dev/public: "true"'
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: sets

@@ -19,6 +19,19 @@ const helpersOf = ({ forwarding, keySources }: ApiKeyAuth): Partial<Prepared> =>
   hiddenParameters: forwarding?.hideCredentials ? keySources.flatMap(({ query }) => query || []) : [],
 });
 
+/** Envoy drops `Bearer ` from a header before it compares the rest, so a key that starts so is also needed without it. */
+function addBareKeys({ credentials, keySources }: ApiKeyAuth): void {
+  if (keySources.every(({ header }) => header === "")) return;
+  const known = new Set(credentials.map(({ key }) => key));
+  for (const credential of credentials.filter(({ key }) => bearer.test(key))) {
+    const key = credential.key.replace(bearer, "");
+    if (!known.has(key)) credentials.push({ ...credential, key });
+    known.add(key);
+  }
+}
+
+const bearer = /^Bearer +(?=\S)/i;
+
 // What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a key is right.
 const replay: FilterReplay = (config, request) => {
   const { keySources, forwarding } = unpack(ApiKeyAuthSchema, config);
@@ -62,7 +75,10 @@ export const apiKeyAuth = envoyFilter({
     }),
   ],
   form,
-  prepare: (config) => ({ ...helpersOf(config), followers: [recordClient(config)] }),
+  prepare: (config) => {
+    addBareKeys(config);
+    return { ...helpersOf(config), followers: [recordClient(config)] };
+  },
   replay,
   redact: ({ credentials, ...config }) => ({
     ...config,

@@ -1,3 +1,4 @@
+import { fromBinary } from "@bufbuild/protobuf";
 import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
 import { answers, type FilterReplay, headerOf, matchesString, mayAnswer, unpack } from "../../core/replay/index.ts";
 import { checkEach, checkHeaderValues, envoyFilter } from "../kit/index.ts";
@@ -21,6 +22,12 @@ const replay: FilterReplay = (config, request) => {
   );
 };
 
+export const anyOriginWarning =
+  "any origin is allowed with credentials, so every site can read the responses of a user who visits it; list the origins that you trust, or drop allowCredentials";
+
+/** Envoy allows all origins if a matcher accepts `*`. Any page can get the origin `null` from a sandboxed frame. */
+const strangeOrigins = ["*", "null", "https://stranger.invalid", "http://stranger.invalid"];
+
 export const cors = envoyFilter({
   name: "envoy.filters.http.cors",
   does: "answers CORS preflights and adds CORS headers, also for GRPCRoutes and Services",
@@ -36,5 +43,11 @@ export const cors = envoyFilter({
       ),
     ),
   ],
+  opaqueWarningsOf: ({ value }) => {
+    const { allowCredentials, allowOriginStringMatch: allowed } = fromBinary(CorsPolicySchema, value);
+    return allowCredentials && strangeOrigins.some((origin) => allowed.some((each) => matchesString(each, origin)))
+      ? [{ rule: "any-origin", message: anyOriginWarning }]
+      : [];
+  },
   replay,
 });

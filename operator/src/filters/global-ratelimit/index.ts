@@ -19,7 +19,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ratelimit/v3/rate_limit_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import { RateLimitUnit } from "@gatewright/crd-types/proto/envoy/type/v3/ratelimit_unit_pb";
-import type { RequestFilter } from "../../core/ir/index.ts";
+import { keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { type FilterReplay, unpack } from "../../core/replay/index.ts";
@@ -29,6 +29,7 @@ import {
   type Filter,
   grpcServiceAt,
   identityTraits,
+  ipv6Warnings,
   keyEntries,
   keysProblem,
   keyTraits,
@@ -120,6 +121,7 @@ export const globalRateLimit: Filter<GlobalRateLimit> = {
         ? keysProblem(spec.keys)
         : { field: "timeout", message: "must be from 1ms to 1m" };
     },
+    warnings: ({ keys }) => ipv6Warnings("keys", keys),
     servers: () => [{ field: "", ref: "rateLimitService", transport: "grpc" }],
     config: (spec) => spec,
   }),
@@ -127,6 +129,17 @@ export const globalRateLimit: Filter<GlobalRateLimit> = {
     const digest = digestNameOf(filter.config.keys);
     const merging = filter.config.rateLimitHeaders === true ? [mergeLimitHeaders()] : [];
     return { filters: [...merging, ...(digest === "" ? [] : [buildDigest(digest)]), askService(filter)] };
+  },
+  remarkOn: (filter, { lists }, { shortNameOf, traitsOf }) => {
+    if (filter.config.failureMode === "Closed" || filter.config.mode === "AUDIT") return undefined;
+    const all = lists.flat();
+    const login = all.findIndex((each) => shortNameOf(each.filter) === "basicAuth");
+    if (login < all.indexOf(filter) || all.slice(0, login).some((each) => traitsOf(each).limit === "local"))
+      return undefined;
+    return [
+      "limit-fails-open",
+      `while the rate limit service is down, nothing limits the guessing of passwords at HTTPFilter ${keyOfOrigin(all[login]?.origin)}; set failureMode: Closed, or add a localRateLimit before the login`,
+          ];
   },
   headersOf: ({ keys }) => ({
     writes: [],

@@ -15,6 +15,7 @@ import { envoyFilter } from "../kit/index.ts";
 import { form } from "./form.ts";
 import { withoutLateReads } from "./late-reads.ts";
 import { prepareHeaderMutation } from "./prepare.ts";
+import { warnOfRemoval } from "./removals.ts";
 
 const replay: FilterReplay = (config, request, isSecret) => {
   const { requestMutations = [], responseMutations = [] } = unpack(HeaderMutationSchema, config).mutations ?? {};
@@ -37,6 +38,7 @@ export const headerMutation = envoyFilter({
   perRoute: HeaderMutationPerRouteSchema,
   prepare: prepareHeaderMutation,
   withoutLateReads,
+  remarkOn: warnOfRemoval,
   form,
   replay,
 });

@@ -1,13 +1,13 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import type { RequestFilter, Route, Server, VirtualHost, WarningRule, WeightedBackend } from "../../core/ir/index.ts";
+import type { RequestFilter, Route, Server, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
 import type { DatabaseKind, Sensitive } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { Answer } from "./answer.ts";
 import type { Traits } from "./traits.ts";
-import type { Form, FormProblem, ValueReader } from "./typed-form.ts";
+import type { Form, FormProblem, FormWarning, ValueReader } from "./typed-form.ts";
 
 /** A filter of Envoy with its name, as it goes into a route's list of filters or into a slot of the chain. */
 export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
@@ -107,8 +107,13 @@ export type Passage = {
   readonly lists: readonly (readonly RequestFilter[])[];
 };
 
-/** A warning for the status of an HTTPFilter. The status shows only the first warning of each kind. */
-export type FilterWarning = readonly [kind: string, message: string, rule?: WarningRule];
+/**
+ * A warning for the status of an HTTPFilter. The status shows only the first warning of each kind. `check` reports a
+ * kind that is a `WarningRule` under that name, and any other as `no-effect`.
+ */
+export type FilterWarning = readonly [kind: string, message: string];
+
+export type OpaqueWarning = Required<Omit<FormWarning, "field">>;
 
 /**
  * The definition of a filter, which its folder in `filters` exports. The functions are declared as methods, so that
@@ -139,6 +144,8 @@ export type Filter<Config = unknown, Settings = unknown> = {
    * have too.
    */
   finalScriptOf?(host: VirtualHost, settings: Settings, others: OtherFilters): FinalScript | undefined;
+  /** Finds what is valid in the opaque form, but will not do what its author means. No message may quote a value. */
+  opaqueWarningsOf?(config: Config): readonly OpaqueWarning[];
   /** Says why the filter does not do its job for these requests, if it does not. */
   remarkOn?(filter: RequestFilter<Config>, passage: Passage, others: OtherFilters): FilterWarning | undefined;
   /** Builds the filter that runs in the backend's cluster. Only a filter with the trait `runsInCluster` has this. */

@@ -1,7 +1,7 @@
 import type { PerClientLimit } from "@gatewright/crd-types/config/v1";
 import { parseRanges, withMappedRanges } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
-import { cidrOf, isByNetwork, keyEntries, keysProblem, type TypedForm } from "../kit/index.ts";
+import { cidrOf, isByNetwork, ipv6Warnings, keyEntries, keysProblem, type TypedForm } from "../kit/index.ts";
 
 export const statPrefix = "http_filter";
 export const clientAddress = "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%";
@@ -12,6 +12,8 @@ const none = { defaultValue: {} };
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/local_rate_limit_filter */
 export const form: TypedForm<"localRateLimit"> = {
   field: "localRateLimit",
+  warnings: ({ keys, perClient }) =>
+    perClient ? ipv6Warnings("perClient", { ...perClient, clientAddress: true }) : ipv6Warnings("keys", keys),
   problem: ({ keys, perClient }) =>
     keys && perClient
       ? { field: "keys", message: "cannot be combined with perClient; use keys.clientAddress" }

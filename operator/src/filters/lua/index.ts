@@ -8,7 +8,7 @@ import { scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { bufferSizeProblem, bytesOfSize, type Filter, fixedHeadersOf, typedForm } from "../kit/index.ts";
 import { sandboxed } from "./sandbox.ts";
-import { parseScript, scriptWarnings } from "./script.ts";
+import { fixedHeaderWarnings, parseScript, scriptWarnings } from "./script.ts";
 
 const field = "inlineCode";
 
@@ -45,7 +45,12 @@ export const lua: Filter<LuaScript> = {
     warnings: (spec) => {
       const script = parseScript(spec.inlineCode);
       const use = { clusters: serverNamesOf(spec), isGuard: true, refs: "spec.lua.backendRefs" };
-      return script.kind === "invalid" ? [] : scriptWarnings(script.nodes, use).map((message) => ({ field, message }));
+      if (script.kind === "invalid") return [];
+      const ofHeaders = fixedHeaderWarnings(script.nodes, fixedHeadersOf({}, spec.allowPathChange));
+      return [
+        ...scriptWarnings(script.nodes, use).map((message) => ({ field, message })),
+        ...ofHeaders.map((message) => ({ field, message, rule: "fixed-header" as const })),
+      ];
     },
     servers: ({ backendRefs = [] }) => backendRefs.map((ref, index) => ({ field: `backendRefs[${index}]`, ref })),
     config: (spec) => spec,

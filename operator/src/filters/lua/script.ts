@@ -1,6 +1,7 @@
 import luaparse, { type Chunk, type Expression, type Node } from "luaparse";
 import { luaGlobals, luaModules, luaOsFunctions, reservedStatePrefixes } from "../../core/ir/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
+import { type FixedHeaders, normalName } from "../kit/index.ts";
 
 export type Script =
   { readonly kind: "parsed"; readonly nodes: readonly Node[] } | { readonly kind: "invalid"; readonly message: string };
@@ -120,6 +121,35 @@ export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard
     ? [...new Set(warnings)]
     : ["it defines neither the global function envoy_on_request nor envoy_on_response, so it has no effect"];
 }
+
+/** The changes of fixed request headers that a script's text shows. */
+export function fixedHeaderWarnings(nodes: readonly Node[], { names, prefixes }: FixedHeaders): readonly string[] {
+  const textOf = createTextReader(nodes, nodes.flatMap(targetsOf));
+  // The parser completes a function's name first, then its body, and then the function.
+  const handler = nodes.findLast(
+    (node) =>
+      node.type === "FunctionDeclaration" && node.identifier && globalOf(node.identifier) === "envoy_on_request",
+  );
+  const [name] = handler ? targetsOf(handler) : [];
+  const inHandler = new Set(handler && name ? nodes.slice(nodes.indexOf(name), nodes.indexOf(handler)) : []);
+  return nodes.flatMap((node) => {
+    if (!/^(?:add|remove|replace)$/.test(methodOf(node) ?? "")) return [];
+    const header = normalName(textOf(firstArgumentOf(node)) ?? "");
+    const isFixed = names.includes(header) || prefixes.some((prefix) => header.startsWith(prefix));
+    if (!isFixed || !(inHandler.has(node) || /^:(?!status)/.test(header))) return [];
+    return `line ${node.loc?.start.line}: a script cannot change ${header}, so a request that gets there is answered 500${waysOut.get(header) ?? ""}`;
+  });
+}
+
+const rewriteHost = "; use the hostname of a URLRewrite filter";
+const waysOut = new Map(
+  Object.entries({ ":path": "; set allowPathChange", ":authority": rewriteHost, host: rewriteHost }),
+);
+
+/** Whether a script seems to refuse some clients. */
+export const refusesClients = (nodes: readonly Node[]): boolean =>
+  nodes.some((node) => methodOf(node) === "respond") &&
+  nodes.some((node) => "raw" in node && /^["']?40[13]["']?$/.test(node.raw));
 
 /** What a statement assigns to. */
 function targetsOf(node: Node): readonly Node[] {

@@ -2,11 +2,13 @@ import type { ClaimMatch, RBACPermission, RBACPolicy, RBACPrincipal } from "@gat
 import { claimPaths } from "../../core/lib/index.ts";
 import { claimsKey, type TypedForm } from "../kit/index.ts";
 import { countryProblem, locatedIn } from "./places.ts";
+import { starsIn } from "./warnings.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/rbac_filter */
 export const form: TypedForm<"rbac"> = {
   field: "rbac",
   problem: countryProblem,
+  warnings: ({ policies }) => starsIn(policies),
   config: ({ action: stated = "ALLOW", mode = "ENFORCE", policies }) => {
     const action = stated === "ACTION_UNSPECIFIED" ? "ALLOW" : stated.replace(/^ACTION_/, "");
     const rules = { action, policies: Object.fromEntries(policies.map((one) => [one.name, policy(one, action)])) };

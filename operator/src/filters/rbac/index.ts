@@ -11,7 +11,9 @@ import { form } from "./form.ts";
 import { coverRbacPaths } from "./paths.ts";
 import { resultsReadBy } from "./places.ts";
 import { replayRbac } from "./replay.ts";
+import { warnOfRewrite } from "./rewrites.ts";
 import { subjectTraitsOf } from "./subjects.ts";
+import { opaqueWarningsOf } from "./warnings.ts";
 
 const traits = { isInstant: true, isGuard: true } as const;
 /** The traits of `rbac` with a GeoIP lookup. It is not instant, because the lookup makes the request wait. */
@@ -58,5 +60,7 @@ export const rbac = envoyFilter({
     verifiedPrincipal,
   ],
   form,
+  opaqueWarningsOf,
+  remarkOn: warnOfRewrite,
   replay: replayRbac,
 });

@@ -1,12 +1,12 @@
 import type { TrafficExtension, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import { calloutCluster } from "../backends/index.ts";
 import { formatKind } from "../messages.ts";
-import type { Problem } from "../problem.ts";
+import { type Problem, warningOf } from "../problem.ts";
 import { configText, sizeProblem } from "../../core/ir/index.ts";
 import { isOfConnections } from "./of-services.ts";
 import { outsideRoot } from "./permission.ts";
 import { isGuard } from "./phase.ts";
-import { bufferSizeProblem, parseScript, scriptWarnings } from "../../filters/index.ts";
+import { bufferSizeProblem, parseScript, refusesClients, scriptWarnings } from "../../filters/index.ts";
 import { isSupportedTarget, targetedServices } from "../refs/index.ts";
 import { isFileUrl, skipAnnotation } from "./wanted-module.ts";
 
@@ -86,11 +86,13 @@ function luaWarnings({ metadata: { namespace = "" }, spec }: TrafficExtension): 
   const script = spec.lua && parseScript(spec.lua.inlineCode);
   if (script?.kind !== "parsed") return [];
   const clusters = (spec.backendRefs ?? []).map((ref) => calloutCluster({ namespace, ...ref }));
-  return scriptWarnings(script.nodes, { clusters, refs: "spec.backendRefs", isGuard: isGuard(spec) }).map(
-    (message) => ({
-      reason: "script",
-      field: scriptField,
-      message,
-    }),
-  );
+  const messages = scriptWarnings(script.nodes, { clusters, refs: "spec.backendRefs", isGuard: isGuard(spec) });
+  const isMeantToGuard = (spec.phase ?? "UNSPECIFIED") === "UNSPECIFIED" && refusesClients(script.nodes);
+  return [
+    ...messages.map((message) => ({ reason: "script", field: scriptField, message })),
+    ...(isMeantToGuard ? [warningOf("script-fails-open", failsOpen, "spec.phase")] : []),
+  ];
 }
+
+const failsOpen =
+  "the script refuses requests, but without a phase, a request passes if the script raises an error; set AUTHN or AUTHZ";

@@ -3,10 +3,18 @@ import { PolicyConditionAccepted, PolicyReasonInvalid } from "@gatewright/crd-ty
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { verdict } from "../conditions.ts";
-import { joinProblems, type Problem } from "../problem.ts";
+import { joinProblems, type Problem, warningOf } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";
 import type { BackendTls } from "./backend-tls.ts";
-import { createPrecedence, missingTargets, type PolicyTargets, portOf, serviceOf, statedTargets } from "./targets.ts";
+import {
+  createPrecedence,
+  missingTargets,
+  type PolicyTargets,
+  portOf,
+  serviceOf,
+  type StatedTarget,
+  statedTargets,
+} from "./targets.ts";
 import { unreadProblem } from "../unread.ts";
 import { describeBackend } from "../backend-objects.ts";
 
@@ -52,7 +60,11 @@ export function createServicePolicies(
       const unverified = policy.spec.unverifiedTLS === undefined ? [] : targets.map(({ target }) => target);
       const verified = unverified.filter((target) => policyFor(serviceOf(target), portOf(target)) !== undefined);
       return {
-        accepted: verdict(PolicyConditionAccepted, problem, [...missing, ...verified.map(overridden)]),
+        accepted: verdict(PolicyConditionAccepted, problem, [
+          ...missing,
+          ...verified.map(overridden),
+          ...targets.flatMap((each) => unusedForUdp(each, backends)),
+        ]),
         services: [...new Set(targets.map(({ target }) => serviceOf(target)))],
         isUnverified: verified.length < unverified.length,
       };
@@ -78,3 +90,20 @@ const overridden = (target: string): Problem => ({
   field: "spec.unverifiedTLS",
   message: `has no effect on ${describeBackend(serviceOf(target))}, which has a BackendTLSPolicy`,
 });
+
+function unusedForUdp({ target, field }: StatedTarget, backends: PolicyTargets): readonly Problem[] {
+  const [service, portName] = [serviceOf(target), portOf(target)];
+  const ports = (backends.serviceOf(service)?.spec?.ports ?? []).filter(
+    ({ name }) => portName === "" || name === portName,
+  );
+  const udp = ports.find(({ protocol }) => protocol === "UDP");
+  if (udp === undefined) return [];
+  const wayOut = ports.every(({ protocol }) => protocol === "UDP") ? "" : "; name the other ports in sectionName";
+  return [
+    warningOf(
+      "unused-for-udp",
+      `the policy has no effect on UDP port ${udp.port} of ${describeBackend(service)}${wayOut}`,
+      field,
+    ),
+  ];
+}

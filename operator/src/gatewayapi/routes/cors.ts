@@ -1,6 +1,7 @@
 import type { HTTPCORSFilter } from "@gatewright/crd-types/gateway/v1";
 import type { CorsPolicy } from "../../core/ir/index.ts";
 import { isToken } from "../../core/lib/index.ts";
+import { anyOriginWarning } from "../../filters/index.ts";
 import { methods } from "./match.ts";
 import type { RuleReport } from "./report.ts";
 
@@ -30,5 +31,7 @@ export function translateCors(filter: HTTPCORSFilter, field: string, report: Rul
   check("allowHeaders", allowHeaders, isToken);
   check("exposeHeaders", exposeHeaders, isToken);
   if (!Number.isInteger(maxAge) || maxAge < 1) report.refuse(`${field}.maxAge`, `${maxAge} is less than a second`);
+  if (allowCredentials && allowOrigins.some((origin) => /^(https?:\/\/)?\*(:\d+)?$/.test(origin)))
+    report.remark(`${field}.allowOrigins`, anyOriginWarning, "any-origin");
   return { allowOrigins, allowMethods, allowHeaders, exposeHeaders, allowCredentials, maxAgeSeconds: maxAge };
 }

@@ -6,6 +6,9 @@ import type { RuleReport } from "./report.ts";
 /** A host, with a port or without. */
 const isAuthority = (text: string): boolean => text.length <= 259 && /^[A-Za-z0-9._-]+(:[0-9]{1,5})?$/.test(text);
 
+/** Envoy's variables, such as `%REQ(host)%` and `%START_TIME%`, but no percent-encoded text. */
+const variablePattern = /%(?:[A-Z][A-Z_]{2,}\([^()]*\)|[A-Z]{3,}(?:_[A-Z\d]+)+|HOSTNAME|PROTOCOL|DURATION)(?::\d+)?%/;
+
 export type TranslatedChange = {
   readonly change?: HeaderChange;
   /** Envoy accepts a new `Host` only as a rewrite, not as a header change. */
@@ -51,6 +54,11 @@ export function translateHeaderChange(
       if (value === "" || !isHeaderValue(value)) {
         report.refuse(`${at}.value`, value === "" ? "is empty" : "has control characters or is too long");
         return [];
+      }
+      const [variable] = variablePattern.exec(value) ?? [];
+      if (variable !== undefined) {
+        const message = `${variable} is sent as this very text; for its value, use an HTTPFilter with headerMutation`;
+        report.remark(`${at}.value`, message, "literal-variable");
       }
       if (lower !== "host") return [{ name: lower, value }];
       if (!isAuthority(value)) report.refuse(`${at}.value`, `${JSON.stringify(value)} is not a host`);

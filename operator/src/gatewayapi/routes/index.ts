@@ -15,7 +15,7 @@ export { lostPathsOf } from "./own-paths.ts";
 export { createRules } from "./translated-rules.ts";
 export { createVirtualHosts, misdirected } from "./virtual-hosts.ts";
 export { comparePrecedence, decidingCriterion, type Standing } from "./precedence.ts";
-export { createRemarkableFilters, remarkableFiltersOf, remarksAt } from "./listener-remarks.ts";
+export { createRemarkableFilters, type RemarkableFilters, remarkableFiltersOf, remarksAt } from "./listener-remarks.ts";
 export { createFailover, type Failover, indexStandbys } from "./failover.ts";
 export { carrying, withForwarded, withOwnCredentials } from "./forwarded.ts";
 export { type ReceivedRule, receivedRule } from "./received-rule.ts";

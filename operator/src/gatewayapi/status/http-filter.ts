@@ -6,7 +6,7 @@ import {
 } from "@gatewright/crd-types/config/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { isRefilledByEdits, remainingRemoval, traitsOfName } from "../../filters/index.ts";
+import { isRefilledByEdits, opaqueWarningsOf, remainingRemoval, traitsOfName } from "../../filters/index.ts";
 import { asService } from "../backends/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import {
@@ -34,8 +34,9 @@ import {
 } from "../filters/index.ts";
 import { databaseField } from "../databases.ts";
 import { cutMessage, listed } from "../messages.ts";
-import { describeProblems, joinProblems, type Problem } from "../problem.ts";
+import { describeProblems, joinProblems, type Problem, warningOf } from "../problem.ts";
 import type { ClassView, DesiredCondition, DesiredStatus, FilterNeed, FilterView } from "../views.ts";
+import type { Warnings } from "../warnings/index.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
 import type { Ancestors } from "./backend-tls.ts";
 import { databaseConditions } from "./databases.ts";
@@ -72,7 +73,7 @@ type Targets = {
 export function createFilterStatuses(
   graph: Graph,
   inputs: Inputs,
-  sources: StatusSources,
+  sources: StatusSources & { readonly warnings: Warnings },
   { requesting, sending }: Ancestors,
 ): Table<DesiredStatus> {
   const { classes, classFilters, filters, serviceFilters, virtualHosts } = sources;
@@ -171,7 +172,8 @@ export function createFilterStatuses(
           ...doubtsOf(key, filter.spec),
           ...routes.missingExceptedOf(filter),
           ...ofOrder,
-          ...refillWarnings(view),
+          ...sources.warnings.ofFilter(filter),
+          ...opaqueWarnings(view),
           ...formWarnings(filter.spec),
         ])
       : isFalse(HTTPFilterConditionAccepted, problem);
@@ -247,10 +249,14 @@ function withGaps(condition: DesiredCondition, gaps: readonly Gap[]): DesiredCon
 const refilled =
   "any edit of a route on its port, in any namespace, refills its buckets; a localRateLimit keeps its count";
 
-const refillWarnings = (view: FilterView): readonly Problem[] =>
-  view.kind === "valid" && view.typed !== true && isRefilledByEdits({ filter: view.filter, config: view.config })
-    ? [{ reason: "refilled", field: "spec.typedConfig", message: refilled }]
-    : [];
+function opaqueWarnings(view: FilterView): readonly Problem[] {
+  if (view.kind !== "valid" || view.typed) return [];
+  const filter = { filter: view.filter, config: view.config };
+  return [
+    ...(isRefilledByEdits(filter) ? [{ rule: "refilled", message: refilled } as const] : []),
+    ...opaqueWarningsOf(filter),
+  ].map(({ rule, message }) => warningOf(rule, message, "spec.typedConfig"));
+}
 
 const servicesOf = ({ backends }: Targets): readonly string[] => [...new Set(backends.map(({ service }) => service))];
 

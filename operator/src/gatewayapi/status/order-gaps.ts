@@ -7,6 +7,7 @@ import {
   filtersBefore,
   filtersOfRoute,
   isStandIn,
+  isWarningRule,
   keyOfOrigin,
   type Origin,
   owners,
@@ -42,10 +43,10 @@ import { behindLogins, besideEarlierGuards } from "./futile-guards.ts";
 /** A problem that an HTTPFilter has because of its place in the order. Its status names only the first of each `kind`. */
 type Gap = { readonly about: string; readonly kind: string; readonly problem: Problem };
 
-const warning = ({ origin }: RequestFilter, [kind, message, rule]: FilterWarning, reason = "no-effect"): Gap => ({
+const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning, reason = "no-effect"): Gap => ({
   about: keyOfOrigin(origin),
   kind,
-  problem: { reason: rule ?? reason, message, isWarning: true },
+  problem: { reason: isWarningRule(kind) ? kind : reason, message, isWarning: true },
 });
 
 const nameOf = (origin: Origin): string => describeRoute(origin.kind, keyOfOrigin(origin));

@@ -6,9 +6,10 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { formatOrigin } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
-import { isFalse, isTrue, verdict, withUnresolved } from "../conditions.ts";
+import { isFalse, isTrue, verdict, withUnresolved, withWarnings } from "../conditions.ts";
 import type { UnservedRule } from "../inputs.ts";
 import { listed } from "../messages.ts";
+import type { Problem } from "../problem.ts";
 import type { AttachmentView, DesiredCondition, ParentView, RulesView } from "../views.ts";
 import { affectedConditions } from "./affected.ts";
 
@@ -22,10 +23,11 @@ const maxParents = 32;
 export function parentConditions(
   { parents }: AttachmentView,
   rulesAt: (gateway: string, parent: ParentView) => RulesView | undefined,
+  warningsAt: (parent: ParentView) => readonly Problem[] = () => [],
 ): readonly ParentConditions[] {
   return parents.slice(0, maxParents).map((parent) => {
     const rules = rulesAt(parent.gateway, parent);
-    const own = conditionsOf(parent.accepted, rules);
+    const own = conditionsOf(parent.accepted, rules, warningsAt(parent));
     return { ...parent, conditions: rules?.targetedBy ? [...own, ...affectedConditions(rules)] : own };
   });
 }
@@ -50,7 +52,11 @@ export function withUnservedRules(view: RulesView, unserved: readonly UnservedRu
   return { ...view, accepted: { kind, reason: "UnsupportedValue", message } };
 }
 
-function conditionsOf(attached: DesiredCondition, rules: RulesView | undefined): readonly DesiredCondition[] {
+function conditionsOf(
+  attached: DesiredCondition,
+  rules: RulesView | undefined,
+  warnings: readonly Problem[],
+): readonly DesiredCondition[] {
   const { resolvedRefs = { kind: "ok" }, accepted = { kind: "ok" }, remarks = [] } = rules ?? {};
   const resolved = verdict(RouteConditionResolvedRefs, resolvedRefs.kind === "ok" ? undefined : resolvedRefs);
   if (attached.status !== "True") return [attached, resolved];
@@ -59,7 +65,7 @@ function conditionsOf(attached: DesiredCondition, rules: RulesView | undefined):
     remarks.map((remark) => `${remark.field}: ${remark.message}`),
     "; ",
   );
-  const taken = isTrue(RouteConditionAccepted, attached.reason, message);
+  const taken = withWarnings(isTrue(RouteConditionAccepted, attached.reason, message), warnings);
   // The API allows this condition only on accepted routes, and prescribes the start of its message.
   return accepted.kind === "partial"
     ? [taken, resolved, isTrue(RouteConditionPartiallyInvalid, accepted.reason, droppedRule(accepted.message))]

@@ -9,9 +9,16 @@ import { contentOf, type Inputs } from "../inputs.ts";
 import { unusedServiceProblem } from "../filters/index.ts";
 import { meshSettingsOf } from "../mesh/index.ts";
 import { peerBundleProblems } from "../mtls/index.ts";
-import { createRemarkableFilters, dependsOnClass, remarksAt, rulesWhere } from "../routes/index.ts";
+import {
+  createRemarkableFilters,
+  dependsOnClass,
+  type RemarkableFilters,
+  remarksAt,
+  rulesWhere,
+} from "../routes/index.ts";
 import { meshConfigProblem, neglectedPart, overriddenFields } from "../mesh-config.ts";
-import type { ClassView, DesiredStatus, ListenerSetView } from "../views.ts";
+import type { ClassView, DesiredStatus, ListenerSetView, ParentView } from "../views.ts";
+import { createWarnings, type Warnings } from "../warnings/index.ts";
 import { type ParentKey, parentKey } from "../listener-parents.ts";
 import { type RouteKindName, routeKey } from "../route-objects.ts";
 import { createAncestors, createPolicyStatuses } from "./backend-tls.ts";
@@ -49,7 +56,9 @@ type StatusTables = { readonly [K in Exclude<DesiredStatus["kind"], ReportedBack
 
 /** The statuses that we want, of all kinds, by `statusKey`. */
 export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSources): Table<DesiredStatus> {
-  const routes = createRouteConditions(graph, createClosedRules(graph, sources.virtualHosts), inputs, sources);
+  const remarkable = createRemarkableFilters(graph, sources.listenerGroups);
+  const warnings = createWarnings(graph, inputs.store, sources, remarkable);
+  const routes = createRouteConditions(graph, { remarkable, warnings }, inputs, sources);
   const surround = createListenerSurroundings(graph, inputs, sources, routes);
   const ancestors = createAncestors(graph, sources, createPrimaries(graph, inputs.store, sources.servicePolicies));
   const tables: StatusTables = {
@@ -64,7 +73,7 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
     UDPRoute: createRouteStatuses(graph, "UDPRoute", inputs, routes),
     BackendTLSPolicy: createPolicyStatuses(graph, inputs, sources, ancestors),
     ServicePolicy: createServicePolicyStatuses(graph, inputs, sources, ancestors),
-    HTTPFilter: createFilterStatuses(graph, inputs, sources, ancestors),
+    HTTPFilter: createFilterStatuses(graph, inputs, { ...sources, warnings }, ancestors),
     ...createExtensionStatuses(graph, inputs, sources),
     MeshConfig: createMeshConfigStatuses(graph, inputs, sources),
     ...createBackendStatuses(graph, inputs, sources, ancestors),
@@ -111,11 +120,11 @@ function createClassStatuses(
 /** The conditions of each route, by `routeKey`; only for routes with parents of ours. */
 function createRouteConditions(
   graph: Graph,
-  withClosedRules: ReturnType<typeof createClosedRules>,
+  { remarkable, warnings }: { readonly remarkable: Table<RemarkableFilters>; readonly warnings: Warnings },
   { refusedClusters, unservedRules }: Inputs,
-  { attachments, rules, backendLimits, classFilters, clientSettings, listenerGroups, guards }: StatusSources,
+  { attachments, rules, backendLimits, classFilters, clientSettings, virtualHosts, guards }: StatusSources,
 ): Table<readonly ParentConditions[]> {
-  const remarkable = createRemarkableFilters(graph, listenerGroups);
+  const withClosedRules = createClosedRules(graph, virtualHosts);
   return graph.map("routeConditions", {
     sharesParts: true,
     from: attachments,
@@ -124,7 +133,7 @@ function createRouteConditions(
       if (stated === undefined) return parentConditions(attachment, () => undefined);
       const view = withRefusedClusters(stated, refusedClusters);
       const needsLeave = view.rules.some(dependsOnClass);
-      return parentConditions(attachment, (gateway, parent) => {
+      const rulesAt = (gateway: string, parent: ParentView) => {
         const remarks = remarksAt(view, parent, remarkable.get(parent.parent), clientSettings);
         const told = remarks.length > 0 ? { ...view, remarks: [...(view.remarks ?? []), ...remarks] } : view;
         const named = rulesWithin(told, backendLimits.get(gateway));
@@ -132,7 +141,8 @@ function createRouteConditions(
         const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
         const built = withUnservedRules(withClosedRules(key, gateway, allowed), unserved);
         return guards ? guards.withClosures(key, parent, built) : built;
-      });
+      };
+      return parentConditions(attachment, rulesAt, (parent) => warnings.ofRoute(key, view, parent, attachment.parents));
     },
   });
 }
@@ -157,7 +167,8 @@ function createRouteStatuses(
         controllerName,
         conditions: observedAt(generation, appliedBy(gateway, conditions, inputs)),
       }));
-      return { generation, status: { parents } };
+      const problems = entries.flatMap(({ conditions }) => conditions.flatMap(({ warnings = [] }) => warnings));
+      return { generation, status: { parents }, ...(problems.length > 0 && { problems }) };
     },
   });
 }

@@ -183,7 +183,7 @@ function tellPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOption
 }
 
 /** Reports the problems in statuses, except those of routes and policies, which are reported from their translation. */
-function tellStatuses({ statuses, filters, store }: Translated, options: ConditionOptions): void {
+function tellStatuses({ statuses, filters, store, attachments }: Translated, options: ConditionOptions): void {
   // The rules that refer to the filter already report that it is not allowed.
   const isToldElsewhere = (key: string, { subject }: Problem) =>
     subject?.trouble === "not-allowed" && !hasTargets(store.objects.HTTPFilter.get(key) ?? { spec: {} });
@@ -199,6 +199,9 @@ function tellStatuses({ statuses, filters, store }: Translated, options: Conditi
     for (const problem of problems.filter(isCertain)) {
       // `tellListenerOrder` reports these.
       if (options.mayBeAsWritten && problem.reason === "filter-order") continue;
+      // A Gateway that the files lack may have a guard.
+      const parents = problem.reason === "open-credential" ? attachments.get(kind === "HTTPRoute" ? key : name)?.parents : undefined;
+      if (parents?.some(({ parent }) => options.assumed.has(parent))) continue;
       const isByLabels = kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsSets(store, key);
       if (kind !== "HTTPFilter" || !isToldElsewhere(key, problem)) tellAdmission(desired, problem, isByLabels, options);
     }

@@ -1,4 +1,4 @@
-import { parseRouteKey, type RankedRoute } from "../../gatewayapi/index.ts";
+import { identityOfMatch, parseRouteKey, type RankedRoute } from "../../gatewayapi/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
@@ -18,10 +18,7 @@ type Contender = {
   readonly takesAnyCall: boolean;
 };
 
-/**
- * Reports unreachable matches. Equal matches are ordered by route age, name and rule index. Regular expressions precede all prefixes, so a
- * catch-all expression shadows them.
- */
+/** Reports equal matches, which are ordered by route age, name and rule index. Translation finds other hidden rules. */
 export function tellMatches({ attachments, rules }: Translated, reporter: Reporter): void {
   const hosts = new Map<string, Contender[]>();
   const routes = [...attachments.keys()].toSorted(
@@ -64,57 +61,16 @@ export function tellMatches({ attachments, rules }: Translated, reporter: Report
 
 function tellHost(contenders: readonly Contender[], reporter: Reporter, told: Set<string>): void {
   const first = new Map<string, Contender>();
-  const takingAll = contenders.filter(({ match }) => match.path.kind === "regex" && everything.has(match.path.value));
   for (const contender of contenders) {
     const { kind, key, field, match } = contender;
-    const id = `${contender.takesAnyCall} ${identityOf(match)}`;
+    const id = `${contender.takesAnyCall} ${identityOfMatch(match)}`;
     const other = first.get(id);
-    const shadow = other ?? takingAll.find((wider) => wider !== contender && shadows(wider.match, match));
     if (other === undefined) first.set(id, contender);
-    if (shadow === undefined) continue;
     const place = `${kind} ${key} ${field}`;
-    if (told.has(place)) continue;
+    if (other === undefined || told.has(place)) continue;
     told.add(place);
-    const where =
-      shadow.kind === kind && shadow.key === key ? shadow.field : `${shadow.kind} ${shadow.key} ${shadow.field}`;
-    const severity = "warning";
-    if (other === undefined)
-      reporter.tell({
-        kind,
-        key,
-        field,
-        severity,
-        rule: "shadowed-rule",
-        message: `it never applies: ${where} takes all its requests`,
-      });
-    else
-      reporter.tell({
-        kind,
-        key,
-        field,
-        severity,
-        rule: "duplicate-match",
-        message: `duplicate of the match in ${where}, which takes precedence`,
-      });
+    const where = other.kind === kind && other.key === key ? other.field : `${other.kind} ${other.key} ${other.field}`;
+    const message = `duplicate of the match in ${where}, which takes precedence`;
+    reporter.tell({ kind, key, field, severity: "warning", rule: "duplicate-match", message });
   }
 }
-
-const everything: ReadonlySet<string> = new Set([".*", "/.*", ".+", "/.*$", "^/.*", "^.*$", "^/.*$"]);
-
-/** Whether a catch-all path expression precedes a match and has no additional conditions. */
-function shadows(wider: Match, match: Match): boolean {
-  if (match.path.kind !== "prefix") return false;
-  if (wider.method !== undefined && wider.method !== match.method) return false;
-  if (wider.marks?.some((mark) => !match.marks?.includes(mark))) return false;
-  const has = (all: Match["headers"]) => {
-    const texts = new Set(all.map((each) => JSON.stringify(each)));
-    return (each: Match["headers"][number]) => texts.has(JSON.stringify(each));
-  };
-  return wider.headers.every(has(match.headers)) && wider.queryParams.every(has(match.queryParams));
-}
-
-const identityOf = ({ path, method = "", headers, queryParams, marks = [] }: Match): string =>
-  JSON.stringify([path, method, inOrder(headers), inOrder(queryParams), marks.toSorted()]);
-
-const inOrder = (values: Match["headers"]): readonly string[] =>
-  values.map(({ name, kind, value }) => JSON.stringify([name, kind, value])).toSorted();

@@ -5,10 +5,8 @@ import { tellOpenDefaults } from "./default-gateways.ts";
 import { tellUncopiedHeaders } from "./external-auth.ts";
 import { tellFilterOrder } from "./filter-order.ts";
 import { tellHostnames } from "./hostnames.ts";
-import { tellLimitsByAddress } from "./limits.ts";
 import { tellLogins } from "./logins.ts";
 import { tellMatches } from "./matches.ts";
-import { tellOpenOverHttp, tellPlainPasswords } from "./plain-listeners.ts";
 import { tellMisreadExceptions, tellRuleMistakes } from "./rule-mistakes.ts";
 import type { Translated } from "./translate.ts";
 
@@ -22,11 +20,8 @@ export function tellTranslated(translated: Translated, options: ConditionOptions
   tellMisreadExceptions(translated, options);
   tellMatches(translated, reporter);
   tellLogins(translated, assumed, reporter);
-  tellPlainPasswords(translated, reporter);
-  tellOpenOverHttp(translated, reporter);
   tellConnections(translated, reporter);
   tellUncopiedHeaders(translated, reporter);
   tellFilterOrder(translated, options);
-  tellLimitsByAddress(translated, reporter);
   tellOpenDefaults(translated, reporter);
 }

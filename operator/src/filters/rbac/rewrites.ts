@@ -1,0 +1,113 @@
+// A Service's policy sees a path before the route rewrites it. Its author may rely on that, so we warn and do not check
+// the new path.
+import { fromBinary } from "@bufbuild/protobuf";
+import { type Permission, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import {
+  backendsOf,
+  checksOf,
+  type ExtensionConfig,
+  formatOrigin,
+  matchesByPathAlone,
+  type PathChange,
+  type PathMatch,
+  type RequestFilter,
+} from "../../core/ir/index.ts";
+import { deepEqual, literalPrefix, remembering } from "../../core/lib/index.ts";
+import { every, matchesRegex, matchesString, type Maybe, not, replaceRegex, some } from "../../core/replay/index.ts";
+import type { FilterWarning, Passage } from "../kit/index.ts";
+import { leavesOf } from "./warnings.ts";
+
+/** The most paths of a filter that are tried for each rule. */
+const maxPaths = 32;
+
+const policiesOf = remembering((bytes: Uint8Array) => {
+  const { action, policies: named = {} } = fromBinary(RBACPerRouteSchema, bytes).rbac?.rules ?? {};
+  const policies = action === RBAC_Action.LOG ? [] : Object.values(named);
+  const paths = policies
+    .flatMap(({ permissions }) => permissions.flatMap((each) => leavesOf(each, true)))
+    .flatMap(({ part }) => {
+      const pattern = part.case === "urlPath" ? part.value.rule.value?.matchPattern : undefined;
+      const text = pattern?.case === "safeRegex" ? startOf(pattern.value.regex) : pattern?.value;
+      return typeof text === "string" ? text.replace(/^\/?/, "/") : [];
+    });
+  return { denies: action === RBAC_Action.DENY, policies, paths: [...new Set(paths)].slice(0, maxPaths) };
+});
+
+const startOf = (regex: string): string => literalPrefix(regex.replace("(?i)", ""));
+
+export function warnOfRewrite(
+  filter: RequestFilter<ExtensionConfig>,
+  { host, route }: Passage,
+): FilterWarning | undefined {
+  const change = route.action.kind === "forward" ? route.action.rewrite?.path : undefined;
+  if (change === undefined || !backendsOf(route).flatMap(checksOf).includes(filter)) return undefined;
+  const { denies, policies, paths } = policiesOf(filter.config.value);
+  if (paths.length === 0) return undefined;
+
+  const clientsAt = (path: string) =>
+    policies.flatMap(({ permissions, principals }) =>
+      permissions.some((each) => matches(each, path) !== false) ? [principals] : [],
+    );
+  function admitsMore(sent: string, received: string): boolean {
+    const [wider, narrower] = denies ? [clientsAt(received), clientsAt(sent)] : [clientsAt(sent), clientsAt(received)];
+    return wider.some(
+      (own) =>
+        !narrower.some((other) => other.some(({ identifier }) => identifier.case === "any") || deepEqual(own, other)),
+    );
+  }
+  const isRouted = (path: string) =>
+    host.routes.find((each) => (each === route || matchesByPathAlone(each.match)) && takes(each.match.path, path)) ===
+    route;
+
+  const found = rewritesOf(route.match.path, change, paths).find(
+    ([sent, received]) => admitsMore(sent, received) && isRouted(sent),
+  );
+  if (found === undefined) return undefined;
+  const what = filter.hasSecrets ? "a path that it admits to one" : found.join(" to ");
+  return [
+    "rewritten-path",
+    `it sees paths before they are rewritten, and ${formatOrigin(route.origin)} rewrites ${what}, for which it has stricter policies; give both paths the same policies, or decide by the client alone`,
+      ];
+}
+
+/** Paths that a client may send, each with what the backend then gets. They aim at the `targets`. */
+function rewritesOf(
+  { kind, value }: PathMatch,
+  change: PathChange,
+  targets: readonly string[],
+): readonly (readonly [string, string])[] {
+  const matched = kind === "regex" ? startOf(value) : value;
+  if (change.kind === "fullPath") return [matched, `${bare(matched)}/x`].map((sent) => [sent, change.value]);
+  const start = change.kind === "regex" ? startOf(change.pattern) || matched : matched;
+  const replacement = bare(change.kind === "regex" ? change.substitution.replace(/\\.*/, "") : change.value);
+  // A target below the matched prefix is probably written as clients send it.
+  const ofBackend = targets.filter(
+    (target) => bare(start) === "" || replacement.startsWith(start) || !target.startsWith(`${bare(start)}/`),
+  );
+  const rests = ofBackend.flatMap((target) =>
+    target.startsWith(`${replacement}/`) ? target.slice(replacement.length) : [],
+  );
+  return [...rests, "", "/x"].map((rest) => {
+    const sent = bare(start) + rest || "/";
+    return [
+      sent,
+      change.kind === "regex" ? replaceRegex(change.pattern, change.substitution, sent) : replacement + rest || "/",
+    ];
+  });
+}
+
+const bare = (prefix: string): string => prefix.replace(/\/$/, "");
+
+function takes({ kind, value }: PathMatch, path: string): boolean {
+  if (kind === "regex") return matchesRegex(value, path);
+  return path === value || (kind === "prefix" && path.startsWith(`${bare(value)}/`));
+}
+
+/** Undefined if it depends on more than the path. */
+function matches({ rule }: Permission, path: string): Maybe {
+  if (rule.case === "notRule") return not(matches(rule.value, path));
+  if (rule.case === "andRules") return every(rule.value.rules.map((each) => matches(each, path)));
+  if (rule.case === "orRules") return some(rule.value.rules.map((each) => matches(each, path)));
+  return rule.case === "urlPath" && rule.value.rule.value ? matchesString(rule.value.rule.value, path) : undefined;
+}

@@ -1,0 +1,105 @@
+// Finds the policies that are valid, but miss requests that their authors mean.
+import { fromBinary } from "@bufbuild/protobuf";
+import type { RBACPolicy } from "@gatewright/crd-types/config/v1";
+import { type Permission, type Principal, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import type { HeaderMatcher } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
+import type { ExtensionConfig } from "../../core/ir/index.ts";
+import type { FormWarning, OpaqueWarning } from "../kit/index.ts";
+
+const star = "* is no wildcard here, so the policy matches only values that have this very character";
+
+/** The headers and claims in whose values `*` is common. */
+const mayHaveStar = /^(accept(-.*)?|if(-none)?-match|scope|scp|permissions)$/i;
+
+export const starsIn = (policies: readonly RBACPolicy[]): readonly FormWarning[] =>
+  policies.flatMap(({ principals = [], permissions = [] }, policy) => {
+    const warn = (field: string, text: string | undefined, wayOut: string): readonly FormWarning[] =>
+      text?.includes("*")
+        ? [{ field: `policies[${policy}].${field}`, rule: "literal-star", message: `${star}; ${wayOut}` }]
+        : [];
+    const ofNamed = (field: string, { name, value } = { name: "", value: "" }) =>
+      mayHaveStar.test(name)
+        ? []
+        : warn(`${field}.value`, value, "list the values, or use the opaque form with a safeRegex");
+    const belowPrefix = "a pathPrefix without it matches all paths below";
+    return [
+      ...principals.flatMap(({ claim, spiffeId }, index) => [
+        ...ofNamed(`principals[${index}].claim`, claim),
+        ...warn(`principals[${index}].spiffeId`, spiffeId, "namespace matches all IDs of a namespace"),
+      ]),
+      ...permissions.flatMap(({ path, pathPrefix, header }, index) => [
+        ...warn(`permissions[${index}].path`, path, belowPrefix),
+        ...warn(`permissions[${index}].pathPrefix`, pathPrefix, belowPrefix),
+        ...ofNamed(`permissions[${index}].header`, header),
+      ]),
+    ];
+  });
+
+const partOf = (node: Permission | Principal) => ("rule" in node ? node.rule : node.identifier);
+
+/** A test of a policy. `denies` says whether a request that meets it is nearer to being refused. */
+type Leaf = { readonly part: ReturnType<typeof partOf>; readonly denies: boolean };
+
+export function leavesOf(node: Permission | Principal, denies: boolean): readonly Leaf[] {
+  const part = partOf(node);
+  if (part.case === "notRule" || part.case === "notId") return leavesOf(part.value, !denies);
+  if (part.case === "andRules" || part.case === "orRules")
+    return part.value.rules.flatMap((each) => leavesOf(each, denies));
+  if (part.case === "andIds" || part.case === "orIds") return part.value.ids.flatMap((each) => leavesOf(each, denies));
+  return [{ part, denies }];
+}
+
+export function opaqueWarningsOf({ value }: ExtensionConfig): readonly OpaqueWarning[] {
+  const { rules } = fromBinary(RBACPerRouteSchema, value).rbac ?? {};
+  if (rules === undefined || rules.action === RBAC_Action.LOG) return [];
+  return Object.entries(rules.policies).flatMap(([name, { permissions, principals }]) => {
+    const leaves = [...permissions, ...principals].flatMap((each) => leavesOf(each, rules.action === RBAC_Action.DENY));
+    const warnings: OpaqueWarning[] = [];
+    if (leaves.some(hasStar))
+      warnings.push({ rule: "literal-star", message: `policy ${name}: ${star}; use prefix, suffix or safeRegex` });
+    if (
+      leaves.some(
+        ({ part, denies }) => part.case === "header" && denies !== part.value.invertMatch && namesPath(part.value),
+      )
+    )
+      warnings.push({
+        rule: "raw-path",
+        message: `policy ${name} denies by the header :path, so a client can get past it with another spelling, such as /admin;x/ for /admin/; use urlPath`,
+      });
+    return warnings;
+  });
+}
+
+function hasStar({ part }: Leaf): boolean {
+  if (part.case === "urlPath") return isStarred(part.value.rule.value);
+  if (part.case === "header") {
+    const { name, headerMatchSpecifier: wanted } = part.value;
+    return wanted.case === "stringMatch" && !mayHaveStar.test(name) && isStarred(wanted.value);
+  }
+  const claim =
+    part.case === "sourcedMetadata" ? part.value.metadataMatcher : part.case === "metadata" ? part.value : undefined;
+  const wanted = claim?.value?.matchPattern;
+  return (
+    wanted?.case === "stringMatch" &&
+    !mayHaveStar.test(claim?.path.at(-1)?.segment.value ?? "") &&
+    isStarred(wanted.value)
+  );
+}
+
+/** A search for the character, by `contains`, may be meant as it is written. */
+function isStarred(matcher: StringMatcher | undefined): boolean {
+  const { case: by, value } = matcher?.matchPattern ?? {};
+  return by !== "contains" && typeof value === "string" && value.includes("*");
+}
+
+/** Whether a test of `:path` is about the path. Only this header has the query, so a test of the query has no better form. */
+function namesPath({ name, headerMatchSpecifier: wanted }: HeaderMatcher): boolean {
+  if (name !== ":path" || wanted.case !== "stringMatch") return false;
+  const { matchPattern: pattern } = wanted.value;
+  const text = pattern.case === "safeRegex" ? pattern.value.regex : pattern.value;
+  // No parameter can stand within a single segment.
+  if (pattern.case === "contains" && /^\/?[^/]*$/.test(pattern.value)) return false;
+  return typeof text === "string" && text !== "/" && !text.includes("=");
+}

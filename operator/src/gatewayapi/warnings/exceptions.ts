@@ -1,0 +1,122 @@
+// Warns a guard of what its exceptions open besides what they name: docs/reference/exceptions.md
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import {
+  exceptedRouteKey,
+  filtersOfHost,
+  isSkippedOnRule,
+  keyOfOrigin,
+  parseVirtualHostKey,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+  virtualHostKey,
+} from "../../core/ir/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
+import { keyOf, objectKey, type Store } from "../../core/store/index.ts";
+import { covers, widerHostnames } from "../attach/index.ts";
+import { isMeantToKeepOut, kindsOfExcepted } from "../filters/index.ts";
+import { listed } from "../messages.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import { routeKey } from "../route-objects.ts";
+import { publicLabel } from "../routes/index.ts";
+import { isRule, reachableRoutes } from "./host-warning.ts";
+import { isForChallenges } from "./refusals.ts";
+import type { WarningSources } from "./sources.ts";
+
+const label = `the label ${publicLabel}: "true"`;
+
+export function createExceptionWarnings(
+  graph: Graph,
+  { objects }: Store,
+  { virtualHosts, attachments, guards }: WarningSources,
+) {
+  const exceptedHosts = graph.index("hostsThatSkipFilter", virtualHosts, (host) =>
+    filtersOfHost(host).flatMap((each) =>
+      isSkippedOnRule(each) || each.except?.some(({ hostnames }) => hostnames) ? keyOfOrigin(each.origin) : [],
+    ),
+  );
+
+  function* ofRoute(kind: "HTTPRoute" | "GRPCRoute", key: string, { metadata }: HTTPFilter): Generator<string> {
+    const route = objects[kind].get(key);
+    const parents = attachments.get(routeKey(kind, key))?.parents ?? [];
+    if (route === undefined || parents.length === 0) return;
+    const open = parents
+      .flatMap((parent) => guards?.accessAt(routeKey(kind, key), parent) ?? [])
+      .find((each) => each.kind === "excepted");
+    if (open)
+      yield `${kind} ${key} has no guard of its own in spec.rules[${open.rule}], so strangers reach its backends; give it one, or ${label}`;
+    const hosts = parents.flatMap(({ listeners }) => listeners.flatMap((each) => each.hosts));
+    if (
+      route.metadata.namespace !== metadata.namespace &&
+      !route.spec.hostnames?.length &&
+      hosts.some((host) => host.startsWith("*"))
+    )
+      yield `${kind} ${key} of another namespace has no hostnames, so it can take paths such as /login of the guarded hosts; add hostnames to this exception`;
+  }
+
+  /** The virtual hosts that get requests for a hostname, among those on which the filter has such exceptions. */
+  const hostsServing = (hostname: string, filter: string): readonly VirtualHost[] =>
+    [...(exceptedHosts.get(filter) ?? [])].flatMap((key) => {
+      const { routeTable, host } = parseVirtualHostKey(key);
+      const ownerOf = () =>
+        [hostname, ...widerHostnames(hostname)].find((each) => virtualHosts.get(virtualHostKey(routeTable, each)));
+      return covers(hostname, host) || (covers(host, hostname) && ownerOf() === host)
+        ? (virtualHosts.get(key) ?? [])
+        : [];
+    });
+
+  /** Whether a route serves an excepted host only because it also serves guarded ones, and has no other guard there. */
+  function isOpened(route: Route, host: VirtualHost, excepted: readonly string[], filter: string): boolean {
+    if (!isRule(route) || route.action.kind !== "forward" || isForChallenges(route)) return false;
+    const [kind, key] = [
+      route.origin.kind === "GRPCRoute" ? "GRPCRoute" : "HTTPRoute",
+      keyOfOrigin(route.origin),
+    ] as const;
+    const isExcepted = (name: string) => excepted.some((each) => covers(each, name));
+    const object = objects[kind].get(key);
+    if (object?.metadata.labels?.[publicLabel] === "true" || object?.spec.hostnames?.some(isExcepted)) return false;
+    const parents = attachments.get(routeKey(kind, key))?.parents ?? [];
+    if (parents.every(({ listeners }) => listeners.every(({ hosts }) => hosts.every(isExcepted)))) return false;
+    return parents
+      .flatMap((parent) => guards?.accessAt(routeKey(kind, key), parent) ?? [])
+      .filter(({ rule, routeTable }) => routeTable === host.routeTable && route.origin.field === `spec.rules[${rule}]`)
+      .flatMap(({ passages }) => passages)
+      .some(({ passed }) => {
+        const guarding = passed.filter(({ effect }) => effect === "guards").map((each) => each.filter);
+        const isSkipped = (each?: RequestFilter) => each?.except?.some(({ hostnames }) => hostnames?.some(isExcepted));
+        return guarding.some((each) => keyOfOrigin(each?.origin) === filter) && guarding.every(isSkipped);
+      });
+  }
+
+  function* ofHostname(hostname: string, excepted: readonly string[], filter: string): Generator<string> {
+    const opened = hostsServing(hostname, filter).flatMap((host) =>
+      reachableRoutes(host).filter((route) => isOpened(route, host, excepted, filter)),
+    );
+    const names = [...new Set(opened.map(({ origin }) => exceptedRouteKey(origin)))].toSorted();
+    if (names.length > 0)
+      yield `strangers who ask for ${hostname} reach routes that do not name it: ${listed(names)}; give each its own hostnames, or ${label}`;
+  }
+
+  return function* (filter: HTTPFilter): Generator<Problem> {
+    const { except = [] } = filter.spec;
+    if (
+      except.length === 0 ||
+      !isMeantToKeepOut(filter.spec)
+    )
+      return;
+    const excepted = except.flatMap(({ hostnames = [] }) => hostnames);
+    for (const [entry, { routes = [], hostnames = [], path, methods, clientCIDRs }] of except.entries()) {
+      // An entry with several fields is narrow on purpose.
+      if ((path ?? methods ?? clientCIDRs) !== undefined || (routes.length > 0 && hostnames.length > 0)) continue;
+      const at = (field: string) => (message: string) =>
+        warningOf("open-exception", message, `spec.except[${entry}].${field}`);
+      for (const [index, ref] of routes.entries())
+        for (const kind of kindsOfExcepted(ref))
+          yield* ofRoute(kind, objectKey(ref.namespace ?? filter.metadata.namespace ?? "", ref.name), filter).map(
+            at(`routes[${index}]`),
+          );
+      for (const [index, hostname] of hostnames.entries())
+        yield* ofHostname(hostname, excepted, keyOf(filter)).map(at(`hostnames[${index}]`));
+    }
+  };
+}

@@ -1,0 +1,2 @@
+export { identityOfMatch } from "./hidden-rules.ts";
+export { createWarnings, type Warnings } from "./warnings.ts";

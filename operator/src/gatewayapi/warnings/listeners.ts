@@ -1,0 +1,183 @@
+// Warns where one listener of a route undoes what another protects.
+import {
+  exceptedRouteKey,
+  filtersOfRoute,
+  formatOrigin,
+  isSkippedOnRule,
+  keyOfOrigin,
+  type Origin,
+  type RequestFilter,
+  type Route,
+  sequenceOf,
+  type VirtualHost,
+  virtualHostKey,
+  waysOf,
+} from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { identityHeadersOf, refuseAll, shortNameOf, traitsOf } from "../../filters/index.ts";
+import { widerHostnames } from "../attach/index.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import { routeKey } from "../route-objects.ts";
+import { publicLabel, type RemarkableFilters, type RuleAccess } from "../routes/index.ts";
+import type { AttachedListener, ParentView, RulesView } from "../views.ts";
+import { type HostWarning, isPlain, reachableRoutes, takesAll, warn } from "./host-warning.ts";
+import { isForChallenges } from "./refusals.ts";
+import type { WarningSources } from "./sources.ts";
+
+const redirectsToHttps = ({ action }: Route): boolean => action.kind === "redirect" && action.scheme === "https";
+
+const passwordsOf = (host: Pick<VirtualHost, "filters">, route: Route): readonly RequestFilter[] =>
+  waysOf(host, route)
+    .flatMap(sequenceOf)
+    .filter((each) => shortNameOf(each.filter) === "basicAuth" && !isSkippedOnRule(each));
+
+/** Warns of a password that a browser is asked for over plain HTTP, only to be redirected to HTTPS. */
+export function* plainPasswords(host: VirtualHost): Generator<HostWarning> {
+  for (const route of reachableRoutes(host).filter(redirectsToHttps))
+    for (const { origin } of isPlain(host) ? passwordsOf(host, route) : []) {
+      const message = `asks for the password over plain HTTP, before ${exceptedRouteKey(route.origin)} redirects to HTTPS; apply it only to the HTTPS listeners, for example with sectionName in spec.targetRefs`;
+      if (origin) yield warn(origin, warningOf("plain-password", message, "spec.basicAuth"));
+    }
+}
+
+/** The end of a host's routes: the redirect to HTTPS that takes all other requests, and the rules that get none. */
+type Ending = { readonly redirect?: Origin; readonly unreached: readonly string[] };
+
+function endingOf(host: VirtualHost): Ending | undefined {
+  const last = host.routes.find(takesAll);
+  if (last === undefined || (last === host.routes.at(-1) && !redirectsToHttps(last))) return undefined;
+  const reached = new Set(reachableRoutes(host).map(({ origin }) => formatOrigin(origin)));
+  const unreached = host.routes.map(({ origin }) => formatOrigin(origin)).filter((rule) => !reached.has(rule));
+  return { ...(redirectsToHttps(last) && { redirect: last.origin }), unreached };
+}
+
+const attachOnlyTo = ({ listener }: { readonly listener: string }): string =>
+  `attach the route only to ${listener}, with sectionName in spec.parentRefs`;
+const declare = `give the route the label ${publicLabel}: "true"`;
+
+/** Returns the warnings of a route at a parent. Most routes with one listener read no table for them. */
+export function createListenerWarnings(
+  graph: Graph,
+  { virtualHosts, attachments, guards }: WarningSources,
+  logins: Table<RemarkableFilters>,
+) {
+  const endings = graph.join<Ending>("endingsOfHosts", {
+    keysOf: [graph.index("hostsWithEndings", virtualHosts, (host, key) => (endingOf(host) ? [key] : []))],
+    compute: (key) => {
+      const host = virtualHosts.get(key);
+      return host && endingOf(host);
+    },
+  });
+
+  const hostsReaching = ({ origin }: Route, { routeTable, hosts }: AttachedListener): readonly string[] =>
+    hosts.filter((host) => !endings.get(virtualHostKey(routeTable, host))?.unreached.includes(formatOrigin(origin)));
+
+  /** The redirect to HTTPS that would get the requests of a rule, if the rule were not attached to this listener. */
+  const redirectBehind = (route: Route, at: AttachedListener): Origin | undefined =>
+    hostsReaching(route, at)
+      .flatMap((host) => [host, ...widerHostnames(host)])
+      .flatMap((host) => endings.get(virtualHostKey(at.routeTable, host))?.redirect ?? [])
+      .find((origin) => {
+        const own =
+          attachments.get(routeKey("HTTPRoute", keyOfOrigin(origin)))?.parents.flatMap(({ listeners }) => listeners) ??
+          [];
+        // A redirect that is served over HTTPS too leads to another site.
+        return own.every(isPlain) && own.some(({ listener }) => listener === at.listener);
+      });
+
+  function* skippedRedirects(routes: readonly Route[], { parent, listeners }: ParentView): Generator<Problem> {
+    const secure = listeners.find((each) => !isPlain(each));
+    if (secure === undefined) return;
+    for (const at of listeners.filter(isPlain))
+      for (const route of routes) {
+        const redirect = isForChallenges(route) ? undefined : redirectBehind(route, at);
+        if (redirect === undefined) continue;
+        const message = `the route is served over plain HTTP at listener ${at.listener}, where it precedes the redirect of ${exceptedRouteKey(redirect)}; ${attachOnlyTo(secure)}`;
+        yield warningOf("skipped-redirect", message, "spec.parentRefs");
+        for (const { origin } of passwordsOf({ filters: loginsAt(parent, at) }, route))
+          yield warningOf(
+            "plain-password",
+            `HTTPFilter ${keyOfOrigin(origin)} asks for the password over plain HTTP at listener ${at.listener}`,
+            route.origin.field,
+          );
+      }
+  }
+
+  const loginsAt = (parent: string, { listener }: AttachedListener): readonly RequestFilter[] =>
+    Object.entries(logins.get(parent) ?? {}).flatMap(([name, own]) => (name === listener ? own : []));
+
+  function* forgedMatches(routes: readonly Route[], { parent, listeners }: ParentView): Generator<Problem> {
+    for (const route of routes)
+      for (const { name } of route.match.headers) {
+        const isSet = (at: AttachedListener) =>
+          loginsAt(parent, at).flatMap(identityHeadersOf).includes(name.toLowerCase());
+        const safe = listeners.find(isSet);
+        const open = safe && listeners.find((at) => !isSet(at) && hostsReaching(route, at).length > 0);
+        if (safe === undefined || open === undefined) continue;
+        const message = `it matches ${name}, which a filter sets at listener ${safe.listener}, but any client can send at listener ${open.listener}; ${attachOnlyTo(safe)}`;
+        yield warningOf("open-at-listener", message, route.origin.field);
+      }
+  }
+
+  function* openRules(
+    key: string,
+    { rules }: RulesView,
+    parent: ParentView,
+    siblings: readonly ParentView[],
+  ): Generator<Problem> {
+    // With `requireGuards`, such a rule is closed, and has an error.
+    if (guards === undefined || guards.requirements.get(parent.gateway)) return;
+    const own = guards.accessAt(key, parent);
+    const unguarded = own.filter(({ kind }) => kind === "unguarded");
+    const everywhere =
+      unguarded.length === 0 ? [] : siblings.flatMap((each) => (each === parent ? own : guards.accessAt(key, each)));
+    for (const open of unguarded) {
+      const route = rules[open.rule]?.routes.at(-1)?.route;
+      const at = parent.listeners.find(({ listener }) => listener === open.listener);
+      if (route === undefined || at === undefined || hostsReaching(route, at).length === 0) continue;
+      const { field } = route.origin;
+      const isGuarded = (each: RuleAccess) => each.kind === "guarded" && each.rule === open.rule && !isBroken(each);
+      const overHttps = isPlain(open) ? everywhere.find((each) => isGuarded(each) && !isPlain(each)) : undefined;
+      // Who names the listeners one by one has chosen them.
+      const guarded = overHttps ?? own.find(isGuarded);
+      if (guarded) {
+        const message = `has a guard at listener ${guarded.listener} of Gateway ${parent.gateway}, but strangers reach its backends ${overHttps ? "over plain HTTP " : ""}at listener ${open.listener}; ${attachOnlyTo(guarded)}, or guard both listeners, or ${declare}`;
+        yield warningOf(overHttps ? "open-over-http" : "open-at-listener", message, field);
+      }
+      for (const { origin } of credentialsOf(route))
+        yield warningOf(
+          "open-credential",
+          `has no guard, so strangers use the backend with the credential of HTTPFilter ${keyOfOrigin(origin)}; add a guard, or ${declare}`,
+          field,
+        );
+    }
+  }
+
+  return function* (
+    key: string,
+    view: RulesView,
+    parent: ParentView,
+    parents: readonly ParentView[],
+  ): Generator<Problem> {
+    const routes = view.rules.flatMap((rule) =>
+      rule.routes.flatMap(({ route }) => (route.action.kind === "forward" ? route : [])),
+    );
+    if (parent.listeners.length > 1) {
+      yield* skippedRedirects(routes, parent);
+      yield* forgedMatches(routes, parent);
+    }
+    const siblings = parents.filter(({ gateway }) => gateway === parent.gateway);
+    const mayDiffer =
+      (siblings.length > 1 || parent.listeners.length > 1) &&
+      siblings.some((each) => guards?.listeners.get(each.parent));
+    if (mayDiffer || routes.some((route) => credentialsOf(route).length > 0))
+      yield* openRules(key, view, parent, siblings);
+  };
+}
+
+const credentialsOf = (route: Route): readonly RequestFilter[] =>
+  filtersOfRoute(route).filter((each) => traitsOf(each).runsInCluster);
+
+/** Whether a listener refuses everybody in place of a filter that it cannot use. */
+const isBroken = ({ passages }: RuleAccess): boolean =>
+  passages.some(({ passed }) => passed.some(({ filter }) => filter?.filter === refuseAll.filter));

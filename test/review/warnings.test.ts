@@ -1,0 +1,385 @@
+import assert from "node:assert/strict";
+import type { WarningRule } from "../../operator/src/core/ir/index.ts";
+import { translateInputs } from "../../operator/src/inspect/check/check.ts";
+import { manifest } from "../explain/support/tables.ts";
+import {
+  allowing,
+  basicAuth,
+  filter,
+  gateway,
+  gatewayWith,
+  jwt,
+  listener,
+  login,
+  parentRefs,
+  route,
+  rule,
+  script,
+} from "./support/site.ts";
+import { findingsOf, options } from "./support/versions.ts";
+
+/** Each case has its manifests, and a pattern for its warnings, unless it must have none. */
+type Cases = Readonly<Record<string, readonly [text: string, expected?: RegExp]>>;
+
+const service = manifest("Service", "shop/app", { ports: [{ name: "http", port: 80 }] });
+
+function describeRule(id: WarningRule, cases: Cases): void {
+  describe(`the warning ${id}`, () => {
+    for (const [title, [own, expected]] of Object.entries(cases))
+      it(`${expected ? "is in check and in the status for" : "spares"} ${title}`, () => {
+        const text = service + own;
+        const all = findingsOf(text);
+        assert.deepEqual(
+          all.filter(({ severity }) => severity === "error"),
+          [],
+        );
+        const found = all.filter((each) => each.rule === id);
+        assert.match(
+          found.map(({ name, field, message }) => `${name} ${field}: ${message}`).join("\n"),
+          expected ?? /^$/,
+        );
+        if (expected === undefined) return;
+        const { translated } = translateInputs([{ name: "all.yaml", bytes: Buffer.from(text) }], {
+          ...options,
+          channel: "experimental",
+          nowMs: 0,
+        });
+        for (const { kind, namespace, name, message } of found) {
+          const status = JSON.stringify(translated.statuses.get(`${kind} ${namespace}/${name}`)?.status);
+          assert(status.includes(JSON.stringify(message).slice(1, -1)), status);
+        }
+      });
+  });
+}
+
+const shop = (...rules: readonly object[]) => route("shop/shop", rules);
+const onGateway = (name: string, spec: object, sectionName?: string) =>
+  manifest("HTTPFilter", `edge/${name}`, { ...spec, targetRefs: [{ kind: "Gateway", name: "web", sectionName }] });
+const onRule = (spec: object) => gateway + filter("own", spec) + shop(rule("/", "app", ["own"]));
+const at = (...names: readonly string[]) => ({
+  parentRefs: names.map((sectionName) => ({ ...parentRefs[0], sectionName })),
+});
+const anyHost = { hostnames: undefined };
+const asPublic = (text: string) => text.replace(/"?metadata"?: ?\{/, '$&"labels": {"gatewright.dev/public": "true"}, ');
+const opaque = (name: string, type: string, config: object) => ({
+  filter: `envoy.filters.http.${name}`,
+  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${type}`, ...config },
+});
+
+const admin = rule("/shop/admin", "app", ["login"]);
+const header = (type: string, value: string) => ({ headers: [{ name: "x-user", type, value }] });
+const hiding = (...rules: readonly object[]) => gateway + login + shop(...rules);
+
+describeRule("hidden-rule", {
+  "a login behind a path in any case": [
+    hiding(rule("~(?i)/shop(/.*)?"), admin),
+    /rules\[1\].matches\[0\]: it never applies: spec.rules\[0\].* without HTTPFilter shop\/login/,
+  ],
+  "the login as a longer expression": [
+    hiding(rule("~(?i)/shop(/.*)?"), rule("~(?i)/shop/admin(/.*)?", "app", ["login"])),
+  ],
+  "a prefix that two rules take together": [hiding(rule("=/a"), rule("~/a/.*"), rule("/a")), /rules\[2\].* take all/],
+  "a prefix that keeps one path": [hiding(rule("~/a/.*"), rule("/a"))],
+  "an expression behind a longer one": [hiding(rule("~/v1/.*"), rule("~/v[0-9]+/.*")), /^shop spec.rules\[0\]/],
+  "a header behind an expression for it": [
+    hiding(rule(header("RegularExpression", "a.*")), rule(header("Exact", "ann"))),
+    /^shop spec.rules\[1\]/,
+  ],
+  "a prefix behind an expression for one method": [
+    hiding(rule({ path: { type: "RegularExpression", value: "/(.*)" }, method: "GET" }), rule("/a")),
+  ],
+  "a rule that another route hides on one host": [
+    hiding(rule("~/(.*)")) + route("shop/two", [rule("/a")], "", { hostnames: ["shop.io", "b.io"] }),
+    /^two .*for shop.io, it never applies: HTTPRoute shop\/shop/,
+  ],
+  "a route for all hosts behind that of one host": [
+    hiding(rule("/a")) + route("shop/all", [rule("/a/b")], "", anyHost),
+  ],
+  "an expression that leads past a login": [
+    hiding(rule(String.raw`~.*\.php`), admin),
+    /such as \/shop\/admin\/.php, to the same backend/,
+  ],
+  "an expression that opens a part of a guarded prefix": [hiding(rule("~/shop/admin/[a-z]+.css"), admin)],
+  "an expression with another backend": [hiding(rule(String.raw`~.*\.css`, "static"), admin)],
+  "an equal match without the login": [hiding(rule("/shop/admin"), admin), /without HTTPFilter shop\/login/],
+  "expressions that take too long to compare": [hiding(rule("~/[ab]*a[ab]{12}|/other"), rule("~/[ab]*a[ab]{12}"))],
+});
+
+describeRule("shadowed-rule", { "a prefix behind all paths": [hiding(rule("~/.*"), rule("/a")), /never applies/] });
+
+const both = gatewayWith([listener("HTTP", 80), listener("HTTPS", 443)]);
+const toHttps = [rule("/", "", [{ type: "RequestRedirect", requestRedirect: { scheme: "https" } }])];
+const redirect = both + route("edge/redirect", toHttps, "shop.io", at("http-80"));
+const redirectOfAll = both + route("edge/redirect", toHttps, "", { ...at("http-80"), ...anyHost });
+const shopAt = (...names: readonly string[]) => route("shop/shop", [rule("/")], "shop.io", at(...names));
+const secureLogin = onGateway("login", basicAuth, "https-443");
+const challenge = rule("=/.well-known/acme-challenge/abc");
+
+describeRule("skipped-redirect", {
+  "a host that precedes the redirect": [redirectOfAll + shop(rule("/")), /^shop spec.parentRefs: .*edge\/redirect/],
+  "a path that precedes the redirect": [redirect + shop(rule("/a")), /only to https-443/],
+  "a route that loses all requests to the redirect": [redirect + shop(rule("/"))],
+  "a route that names both listeners": [redirectOfAll + shopAt("http-80", "https-443")],
+  "a solver of challenges": [redirectOfAll + shop(challenge)],
+  "a Gateway without a redirect": [both + shop(rule("/"))],
+});
+
+describeRule("plain-password", {
+  "a password before the redirect": [
+    onGateway("login", basicAuth) + redirect + shopAt("https-443"),
+    /^login spec.basicAuth/,
+  ],
+  "a password after the redirect": [secureLogin + redirect + shopAt("https-443")],
+  "a password that the host skips": [
+    onGateway("login", { ...basicAuth, except: [{ hostnames: ["shop.io"] }] }) + redirect,
+  ],
+  "a password of a route that precedes the redirect": [redirectOfAll + login + shop(admin), /^shop spec.rules\[0\]/],
+});
+
+describeRule("open-over-http", {
+  "a route without its guard over HTTP": [both + secureLogin + shop(rule("/")), /plain HTTP at listener http-80/],
+  "a route that names both listeners": [both + secureLogin + shopAt("http-80", "https-443"), /http-80/],
+  "a route that takes requests from the redirect": [secureLogin + redirect + shop(rule("/a")), /http-80/],
+  "a route that loses all requests to the redirect": [secureLogin + redirect + shop(rule("/"))],
+  "a route without any guard": [both + shop(rule("/"))],
+});
+
+const validation = { caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] };
+const twoPorts = (frontend?: object) =>
+  gatewayWith([listener("HTTPS", 443), listener("HTTPS", 8443)], frontend && { tls: { frontend } });
+const verifying = twoPorts({ default: {}, perPort: [{ port: 443, tls: { validation } }] });
+const naming = { basicAuth: { ...basicAuth.basicAuth, forwardUserHeader: "x-user" } };
+
+describeRule("open-at-listener", {
+  "a second port without client certificates": [
+    verifying + shop(rule("/")),
+    /reach its backends at listener https-8443/,
+  ],
+  "a route that names both ports": [verifying + shopAt("https-443", "https-8443")],
+  "a public route": [verifying + asPublic(shop(rule("/")))],
+  "a match of a header that only one listener sets": [
+    twoPorts() +
+      onGateway("one", naming, "https-443") +
+      onGateway("two", basicAuth, "https-8443") +
+      shop(rule(header("Exact", "ann"))),
+    /matches x-user.* any client can send at listener https-8443/,
+  ],
+  "a match of a header that all listeners set": [
+    twoPorts() + onGateway("one", naming) + shop(rule(header("Exact", "ann"))),
+  ],
+});
+
+const copying = (part: string) =>
+  onGateway("copy", {
+    headerMutation: { request: { set: [{ name: "x-client", value: `%DOWNSTREAM_PEER_${part}%` }] } },
+  }) + shop(rule("/"));
+const fallback = twoPorts({ default: { validation: { ...validation, mode: "AllowInsecureFallback" } } });
+
+describeRule("unverified-header", {
+  "the subject of any certificate": [fallback + copying("SUBJECT"), /Gateway edge\/web has AllowInsecureFallback/],
+  "the subject of a verified certificate": [verifying + copying("SUBJECT")],
+  "the whole certificate, which a backend can verify": [fallback + copying("CERT")],
+});
+
+const excepting = (entry: object, spec: object = basicAuth) =>
+  gateway + onGateway("login", { ...spec, except: [entry] });
+const byName = { routes: [{ name: "shop", namespace: "shop" }] };
+const www = excepting({ hostnames: ["www.io"] });
+const everywhere = (own: object) => route("shop/shop", [own], "", anyHost);
+
+describeRule("open-exception", {
+  "an excepted route without a guard": [
+    excepting(byName) + shop(rule("/")),
+    /except\[0\].routes\[0\]: .* no guard of its own/,
+  ],
+  "an excepted route with its own login": [excepting(byName) + login + shop(admin)],
+  "an excepted route that is public": [excepting(byName) + asPublic(shop(rule("/")))],
+  "another team's route for all hosts": [excepting(byName) + login + everywhere(admin), /has no hostnames/],
+  "a route for all hosts beside an excepted host": [
+    www + everywhere(rule("/")),
+    /hostnames\[0\]: .*HTTPRoute shop\/shop;/,
+  ],
+  "the rest of an excepted host": [
+    www + everywhere(rule("/")) + route("shop/www", [rule("/a")], "www.io"),
+    /: HTTPRoute shop\/shop;/,
+  ],
+  "an excepted host whose route takes all paths": [
+    www + everywhere(rule("/")) + route("shop/www", [rule("/")], "www.io"),
+  ],
+  "a route for all hosts with its own login": [www + login + everywhere(admin)],
+});
+
+const staff = { name: "staff", principals: [{ claim: { name: "group", value: "staff" } }] };
+const health = { path: { value: "/health" } };
+const byClaims = (entry: object, more: object = {}) =>
+  excepting(entry, { jwt }) + onGateway("staff", { rbac: { policies: [staff] }, ...more }) + shop(rule("/"));
+
+describeRule("futile-exception", {
+  "a route that only the login excepts": [byClaims(byName), /^staff .*skip HTTPFilter edge\/login/],
+  "a path that only the login excepts": [byClaims(health), /have no claims/],
+  "a path that both except": [byClaims(health, { except: [health] })],
+  "a path that the policy admits": [
+    byClaims(health, { rbac: { policies: [staff, { name: "all", permissions: [{ pathPrefix: "/health" }] }] } }),
+  ],
+});
+
+describeRule("refused-challenge", {
+  "a Gateway's login": [gateway + onGateway("login", basicAuth) + shop(challenge), /^login .*\nshop spec.rules\[0\]/],
+  "a Gateway's allowlist": [gateway + onGateway("lan", allowing("10.0.0.0/8")) + shop(challenge), /^lan /],
+  "a login with the exception": [excepting({ path: { value: "/.well-known/acme-challenge" } }) + shop(challenge)],
+  "a login for HTTPS only": [both + secureLogin + shop(challenge)],
+});
+
+const cors = (origin: string, allowCredentials = true) =>
+  shop(rule("/", "app", [{ type: "CORS", cors: { allowOrigins: [origin], allowCredentials } }]));
+const corsFilter = (matcher: object) =>
+  opaque("cors", "CorsPolicy", { allowOriginStringMatch: [matcher], allowCredentials: true });
+
+describeRule("refused-preflight", {
+  "a Gateway's login": [
+    gateway + onGateway("login", { jwt }) + cors("https://a.io"),
+    /edge\/login, refuses them first/,
+  ],
+  "a Gateway with a cors filter": [
+    gateway +
+      onGateway("login", { jwt }) +
+      onGateway("cors", corsFilter({ exact: "https://a.io" })) +
+      cors("https://a.io"),
+  ],
+  "a login that excepts OPTIONS": [excepting({ methods: ["OPTIONS"] }) + cors("https://a.io")],
+});
+
+describeRule("any-origin", {
+  "all origins": [gateway + cors("*"), /cors.allowOrigins/],
+  "all origins with HTTPS": [gateway + cors("https://*"), /cors.allowOrigins/],
+  "an expression for all origins": [
+    onRule(corsFilter({ safeRegex: { regex: "https://.*" } })),
+    /^own spec.typedConfig/,
+  ],
+  "all origins without credentials": [gateway + cors("*", false)],
+  subdomains: [gateway + cors("https://*.a.io")],
+});
+
+const policy = (action: string, parts: object) => ({ rbac: { action, policies: [{ name: "p", ...parts }] } });
+const denying = (permission: object, action = "DENY") =>
+  onRule(
+    opaque("rbac", "RBACPerRoute", {
+      rbac: { rules: { action, policies: { p: { principals: [{ any: true }], permissions: [permission] } } } },
+    }),
+  );
+const rawPath = (stringMatch: object) => ({ header: { name: ":path", stringMatch } });
+
+describeRule("literal-star", {
+  "a path": [onRule(policy("DENY", { permissions: [{ pathPrefix: "/admin/*" }] })), /permissions\[0\].pathPrefix/],
+  "a claim": [
+    onGateway("login", { jwt }) +
+      onRule(policy("DENY", { principals: [{ claim: { name: "email", value: "*@a.io" } }] })),
+    /claim.value/,
+  ],
+  "the opaque form": [denying({ urlPath: { path: { prefix: "/admin/*" } } }), /policy p: \* is no wildcard/],
+  "a media range": [onRule(policy("DENY", { permissions: [{ header: { name: "accept", value: "*/*" } }] }))],
+});
+
+describeRule("raw-path", {
+  "a denied prefix": [denying(rawPath({ prefix: "/admin/" })), /use urlPath/],
+  "all but a prefix": [denying({ notRule: rawPath({ prefix: "/admin/" }) }, "ALLOW"), /use urlPath/],
+  "an allowed prefix": [denying(rawPath({ prefix: "/public/" }), "ALLOW")],
+  "a denied query": [denying(rawPath({ safeRegex: { regex: ".*[?&]debug=.*" } }))],
+});
+
+const onService = (spec: object) => gateway + filter("own", { ...spec, targetRefs: [{ name: "app" }] });
+const forPaths = (action: string, ...paths: readonly string[]) =>
+  onService(policy(action, { permissions: paths.map((pathPrefix) => ({ pathPrefix })) }));
+const rewriting = (from: string, path: object) => rule(from, "app", [{ type: "URLRewrite", urlRewrite: { path } }]);
+const replacing = (from: string, to: string) => rewriting(from, { type: "ReplacePrefixMatch", replacePrefixMatch: to });
+
+describeRule("rewritten-path", {
+  "a stripped prefix": [
+    forPaths("DENY", "/admin") + shop(replacing("/shop", "/")),
+    /shop\/shop spec.rules\[0\] rewrites \/shop\/admin to \/admin,/,
+  ],
+  "a full path": [
+    forPaths("DENY", "/admin") + shop(rewriting("/a", { type: "ReplaceFullPath", replaceFullPath: "/admin/b" })),
+    /\/a to \/admin\/b/,
+  ],
+  "a way out of the allowed paths": [forPaths("ALLOW", "/public") + shop(replacing("/public", "/")), /\/public to \/,/],
+  "a policy with both paths": [forPaths("DENY", "/admin", "/shop/admin") + shop(replacing("/shop", "/"))],
+  "a policy with the client's path": [forPaths("DENY", "/shop/admin") + shop(replacing("/shop", "/"))],
+  "a rewrite to other paths": [forPaths("DENY", "/admin") + shop(replacing("/shop", "/v2"))],
+  "a path that another rule takes": [forPaths("DENY", "/admin") + shop(replacing("/shop", "/"), rule("/shop/admin"))],
+});
+
+const credential = onService({
+  backendCredential: { header: { name: "x-key", valueFrom: { name: "key", key: "key" } } },
+});
+
+describeRule("open-credential", {
+  "a rule without a guard": [credential + shop(rule("/")), /credential of HTTPFilter shop\/own/],
+  "a rule with a login": [credential + login + shop(admin)],
+  "a public route": [credential + asPublic(shop(rule("/")))],
+});
+
+const removing = (name: string) =>
+  gateway +
+  onGateway("login", naming) +
+  onGateway("strip", { headerMutation: { request: { remove: [name] } } }) +
+  shop(rule("/"));
+
+describeRule("removed-identity", {
+  "the user's header": [removing("X-User"), /^strip .*its header x-user/],
+  "the password": [removing("authorization")],
+});
+
+const setting = (value: string) =>
+  gateway +
+  shop(rule("/", "app", [{ type: "RequestHeaderModifier", requestHeaderModifier: { set: [{ name: "x-a", value }] } }]));
+
+describeRule("literal-variable", {
+  "a header's value": [setting("id-%REQ(x-b)%"), /set\[0\].value: %REQ\(x-b\)% is sent/],
+  "the client's address": [setting("%DOWNSTREAM_REMOTE_ADDRESS%"), /headerMutation/],
+  "encoded text": [setting("%C3%A9%EFBC%20 100%")],
+});
+
+const refusal = 'handle:respond({[":status"] = "403"}, "")';
+
+describeRule("script-fails-open", {
+  "a refusal without a phase": [gateway + script(refusal, "UNSPECIFIED"), /set AUTHN or AUTHZ/],
+  "a refusal of a guard": [gateway + script(refusal)],
+  "a redirect": [gateway + script(refusal.replace("403", "302"), "UNSPECIFIED")],
+});
+
+const lua = (handler: string, name: string, more: object = {}) =>
+  manifest("HTTPFilter", "gatewright-system/lua", {
+    lua: { inlineCode: `function envoy_on_${handler}(h) h:headers():replace("${name}", "/") end`, ...more },
+  });
+
+describeRule("fixed-header", {
+  "the host": [lua("request", ":authority"), /line 1: a script cannot change :authority/],
+  "a forwarding header": [lua("request", "X-Forwarded-For"), /x-forwarded-for/],
+  "the path": [lua("request", ":path"), /set allowPathChange/],
+  "the path with allowPathChange": [lua("request", ":path", { allowPathChange: true })],
+  "a response": [lua("response", "x-envoy-upstream-service-time")],
+});
+
+const limiting = (globalRateLimit: object, ...filters: readonly string[]) =>
+  filter("limit", { globalRateLimit: { requests: 1, ...globalRateLimit } }) +
+  filter("local", { localRateLimit: { requests: 9 } }) +
+  hiding(rule("/", "app", filters));
+
+describeRule("limit-fails-open", {
+  "a limit before a password": [limiting({}, "limit", "login"), /guessing of passwords at HTTPFilter shop\/login/],
+  "a limit that fails closed": [limiting({ failureMode: "Closed" }, "limit", "login")],
+  "a second, local limit": [limiting({}, "local", "limit", "login")],
+  "a limit behind the password": [limiting({}, "login", "limit")],
+});
+
+describeRule("ipv6-prefix", {
+  "a limit by address": [limiting({ keys: { clientAddress: true } }, "limit"), /ipv6PrefixLength: 64/],
+});
+
+const dns = (sectionName?: string) =>
+  manifest("Service", "shop/dns", {
+    ports: ["TCP", "UDP"].map((protocol) => ({ name: protocol.toLowerCase(), port: 53, protocol })),
+  }) + manifest("ServicePolicy", "shop/dns", { targetRefs: [{ name: "dns", sectionName }], proxyProtocol: "V2" });
+
+describeRule("unused-for-udp", { "a whole Service": [dns(), /UDP port 53/], "its port for TCP": [dns("tcp")] });
