@@ -161,7 +161,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     ],
     libraries: ["@gatewright/crd-types"],
   },
-  overview: { folders: ["gatewayapi", "lib", "source", "store"], libraries: ["@gatewright/crd-types"] },
+  overview: { folders: ["gatewayapi", "ir", "lib", "source", "store"], libraries: ["@gatewright/crd-types"] },
   explain: {
     folders: [
       "discovery",

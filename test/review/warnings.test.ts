@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { runCli } from "../../operator/src/commands/cli/index.ts";
 import type { WarningRule } from "../../operator/src/core/ir/index.ts";
 import { translateInputs } from "../../operator/src/inspect/check/check.ts";
+import { captureIo } from "../support/capture-io.ts";
 import { manifest } from "../explain/support/tables.ts";
 import {
   allowing,
@@ -383,3 +385,9 @@ const dns = (sectionName?: string) =>
   }) + manifest("ServicePolicy", "shop/dns", { targetRefs: [{ name: "dns", sectionName }], proxyProtocol: "V2" });
 
 describeRule("unused-for-udp", { "a whole Service": [dns(), /UDP port 53/], "its port for TCP": [dns("tcp")] });
+
+it("translate prints a warning of a Gateway's filter, and exits with 0", async () => {
+  const io = captureIo(gateway + onGateway("own", policy("DENY", { permissions: [{ path: "/*" }] })));
+  assert.equal(await runCli(["translate", "-"], io), 0, io.complaints());
+  assert.match(io.complaints(), /^warning: .* is no wildcard/);
+});

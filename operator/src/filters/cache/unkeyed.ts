@@ -22,5 +22,5 @@ export function unkeyedHeaders(
   const message =
     `clients of ${describeRoute(origin.kind, keyOfOrigin(origin))} share responses whatever a filter puts into ${name}, ` +
     `unless the backend sends Vary: ${name}; to be sure, add that with the rule's ResponseHeaderModifier`;
-  return ["key", message, "cache-key"];
+  return ["cache-key", message];
 }

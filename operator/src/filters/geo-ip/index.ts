@@ -37,7 +37,7 @@ export const geoIP: Filter<Lookup["headers"]> = {
     const names = Object.values(filter.config).join(" and ");
     const phases = ofListener?.includes(filter) ? "AUTHN" : "AUTHN or AUTHZ";
     const message = `TrafficExtensions of phase ${phases} run before it, and see the client's own ${names}; if one decides by that, give it a later phase`;
-    return ["extensions", message, "unprotected-header"];
+    return ["unprotected-header", message];
   },
   replays: {},
 };

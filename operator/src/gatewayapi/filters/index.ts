@@ -7,7 +7,7 @@ export {
 } from "./service-filters.ts";
 export { connectionRoleOf, guardConnections, notInMesh, onlyLists } from "./address-lists.ts";
 export { conflictProblem, hasChainScope } from "./chain-conflicts.ts";
-export { failsClosed, isMeantToGuard, isMeantToKeepOut, isMeantToRestrict, standInOf } from "./guard.ts";
+export { failsClosed, isMeantTo, isMeantToGuard, isMeantToKeepOut, isMeantToRestrict, standInOf } from "./guard.ts";
 export {
   type FilterTarget,
   hasTargets,

@@ -13,8 +13,9 @@ import {
 } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
 import { keyOf, objectKey, type Store } from "../../core/store/index.ts";
+import { restrictsAccess } from "../../filters/index.ts";
 import { covers, widerHostnames } from "../attach/index.ts";
-import { isMeantToKeepOut, kindsOfExcepted } from "../filters/index.ts";
+import { isMeantTo, kindsOfExcepted } from "../filters/index.ts";
 import { listed } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
@@ -101,7 +102,7 @@ export function createExceptionWarnings(
     const { except = [] } = filter.spec;
     if (
       except.length === 0 ||
-      !isMeantToKeepOut(filter.spec)
+      !isMeantTo((traits) => restrictsAccess(traits) && traits.limit === undefined, filter.spec)
     )
       return;
     const excepted = except.flatMap(({ hostnames = [] }) => hostnames);

@@ -1,3 +1,4 @@
+import { isWarningRule } from "../../core/ir/index.ts";
 import { describeProblem, type DesiredStatus, type ProxyState, type Subject } from "../../gatewayapi/index.ts";
 import { isAnyAddress } from "../../core/lib/index.ts";
 
@@ -148,9 +149,9 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
   // Policies and backends have conditions for each Gateway that they reach.
   const ofAncestors = recordsIn(status["ancestors"] ?? status["parents"]).flatMap(conditionsOf);
   const problems = [...conditionsOf(status), ...ofAncestors].filter(isProblem).map((condition) => problemAt(condition));
-  // If the object has no problems, the messages of its true conditions only say which Envoys are not ready yet: skip
-  // them.
-  const remarks = desired.problems?.length === 0 ? [] : remarksIn(ofAncestors, problemAt);
+  // Without other problems, the messages of true conditions only say which Envoys are not ready yet, or have the warnings
+  // that `rowOf` adds.
+  const remarks = desired.problems?.every(({ reason }) => isWarningRule(reason)) ? [] : remarksIn(ofAncestors, problemAt);
   return { kind: "other", name, problems: unique([...problems, ...remarks]) };
 }
 
