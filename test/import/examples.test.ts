@@ -71,6 +71,7 @@ function describeExamples(
   all: readonly Example[],
   config: Readonly<Record<string, string>>,
   differences: readonly string[],
+  mistakes: readonly string[],
 ): void {
   describe(`import: ${title}`, function () {
     this.timeout(240_000);
@@ -159,18 +160,18 @@ function describeExamples(
     });
 
     for (const channel of ["experimental", "standard"])
-      it(`passes check --strict for the ${channel} channel`, async () => {
+      it(`gets only warnings of the Ingresses' own mistakes from check, for the ${channel} channel`, async () => {
         await space.report("--channel", channel);
         const { code, out } = await gatewright([
           "check",
-          "--strict",
           "--complete",
           "--channel",
           channel,
           space.path("in.yaml"),
           space.path("out"),
         ]);
-        assert.deepEqual([out, code], ["", 0]);
+        const found = out.replaceAll(/^\S+ warning: \w+ (\S+ \S+): .* \[(.+)\]$/gm, "$2 $1");
+        assert.deepEqual([found.trim().split("\n"), code], [mistakes, 0]);
       });
   });
 }
@@ -191,6 +192,8 @@ describeExamples(
     "redirect-query",
     "wildcard-depth",
   ],
+  // nginx never selects these two paths either.
+  [2, 4].map((rule) => `hidden-rule shop/order--order.example--http spec.rules[${rule}].matches[0]`),
 );
 describeExamples(
   "examples behind a load balancer",
@@ -202,4 +205,6 @@ describeExamples(
     "log-format-upstream": '{"at": "$time_local", "status": $status, "by": "$remote_user"}',
   },
   [...everywhere, "forwarded-host"],
+  // Without proxy-real-ip-cidr, nginx trusts every client too.
+  ["forged-address shop/inside--inside.example--access spec"],
 );

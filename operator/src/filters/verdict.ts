@@ -122,7 +122,11 @@ export const whoPasses = (route: Route, place: Place): readonly WayVerdict[] =>
   });
 
 /** A filter that refuses everybody counts as one that guards. */
-export function weakestEffect(filter: RequestFilter, { match }: Pick<Route, "match">, circumstances: Circumstances | undefined): Judgement {
+export function weakestEffect(
+  filter: RequestFilter,
+  { match }: Pick<Route, "match">,
+  circumstances: Circumstances | undefined,
+): Judgement {
   let weakest: Judgement = { effect: "guards" };
   for (const each of circumstances ? effectsOf(filter, circumstances).cases : []) {
     const isMet = each.shown !== preflight && holdsFor(each.shown, match);

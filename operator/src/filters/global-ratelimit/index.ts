@@ -139,7 +139,7 @@ export const globalRateLimit: Filter<GlobalRateLimit> = {
     return [
       "limit-fails-open",
       `while the rate limit service is down, nothing limits the guessing of passwords at HTTPFilter ${keyOfOrigin(all[login]?.origin)}; set failureMode: Closed, or add a localRateLimit before the login`,
-          ];
+    ];
   },
   headersOf: ({ keys }) => ({
     writes: [],

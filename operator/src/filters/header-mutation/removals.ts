@@ -45,7 +45,7 @@ export function warnOfRemoval(
       return [
         "removed-identity",
         `it runs after HTTPFilter ${keyOfOrigin(login.origin)} and removes its header ${header}, so no backend gets that; drop the removal, since that filter already removes a client's copy`,
-              ];
+      ];
   }
   return undefined;
 }

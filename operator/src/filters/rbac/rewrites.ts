@@ -68,7 +68,7 @@ export function warnOfRewrite(
   return [
     "rewritten-path",
     `it sees paths before they are rewritten, and ${formatOrigin(route.origin)} rewrites ${what}, for which it has stricter policies; give both paths the same policies, or decide by the client alone`,
-      ];
+  ];
 }
 
 /** Paths that a client may send, each with what the backend then gets. They aim at the `targets`. */

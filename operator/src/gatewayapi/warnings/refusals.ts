@@ -13,7 +13,15 @@ import {
   wayOf,
   waysOf,
 } from "../../core/ir/index.ts";
-import { authenticates, circumstancesOf, decidesByClaims, effectsOf, preflight, traitsOf, weakestEffect } from "../../filters/index.ts";
+import {
+  authenticates,
+  circumstancesOf,
+  decidesByClaims,
+  effectsOf,
+  preflight,
+  traitsOf,
+  weakestEffect,
+} from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
 import { coversPaths } from "../routes/index.ts";
 import { type HostWarning, isPlain, isRule, reachableRoutes, warn } from "./host-warning.ts";

@@ -200,7 +200,8 @@ function tellStatuses({ statuses, filters, store, attachments }: Translated, opt
       // `tellListenerOrder` reports these.
       if (options.mayBeAsWritten && problem.reason === "filter-order") continue;
       // A Gateway that the files lack may have a guard.
-      const parents = problem.reason === "open-credential" ? attachments.get(kind === "HTTPRoute" ? key : name)?.parents : undefined;
+      const parents =
+        problem.reason === "open-credential" ? attachments.get(kind === "HTTPRoute" ? key : name)?.parents : undefined;
       if (parents?.some(({ parent }) => options.assumed.has(parent))) continue;
       const isByLabels = kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsSets(store, key);
       if (kind !== "HTTPFilter" || !isToldElsewhere(key, problem)) tellAdmission(desired, problem, isByLabels, options);

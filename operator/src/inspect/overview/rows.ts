@@ -151,7 +151,9 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
   const problems = [...conditionsOf(status), ...ofAncestors].filter(isProblem).map((condition) => problemAt(condition));
   // Without other problems, the messages of true conditions only say which Envoys are not ready yet, or have the warnings
   // that `rowOf` adds.
-  const remarks = desired.problems?.every(({ reason }) => isWarningRule(reason)) ? [] : remarksIn(ofAncestors, problemAt);
+  const remarks = desired.problems?.every(({ reason }) => isWarningRule(reason))
+    ? []
+    : remarksIn(ofAncestors, problemAt);
   return { kind: "other", name, problems: unique([...problems, ...remarks]) };
 }
 
