@@ -317,6 +317,7 @@ const credential = onService({
 
 describeRule("open-credential", {
   "a rule without a guard": [credential + shop(rule("/")), /credential of HTTPFilter shop\/own/],
+  "a Gateway that the files lack": [credential.replace(gateway, "") + shop(rule("/"))],
   "a rule with a login": [credential + login + shop(admin)],
   "a public route": [credential + asPublic(shop(rule("/")))],
 });

@@ -12,6 +12,7 @@ import {
   problemsIn,
   remarkableFiltersOf,
   remarksAt,
+  routeKey as keyOfRoute,
   type RulesView,
 } from "../../gatewayapi/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
@@ -182,11 +183,16 @@ function tellPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOption
   }
 }
 
-/** Reports the problems in statuses, except those of routes and policies, which are reported from their translation. */
+/** Reports the problems in statuses, except the errors of routes and policies, which their translation has. */
 function tellStatuses({ statuses, filters, store, attachments }: Translated, options: ConditionOptions): void {
   // The rules that refer to the filter already report that it is not allowed.
   const isToldElsewhere = (key: string, { subject }: Problem) =>
     subject?.trouble === "not-allowed" && !hasTargets(store.objects.HTTPFilter.get(key) ?? { spec: {} });
+  // A Gateway that the files lack may have a guard.
+  const mayBeGuarded = ({ kind, key }: { readonly kind: string; readonly key: string }) =>
+    attachments
+      .get(keyOfRoute(kind === "GRPCRoute" ? kind : "HTTPRoute", key))
+      ?.parents.some(({ parent }) => options.assumed.has(parent));
   // A mesh that the files lack may fail closed.
   const isCertain = ({ reason }: Problem) =>
     reason !== "mesh-fails-open" || !options.assumed.has(`XMesh ${assumedMesh}`);
@@ -199,10 +205,7 @@ function tellStatuses({ statuses, filters, store, attachments }: Translated, opt
     for (const problem of problems.filter(isCertain)) {
       // `tellListenerOrder` reports these.
       if (options.mayBeAsWritten && problem.reason === "filter-order") continue;
-      // A Gateway that the files lack may have a guard.
-      const parents =
-        problem.reason === "open-credential" ? attachments.get(kind === "HTTPRoute" ? key : name)?.parents : undefined;
-      if (parents?.some(({ parent }) => options.assumed.has(parent))) continue;
+      if (problem.reason === "open-credential" && mayBeGuarded(desired)) continue;
       const isByLabels = kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsSets(store, key);
       if (kind !== "HTTPFilter" || !isToldElsewhere(key, problem)) tellAdmission(desired, problem, isByLabels, options);
     }
