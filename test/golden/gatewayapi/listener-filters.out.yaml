@@ -1252,9 +1252,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - 'Accepted=True Accepted: spec.rules[0]: has a guard at listener missing of Gateway infra/bad, but strangers reach its backends
-            at listener good; attach the route only to missing, with sectionName in spec.parentRefs, or guard both listeners, or give the
-            route the label gatewright.dev/public: "true"'
+          - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: sets
