@@ -3,6 +3,9 @@ import { type Examination, examine } from "../examine.ts";
 import { describeProblem, problemsIn } from "../findings.ts";
 import { clusterOf } from "../settings.ts";
 
+/** With these warnings about a whole app, the checks have not seen it. */
+const obstacles = new Set(["internal", "duplicate-object"]);
+
 /** Renders the whole cluster that `scope` goes to. Throws if it has errors, or if the checks could not see it. */
 export function renderValidApp(caller: string, scope: IConstruct): Examination {
   if (!Construct.isConstruct(scope)) throw new TypeError(`${caller}: pass an app, or a construct in one`);
@@ -11,7 +14,9 @@ export function renderValidApp(caller: string, scope: IConstruct): Examination {
   if (!cluster.isChecked) return examine(cluster);
   const { problems, examination } = problemsIn(cluster);
   const errors = problems
-    .filter(({ severity, rule }) => severity === "error" || rule === "internal" || rule === "duplicate-object")
+    .filter(
+      ({ severity, rule, construct }) => severity === "error" || (construct === cluster.root && obstacles.has(rule)),
+    )
     .map((problem) => `\n  [${problem.construct.node.path}] ${describeProblem(problem)}`);
   if (errors.length > 0) throw new Error(`${caller}: the app has errors:${errors.join("")}`);
   return examination ?? examine(cluster);
