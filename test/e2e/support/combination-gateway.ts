@@ -32,7 +32,8 @@ export const logins: Readonly<Record<string, Readonly<Record<string, string>>>> 
   jwt: { authorization: `Bearer ${token}` },
 };
 
-const values = [
+/** The Secrets and ConfigMaps that the features refer to. */
+export const values = [
   manifest("v1", "Secret", "values", { data: { key: btoa("value") } }),
   manifest("v1", "ConfigMap", "values", { data: { key: "value" } }),
   manifest("v1", "Secret", "users", { data: { ".htpasswd": btoa(`ann:{SHA}${hash("sha1", "word", "base64")}`) } }),

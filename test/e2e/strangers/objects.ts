@@ -1,0 +1,135 @@
+// The objects of an input. Each of its ways is a site: a host with a ListenerSet, two routes and a Service of its own.
+import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
+import { makeCertificate } from "../../support/certificates.ts";
+import { manifest } from "../../support/manifest.ts";
+import { admit, type Manifest, parseManifests } from "../../support/translation.ts";
+import { values } from "../support/combination-gateway.ts";
+import { allowingClass, filterRef } from "../support/filters.ts";
+import { joinDocuments, service } from "../support/manifests.ts";
+import { type Input, isExcepting, type Way } from "./inputs.ts";
+
+const api = "gateway.networking.k8s.io/v1";
+const served = makeCertificate({ dnsNames: ["*.test"] });
+const authority = makeCertificate({ dnsNames: ["clients"], authority: true });
+const isPublic = { "gatewright.dev/public": "true" };
+
+const secrets = [
+  ...values,
+  manifest("v1", "Secret", "tls", {
+    type: "kubernetes.io/tls",
+    data: { "tls.crt": btoa(served.certificate), "tls.key": btoa(served.privateKey) },
+  }),
+  manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
+];
+
+export type Place = {
+  /** The names of the sites, one for each way. */
+  readonly sites: readonly string[];
+  readonly port: number;
+  readonly application: { readonly port: number };
+  readonly authorizer: { readonly port: number };
+};
+
+const caOf = ({ broken }: Input) => (broken === "the CA" ? "gone" : "ca");
+
+const protocolOf = ({ listener }: Input, name: string, options?: object) =>
+  listener === "HTTP"
+    ? { protocol: "HTTP" }
+    : { protocol: "HTTPS", tls: { certificateRefs: [{ name }], ...(options && { options }) } };
+
+function targetOf(way: Way, site: string, typo: string): object {
+  const named = (kind: string, name: string, more = {}) => ({ targetRefs: [{ kind, name, ...more }] });
+  const selected = (kind: string, more = {}) => ({
+    targetSelectors: [{ kind, matchLabels: { site: site + typo, ...more } }],
+  });
+  const targets: Partial<Record<Way, object>> = {
+    "route by name": named("HTTPRoute", `${site}-admin${typo}`),
+    "rule by name": named("HTTPRoute", `${site}-admin`, { sectionName: `main${typo}` }),
+    "route by selector": selected("HTTPRoute", { part: "admin" }),
+    "listener by name": named("ListenerSet", site, { sectionName: `web${typo}` }),
+    "listener by selector": selected("ListenerSet"),
+    Service: named("Service", site + typo),
+    "all routes": selected("HTTPRoute"),
+  };
+  return targets[way] ?? {};
+}
+
+function siteOf(input: Input, way: Way, site: string, port: number): readonly Manifest[] {
+  const { broken, listener, open } = input;
+  // A target that does not exist cannot be closed, so only requireGuards helps against its wrong name.
+  const typo = broken === "a name" && (way.endsWith("list") || input.settings.requireGuards) ? "x" : "";
+  const listAt = (place: Way) => (way === place ? [filterRef(site + typo)] : []);
+  const except = [...input.except, ...(isExcepting(way) ? [{ routes: [{ name: `${site}-open` }] }] : [])];
+  const text = JSON.stringify(input.guard);
+  const guard = JSON.parse(
+    broken === "the guard's Secret" ? text.replaceAll(/"name":"(users|values|keys)"/g, '"name":"gone"') : text,
+  );
+  const options = {
+    "gatewright.dev/client-ca": `ConfigMap/${caOf(input)}`,
+    "gatewright.dev/client-certificate": listener,
+  };
+  const web = {
+    name: "web",
+    port,
+    hostname: `${site}.test`,
+    ...protocolOf(
+      input,
+      broken === "the TLS Secret" ? "gone" : "tls",
+      /Required|Optional/.test(listener) ? options : undefined,
+    ),
+    ...(way === "listener's list" && { filters: { requests: listAt(way) } }),
+  };
+  const route = (part: string, rule: object, labels = {}) => {
+    const spec = { parentRefs: [{ kind: "ListenerSet", name: site }], rules: [{ name: "main", ...rule }] };
+    return manifest(api, "HTTPRoute", `${site}-${part}`, { spec }, { labels: { site, part, ...labels } });
+  };
+  const backend = { name: site, port: 80 };
+  const rewrite = { type: "URLRewrite", urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch: "/" } } };
+  return [
+    manifest(api, "ListenerSet", site, { spec: { parentRef: { name: "gw" }, listeners: [web] } }, { labels: { site } }),
+    manifest("config.aether.io/v1", "HTTPFilter", site, {
+      spec: { ...guard, ...targetOf(way, site, typo), ...(except.length > 0 && { except }) },
+    }),
+    route("admin", {
+      matches: [
+        { path: broken === "a match" ? { type: "RegularExpression", value: "/admin(?!/help).*" } : input.match },
+      ],
+      filters: listAt("rule's list"),
+      backendRefs: [{ ...backend, filters: listAt("backendRef's list") }],
+    }),
+    route(
+      "open",
+      {
+        matches: [{ path: { value: open.split(",")[0] } }],
+        filters: open.includes("rewritten") ? [rewrite] : [],
+        backendRefs: [backend],
+      },
+      isPublic,
+    ),
+  ];
+}
+
+export function objectsOf(input: Input, { sites, port, application, authorizer }: Place): readonly Manifest[] {
+  const { listener, ways, ordering, settings } = input;
+  const validation = { mode: listener, caCertificateRefs: [{ group: "", kind: "ConfigMap", name: caOf(input) }] };
+  const gateway = {
+    gatewayClassName: "gatewright",
+    allowedListeners: { namespaces: { from: "Same" } },
+    // It leads to the same application, and must never get the host of a site.
+    listeners: [{ name: "rest", port, ...protocolOf(input, "tls") }],
+    ...(listener.startsWith("Allow") && { tls: { frontend: { default: { validation } } } }),
+  };
+  const rest = { parentRefs: [{ name: "gw" }], rules: [{ backendRefs: [{ name: "rest", port: 80 }] }] };
+  const texts = [
+    allowingClass([], { ...settings, extensionFilters: { allowed: extensionFilterNames, ordering } }),
+    ...[...sites, "rest"].map((name) => service(name, [application])),
+    service("helper", [authorizer]),
+  ];
+  const own = [
+    ...secrets,
+    manifest(api, "Gateway", "gw", { spec: gateway }),
+    manifest(api, "HTTPRoute", "rest", { spec: rest }, { labels: isPublic }),
+    ...ways.flatMap((way, index) => siteOf(input, way, sites[index] ?? "", port)),
+  ];
+  return [...parseManifests(joinDocuments(...texts)), ...own.map((each) => admit(each))];
+}

@@ -1,0 +1,155 @@
+// The sixth law of docs/reference/filter-laws.md on a real Envoy: a stranger does not pass where we say "guarded".
+// FUZZ_RUNS is the number of inputs, and FUZZ_INPUT=7,12 runs only these.
+import assert from "node:assert/strict";
+import { mkdtempDisposable } from "node:fs/promises";
+import { get } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { exposeObjects } from "@gatewright/check";
+import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { resolverAt, startDnsServer } from "../../support/dns-server.ts";
+import { freePort } from "../../support/free-port.ts";
+import { fuzzSettings } from "../../support/fuzz.ts";
+import { startHttpServer } from "../../support/http-server.ts";
+import { type Manifest, toChange } from "../../support/translation.ts";
+import { startControlPlane, startDataPlane } from "../support/control-plane.ts";
+import { allFeatures, diceOf } from "../support/features.ts";
+import { randomFrom } from "../support/tenant-objects.ts";
+import { startApplication } from "./application.ts";
+import { drawInput, type Input, isExcepting, type Way } from "./inputs.ts";
+import { objectsOf, type Place } from "./objects.ts";
+import { type Attempt, attempts, openPage, tryAll } from "./stranger.ts";
+
+const { seed, numRuns } = fuzzSettings(60);
+const numbers = process.env["FUZZ_INPUT"]?.split(",").map(Number) ?? Array.from({ length: numRuns }, (_, at) => at);
+
+/** Starts an Envoy. The result replaces its objects, and resolves when it serves them. */
+async function startGateway(closing: AsyncDisposableStack) {
+  const { path: folder } = closing.use(await mkdtempDisposable(join(tmpdir(), "gatewright-strangers-")));
+  // The DNS server knows no name, so no filter can make Envoy call another host.
+  const dns = closing.adopt(await startDnsServer(), ({ close }) => close());
+  const { reconciler, ads } = closing.adopt(await startControlPlane(folder), ({ close }) => close());
+  closing.defer((await startDataPlane(folder, { alter: resolverAt(dns.port) })).kill);
+  const listeners = () =>
+    new Promise<string>((resolve) =>
+      get({ socketPath: join(folder, "admin.sock"), path: "/listeners", agent: false }, (answer) =>
+        resolve(text(answer)),
+      ).on("error", () => resolve("")),
+    );
+  let earlier: readonly Manifest[] = [];
+  let generation = 0;
+  return async (objects: readonly Manifest[], port: number | undefined) => {
+    generation++;
+    reconciler.apply([
+      ...earlier.map((each) => ({ ...toChange(each), object: undefined })),
+      ...objects.map((each) => toChange({ ...each, metadata: { ...each.metadata, generation } })),
+    ]);
+    earlier = objects;
+    reconciler.synced();
+    await reconciler.settled();
+    await until(ads.barrier("team-a/gw"), 120_000);
+    if (port !== undefined) await until(async () => (await listeners()).includes(`:${port}`), 120_000);
+  };
+}
+
+/** What we say of each site before a part breaks, since what was guarded must stay closed. */
+function claimsOf(input: Input, place: Place) {
+  const objects = objectsOf({ ...input, broken: undefined }, place).map((object, at) => ({ name: `${at}`, object }));
+  const { lines } = exposeObjects(objects, { isComplete: true });
+  return place.sites.map((site) => {
+    // The other lines of the rule are those of exceptions that the stranger does not meet.
+    const own = lines.filter(
+      ({ rule, url, when }) =>
+        rule.includes(`/${site}-admin,`) &&
+        url.endsWith(input.match.value) &&
+        when.every((each) => each.includes("0.0.0.0/")),
+    );
+    const isGuarded = own.length > 0 && own.every(({ access }) => access === "guarded");
+    return {
+      isGuarded,
+      trustsProxies: own.some((line) => /prox|load balancer/i.test(String(line.conditions))),
+    };
+  });
+}
+
+/** Whether a claim covers an attempt. */
+function covers(
+  claim: ReturnType<typeof claimsOf>[number],
+  { states, path }: Attempt,
+  input: Input,
+  way: Way,
+): boolean {
+  if (states === "an address" && claim.trustsProxies) return false;
+  // An open route may lead to any page of its application, unless it is open only by the exception of a guard.
+  const isLed = states === "an override" || (input.open.includes("rewritten") && path?.startsWith("/open"));
+  if (isLed) return claim.isGuarded && isExcepting(way) && input.broken !== "a name";
+  return claim.isGuarded || input.settings.requireGuards;
+}
+
+describe(`a stranger (seed ${seed})`, function () {
+  this.timeout(300_000 + numRuns * 5_000);
+  const passed: string[] = [];
+  const unlike: string[] = [];
+  const sites = { all: 0, guardedBesideOpenPage: 0, reached: 0 };
+
+  before(async () => {
+    await using closing = new AsyncDisposableStack();
+    const application = closing.adopt(await startApplication(), ({ close }) => close());
+    const authorizer = await startHttpServer((_, response) => void response.writeHead(401).end());
+    closing.defer(authorizer.close);
+    const [serve, features] = [await startGateway(closing), await allFeatures()];
+    for (const number of numbers) {
+      const input = drawInput(features, diceOf(randomFrom(Math.imul(seed, 1_000_003) + Math.imul(number, 7_919))));
+      const place = {
+        sites: input.ways.map((_, at) => `s${number}-${at}`),
+        port: await freePort(),
+        application,
+        authorizer,
+      };
+      const report = (fault: string) => `input ${number}: ${fault}\n  ${JSON.stringify(input)}`;
+      const claims = claimsOf(input, place);
+      // Without the CA, the port may have no valid listener.
+      await serve(objectsOf(input, place), input.broken === "the CA" ? undefined : place.port);
+      const answers = await Promise.all(place.sites.map((site) => tryAll(input, place.port, `${site}.test`)));
+      for (const [at, way] of input.ways.entries()) {
+        const claim = claims[at] ?? assert.fail();
+        const { isGuarded } = claim;
+        const through = attempts.filter((_, index) => application.reached.has(`${place.sites[at]}.test ${index}`));
+        const faults = through.filter((each) => covers(claim, each, input, way));
+        if (faults.length > 0)
+          passed.push(report(`${way}, ${isGuarded ? "guarded" : "required"}: ${describeSome(faults)}`));
+        sites.all++;
+        sites.reached += Number(through.length > 0);
+        sites.guardedBesideOpenPage += Number(isGuarded && answers[at]?.[attempts.indexOf(openPage)] === 200);
+      }
+      // A broken part closes all that it was attached to, and that differs from way to way.
+      if (input.broken !== undefined || !claims.every(({ isGuarded }) => isGuarded)) continue;
+      const [one = [], other = []] = answers;
+      // A listener's guard also refuses the requests that no rule takes.
+      const differing = attempts.flatMap((each, index) =>
+        one[index] === other[index] || isUnrouted(one[index], other[index])
+          ? []
+          : { ...each, statuses: [one[index], other[index]] },
+      );
+      if (differing.length > 0) unlike.push(report(describeSome(differing)));
+    }
+  });
+
+  it("does not reach a page that exposure calls guarded, or that requireGuards serves", () => assertNone(passed));
+
+  it("gets the same answers from a list, a target, a selector, and an exception of the other routes", () =>
+    assertNone(unlike));
+
+  it("reaches the pages that are open", () =>
+    assert.ok(sites.guardedBesideOpenPage > sites.all / 4 && sites.reached > sites.all / 50, JSON.stringify(sites)));
+});
+
+const isUnrouted = (...statuses: readonly (number | undefined)[]) =>
+  !statuses.includes(200) && (statuses.includes(404) || statuses.includes(400));
+
+const describeSome = (some: readonly Attempt[]) =>
+  `${some.length} attempts, such as ${JSON.stringify(some.slice(0, 2), (key, value) => (key === "cert" || key === "key" ? undefined : value))}`;
+
+const assertNone = (faults: readonly string[]) =>
+  assert.ok(faults.length === 0, `${faults.length} faults:\n${faults.join("\n")}`);
