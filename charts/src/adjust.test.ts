@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { initialSettings } from "@gatewright/crd-types";
+import { initialSettings } from "@gatewright/crd-types/internal";
 import { App } from "cdk8s";
 import { Installation } from "./installation.ts";
 import { commonValues } from "./testing/common-values.ts";
@@ -72,8 +72,8 @@ describe("the values that adjust an installation", () => {
   });
 
   it("give the class its settings, on top of those of a new installation", () => {
-    assert.equal(find("GatewayClass").spec.parametersRef.name, "default");
-    assert.deepEqual(find("MeshConfig", "default").spec, {
+    assert.equal(find("GatewayClass").spec.parametersRef.name, "chart-values");
+    assert.deepEqual(find("MeshConfig", "chart-values").spec, {
       ...initialSettings,
       ...commonValues.meshConfig,
       extensionFilters: { ordering: "AsWritten", allowed: [] },

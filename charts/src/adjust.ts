@@ -1,4 +1,4 @@
-import { imageIn } from "@gatewright/crd-types";
+import { imageIn } from "@gatewright/crd-types/internal";
 import { type Adjustment, adjustments } from "./adjustments.ts";
 import { isMapping, merged } from "./mappings.ts";
 

@@ -1,14 +1,18 @@
 import { GatewayClass, MeshConfig } from "@gatewright/constructs/api";
-import { initialSettings, kinds } from "@gatewright/crd-types";
+import { kinds } from "@gatewright/crd-types";
+import { initialSettings } from "@gatewright/crd-types/internal";
 import { Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { classDescription, labels, type OperatorOptions } from "./operator-options.ts";
+
+/** It is not `default`, which the operator may have created: Helm would adopt that without changing it. */
+export const settingsName = "chart-values";
 
 /** The MeshConfig into which the value `meshConfig` is merged, and the class with a reference to it. */
 export class ClassSettings extends Chart {
   constructor(scope: Construct, id: string, { namespace, gatewayClass, controllerName }: OperatorOptions) {
     super(scope, id);
-    const place = { name: "default", namespace };
+    const place = { name: settingsName, namespace };
     new MeshConfig(this, "settings", { metadata: { ...place, labels }, spec: initialSettings });
     if (gatewayClass === undefined) return;
     const { group, kind } = kinds.MeshConfig;

@@ -8,6 +8,5 @@ export {
   kinds,
 } from "./generated/api/kinds.ts";
 export type { Condition, LabelSelector, ObjectMeta, OwnerReference } from "./generated/api/meta/v1.ts";
-export { imageIn, initialSettings } from "./installation.ts";
 export { findKind, findKindInGroup, groupOf, versionOf } from "./kinds.ts";
 export { compareReleases, supportedReleases } from "./releases.ts";

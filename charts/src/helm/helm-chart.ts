@@ -22,6 +22,7 @@ import { crdGuard, crdGuardRemoval, guarded, type Manifest } from "./crd-guard.t
 import { markedOptions, templateOf } from "./template.ts";
 import { parentValues, requiredValues, valuesOf } from "./values.ts";
 import { meshGuard } from "./mesh-guard.ts";
+import { settingsGuard } from "./settings-guard.ts";
 
 export type HelmChartOptions = { readonly version: string; readonly image: string };
 
@@ -74,10 +75,10 @@ const under = (condition: string | undefined, text: string) =>
 
 /**
  * Marks the objects that must outlast an uninstall. A class that Gateways use has a finalizer, so without the operator
- * its deletion would never finish. Its settings stay with it.
+ * its deletion would never finish.
  */
 const lasting = (object: Synthesized): Synthesized =>
-  object.kind === "GatewayClass" || object.kind === "MeshConfig"
+  object.kind === "GatewayClass"
     ? { ...object, metadata: { ...object.metadata, annotations: { "helm.sh/resource-policy": "keep" } } }
     : object;
 
@@ -149,6 +150,7 @@ function commonFiles(app: App, image: string): readonly File[] {
     ...Object.entries(templates).map(([name, text]) => [`templates/${name}.yaml`, adjusted(name, text)] as const),
     ...adjustmentFiles,
     ["templates/mesh-guard.yaml", meshGuard],
+    ["templates/settings-guard.yaml", settingsGuard],
     ["templates/NOTES.txt", notes],
   ];
 }

@@ -1,4 +1,5 @@
-// What the commands and the constructs share about late values. It is no API: any release may change it.
+// What our packages share about late values and installations. It is no API: any release may change it.
 export { entriesIn, isWithin } from "./entries.ts";
 export * from "./placeholders.ts";
 export * from "./samples.ts";
+export { imageIn, initialSettings } from "./installation.ts";

@@ -1,5 +1,6 @@
 // docs/adr/0116-a-class-keeps-its-settings.md, docs/adr/0118-one-function-orders-filters.md
-import { initialSettings, kinds } from "@gatewright/crd-types";
+import { kinds } from "@gatewright/crd-types";
+import { initialSettings } from "@gatewright/crd-types/internal";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import { type ApiServer, resourcePath } from "../../cluster/kubernetes/index.ts";
 import { createApplyQueue, outcomeOf } from "../../cluster/writer/kubernetes/index.ts";
@@ -11,7 +12,6 @@ import {
   listOf,
   type Logger,
   mergePatch,
-  ownLabels,
   type Table,
 } from "../../core/lib/index.ts";
 
@@ -43,15 +43,6 @@ const isInitial = (spec: unknown): boolean =>
   fieldOf(spec, "extensionFilters") !== undefined && deepEqual(mergePatch(initialSettings, spec), initialSettings);
 
 /**
- * The marks of the Helm release that a class belongs to. Helm adopts a MeshConfig with these marks, once that release
- * gets the value `meshConfig`.
- */
-function releaseOf(owner: GatewayClass | undefined) {
-  const marks = Object.entries(owner?.metadata.annotations ?? {}).filter(([key]) => key.startsWith("meta.helm.sh/"));
-  return marks.length > 0 && { labels: { [ownLabels.managedBy]: "Helm" }, annotations: Object.fromEntries(marks) };
-}
-
-/**
  * Creates the installation's GatewayClass unless it exists. The class of a new installation also gets a MeshConfig with
  * `initialSettings`. Every replica does so before it is ready, so that the class is there when the rollout ends.
  */
@@ -80,11 +71,11 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
   }
 
   /** Creates the MeshConfig. The result is `none` if the class has to do without it. */
-  async function createSettings(owner: GatewayClass | undefined): Promise<"done" | "none" | "retry"> {
+  async function createSettings(): Promise<"done" | "none" | "retry"> {
     await options.announce?.();
     const { apiVersion, kind } = kinds.MeshConfig;
     const { name } = parametersRef;
-    const body = { apiVersion, kind, metadata: { name, namespace, ...releaseOf(owner) }, spec: initialSettings };
+    const body = { apiVersion, kind, metadata: { name, namespace }, spec: initialSettings };
     const place = { ...kinds.MeshConfig, namespace };
     const created = await outcomeOf(api.request({ method: "POST", path: resourcePath(place), body }));
     const outcome =
@@ -136,7 +127,7 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
       return undefined;
     }
     const isDue = () => isNew(name) && (classes.get(name) === undefined ? name === gatewayClass : isOfChart(name));
-    const settings = isDue() ? await createSettings(existing) : "none";
+    const settings = isDue() ? await createSettings() : "none";
     if (settings === "retry") return queue.nextRetryMs(name, false);
     const refers = settings === "done" && isDue();
     if (!refers && (classes.get(name) !== undefined || name !== gatewayClass)) return undefined;

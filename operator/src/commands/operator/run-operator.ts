@@ -1,4 +1,4 @@
-import { imageIn } from "@gatewright/crd-types";
+import { imageIn } from "@gatewright/crd-types/internal";
 import { defaultImage } from "../../cluster/infra/index.ts";
 import { ClusterError } from "../../cluster/kubernetes/index.ts";
 import {

@@ -1,5 +1,5 @@
 // What the operator and the charts that install it must agree on.
-import type { MeshConfigSpec } from "./generated/api/config/v1.ts";
+import type { MeshConfigSpec } from "../generated/api/config/v1.ts";
 
 /**
  * The settings with which the class of a new installation starts, where these differ from the defaults. The chart's

@@ -1,0 +1,30 @@
+import { initialSettings } from "@gatewright/crd-types/internal";
+import { settingsName } from "../class-settings.ts";
+
+const fail = (message: string, values: string) => `{{- fail (printf ${JSON.stringify(message)} ${values}) }}`;
+
+/**
+ * Stops a release that would take settings from the class, or whose `meshConfig` would not reach it. The latter happens
+ * if the class has outlasted an uninstall: Helm's client-side apply adopts a custom resource without changing it.
+ */
+export const settingsGuard = `{{- if and .Values.gatewayClass (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass") }}
+{{- with lookup "gateway.networking.k8s.io/v1" "GatewayClass" "" .Values.gatewayClass }}
+{{- $class := .metadata.name }}
+{{- $name := dig "spec" "parametersRef" "name" "" . }}
+{{- if eq $name "${settingsName}" }}
+{{- if not $.Values.meshConfig }}
+${fail("GatewayClass %s has its settings from the value meshConfig. Repeat that value, or first let the class refer to another MeshConfig.", "$class")}
+{{- end }}
+{{- else if and $.Values.meshConfig $.Release.IsInstall }}
+${fail("GatewayClass %s exists with other settings. Install without the value meshConfig, and add it by an upgrade.", "$class")}
+{{- else if and $.Values.meshConfig $name }}
+{{- $initial := fromJson ${JSON.stringify(JSON.stringify(initialSettings))} }}
+{{- range $field, $value := (lookup "config.aether.io/v1" "MeshConfig" $.Release.Namespace $name).spec }}
+{{- if not (or (hasKey $.Values.meshConfig $field) (eq (toJson $value) (toJson (get $initial $field)))) }}
+${fail("The value meshConfig would replace MeshConfig %s, and lacks its field %s. Copy that field into the value.", "$name $field")}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+`;
