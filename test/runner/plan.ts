@@ -38,6 +38,7 @@ const longest = [
   "test/cluster/installation.test.ts",
   "test/cluster/upgrade.test.ts",
   "test/cluster/platforms.test.ts",
+  "test/cluster/company.test.ts",
   "test/cluster/examples.test.ts",
   "test/cluster/mesh.test.ts",
   "test/cluster/module-failures.test.ts",
