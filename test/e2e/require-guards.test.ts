@@ -94,6 +94,29 @@ describe("requireGuards, with real traffic", function () {
     await reports("PartiallyInvalid", "True");
   });
 
+  it("serves a rule while an extension is declared a guard, and lets no stranger in as that comes and goes", async () => {
+    const inlineCode = `function envoy_on_request(h)
+      if h:headers():get(":path") ~= "/member" then h:respond({[":status"] = "401"}, "") end
+    end`;
+    const extension = {
+      apiVersion: "extensions.istio.io/v1alpha1",
+      kind: "TrafficExtension",
+      metadata: { name: "gate", namespace: "gatewright-system", labels: { "gatewright.dev/guard": "true" } },
+      spec: {
+        targetRefs: [{ group: "gateway.networking.k8s.io", kind: "GatewayClass", name: "gatewright" }],
+        phase: "AUTHN",
+        lua: { inlineCode },
+      },
+    };
+    await answers(ports.second, 500, "/member");
+    const load = startLoad({ port: ports.second, host: "app.test" }, "/");
+    await gateway.write("gate.yaml", JSON.stringify(extension));
+    await answers(ports.second, 200, "/member");
+    await gateway.remove("gate.yaml");
+    await answers(ports.second, 500);
+    assert.equal((await load.stop()).has("200"), false);
+  });
+
   it("serves a route that is declared public, also for connections", async () => {
     const target = { port: ports.tcp, host: "app.test" };
     await reports("Accepted", "False", "TCPRoute");

@@ -44,6 +44,10 @@ const matching = (from: object, valueMatch: object = { exact: "a" }, option: obj
 });
 const network = (name: string) => input(`envoy.extensions.matching.common_inputs.network.v3.${name}`);
 const headerInput = input("envoy.type.matcher.v3.HttpRequestHeaderMatchInput", { headerName: "x-a" });
+const verified = (config: object) => {
+  const type = "type.googleapis.com/envoy.extensions.rbac.principals.mtls_authenticated.v3.Config";
+  return policy({ any: true }, { custom: { name: "mtls", typedConfig: { "@type": type, ...config } } });
+};
 const ssl = (name: string) => input(`envoy.extensions.matching.common_inputs.ssl.v3.${name}`);
 const percent = { defaultValue: { numerator: 100 } };
 
@@ -98,6 +102,7 @@ export const goodCases: readonly ExtensionCase[] = [
       metadata: { filter: "envoy.lb", path: [{ key: "k" }], value: { stringMatch: { exact: "a" } } },
     }),
     identities: policy({ any: true }, { authenticated: { principalName: { exact: "spiffe://a/b" } } }),
+    "verified certificates": verified({ anyValidatedClientCertificate: true }),
     expressions: header({ stringMatch: { safeRegex: { googleRe2: {}, regex: "^[a-z]{1,9}$" } } }),
     "a matcher of headers": matching(headerInput),
     "a matcher with an expression": matching(headerInput, { safeRegex: { googleRe2: {}, regex: "a+" } }),
@@ -258,6 +263,10 @@ export const refusedCases: readonly RefusedCase[] = [
     "an expression in a matcher without case": [
       matching(headerInput, { ignoreCase: true, safeRegex: { googleRe2: {}, regex: "a" } }),
       `${inTree}.predicate.singlePredicate.valueMatch.ignoreCase`,
+    ],
+    "verified certificates without a choice": [
+      verified({}),
+      permission(".custom.typedConfig").replace("permissions", "principals"),
     ],
     "a matcher that goes on": [
       matching(headerInput, { exact: "a" }, { keepMatching: true }),
