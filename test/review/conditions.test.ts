@@ -144,6 +144,11 @@ describe("the verdict on a rule", () => {
       assert.deepEqual(found.toSorted(), [isClosed ? "GuardRequired" : [], warning ?? []].flat());
     });
 
+  it("tells the author of an extension how to declare it", () => {
+    const text = requiring + extension("edge/code", {}).replace("gatewright.dev/guard", "other");
+    assert.match(ownFindingsOf(text)[0]?.message ?? "", /TrafficExtension counts only if .* gatewright.dev\/guard/);
+  });
+
   it("counts no exception for all addresses, and no path that a maintenance page excepts", () => {
     for (const spec of [
       { ...basicAuth, except: [{ clientCIDRs: ["0.0.0.0/0"] }] },

@@ -2,7 +2,7 @@ import type { TrafficExtension as Stated } from "@gatewright/crd-types/extension
 import { keyOfOrigin } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { guardLabel } from "../../filters/index.ts";
-import type { DeclaredGuard } from "../routes/index.ts";
+import type { ExtensionGuard } from "../routes/index.ts";
 import { isGuard } from "./phase.ts";
 import { fallbackOf, type Running } from "./running.ts";
 
@@ -10,21 +10,19 @@ import { fallbackOf, type Running } from "./running.ts";
 export const isDeclaredGuard = (object: Stated | undefined): boolean =>
   object?.metadata.labels?.[guardLabel] === "true" && isGuard(object.spec) && fallbackOf(object.spec) !== "allow";
 
-/** The declared guards that run at each site. A listener may still serve without a module that is being fetched. */
+/** The guards that run at each site, and which are declared. A listener may still serve without a module that is being fetched. */
 export const createDeclaredGuards = (
   graph: Graph,
   objects: Table<Stated>,
   running: Table<readonly Running[]>,
-): Table<readonly DeclaredGuard[]> =>
+): Table<readonly ExtensionGuard[]> =>
   graph.map("declaredGuards", {
     from: running,
     compute: (all) => {
       const declared = all
-        .filter(
-          ({ extension, download }) =>
-            download !== "first" && isDeclaredGuard(objects.get(keyOfOrigin(extension.origin))),
-        )
-        .map(({ ports, extension: { stage, ofService } }) => ({
+        .filter((each) => each.isGuard && each.download !== "first")
+        .map(({ ports, extension: { origin, stage, ofService } }) => ({
+          isDeclared: isDeclaredGuard(objects.get(keyOfOrigin(origin))),
           ports,
           isForConnections: stage === "network",
           ofService: ofService?.key,

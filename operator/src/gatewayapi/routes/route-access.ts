@@ -65,8 +65,10 @@ export type ListenerGuards = {
   readonly certificates: readonly Judgement[];
 };
 
-/** A TrafficExtension that its author has declared a guard. `ofService` is its key, if it runs only for a Service. */
-export type DeclaredGuard = {
+/** A TrafficExtension of phase AUTHN or AUTHZ. `ofService` is its key, if it runs only for a Service. */
+export type ExtensionGuard = {
+  /** Whether its author has declared that it refuses strangers. */
+  readonly isDeclared: boolean;
   readonly ports: readonly number[];
   readonly isForConnections: boolean;
   readonly ofService: string | undefined;
@@ -106,17 +108,17 @@ export type AccessSources = {
   readonly requirements: Table<unknown>;
   readonly missedSection: MissedSection;
   /** Keyed by `Gateway namespace/name`. */
-  readonly declaredGuards: Table<readonly DeclaredGuard[]>;
+  readonly declaredGuards: Table<readonly ExtensionGuard[]>;
 };
 
 export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
-  const placeOf = (listener: ListenerGuards | undefined, code: readonly DeclaredGuard[], network: Network): Place => ({
+  const placeOf = (listener: ListenerGuards | undefined, code: readonly ExtensionGuard[], network: Network): Place => ({
     filters: listener?.filters ?? [],
     besides: (backend) => [
       ...(listener?.certificates ?? []),
       ...code
         .filter(({ ofService }) => ofService === undefined || backend?.serviceExtensions?.includes(ofService))
-        .map(() => declaredGuard),
+        .map(judgeExtension),
     ],
     circumstancesOf: ({ origin }) => {
       const object = origin?.kind === "HTTPFilter" ? objects.HTTPFilter.get(keyOfOrigin(origin)) : undefined;
@@ -152,6 +154,9 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
   };
 }
 
+const judgeExtension = ({ isDeclared }: ExtensionGuard): Judgement =>
+  isDeclared ? declaredGuard : { effect: "unknown" };
+
 const forwardingOf = ({ routes }: RuleView): readonly Route[] =>
   routes.map(({ route }) => route).filter((route) => backendsOf(route).length > 0);
 
@@ -179,14 +184,14 @@ const exceptsOnlyClients = ({ except = [] }: RequestFilter): boolean => except.e
 function ofConnections(
   { tcp, reencrypted, udp }: RulesView,
   listener: ListenerGuards | undefined,
-  code: readonly DeclaredGuard[],
+  code: readonly ExtensionGuard[],
   network: Network,
 ): readonly WayVerdict[] {
   if (udp?.cluster === undefined && ![tcp, reencrypted].some((each) => each?.backends.length)) return [];
   const lists = [...(listener?.addressLists ?? []), ...((udp ?? tcp)?.addressLists ?? [])];
   const passed: readonly Passed[] = [
     ...(listener?.certificates ?? []),
-    ...code.filter(({ isForConnections }) => isForConnections && udp === undefined).map(() => declaredGuard),
+    ...code.filter(({ isForConnections }) => isForConnections && udp === undefined).map(judgeExtension),
     ...lists.map((list) => ({
       ...judgeAddressList(list, udp !== undefined, network),
       filter: { filter: "rbac", config: list, origin: list.origin },
@@ -208,6 +213,8 @@ function accessOf(passages: readonly WayVerdict[], isDeclared: boolean, mayBeExc
 
 /** Tells a rule's author why a filter does not count as a guard. */
 function remarkOn({ filter, effect, premises }: Passed): readonly string[] {
+  if (filter === undefined && effect === "unknown")
+    return [`a TrafficExtension counts only if it fails closed, and has the label ${guardLabel}: "true"`];
   if (filter === undefined || effect === "changes") return [];
   const { origin } = filter;
   const title = origin ? `${origin.kind} ${keyOfOrigin(origin)}` : shortNameOf(filter.filter);
