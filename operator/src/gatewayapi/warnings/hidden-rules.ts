@@ -54,7 +54,7 @@ export function* hiddenRules({ routes }: VirtualHost): Generator<HostWarning> {
     budget.steps -= rivals.length * stepsOfRival;
     if (budget.steps < 0) return;
     const takers = takersOf(route, rivals, space);
-    const problem = takers.length > 0 ? neverApplies(route, takers) : bypassOf(route, rivals, space);
+    const problem = takers.length > 0 ? neverApplies(route, takers, rivals) : bypassOf(route, rivals, space);
     if (problem) yield warn(route.origin, problem);
   }
 }
@@ -99,14 +99,14 @@ function takersOf(route: Route, rivals: readonly Route[], space: Space): readonl
   }
 }
 
-function neverApplies(route: Route, takers: readonly Route[]): Problem | undefined {
+function neverApplies(route: Route, takers: readonly Route[], rivals: readonly Route[]): Problem | undefined {
   const [guard] = takers.flatMap((taker) => guardsLostTo(taker, route));
-  const isShadowed = route.match.path.kind === "prefix" && takers.some(takesAllPaths);
+  const identity = identityOfMatch(route.match);
+  const isDuplicate = rivals.some(({ match }) => identityOfMatch(match) === identity);
+  const isShadowed = route.match.path.kind === "prefix" && !isDuplicate && takers.some(takesAllPaths);
   // A rule may repeat itself. An equal match of another rule is how routes are replaced, and only `check` reports it.
-  const isHarmless = (taker: Route) =>
-    formatOrigin(taker.origin) === formatOrigin(route.origin) ||
-    identityOfMatch(taker.match) === identityOfMatch(route.match);
-  if (guard === undefined && !isShadowed && takers.some(isHarmless)) return undefined;
+  const isHarmless = isDuplicate || takers.some(({ origin }) => formatOrigin(origin) === formatOrigin(route.origin));
+  if (guard === undefined && !isShadowed && isHarmless) return undefined;
   const names = listed(takers.map((taker) => nameOf(taker, route)));
   const cause =
     route.match.path.kind === "prefix" && takers.some(({ match }) => match.path.kind === "regex") ? byExpression : "";
