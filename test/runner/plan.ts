@@ -17,9 +17,16 @@ export type Plan = {
 
 export const allTests = ["*/src/**/*.test.ts", "test/**/*.test.ts"];
 
+/** Folders, and the tests of features that only translate and have few tests beside their sources. */
+const quickTests = [
+  /^[^/]+\/src\//,
+  /^test\/(golden|review|docs|demo)\//,
+  /^test\/feature\/(failover|inference-pool|mtls|skipped-logins|split-tables|typed-forms)\./,
+];
+
 /** Whether a plain `npm test` runs this file. */
 export const isQuick = (file: string): boolean =>
-  /^([^/]+\/src|test\/(golden|review|docs|demo))\//.test(file) && !file.includes(".long.");
+  quickTests.some((pattern) => pattern.test(file)) && !file.includes(".long.");
 
 /** Routing, guards and edits must work the same if route tables are split. */
 export const splitTablesBatch: Batch = {

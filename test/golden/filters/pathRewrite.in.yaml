@@ -1,4 +1,4 @@
 pathRewrite:
   pattern: ^/old/(.*)$
-  replacement: /new/\1
+  replacement: /new/$1
 targetRefs: [{kind: HTTPRoute, name: app}]

@@ -60,7 +60,7 @@ function start(...objects: readonly Manifest[]) {
       const name = [...virtualHosts.keys()].find((each) => each.endsWith(`${key.replace("/", "-")}.test`)) ?? "";
       const { filters = [], routes: [first] = [] } = virtualHosts.get(name) ?? {};
       if (first?.action.kind === "respond") return first.action.status;
-      return [...filters, ...(first ? filtersOfRoute(first) : [])].map(({ origin }) => origin?.name).join();
+      return [...filters, ...(first ? filtersOfRoute(first) : [])].map(({ origin }) => origin?.name ?? "?").join();
     },
     ofFilter: () => messages(status("HTTPFilter a/guard")).join(),
     ofRoute: (key: string) => messages(listOf(status(`HTTPRoute ${key}`)?.["parents"])[0]),

@@ -1,0 +1,13 @@
+import assert from "node:assert/strict";
+import { parseScript } from "./script.ts";
+
+describe("parseScript()", () => {
+  for (const [source, kind] of [
+    ['local json = require("json")', "parsed"],
+    ['local ffi = require("ffi")', "invalid"],
+    ["local now = os.time()", "parsed"],
+    ['local home = os.getenv("HOME")', "invalid"],
+    ['function envoy_on_request() require("ffi") end', "parsed"],
+  ] as const)
+    it(`${kind === "parsed" ? "accepts" : "refuses"} ${source}`, () => assert.equal(parseScript(source).kind, kind));
+});
