@@ -1,5 +1,7 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
+    HTTPRoute Accepted: 'True Accepted spec.rules[0]: has no guard, so strangers use the backend with the credential of HTTPFilter shop/filter;
+      add a guard, or give the route the label gatewright.dev/public: "true"'
     cluster shop/app|80|credentials-1809325b:
       "@type": Cluster
       type: EDS
@@ -31,19 +33,32 @@ each spec:
         http_filters:
           - name: envoy.filters.http.credential_injector
             typed_config:
-              "@type": CredentialInjector
-              overwrite: true
-              credential:
-                name: envoy.http.injected_credentials.generic
+              "@type": ExtensionWithMatcher
+              extension_config:
+                name: envoy.filters.http.credential_injector
                 typed_config:
-                  "@type": Generic
+                  "@type": CredentialInjector
+                  overwrite: true
                   credential:
-                    name: shop/filter/credential-50c467987c
-                    sds_config:
-                      ads: {}
-                      initial_fetch_timeout: 0s
-                      resource_api_version: V3
-                  header: x-token
+                    name: envoy.http.injected_credentials.generic
+                    typed_config:
+                      "@type": Generic
+                      credential:
+                        name: shop/filter/credential-50c467987c
+                        sds_config:
+                          ads: {}
+                          initial_fetch_timeout: 0s
+                          resource_api_version: V3
+                      header: x-token
+              xds_matcher.matcher_list.matchers.0:
+                predicate.single_predicate:
+                  input: (as in apiKeyAuth, c6357ba4)
+                  value_match.safe_regex:
+                    google_re2: {}
+                    regex: (?i)TRAC[EK]
+                on_match.action:
+                  name: skip
+                  typed_config.@type: SkipFilter
           - name: envoy.filters.http.upstream_codec
             typed_config.@type: UpstreamCodec
         retry_policy:
@@ -84,6 +99,7 @@ each spec:
     cluster shop/app|80: (removed)
     endpoint shop/app|80: (removed)
   - HTTPFilter Accepted: True Accepted
+    HTTPRoute Accepted: (as in backendCredential, 457c0dff)
     cluster gatewright-providers|shop/filter/credential-8c59e964c1:
       "@type": Cluster
       lb_policy: CLUSTER_PROVIDED
@@ -164,14 +180,19 @@ each spec:
         http_filters:
           - name: gatewright.add_token
             typed_config:
-              "@type": Lua
-              default_source_code.inline_string: (long text, db45f872)
-              stat_prefix: add_token
-              clear_route_cache: false
-              filter_context:
-                holder: gatewright-providers|shop/filter/credential-8c59e964c1
-                timer: gatewright-providers
-              shared_vm_id: gatewright
+              "@type": ExtensionWithMatcher
+              extension_config:
+                name: gatewright.add_token
+                typed_config:
+                  "@type": Lua
+                  default_source_code.inline_string: (long text, db45f872)
+                  stat_prefix: add_token
+                  clear_route_cache: false
+                  filter_context:
+                    holder: gatewright-providers|shop/filter/credential-8c59e964c1
+                    timer: gatewright-providers
+                  shared_vm_id: gatewright
+              xds_matcher: (as in backendCredential, b00d71a9)
           - (as in backendCredential, 01762d94)
         retry_policy: (as in backendCredential, 6cbee245)
     cluster shop/server|80|tokens:
@@ -239,6 +260,7 @@ each spec:
     endpoint shop/app|80: (removed)
 the last spec with except:
   HTTPFilter Accepted: True Accepted
+  HTTPRoute Accepted: (as in backendCredential, 457c0dff)
   cluster gatewright-providers|shop/filter/credential-8c59e964c1: (as in backendCredential, aea16fb9)
   cluster shop/app|80|credentials-cbb82ebe:
     "@type": Cluster
@@ -271,16 +293,63 @@ the last spec with except:
             "@type": ExtensionWithMatcher
             extension_config: (as in backendCredential, fbc62c3d)
             xds_matcher.matcher_list.matchers.0:
-              predicate.single_predicate:
-                input:
-                  name: state
-                  typed_config:
-                    "@type": FilterStateInput
-                    key: gatewright.except/shop/filter
-                value_match.exact: "true"
-              on_match.action:
-                name: skip
-                typed_config.@type: SkipFilter
+              predicate.or_matcher.predicate:
+                - (as in backendCredential, b72925b4)
+                - single_predicate:
+                    input:
+                      name: state
+                      typed_config:
+                        "@type": FilterStateInput
+                        key: gatewright.except/shop/filter
+                    value_match.exact: "true"
+                - not_matcher: (as in apiKeyAuth, bbab7d80)
+                - (as in apiKeyAuth, a2e30324)
+                - single_predicate:
+                    input:
+                      name: header
+                      typed_config:
+                        "@type": HttpRequestHeaderMatchInput
+                        header_name: x-original-url
+                    value_match.safe_regex:
+                      google_re2: {}
+                      regex: .+
+                - single_predicate:
+                    input:
+                      name: header
+                      typed_config:
+                        "@type": HttpRequestHeaderMatchInput
+                        header_name: x-rewrite-url
+                    value_match.safe_regex:
+                      google_re2: {}
+                      regex: .+
+                - single_predicate:
+                    input:
+                      name: header
+                      typed_config:
+                        "@type": HttpRequestHeaderMatchInput
+                        header_name: x-http-method-override
+                    value_match.safe_regex:
+                      google_re2: {}
+                      regex: .+
+                - single_predicate:
+                    input:
+                      name: header
+                      typed_config:
+                        "@type": HttpRequestHeaderMatchInput
+                        header_name: x-http-method
+                    value_match.safe_regex:
+                      google_re2: {}
+                      regex: .+
+                - single_predicate:
+                    input:
+                      name: header
+                      typed_config:
+                        "@type": HttpRequestHeaderMatchInput
+                        header_name: x-method-override
+                    value_match.safe_regex:
+                      google_re2: {}
+                      regex: .+
+              on_match: (as in backendCredential, 13da952b)
         - (as in backendCredential, 01762d94)
       retry_policy: (as in backendCredential, 6cbee245)
   cluster shop/server|80|tokens: (as in backendCredential, 791425fa)

@@ -16,7 +16,7 @@ each spec:
               name: gatewright.cache/script
               typed_config:
                 "@type": Lua
-                default_source_code.inline_string: (long text, 14991412)
+                default_source_code.inline_string: (long text, c2f9c944)
                 stat_prefix: cache
                 clear_route_cache: false
                 filter_context: {}
@@ -27,7 +27,7 @@ each spec:
               filter: shop/filter
               namespace: shop
               scope: shop/web|80 shop
-              owner: shop/app/0 IvwldFt1ZxI
+              owner: shop/app/0 L0-3QXkfWQ1
               mayHaveLogin: false
               maxBytes: 33554432
               maxBodyBytes: 1048576
@@ -45,14 +45,14 @@ each spec:
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config:
-          gatewright.last/http-80: (as in cache, dd64ae08)
+          gatewright.last/http-80: (as in cache, 61651c45)
           gatewright.cache/script:
             "@type": LuaPerRoute
             filter_context:
               filter: shop/filter
               namespace: shop
               scope: shop/web|80 shop
-              owner: shop/app/0 Hp4TQ8T1_m2
+              owner: shop/app/0 QdcoksNIKuL
               mayHaveLogin: false
               defaultTtl: 300
               maxBytes: 33554432
@@ -90,14 +90,14 @@ the last spec with except:
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config:
-          gatewright.last/http-80: (as in cache, dd64ae08)
+          gatewright.last/http-80: (as in cache, 61651c45)
           gatewright.cache/script:
             "@type": LuaPerRoute
             filter_context:
               filter: shop/filter
               namespace: shop
               scope: shop/web|80 shop
-              owner: shop/app/0 Hp4TQ8T1_m2
+              owner: shop/app/0 QdcoksNIKuL
               mayHaveLogin: false
               skippedBy: gatewright.except/db06442ac97a
               defaultTtl: 300

@@ -13,8 +13,8 @@ each spec:
     endpoint shop/app|80: (removed)
   - HTTPFilter Accepted: True Accepted
     HTTPRoute Accepted: (as in directResponse, 1e131030)
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     virtualHost shop/web|80+host/shop.example.com:
       routes.0:
         direct_response:
@@ -36,8 +36,8 @@ each spec:
     endpoint shop/app|80: (removed)
 the last spec with except:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-  HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+  HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   virtualHost shop/web|80+host/shop.example.com:
     routes:
       - match:

@@ -92,30 +92,13 @@ each spec:
                   header: x-token
                   scheme: Token
                 shared_vm_id: gatewright
-            - name: gatewright.empty_cookies
+            - name: gatewright.token_cookies
               typed_config:
                 "@type": Lua
-                default_source_code.inline_string: |
-                  local function is_empty_token(cookie, names)
-                    local name = cookie:match('^%s*([^=]+)=%s*$') or cookie:match('^%s*([^=]+)=""%s*$')
-                    return name and names[name]
-                  end
-
-                  function envoy_on_request(handle)
-                    local headers, kept, has_empty = handle:headers(), {}, false
-                    local names = handle:filterContext():get("names")
-                    for index = 0, headers:getNumValues("cookie") - 1 do
-                      for cookie in headers:getAtIndex("cookie", index):gmatch("[^;]+") do
-                        if is_empty_token(cookie, names) then has_empty = true else kept[#kept + 1] = cookie:match("^%s*(.*)") end
-                      end
-                    end
-                    if not has_empty then return end
-                    headers:remove("cookie")
-                    if #kept > 0 then headers:add("cookie", table.concat(kept, "; ")) end
-                  end
-                stat_prefix: empty_cookies
+                default_source_code.inline_string: (long text, 035c3cd5)
+                stat_prefix: token_cookies
                 clear_route_cache: false
-                filter_context.names.token: true
+                filter_context.names.0: token
                 shared_vm_id: gatewright
             - name: envoy.filters.http.jwt_authn
               typed_config:
@@ -161,7 +144,7 @@ the last spec with except:
           - (as in apiKeyAuth, c7e5af7e)
           - (as in basicAuth, 326ff60a)
           - (as in jwt, 8b53c63b)
-          - (as in jwt, 240510ff)
+          - (as in jwt, e465b359)
           - (as in jwt, 177d6671)
           - (as in apiKeyAuth, 1961be33)
           - (as in basicAuth, fb901472)
@@ -173,6 +156,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in jwt, 85fd39de)
+      gatewright.listener.first: (as in jwt, 0c97143a)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

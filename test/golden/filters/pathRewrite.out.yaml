@@ -5,7 +5,7 @@ each spec.0:
   virtualHost shop/web|80+host/shop.example.com:
     routes.0.route.regex_rewrite:
       pattern.regex: ^.*?(?:^/old/(.*)$).*$
-      substitution: /new/\\1
+      substitution: /new/\1
     typed_per_filter_config: (removed)
 the last spec with except:
   HTTPFilter Accepted: True Accepted
@@ -27,7 +27,7 @@ the last spec with except:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
           regex_rewrite:
             pattern.regex: ^.*?(?:^/old/(.*)$).*$
-            substitution: /new/\\1
+            substitution: /new/\1
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
       - match.prefix: /

@@ -1,5 +1,6 @@
 each spec:
-  - HTTPFilter Accepted: True Accepted
+  - HTTPFilter Accepted: "True Accepted spec.rbac: it admits a whole private network, and in a cluster every client can arrive with the private
+      address of a node; set proxy.service.externalTrafficPolicy: Local in the MeshConfig, or leave the nodes out of its ranges"
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     virtualHost shop/web|80+host/shop.example.com.routes:
@@ -84,6 +85,12 @@ each spec:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove:
+          - x-original-url
+          - x-rewrite-url
+          - x-http-method-override
+          - x-http-method
+          - x-method-override
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
@@ -137,7 +144,24 @@ the last spec with except:
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
-    routes: (as in apiKeyAuth, 5df47d7f)
+    routes:
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove:
+          - x-original-url
+          - x-rewrite-url
+          - x-http-method-override
+          - x-http-method
+          - x-method-override
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+      - match.prefix: /
+        direct_response.status: 404
+        name: none
     typed_per_filter_config:
       gatewright.listener:
         "@type": FilterConfig
