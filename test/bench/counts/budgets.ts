@@ -27,7 +27,7 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 
 /** The code that these files below operator/src load, with a margin of 5 %. */
 export const startBudgets = {
-  "commands/cli/index.ts": code(114, 200, "the options of all commands"),
+  "commands/cli/index.ts": code(121, 200, "the options of all commands, and the small modules of core/lib and core/ir"),
   "commands/operator/index.ts": code(
     1_704,
     3_453,
