@@ -206,5 +206,5 @@ describeExamples(
   },
   [...everywhere, "forwarded-host"],
   // Without proxy-real-ip-cidr, nginx trusts every client too.
-  ["forged-address shop/inside--inside.example--access spec"],
+  ["forged-address shop/inside--inside.example--access spec.rbac"],
 );
