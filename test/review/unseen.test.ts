@@ -84,6 +84,24 @@ describe("an object that generates others", () => {
     assert.deepEqual(unseenIn(gateway + application("1") + byHand), ["Application argocd/admin"]);
   });
 
+  it("is not seen by the output of a namesake with another destination", () => {
+    const site = gateway + application("1") + output({ labels: { "argocd.argoproj.io/instance": "admin" } });
+    assert.deepEqual(unseenIn(site + application("1")), []);
+    assert.deepEqual(unseenIn(site + application("1").replace("shop", "blog")), ["Application argocd/admin"]);
+  });
+
+  it("differs with its encrypted values, even if it is rendered", () => {
+    const site = (data: string, tag: string) =>
+      gateway +
+      rendered +
+      document("helm.toolkit.fluxcd.io/v2", "HelmRelease", "shop/admin", {
+        spec: { values: { tag, login: `ENC[AES256_GCM,data:${data},type:bool]` } },
+        sops: { mac: data + tag },
+      });
+    assert.deepEqual(kindsOf(site("a", "1"), site("b", "1")), ["cannot-say"]);
+    assert.deepEqual(kindsOf(site("a", "1"), site("a", "2")), []);
+  });
+
   it("gives its namespace to output without one", () => {
     const own = document(
       "gateway.networking.k8s.io/v1",

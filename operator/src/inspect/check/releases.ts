@@ -1,6 +1,6 @@
 // Pairs the objects that generate others, such as Flux's releases and Argo CD's applications, with their output. The
 // tools mark what they apply with labels or annotations, and so do their renderers.
-import { type Fields, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { fieldAt, type Fields, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import type { Identity } from "./finding.ts";
 
 type Manifest = Identity & { readonly value: Fields };
@@ -65,6 +65,12 @@ function marksBy(maker: Manifest): readonly string[] {
   }
 }
 
+/** A repository with several stages may have one name for applications with different destinations. */
+function instanceOf({ namespace, name, value: { spec } }: Manifest): string {
+  const destination = ["server", "name", "namespace"].map((field) => textOf(fieldAt(spec, "destination", field)));
+  return [namespace, name, ...destination].join(" ");
+}
+
 /** Returns a function that finds the makers of an object among these. A mark that fits several names none. */
 export function indexMakers<Each extends Manifest>(objects: readonly Each[]): (object: Manifest) => readonly Each[] {
   const marked = objects.flatMap((maker) => marksBy(maker).map((mark) => ({ mark, maker })));
@@ -72,6 +78,6 @@ export function indexMakers<Each extends Manifest>(objects: readonly Each[]): (o
   return (object) =>
     marksOn(object).flatMap((mark) => {
       const makers = (byMark.get(mark) ?? []).map(({ maker }) => maker).filter((maker) => maker !== object);
-      return new Set(makers.map(({ namespace, name }) => `${namespace}/${name}`)).size === 1 ? makers : [];
+      return new Set(makers.map(instanceOf)).size === 1 ? makers : [];
     });
 }

@@ -1,6 +1,6 @@
 // The objects that generate others. We render none of them, but look for their output in the input.
 import { dirname, normalize, relative, sep } from "node:path";
-import { entriesIn } from "@gatewright/crd-types/internal";
+import { entriesIn, usesIn } from "@gatewright/crd-types/internal";
 import { deepEqual, fieldOf, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
 import { indexMakers } from "../../check/index.ts";
 import { omit, type Pair } from "../../request-classes/index.ts";
@@ -118,6 +118,10 @@ const routesOf = (generator: Written, version: Version): readonly unknown[] =>
     )
     .map(({ value }) => value);
 
+/** The fields of a generator that SOPS has encrypted. A renderer without the key cannot show their effect. */
+const encryptedFieldsOf = ({ value }: Written) =>
+  usesIn({ name: "", object: value["spec"] }).filter(({ name }) => name.startsWith("ENCRYPTED_"));
+
 /** The edits of generators whose effect their output does not show. */
 export function editedGenerators(versions: Pair<Version>): readonly Gap[] {
   const withInputs = (generator: Written, version: Version) =>
@@ -137,8 +141,13 @@ export function editedGenerators(versions: Pair<Version>): readonly Gap[] {
     const inputs = rendered.filter(({ kind }) => kind === "HelmRelease").flatMap(inputsOf);
     return [...new Set(inputs)].filter(({ unknownData }) => unknownData);
   };
+  const partlyEncrypted = (version: Version) =>
+    generatorsIn(version).rendered.filter((each) => encryptedFieldsOf(each).length > 0);
   return [
     ...edited,
+    ...differing(versions, partlyEncrypted, encryptedFieldsOf).map((each) =>
+      entryFor(each, "its encrypted values differ"),
+    ),
     ...differing(versions, looseSources).map((each) => entryFor(each, text)),
     ...differing(versions, encryptedValues).map((each) =>
       entryFor(each, "its encrypted data differ, and are the values of a release"),
