@@ -33,10 +33,12 @@ describe("a broken part", function () {
   cases.secret("wide", wildcard);
   listener("wide", { hostname: "*.tls.example" });
   route("wide", [to("app")], { ...at("wide"), hostnames: [] });
-  for (const name of ["listed", "targeted", "open"]) {
+  for (const name of ["listed", "targeted", "backed", "open"]) {
     listener(name, { hostname: `${name}.tls.example` });
-    route(name, [name === "listed" ? guarded : to("app")], { ...at(name), hostnames: [] });
+    route(name, [name === "listed" ? guarded : to(name === "backed" ? name : "app")], { ...at(name), hostnames: [] });
   }
+  echo("backed");
+  filter("of-backend", { rbac, targetRefs: [{ kind: "Service", name: "backed" }] });
   filter("targeting", { rbac, ...ofRoute("targeted") });
   it("keeps the host of a listener without its Secret from the wildcard, if a route there has a guard", async () => {
     const over = (name: string, host = name) =>
@@ -49,12 +51,30 @@ describe("a broken part", function () {
         "/",
       );
     assert.equal((await over("open")).status, 200);
-    for (const name of ["listed", "targeted"]) {
+    for (const name of ["listed", "targeted", "backed"]) {
       await assert.rejects(over(name));
       assert.equal((await over("open", name)).status, 421);
     }
     assert.match(JSON.stringify(await cases.status("Gateway", "gw")), /no other listener serves listed.tls.example/);
   });
+
+  const strip = { type: "URLRewrite", urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch: "/" } } };
+  for (const [name, except] of Object.entries({
+    "by-route": { routes: [{ name: "by-route-open" }] },
+    "by-path": { path: { value: "/open" } },
+  })) {
+    route(name, [{ matches: [{ path: regex("/admin(?!/help).*") }], ...to("app") }]);
+    route(`${name}-open`, [{ matches: [{ path: { value: "/open" } }], filters: [strip], ...to("app") }], {
+      hostnames: [`${name}.example`],
+    });
+    filter(name, {
+      rbac,
+      except: [except],
+      targetRefs: [name, `${name}-open`].flatMap((each) => ofRoute(each).targetRefs),
+    });
+    it(`lets no exception ${name} rewrite to the paths of an invalid match`, async () =>
+      assert.deepEqual(await statuses(name, "/admin/users", "/open/admin/users"), [500, 403]));
+  }
 
   route("match", [
     { matches: [{ path: regex("/admin(?!/help).*") }, { path: regex("(?i)/staff/(") }], ...guarded },

@@ -23,7 +23,7 @@ export {
 } from "./targets.ts";
 export { createFilterTargets, type FilterTargets } from "./target-tables.ts";
 export { selects } from "./selectors.ts";
-export { carriesConnections, filterNameOf, formWarnings, isInbound } from "./form.ts";
+export { backendOf, carriesConnections, filterNameOf, formWarnings, isInbound } from "./form.ts";
 export { createFilters } from "./filters.ts";
 export { validateFilter } from "./validate-filter.ts";
 export type { ClassFilters, FilterNeed } from "../views.ts";

@@ -1,10 +1,10 @@
 // Whether a listener that cannot be served has a route with a guard. Attachments and rules depend on the answer, so this
 // reads the routes as they are stored. Only such a listener asks, and so only its Gateway depends on routes.
-import type { HTTPRouteFilter, ParentReference } from "@gatewright/crd-types/gateway/v1";
+import type { BackendObjectReference, HTTPRouteFilter, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { type Graph, namespaceOf, objectKey } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { allowsNamespace, intersectHostnames, type Labels, normalizeHostname } from "../attach/index.ts";
-import { type FilterTargets, isMeantToKeepOut } from "../filters/index.ts";
+import { backendOf, type FilterTargets, isMeantToKeepOut } from "../filters/index.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { routeKey } from "../route-objects.ts";
 import type { CheckedListener } from "./listener.ts";
@@ -21,7 +21,9 @@ type StoredRoute = {
   readonly spec: {
     readonly parentRefs?: readonly ParentReference[];
     readonly hostnames?: readonly string[];
-    readonly rules?: readonly (Filtering & { readonly backendRefs?: readonly Filtering[] })[];
+    readonly rules?: readonly (Filtering & {
+      readonly backendRefs?: readonly (Filtering & BackendObjectReference)[];
+    })[];
   };
 };
 
@@ -37,7 +39,7 @@ const sectionsOf = ({ spec: { parentRefs = [] } }: StoredRoute, key: string): re
 export function createGuardedRoutes(
   graph: Graph,
   { objects }: Store,
-  { atRoute }: FilterTargets,
+  { atRoute, atBackend }: FilterTargets,
   labels: (namespace: string) => Labels,
 ): HasGuardedRoute {
   const indexes = (["HTTPRoute", "GRPCRoute", "TLSRoute"] as const).map((kind) => ({
@@ -58,6 +60,12 @@ export function createGuardedRoutes(
         ref ? keepsOut(objectKey(namespace, ref.name)) : type === "ExternalAuth",
       );
 
+  const atBackends = ({ spec: { rules = [] } }: StoredRoute, namespace: string) =>
+    rules
+      .flatMap(({ backendRefs = [] }) => backendRefs)
+      .flatMap((ref) => backendOf({ group: "", kind: "Service", ...ref }, ref.namespace ?? namespace) ?? [])
+      .flatMap((backend) => atBackend.get(backend) ?? []);
+
   return (parent, { name, port, hostname, allowedNamespaces }) =>
     indexes.some(({ kind, bySection }) =>
       [sectionKey(parent, name), sectionKey(parent, "", port), sectionKey(parent)]
@@ -68,7 +76,8 @@ export function createGuardedRoutes(
             route !== undefined &&
             wantsHost(route, hostname) &&
             allowsNamespace(allowedNamespaces, namespaceOf(parseParentKey(parent).key), namespace, labels) &&
-            (listsGuard(route, namespace) || atRoute(routeKey(kind, key)).some(({ filter }) => keepsOut(filter)))
+            (listsGuard(route, namespace) ||
+              [...atRoute(routeKey(kind, key)), ...atBackends(route, namespace)].some(({ filter }) => keepsOut(filter)))
           );
         }),
     );

@@ -7,6 +7,7 @@ import {
   type FilterException,
   filtersOfRoute,
   holdsFor,
+  isStandIn,
   mapRouteFilters,
   matchesByPathAlone,
   type PathChange,
@@ -154,7 +155,8 @@ function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Ro
   if (!isOwner) return true;
   // The exception names a part of the rule's paths, and a new prefix keeps that part apart from the rest.
   if (!covers(path, match.path)) return change.kind !== "prefix";
-  return guardsService || host.routes.some((other) => !isOpen(other.match.path) && sharesBackend(other, route));
+  const mayShareBackend = (other: Route) => sharesBackend(other, route) || isBrokenBeside(other, route, filter);
+  return guardsService || host.routes.some((other) => !isOpen(other.match.path) && mayShareBackend(other));
 }
 
 /** Whether a rule of a route that is excepted by name can ask its backend for the path of a guarded rule. */
@@ -198,9 +200,17 @@ function guardedBeside(
       .flatMap(sequenceOf)
       .some(({ origin }) => deepEqual(origin, filter.origin));
   return routesReachedBy({}, host).filter(
-    (other) => sharesBackend(other, route) && !isExcepted(other) && hasFilter(other),
+    (other) =>
+      (isBrokenBeside(other, route, filter) || (sharesBackend(other, route) && hasFilter(other))) && !isExcepted(other),
   );
 }
+
+/** A rule that answers 500 has lost its backends and guards, so it may have had these. Other teams' rules do not count. */
+const isBrokenBeside = ({ action, origin }: Route, route: Route, filter: RequestFilter): boolean =>
+  action.kind === "respond" &&
+  action.status === 500 &&
+  isStandIn(action) &&
+  [route.origin.namespace, filter.origin?.namespace].includes(origin.namespace);
 
 const pathChangeOf = ({ action }: Route): PathChange | undefined =>
   action.kind === "forward" ? action.rewrite?.path : undefined;
