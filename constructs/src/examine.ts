@@ -19,7 +19,7 @@ export type Note = { readonly rule: string; readonly message: string };
 export type Examination = Input & {
   readonly cluster: Cluster;
   /** What exposures and diffs get. They must know the placeholders, and the copies that contradict each other. */
-  readonly unsettled: Input;
+  readonly unsettled?: Input;
   /** The names of its placeholders, in the order that decides their samples. */
   readonly placeholders: readonly string[];
   /** The findings about the app's objects, and those that they cause in the surroundings. */

@@ -18,7 +18,7 @@ async function statusOf(key: string, ...objects: readonly string[]): Promise<str
   reconciler.synced();
   await reconciler.settled();
   const { status } = reconciler.statuses.get(key) ?? assert.fail(`${key} has no status`);
-  reconciler.close();
+  await reconciler.close();
   return JSON.stringify(status);
 }
 

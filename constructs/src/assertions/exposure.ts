@@ -8,7 +8,7 @@ export class Exposure {
   /** The exposure of the whole cluster that `scope` goes to, as the app is now. Throws if the app has errors there. */
   static of(scope: IConstruct): Exposure {
     const examination = renderValidApp("Exposure.of", scope);
-    const { rendered, options } = examination.unsettled;
+    const { rendered, options } = examination.unsettled ?? examination;
     const ask: Exposure["ask"] = (allowed) => {
       const answer = exposeObjects(rendered, { ...options, ...(allowed && { allowed }) });
       return { ...answer, text: withLateValues(answer.text, examination) };

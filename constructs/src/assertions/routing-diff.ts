@@ -35,7 +35,7 @@ export class RoutingDiff {
       ? manifestsIn(before).map((object, index) => ({ name: `before[${index}]`, object }))
       : asWritten(cluster);
     const earlier = examine(cluster, objects, later.placeholders);
-    const [old, now] = [earlier.unsettled, later.unsettled];
+    const [old, now] = [earlier.unsettled ?? earlier, later.unsettled ?? later];
     const options = { ...now.options, samples: { ...old.options.samples, ...now.options.samples } };
     const diff = diffObjects(withNamesOf(later.cluster, cluster, old.rendered), now.rendered, options);
     return new RoutingDiff({ ...diff, text: withLateValues(diff.text, earlier, later) });

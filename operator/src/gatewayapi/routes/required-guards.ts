@@ -91,7 +91,7 @@ export function createRequiredGuards(
     if (sources.routeObjects.get(route)?.object.metadata.labels?.[publicLabel] !== "true") return [];
     const open = new Set(all.flatMap(({ kind, rule }) => (kind === "declared" ? rule : [])));
     const atRisk = all.filter(
-      ({ kind, rule, passages }) => kind === "guarded" && !open.has(rule) && passages.some(isOnlyTargeted),
+      ({ kind, rule, passages = [] }) => kind === "guarded" && !open.has(rule) && passages.some(isOnlyTargeted),
     );
     const message =
       `the label ${publicLabel} opens this rule too if its guard is deleted or misses its target; ` +

@@ -44,7 +44,7 @@ export type RuleAccess = {
   readonly listener: string;
   readonly routeTable: string;
   /** For each way to a backend of the rule, who gets through it. */
-  readonly passages: readonly WayVerdict[];
+  readonly passages?: readonly WayVerdict[];
 } & (
   | /** `declared`: no guard, but the rule is public, solves a challenge, or shows strangers a page. `no-backend`: the rule forwards nothing. */
   { readonly kind: "guarded" | "declared" | "no-backend" }

@@ -35,7 +35,7 @@ export function createDoubtedGuards(
       const guarded = parents.filter(({ parent }) => hasOwn || guards?.listeners.get(parent) !== undefined);
       const found = guarded.flatMap((parent) =>
         (guards?.accessAt(route, parent, networkAt(parent.gateway)) ?? [])
-          .flatMap(({ passages }) => passages.flatMap(({ doubted }) => doubted))
+          .flatMap(({ passages = [] }) => passages.flatMap(({ doubted }) => doubted))
           .flatMap(({ filter, premises }) =>
             premises.flatMap(({ warning }): Doubt | [] =>
               warning ? { filter: keyOfOrigin(filter?.origin), ...warning } : [],

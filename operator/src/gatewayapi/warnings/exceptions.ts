@@ -81,7 +81,7 @@ export function createExceptionWarnings(
     return parents
       .flatMap((parent) => guards?.accessAt(routeKey(kind, key), parent) ?? [])
       .filter(({ rule, routeTable }) => routeTable === host.routeTable && route.origin.field === `spec.rules[${rule}]`)
-      .flatMap(({ passages }) => passages)
+      .flatMap(({ passages = [] }) => passages)
       .some(({ passed }) => {
         const guarding = passed.filter(({ effect }) => effect === "guards").map((each) => each.filter);
         const isSkipped = (each?: RequestFilter) => each?.except?.some(({ hostnames }) => hostnames?.some(isExcepted));

@@ -179,5 +179,5 @@ const credentialsOf = (route: Route): readonly RequestFilter[] =>
   filtersOfRoute(route).filter((each) => traitsOf(each).runsInCluster);
 
 /** Whether a listener refuses everybody in place of a filter that it cannot use. */
-const isBroken = ({ passages }: RuleAccess): boolean =>
+const isBroken = ({ passages = [] }: RuleAccess): boolean =>
   passages.some(({ passed }) => passed.some(({ filter }) => filter?.filter === refuseAll.filter));
