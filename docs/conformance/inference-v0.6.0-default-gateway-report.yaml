@@ -1,6 +1,6 @@
 GatewayAPIInferenceExtensionVersion: v1.6.2
 apiVersion: gateway.networking.k8s.io/v1
-date: "2026-12-31T17:12:32Z"
+date: "2027-01-01T05:30:11Z"
 gatewayAPIChannel: experimental
 gatewayAPIVersion: v1.7.1
 implementation:
@@ -9,7 +9,7 @@ implementation:
   organization: gatewright
   project: gatewright
   url: https://gatewright.dev
-  version: v0.5.0
+  version: v0.6.0
 kind: ConformanceReport
 mode: default
 profiles:
