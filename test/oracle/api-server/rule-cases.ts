@@ -112,6 +112,9 @@ export const writtenRuleCases: readonly Case[] = [
   }),
   filters({ type: "ExtensionRef", extensionRef: { group: "a.b", kind: "C", name: "d" } }),
   filters({ type: "ExtensionRef" }),
+  object("MeshConfig", "config.aether.io/v1", {
+    telemetry: { tracing: { parentBasedSampling: { samplingRate: { numerator: 101 } } } },
+  }),
   filters({
     type: "CORS",
     cors: { allowHeaders: ["*", "a"], allowMethods: ["*", "GET"], allowOrigins: ["*", "https://a"] },
