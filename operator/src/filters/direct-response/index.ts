@@ -7,6 +7,7 @@ export const directResponse: Filter = {
   name: "directResponse",
   traits: {},
   answerIn: ({ directResponse: spec }, values) => spec && translate(spec, values),
+  refusesIn: ({ directResponse: spec }) => (spec?.status ?? 0) >= 400,
   build: () => ({ filters: [] }),
   replays: {},
 };

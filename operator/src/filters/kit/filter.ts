@@ -136,6 +136,8 @@ export type Filter<Config = unknown, Settings = unknown> = {
    * filters, and its `name` is its field in the HTTPFilter.
    */
   answerIn?(spec: HTTPFilterSpec, values: ValueReader): Answer | FormProblem | undefined;
+  /** Whether that response is an error, even if the filter is invalid. */
+  refusesIn?(spec: HTTPFilterSpec): boolean;
   /** Reads the filter's settings from the MeshConfig of a class. */
   settingsIn?(spec: MeshConfigSpec): ClassSettings<Settings>;
   build(filter: RequestFilter<Config>): Built;

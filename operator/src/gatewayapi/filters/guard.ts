@@ -2,6 +2,7 @@ import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { originAt, type RouteExtension } from "../../core/ir/index.ts";
 import {
+  answeringFilters,
   remainingRemoval,
   removesByPattern,
   restrictsAccess,
@@ -59,7 +60,7 @@ export const isMeantAsCredential = (spec: HTTPFilterSpec): boolean =>
 
 /** Whether an HTTPFilter, valid or not, is meant to keep some or all clients from a backend. */
 export const isMeantToKeepOut = (spec: HTTPFilterSpec): boolean =>
-  isMeantToRestrict(spec) || (spec.directResponse?.status ?? 0) >= 400;
+  isMeantToRestrict(spec) || answeringFilters.some((filter) => filter.refusesIn?.(spec));
 
 /** Whether the targets of an HTTPFilter answer 500 while it cannot be used. */
 export const failsClosed = (spec: HTTPFilterSpec): boolean =>
