@@ -131,7 +131,8 @@ function describeProxies(): void {
   });
 
   it("get the volume and sidecar of the documentation while they run, and the sidecar gets their log", async () => {
-    const { spec } = parse((await blocksIn("docs/reference/proxies.md"))[0]?.text ?? "");
+    const blocks = await blocksIn("docs/reference/proxies.md");
+    const { spec } = parse(blocks.find(({ text }) => text.includes("sidecars:"))?.text ?? "");
     await lab.addImage(shellImage);
     await lab.addImage({
       match: "registry.example.com/shipper",
