@@ -7,7 +7,7 @@ import { hasGeneratedName, resolutionOf } from "./kubernetes-object.ts";
 import { namespaceHint } from "./missing-namespaces.ts";
 import { apiObjectOf } from "./origins.ts";
 import type { Problem } from "./resolve.ts";
-import { type CheckSettings, type Cluster, settingsKey, withIgnoredSettings } from "./settings.ts";
+import { type ClusterSettings, type Cluster, settingsKey, withIgnoredSettings } from "./settings.ts";
 import { slipsIn } from "./slips.ts";
 import { unquotedNumberMessage, unquotedNumbersIn } from "./unquoted-numbers.ts";
 import { unusedGrant } from "./unused-grants.ts";
@@ -57,7 +57,7 @@ function misplacedSettings(root: IConstruct): readonly ConstructProblem[] {
 }
 
 /** Finds the references that cannot leave their namespace, in an object whose chart has none. */
-function targetsElsewhere(object: ApiObject, { defaultNamespace }: CheckSettings): readonly Problem[] {
+function targetsElsewhere(object: ApiObject, { defaultNamespace }: ClusterSettings): readonly Problem[] {
   return resolutionOf(object).uses.flatMap(({ field, kind, name, namespace, origin }): readonly Problem[] => {
     const needed = origin?.namespace ?? defaultNamespace;
     if (namespace !== undefined || needed === defaultNamespace || field.startsWith("spec.proxy.")) return [];

@@ -28,8 +28,8 @@ export type { LocalReference } from "./references.ts";
 export type { Parent, RouteOptions, RuleOptions } from "./route.ts";
 export { ServicePolicy, type ServicePolicyOptions } from "./service-policy.ts";
 export {
-  type CheckSettings as ClusterSettings,
-  type ReleasedSettings as CheckSettings,
+  type CheckSettings,
+  type ClusterSettings,
   setCluster,
 } from "./settings.ts";
 export type { NamedObject } from "./shapes.ts";

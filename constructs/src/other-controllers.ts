@@ -4,13 +4,13 @@ import { findKind } from "@gatewright/crd-types";
 import { isFields, listAt, textAt, valueAt } from "./json.ts";
 import { isOfOtherProject, isPortable } from "./origins.ts";
 import { idOf, namespaceOf, type Rendered } from "./rendered.ts";
-import type { CheckSettings } from "./settings.ts";
+import type { ClusterSettings } from "./settings.ts";
 
 const apiVersion = "gateway.networking.k8s.io/v1";
 const otherClass = "of-another-controller";
 
 /** Objects in place of the classes and Gateways that the settings name. They have no name, and so get no findings. */
-export function standInsForOthers({ otherClasses = [], otherGateways = [] }: CheckSettings): readonly Rendered[] {
+export function standInsForOthers({ otherClasses = [], otherGateways = [] }: ClusterSettings): readonly Rendered[] {
   const classes = [...otherClasses, ...(otherGateways.length > 0 ? [otherClass] : [])].map((name) => ({
     kind: "GatewayClass",
     metadata: { name },
@@ -37,7 +37,7 @@ const ofApiServer =
 const ofEveryController =
   /^(BackendNotFound|RefNotPermitted|NoMatchingParent|NoMatchingListenerHostname|NotAllowedByListeners)$/;
 
-export function createServers(rendered: readonly Rendered[], settings: CheckSettings) {
+export function createServers(rendered: readonly Rendered[], settings: ClusterSettings) {
   const { gatewayClass = "gatewright", controllerName = "gatewright.dev/gateway-controller" } = settings;
   const known = rendered.filter(({ object }) => findKind(object.apiVersion, object.kind) !== undefined);
   const byId = new Map(known.map((each) => [idOf(each), each]));

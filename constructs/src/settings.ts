@@ -9,7 +9,7 @@ export const settingsKey = "gatewright.dev/check";
 const clusterKey = "gatewright.dev/cluster";
 
 /** The value of the context key `gatewright.dev/check`, which describes the app's cluster. */
-export type CheckSettings = Omit<CheckOptions, "existing" | "samples" | "values"> & {
+export type ClusterSettings = Omit<CheckOptions, "existing" | "samples" | "values"> & {
   /**
    * With `"all"`, each warning that is not acknowledged fails the synthesis. With `true`, only the warnings that 0.4.0
    * had do, so that an upgrade does not stop the app.
@@ -31,7 +31,7 @@ export type CheckSettings = Omit<CheckOptions, "existing" | "samples" | "values"
 };
 
 /** `ClusterSettings` for programs that read `strict` as a Boolean. */
-export type ReleasedSettings = Omit<CheckSettings, "strict"> & { readonly strict?: boolean };
+export type CheckSettings = Omit<ClusterSettings, "strict"> & { readonly strict?: boolean };
 
 const lists = ["surroundings", "otherClasses", "otherGateways", "accept"] as const;
 const known = [
@@ -46,7 +46,7 @@ const known = [
   ...lists,
 ] as const;
 
-function requireSettings(caller: string, settings: CheckSettings): CheckSettings {
+function requireSettings(caller: string, settings: ClusterSettings): ClusterSettings {
   knownOptions(caller, settings, known);
   for (const name of lists) requireList<unknown>(name, settings[name] ?? []);
   const bare = settings.otherGateways?.find((key) => !/^[^/]+\/[^/]+$/.test(key));
@@ -60,13 +60,13 @@ function requireName(caller: string, name: unknown): string {
 }
 
 /** The calls of `setCluster`. They are not kept as context, which a construct refuses once it has children. */
-const declared = new WeakMap<IConstruct, { readonly name: string; readonly settings?: CheckSettings }>();
+const declared = new WeakMap<IConstruct, { readonly name: string; readonly settings?: ClusterSettings }>();
 
 /**
  * Says that the objects in `scope` go to the cluster `name`, and returns `scope`. Each cluster is checked by itself,
  * together with the objects that are in no such scope. `settings` override those of the app for this cluster.
  */
-export function setCluster<Scope extends IConstruct>(scope: Scope, name: string, settings?: CheckSettings): Scope {
+export function setCluster<Scope extends IConstruct>(scope: Scope, name: string, settings?: ClusterSettings): Scope {
   if (!Construct.isConstruct(scope)) throw new TypeError("setCluster: pass an app, a chart, or another construct");
   declared.set(scope, {
     name: requireName("setCluster", name),
@@ -95,7 +95,7 @@ export type Cluster = {
   readonly name: string | undefined;
   readonly root: IConstruct;
   readonly objects: readonly ApiObject[];
-  readonly settings: CheckSettings;
+  readonly settings: ClusterSettings;
   /** False if the app has switched the checks off for this cluster. */
   readonly isChecked: boolean;
 };
@@ -110,7 +110,7 @@ export function clustersOf(root: IConstruct): readonly Cluster[] {
   const names = [...new Set(scopes.map(ownNameOf))].filter((name) => all.some((each) => each.name === name));
   return (names.length > 0 ? names : [undefined]).map((name) => {
     const stated = [root, ...scopes.filter((scope) => scope !== root && ownNameOf(scope) === name)]
-      .flatMap((scope): (CheckSettings | false | undefined)[] => [
+      .flatMap((scope): (ClusterSettings | false | undefined)[] => [
         ownContext(scope, settingsKey),
         declared.get(scope)?.settings,
       ])

@@ -1,7 +1,7 @@
 // Which problems fail a strict synthesis. Apps deploy by synthesis, so `strict: true` must not start to fail with an
 // upgrade: it stands for the warnings of 0.4.0. Nothing is added to these lists. A new warning gets a new rule.
 import type { Problem } from "./resolve.ts";
-import type { CheckSettings } from "./settings.ts";
+import type { ClusterSettings } from "./settings.ts";
 
 /** The rules of 0.4.0, apart from the reasons of conditions. */
 const rules: ReadonlySet<string> = new Set(
@@ -24,7 +24,7 @@ const added: Readonly<Record<string, RegExp>> = {
 /** The reason of a condition is a warning only in place of an error, where the app does not show the whole cluster. */
 const isReason = (rule: string): boolean => /^[A-Z]/.test(rule);
 
-export function failsWith({ strict }: CheckSettings, { severity, rule, message }: Problem): boolean {
+export function failsWith({ strict }: ClusterSettings, { severity, rule, message }: Problem): boolean {
   if (strict !== true) return strict === "all";
   return severity === "error" || isReason(rule) || (rules.has(rule) && !added[rule]?.test(message));
 }
