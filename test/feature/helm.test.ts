@@ -147,6 +147,17 @@ describe("the Helm chart", function () {
       assert.deepEqual(objectsOf(stdout), objectsOf(Yaml.stringify(...typedObjects(parsed.props))));
     });
 
+  it("warns if only a parent chart names a registry", () => {
+    const warns = (values: string) =>
+      helm("install", "edge", "gatewright-chart", "--dry-run=client", "--set", values).stdout.includes(
+        "Warning: global",
+      );
+    assert.deepEqual(["global.imageRegistry=a.io", "global.imageRegistry=a.io,imageRegistry=a.io"].map(warns), [
+      true,
+      false,
+    ]);
+  });
+
   it("runs no pod as root, and names no user where the platform assigns them", () => {
     const users = (assignedUsers: boolean) =>
       template({ rateLimit: true, assignedUsers }).stdout.match(

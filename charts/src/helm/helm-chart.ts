@@ -218,6 +218,10 @@ Gatewright serves Gateways of the class {{ .Values.gatewayClass | default "that 
   kubectl get gatewayclass {{ .Values.gatewayClass }}
 {{- end }}
 
+{{ if and (.Values.global).imageRegistry (not .Values.imageRegistry) -}}
+Warning: global.imageRegistry does not apply to this chart. Set its own value imageRegistry.
+
+{{ end -}}
 {{ with .Values.watchNamespaceLabel -}}
 It watches a namespace once that has the label and a RoleBinding:
 

@@ -57,7 +57,10 @@ const component = fields({
   priorityClassName: text(),
 });
 
-/** Values that a parent chart passes to its dependencies. `enabled` is the usual name in a dependency's `condition`. */
+/**
+ * Values that a parent chart passes to its dependencies. `enabled` is the usual name in a dependency's `condition`. We
+ * follow nothing in `global`: an upgrade would move running pods to a registry that may lack their images.
+ */
 export const parentValues = { global: { type: "object" }, enabled: flag } as const;
 
 /** The values that a user may not unset. In Helm, setting a value to null removes it. */
