@@ -75,6 +75,7 @@ describe("the commands diff and exposure", () => {
     ["diff @old.yaml @new.yaml --fail-on other-namespace -o json", 1, /"other-namespace": 1/],
     ["diff @old.yaml @new.yaml --fail-on none", 0, /2 classes/],
     ["diff @old.yaml @old.yaml --new -", 1, /Cannot say:\n {2}standard input:\d+: left out/, "a: ["],
+    ["diff @old.yaml @old.yaml --new - --fail-on lost-guard", 0, /may hide lost-guard; add cannot-say/, "a: ["],
     ["diff @old.yaml @new.yaml --fail-on lost", 2, /must be a list of lost-guard/],
     ["diff @old.yaml", 2, /name the old and the new/],
     ["diff @old.yaml @absent.yaml", 2, /absent\.yaml/],

@@ -100,6 +100,7 @@ describe("an object that generates others", () => {
       });
     assert.deepEqual(kindsOf(site("a", "1"), site("b", "1")), ["cannot-say"]);
     assert.deepEqual(kindsOf(site("a", "1"), site("a", "2")), []);
+    assert.deepEqual(unseenIn(site("a", "1")), ["values of HelmRelease shop/admin"]);
   });
 
   it("gives its namespace to output without one", () => {
@@ -218,9 +219,33 @@ describe("an encrypted Secret", () => {
 
   it("matters as the values of a release, and as a variable with a made-up value", () => {
     const reading = gateway + rendered + release({}, { valuesFrom: [{ kind: "Secret", name: "values" }] });
+    assert.deepEqual(unseenIn(reading + secret("values", "a")), ["values of HelmRelease shop/admin"]);
     assert.deepEqual(kindsOf(reading + secret("values", "a"), reading + secret("values", "b")), ["cannot-say"]);
     const site = (data: string) => gateway + route("shop/shop", [rule("/")], "${HOST}") + secret("all", data, "HOST");
     assert.deepEqual(kindsOf(site("a"), site("b"), { values: { HOST: "shop.io" } }), ["cannot-say"]);
+  });
+});
+
+describe("a guard that may not reach the cluster", () => {
+  const spec = { ...basicAuth, targetRefs: [{ kind: "Gateway", name: "web" }] };
+  const site = (annotations: object, kind = "HTTPFilter") =>
+    gateway + plain + document("config.aether.io/v1", kind, "edge/login", { spec }, { annotations });
+
+  for (const [name, transient, lasting] of [
+    ["helm.sh/hook", "test", "pre-install,pre-upgrade"],
+    ["helm.sh/hook-delete-policy", "hook-succeeded", "before-hook-creation"],
+    ["argocd.argoproj.io/hook", "SyncFail", "PreSync"],
+    ["kustomize.toolkit.fluxcd.io/ssa", "Ignore", "Merge"],
+  ] as const)
+    it(`is not seen with ${name}: ${transient}`, () => {
+      const [before, after] = [site({ [name]: lasting }), site({ [name]: transient })];
+      assert.deepEqual([unseenIn(before), unseenIn(after)], [[], ["HTTPFilter edge/login"]]);
+      assert.deepEqual([kindsOf(before, after), kindsOf(after, after)], [["cannot-say"], []]);
+    });
+
+  it("is not seen with a misspelled kind", () => {
+    assert.deepEqual(unseenIn(site({}, "HttpFilter")), ["HttpFilter edge/login"]);
+    assert.deepEqual(kindsOf(gateway + plain, site({}, "HttpFilter")), ["cannot-say"]);
   });
 });
 

@@ -66,7 +66,10 @@ export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io):
     const format = { text: diffAsText, markdown: diffAsMarkdown, json: printableJson }[options.output];
     io.out(format(withAdvice(result), options.all));
     const { failOn = ["any"] } = options;
-    return Object.keys(result.counts).some((kind) => failOn.includes(kind) || failOn.includes("any"));
+    const fails = Object.keys(result.counts).some((kind) => failOn.includes(kind) || failOn.includes("any"));
+    if (!fails && "cannot-say" in result.counts && !failOn.includes("none"))
+      io.err(`warning: what was not seen may hide ${failOn.join(" or ")}; add cannot-say to --fail-on\n`);
+    return fails;
   });
 
 async function sidesOf(

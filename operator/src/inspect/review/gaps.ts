@@ -24,7 +24,7 @@ function omissionsIn({ manifests }: Version): readonly Finding[] {
   const found = (manifests?.findings ?? []).filter(
     ({ severity, rule, kind }) =>
       (severity === "error" || rule === "not-rendered" || rule === "duplicate-object") &&
-      (kind === "" || isStoredKind(kind)),
+      (kind === "" || isStoredKind(kind) || rule === "unknown-kind"),
   );
   const copies = Map.groupBy((found.length > 0 && manifests?.objects) || [], (object) => nameOf(refOf(object)));
   return found.filter((finding) => {

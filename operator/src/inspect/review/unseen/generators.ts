@@ -122,6 +122,16 @@ const routesOf = (generator: Written, version: Version): readonly unknown[] =>
 const encryptedFieldsOf = ({ value }: Written) =>
   usesIn({ name: "", object: value["spec"] }).filter(({ name }) => name.startsWith("ENCRYPTED_"));
 
+/** The releases that were rendered without some of their values. Those may add a route, or switch off a guard. */
+export function renderedBlindly(version: Version): readonly Gap[] {
+  const { rendered, inputsOf } = generatorsIn(version);
+  const readsUnknown = (each: Written) =>
+    each.kind === "HelmRelease" && inputsOf(each).some(({ unknownData }) => unknownData);
+  return rendered
+    .filter((each) => readsUnknown(each) || encryptedFieldsOf(each).length > 0)
+    .map((each) => entryFor(each, "it was rendered without its encrypted values", `values of ${titleOf(each)}`));
+}
+
 /** The edits of generators whose effect their output does not show. */
 export function editedGenerators(versions: Pair<Version>): readonly Gap[] {
   const withInputs = (generator: Written, version: Version) =>

@@ -7,9 +7,10 @@ import { unreadParts, unsettledParts } from "../gaps.ts";
 import type { Gap } from "../results.ts";
 import { distinct, listSome } from "../treatment.ts";
 import type { Version } from "../versions.ts";
-import { editedCustomResources, editedGenerators, unrenderedIn } from "./generators.ts";
+import { editedCustomResources, editedGenerators, renderedBlindly, unrenderedIn } from "./generators.ts";
 import { decidingPlaceholders, editedPlaceholders } from "./late-values.ts";
 import { editsForOtherTools } from "./other-tools.ts";
+import { editedTransients, transientIn } from "./transient.ts";
 
 export { generatorsIn, unrenderedAmong } from "./generators.ts";
 
@@ -45,7 +46,16 @@ export function adviceOn(gaps: readonly Gap[], values: string, accept: string): 
 
 /** What may open more than the version shows. */
 export const unseenIn = (version: Version): Unseen =>
-  withoutAccepted([...unreadParts(version), ...unrenderedIn(version), ...decidingPlaceholders([version])], version);
+  withoutAccepted(
+    [
+      ...unreadParts(version),
+      ...unrenderedIn(version),
+      ...renderedBlindly(version),
+      ...transientIn(version),
+      ...decidingPlaceholders([version]),
+    ],
+    version,
+  );
 
 /** What an object means to others: a route takes their requests, or hands them its own, whatever its timeouts are. */
 function reachOf({ objects }: Version, ref: Ref): unknown {
@@ -69,6 +79,7 @@ export function unseenBetween(versions: Pair<Version>, changed: readonly Ref[], 
     ...unread,
     ...editedGenerators(versions),
     ...editsForOtherTools(versions, unread),
+    ...editedTransients(versions),
     ...editedPlaceholders(versions),
   ];
   const isSettled = (ref: Ref) =>
@@ -77,9 +88,13 @@ export function unseenBetween(versions: Pair<Version>, changed: readonly Ref[], 
       deepEqual(...mapPair(versions, ({ objects }) => fieldsOf(objects.get(nameOf(ref))?.object)["spec"])));
   const reaching = changed.filter((ref) => !/^(Pod|XTelemetryPolicy)$/.test(ref.kind) && !isSettled(ref));
   const named = new Set(edited.map(({ name, object }) => name ?? object));
-  const standing = [...unsettledParts(after), ...unrenderedIn(after), ...decidingPlaceholders(versions)].filter(
-    ({ name }) => !named.has(name),
-  );
+  const standing = [
+    ...unsettledParts(after),
+    ...unrenderedIn(after),
+    ...renderedBlindly(after),
+    ...transientIn(after),
+    ...decidingPlaceholders(versions),
+  ].filter(({ name }) => !named.has(name));
   const cause = `, so the edit of ${listSome(reaching.map(nameOf), 1)} may do more than is shown`;
   const [affected, idle] = reaching.length > 0 ? [standing, []] : [[], withoutAccepted(standing, after).gaps];
   const { gaps, notes } = withoutAccepted(
