@@ -124,6 +124,6 @@ describe("a Gateway's own settings", () => {
 
   it("cannot have patches", () => {
     const { said } = translated("Merge", {}, { proxy: { patches: [{ kind: "Service", value: {} }] } });
-    assert.match(said, /^InvalidParameters: .*not spec.proxy.patches/);
+    assert.match(said, /^InvalidParameters: .*cannot have spec.proxy.patches/);
   });
 });

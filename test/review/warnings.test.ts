@@ -4,6 +4,7 @@ import type { WarningRule } from "../../operator/src/core/ir/index.ts";
 import { translateInputs } from "../../operator/src/inspect/check/check.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { manifest } from "../explain/support/tables.ts";
+import { document } from "./support/gitops.ts";
 import {
   allowing,
   basicAuth,
@@ -71,6 +72,32 @@ const opaque = (name: string, type: string, config: object) => ({
 const admin = rule("/shop/admin", "app", ["login"]);
 const header = (type: string, value: string) => ({ headers: [{ name: "x-user", type, value }] });
 const hiding = (...rules: readonly object[]) => gateway + login + shop(...rules);
+
+const settingsRef = (name: string) => ({ group: "config.aether.io", kind: "MeshConfig", name });
+const classSettings = (name: string) => manifest("MeshConfig", `gatewright-system/${name}`, { requireGuards: true });
+const classWith = (name: string) =>
+  classSettings(name) +
+  document("gateway.networking.k8s.io/v1", "GatewayClass", `/${name}`, {
+    spec: {
+      controllerName: options.controllerName,
+      parametersRef: { ...settingsRef(name), namespace: "gatewright-system" },
+    },
+  });
+
+describeRule("unused-settings", {
+  "a MeshConfig beside the class's": [classWith("edge") + classSettings("default"), /^default .*edge refers to edge$/],
+  "the MeshConfigs of two classes": [classWith("edge") + classWith("inner")],
+  "a MeshConfig whose class is not in the input": [classSettings("default")],
+  "a Gateway's MeshConfig": [
+    classWith("edge") +
+      classSettings("own") +
+      manifest("Gateway", "gatewright-system/web", {
+        gatewayClassName: "edge",
+        listeners: [listener("HTTP", 80)],
+        infrastructure: { parametersRef: settingsRef("own") },
+      }),
+  ],
+});
 
 describeRule("hidden-rule", {
   "a login behind a path in any case": [

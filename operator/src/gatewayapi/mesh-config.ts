@@ -20,8 +20,7 @@ export function meshConfigProblem(mesh: MeshConfig, rootNamespace: string): Prob
   if (unread !== undefined || mesh.metadata.namespace === rootNamespace) return unread;
   const beyond = classFieldsOf(mesh);
   if (beyond.length === 0) return undefined;
-  const names = listed(beyond);
-  const message = `a MeshConfig outside of namespace ${rootNamespace} can only have spec.proxy, spec.clients, spec.paths, spec.routeDefaults, spec.requireGuards and spec.telemetry, not ${names}`;
+  const message = `a MeshConfig outside of namespace ${rootNamespace} cannot have ${listed(beyond)}, which only a class may set`;
   return { reason: MeshConfigReasonInvalid, message };
 }
 

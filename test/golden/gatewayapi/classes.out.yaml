@@ -285,5 +285,5 @@ statuses:
       - Accepted=True Accepted
   MeshConfig team-a/mine:
     conditions:
-      - "Accepted=False Invalid: a MeshConfig outside of namespace gatewright-system can only have spec.proxy, spec.clients, spec.paths,
-        spec.routeDefaults, spec.requireGuards and spec.telemetry, not spec.telemetry.accessLog.path"
+      - "Accepted=False Invalid: a MeshConfig outside of namespace gatewright-system cannot have spec.telemetry.accessLog.path, which only a
+        class may set"

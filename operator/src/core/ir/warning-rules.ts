@@ -50,6 +50,7 @@ export const warningRules = {
   "literal-variable": "A header modifier has a variable of Envoy, which it sends as text.",
   "fixed-header": "A script changes a header that it may not change, so its requests get 500.",
   "script-fails-open": "A script refuses requests, but has no phase, so an error in it lets the request pass.",
+  "unused-settings": "Nothing refers to a MeshConfig in the operator's namespace, while the class refers to another.",
   "unused-for-udp": "A ServicePolicy targets a port for UDP, on which it has no effect.",
 } as const;
 

@@ -121,7 +121,7 @@ describe("createProxies()", () => {
     );
     assert.equal(
       accepted(),
-      `${prefix}MeshConfig infra/own: a MeshConfig outside of namespace gatewright-system can only have spec.proxy, spec.clients, spec.paths, spec.routeDefaults, spec.requireGuards and spec.telemetry, not spec.modules, spec.telemetry.accessLog.path`,
+      `${prefix}MeshConfig infra/own: a MeshConfig outside of namespace gatewright-system cannot have spec.modules, spec.telemetry.accessLog.path, which only a class may set`,
     );
     assert.equal(proxy(), undefined);
     remove("MeshConfig infra/own");
@@ -147,7 +147,7 @@ describe("createProxies()", () => {
           gateway(named("own"), "gatewright-system"),
           meshConfig("gatewright-system", "own", `{${spec}}`),
         );
-        assert.match(accepted(), new RegExp(`^False InvalidParameters: .*, not spec.proxy.${field}$`));
+        assert.match(accepted(), new RegExp(`^False InvalidParameters: .*cannot have spec.proxy.${field},`));
         assert.equal(proxy(), undefined);
         assert.deepEqual(proxy("gatewright-system/gw")?.deployment, {});
       });

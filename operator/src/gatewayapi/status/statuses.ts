@@ -28,6 +28,7 @@ import { deriveStatuses, statusOf } from "./derive.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatuses } from "./http-filter.ts";
 import { createClosedRules } from "./order-gaps.ts";
+import { createUnusedSettings } from "./unused-settings.ts";
 import type { ListenerSurroundings } from "./listener.ts";
 import { createExtensionStatuses } from "../extensions/index.ts";
 import { listenerSetStatus } from "./listener-set.ts";
@@ -272,6 +273,7 @@ function createMeshConfigStatuses(
   }
   const { store, settings, quarantine } = inputs;
   const { MeshConfig } = store.objects;
+  const ifUnused = createUnusedSettings(graph, inputs);
   return deriveStatuses(graph, "MeshConfig", {
     from: MeshConfig,
     compute: (object, key) => {
@@ -286,6 +288,7 @@ function createMeshConfigStatuses(
         return statusOf(object, [isFalse(MeshConfigConditionAccepted, problem), ...ofDatabases]);
       const conditions = [
         isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [
+          ...ifUnused(object),
           ...overriddenFields(object),
           ...ofTelemetry,
           ...peerBundleProblems(object, store),
