@@ -66,7 +66,7 @@ spec: {telemetry: {accessLog: {format: "%REQ(:PATH)% %RESPONSE_CODE%"}}}
 apiVersion: config.aether.io/v1
 kind: MeshConfig
 metadata: {name: json, namespace: gatewright-system}
-spec: {telemetry: {accessLog: {path: /var/log/envoy.log, json: {path: "%REQ(:PATH)%"}}}}
+spec: {telemetry: {accessLog: {path: /dev/null, json: {path: "%REQ(:PATH)%"}}}}
 ---
 apiVersion: config.aether.io/v1
 kind: MeshConfig

@@ -69,7 +69,7 @@ listeners:
         http:
           routeTable: infra/json|80
     accessLog:
-      path: /var/log/envoy.log
+      path: /dev/null
       json:
         path: "%REQ(:PATH)%"
       origin:

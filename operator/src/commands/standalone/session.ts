@@ -199,7 +199,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
       adminPorts?.close();
       await fleet.close();
       await keeper.close();
-      for (const name of keyModule.keys()) rmSync(join(folder, name), { force: true });
+      for (const name of files.keys()) rmSync(join(folder, name), { force: true });
       await reconciler.close();
       providers.close();
       await ads.close(0);
