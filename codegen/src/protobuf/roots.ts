@@ -105,6 +105,7 @@ export const rootProtoFiles: readonly string[] = [
 
   // Extensions that filters, routes and clusters refer to.
   "envoy/extensions/access_loggers/file/v3/",
+  "envoy/extensions/access_loggers/filters/cel/v3/",
   "envoy/extensions/access_loggers/grpc/v3/",
   "envoy/extensions/access_loggers/open_telemetry/v3/",
   "envoy/extensions/access_loggers/stats/v3/",

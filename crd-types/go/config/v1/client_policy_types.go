@@ -79,6 +79,18 @@ type ClientPolicy struct {
 	// +kubebuilder:validation:Enum=Generate;Preserve
 	RequestID string `json:"requestID,omitempty"`
 
+	// ErrorPage gives browsers a short page with the request's ID for the errors that the Gateway answers itself. Other
+	// clients get Envoy's plain text, and an HTTPFilter with `errorPages` replaces the page. Default: false.
+	//
+	// +optional
+	ErrorPage *bool `json:"errorPage,omitempty"`
+
+	// TLSFingerprints computes the JA3 and JA4 fingerprints of each TLS connection over TCP, so that filters can use
+	// `%TLS_JA3_FINGERPRINT%` and `%TLS_JA4_FINGERPRINT%`. Default: only if the format of the access log has one of them.
+	//
+	// +optional
+	TLSFingerprints *bool `json:"tlsFingerprints,omitempty"`
+
 	// MaxRequestHeadersKiB limits the size of all headers of a request. Larger ones are answered 431. Default: 128.
 	//
 	// +optional

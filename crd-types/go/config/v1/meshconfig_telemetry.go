@@ -28,6 +28,12 @@ type Telemetry struct {
 	//
 	// +optional
 	BackendResponseMetrics *bool `json:"backendResponseMetrics,omitempty"`
+
+	// FailureDetails reports the failures that a status hides. The default line of the access log and the dashboard get
+	// the number of attempts, and `routeMetrics` also counts the responses that were cut. Default: false.
+	//
+	// +optional
+	FailureDetails *bool `json:"failureDetails,omitempty"`
 }
 
 // AccessLog is a line for each request. Its commands are documented in
@@ -68,11 +74,19 @@ type AccessLog struct {
 	//
 	// +optional
 	Only *LoggedRequests `json:"only,omitempty"`
+
+	// ExceptRoutes are the routes whose requests are never logged, even if `only` selects them.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=64
+	ExceptRoutes []LoggedRoute `json:"exceptRoutes,omitempty"`
 }
 
 // LoggedRequests selects the requests that meet any of its conditions.
 //
-// +kubebuilder:validation:XValidation:message="errors must be true, or slowerThan must be given",rule="(has(self.errors) && self.errors) || has(self.slowerThan)"
+// +kubebuilder:validation:XValidation:message="errors must be true, or slowerThan, routes or percent must be given",rule="(has(self.errors) && self.errors) || has(self.slowerThan) || has(self.routes) || has(self.percent)"
 type LoggedRequests struct {
 	// Errors selects statuses from 400, failed gRPC calls, and requests and connections that broke off.
 	//
@@ -83,4 +97,43 @@ type LoggedRequests struct {
 	//
 	// +optional
 	SlowerThan *gatewayv1.Duration `json:"slowerThan,omitempty"`
+
+	// Routes selects the requests of these routes.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=64
+	Routes []LoggedRoute `json:"routes,omitempty"`
+
+	// Percent selects this share of all requests and connections at random.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=100
+	Percent *int32 `json:"percent,omitempty"`
+}
+
+// LoggedRoute names an HTTPRoute or a GRPCRoute, or one of its rules.
+type LoggedRoute struct {
+	// Kind is the kind of the route. The log cannot tell an HTTPRoute from a GRPCRoute of the same name. Default: both kinds.
+	//
+	// +optional
+	// +kubebuilder:validation:Enum=HTTPRoute;GRPCRoute
+	Kind *string `json:"kind,omitempty"`
+
+	// Name is the name of the route.
+	//
+	// +required
+	Name gatewayv1.ObjectName `json:"name"`
+
+	// Namespace is the namespace of the route. Default: that of the MeshConfig.
+	//
+	// +optional
+	Namespace *gatewayv1.Namespace `json:"namespace,omitempty"`
+
+	// SectionName is the name of a rule. Default: all rules.
+	//
+	// +optional
+	SectionName *gatewayv1.SectionName `json:"sectionName,omitempty"`
 }
