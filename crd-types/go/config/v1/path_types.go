@@ -4,7 +4,7 @@ package v1
 // both as it is sent and as a backend may normalize it.
 type PathPolicy struct {
 	// EscapedSlashes says what happens to a path with an escaped slash or backslash: `%2F`, `%5C`. Default:
-	// UnescapeAndRedirect.
+	// UnescapeAndRedirect, which redirects writes too. A new installation has KeepUnchanged.
 	//
 	// +optional
 	EscapedSlashes EscapedSlashes `json:"escapedSlashes,omitempty"`
@@ -14,11 +14,18 @@ type PathPolicy struct {
 	// +optional
 	// +kubebuilder:validation:Enum=Merge;KeepUnchanged
 	RepeatedSlashes string `json:"repeatedSlashes,omitempty"`
+
+	// Case says whether the Exact and PathPrefix matches of a Gateway's routes tell `/Shop` from `/shop`. Rules keep
+	// their precedence, and backends get the path as it was sent. Default: Sensitive.
+	//
+	// +optional
+	// +kubebuilder:validation:Enum=Sensitive;Insensitive
+	Case string `json:"case,omitempty"`
 }
 
 // EscapedSlashes says what happens to a path with an escaped slash or backslash.
 //
-// +kubebuilder:validation:Enum=UnescapeAndRedirect;KeepUnchanged
+// +kubebuilder:validation:Enum=UnescapeAndRedirect;KeepUnchanged;Reject
 type EscapedSlashes string
 
 const (
@@ -26,4 +33,6 @@ const (
 	EscapedSlashesUnescapeAndRedirect EscapedSlashes = "UnescapeAndRedirect"
 	// EscapedSlashesKeepUnchanged keeps the path, for applications that need it.
 	EscapedSlashesKeepUnchanged EscapedSlashes = "KeepUnchanged"
+	// EscapedSlashesReject answers 400.
+	EscapedSlashesReject EscapedSlashes = "Reject"
 )
