@@ -49,7 +49,9 @@ export async function isPublished(
   { name, file }: Release["packages"][number],
   url: string,
 ): Promise<boolean> {
-  const view = ["npm", "view", `${name}@${version}`, "dist.integrity", "--prefer-online", ...npmOptions(url)];
+  // A user's setting `prefer-offline` would override `--prefer-online`.
+  const fresh = ["--prefer-online", "--no-prefer-offline"];
+  const view = ["npm", "view", `${name}@${version}`, "dist.integrity", ...fresh, ...npmOptions(url)];
   const published = await run(view, folder).catch((error: Error) => {
     if (error.message.includes("E404")) return "";
     throw error;
