@@ -59,6 +59,7 @@ const policies = {
   "round-robin": Cluster_LbPolicy.ROUND_ROBIN,
   random: Cluster_LbPolicy.RANDOM,
   "ring-hash": Cluster_LbPolicy.RING_HASH,
+  maglev: Cluster_LbPolicy.MAGLEV,
 } as const;
 
 const onlyPolicy = (name: string, typedConfig: Any) => ({
@@ -107,6 +108,7 @@ function balancing({
   // `least-request` would distort them. For connections, it would prefer an endpoint that refuses them.
   const takesTurns = protocol === "tcp" || protocol === "udp" || keepsSessions;
   const algorithm = takesTurns ? "round-robin" : (traffic.algorithm ?? "least-request");
+  if (algorithm === "utilization") return {};
   const lbPolicy = policies[algorithm];
   if (traffic.slowStart === undefined) return { lbPolicy };
   const { windowMs, minPercent } = traffic.slowStart;

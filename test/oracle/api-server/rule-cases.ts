@@ -342,6 +342,15 @@ export const writtenRuleCases: readonly Case[] = [
     targetRefs: [{ group: "gateway.networking.x-k8s.io", kind: "XBackend", name: "a" }],
     mtls: {},
   }),
+  object("ServicePolicy", "config.aether.io/v1", {
+    targetRefs: [{ group: "gateway.networking.x-k8s.io", kind: "XBackend", name: "a" }],
+    routeTo: "ClusterIP",
+    healthCheck: {},
+  }),
+  ...[{ pingTimeout: "1s" }, { pingInterval: "0s", pingTimeout: "0s" }].flatMap((http2) => [
+    object("ServicePolicy", "config.aether.io/v1", { targetRefs: [{ name: "a" }], http2, maxConnectionAge: "0s" }),
+    object("MeshConfig", "config.aether.io/v1", { clients: { http2 } }),
+  ]),
   ...[
     { type: "EndpointSelector", endpointSelector: { matchLabels: { "-": "a" } } },
     { type: "ExternalHostname", externalHostname: { hostname: "a.b.svc.cluster.local" } },

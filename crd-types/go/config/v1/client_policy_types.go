@@ -19,6 +19,26 @@ type ClientPolicy struct {
 	// +optional
 	ProxyProtocol ProxyProtocol `json:"proxyProtocol,omitempty"`
 
+	// HTTPSPorts are the ports on which a load balancer terminates TLS. Logins, redirects and backends get the scheme
+	// `https` for their requests. With `proxyProtocol`, the destination port in the PROXY header counts, and otherwise the
+	// port of the listener. Default: none.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:Minimum=1
+	// +kubebuilder:validation:items:Maximum=65535
+	HTTPSPorts *[]int32 `json:"httpsPorts,omitempty"`
+
+	// MaxConnections limits the connections of each listener in each Envoy, which closes further ones at once. HTTP
+	// listeners on one port count together. It does not apply to UDP listeners. Default: only the limit of 50,000 for a
+	// whole Envoy.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=50000
+	MaxConnections *int32 `json:"maxConnections,omitempty"`
+
 	// HTTP3 serves HTTP/3 beside HTTPS listeners. Default: disabled.
 	//
 	// +optional
@@ -60,7 +80,7 @@ type ClientPolicy struct {
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 32Ki to 64Mi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 32768.0 && bytes <= 67108864.0)"
 	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
 
-	// HTTP2 says how much a client can send at once over HTTP/2.
+	// HTTP2 has the windows and pings of clients' HTTP/2 connections.
 	//
 	// +optional
 	HTTP2 *HTTP2Settings `json:"http2,omitempty"`
@@ -134,6 +154,18 @@ type ClientPolicy struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
 	DefaultHost string `json:"defaultHost,omitempty"`
+
+	// StripHostPort removes the port from the `Host` header, before routes, filters and backends see it. Default: false.
+	//
+	// +optional
+	StripHostPort *bool `json:"stripHostPort,omitempty"`
+
+	// ExpectContinue says who answers `Expect: 100-continue`. A backend can refuse an upload before the client sends it.
+	// Default: Gateway.
+	//
+	// +optional
+	// +kubebuilder:validation:Enum=Gateway;Backend
+	ExpectContinue string `json:"expectContinue,omitempty"`
 
 	// HeaderCase says how names of headers are spelled from HTTP/1 to HTTP/1, in requests and responses. Default: Lower.
 	//
@@ -221,6 +253,13 @@ type TLSParameters struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=16
 	Ciphers []TLSCipher `json:"ciphers,omitempty"`
+
+	// SessionResumption says whether clients can resume a session, by a ticket or by its ID. Default: Enabled, except on
+	// ports that verify client certificates.
+	//
+	// +optional
+	// +kubebuilder:validation:Enum=Enabled;Disabled
+	SessionResumption string `json:"sessionResumption,omitempty"`
 }
 
 // TLSVersion is a version of TLS.

@@ -4,7 +4,10 @@ import "k8s.io/apimachinery/pkg/api/resource"
 
 // The rules for sizes match the text first, because the API server takes minutes to parse a quantity with a huge exponent.
 
-// HTTP2Settings say how much the other side of an HTTP/2 connection can send at once.
+// HTTP2Settings say how much the other side of an HTTP/2 connection can send at once, and how Envoy finds a dead
+// connection.
+//
+// +kubebuilder:validation:XValidation:message="pingTimeout needs pingInterval",rule="!has(self.pingTimeout) || has(self.pingInterval)"
 type HTTP2Settings struct {
 	// StreamWindowSize is how much of one request or response can be on its way to Envoy, from `64Ki` to `1Gi`. Each
 	// stream can take that much of Envoy's memory. Default: `512Ki`.
@@ -27,4 +30,16 @@ type HTTP2Settings struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65536
 	MaxConcurrentStreams *int32 `json:"maxConcurrentStreams,omitempty"`
+
+	// PingInterval is the time between pings on each connection, at least 1s. A gRPC server must permit pings that often.
+	// Default: Envoy sends none.
+	//
+	// +optional
+	// +kubebuilder:validation:XValidation:message="must be at least 1s",rule="duration(self) >= duration('1s')"
+	PingInterval *Interval `json:"pingInterval,omitempty"`
+
+	// PingTimeout closes a connection that is silent for this time after a ping. Default: 5s.
+	//
+	// +optional
+	PingTimeout *Interval `json:"pingTimeout,omitempty"`
 }

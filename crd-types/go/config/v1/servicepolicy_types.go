@@ -55,6 +55,8 @@ type ServicePolicyList struct {
 // +kubebuilder:validation:XValidation:message="protocol and unverifiedTLS cannot be set for an XBackend, which has its own protocol and tls",rule="!(has(self.protocol) || has(self.unverifiedTLS)) || self.targetRefs.all(ref, ref.kind != 'XBackend')"
 // +kubebuilder:validation:XValidation:message="mtls can be set only for Services and ServiceImports",rule="!has(self.mtls) || self.targetRefs.all(ref, ref.kind != 'XBackend')"
 // +kubebuilder:validation:XValidation:message="mtls.callers and plaintext: Allow need a Service as a target; for a ServiceImport, set them in the cluster that exports it",rule="!has(self.mtls) || !(has(self.mtls.callers) || (has(self.mtls.plaintext) && self.mtls.plaintext == 'Allow')) || self.targetRefs.exists(ref, ref.kind == 'Service')"
+// +kubebuilder:validation:XValidation:message="routeTo: ClusterIP can be set only for Services",rule="!has(self.routeTo) || self.routeTo != 'ClusterIP' || self.targetRefs.all(ref, ref.kind == 'Service')"
+// +kubebuilder:validation:XValidation:message="with routeTo: ClusterIP, Envoy does not see the pods, which loadBalancing, healthCheck, outlierDetection and mtls need",rule="!has(self.routeTo) || self.routeTo != 'ClusterIP' || !(has(self.loadBalancing) || has(self.healthCheck) || has(self.outlierDetection) || has(self.mtls))"
 type ServicePolicySpec struct {
 	// TargetRefs are the Services, ServiceImports and XBackends, in the same namespace.
 	//
@@ -64,6 +66,13 @@ type ServicePolicySpec struct {
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:XValidation:message="only Services, ServiceImports and XBackends are supported as targets",rule="self.all(ref, ref.kind == 'Service' ? ref.group in ['', 'core'] : ref.kind == 'ServiceImport' ? ref.group == 'multicluster.x-k8s.io' : ref.kind == 'XBackend' && ref.group == 'gateway.networking.x-k8s.io')"
 	TargetRefs []TargetRef `json:"targetRefs"`
+
+	// RouteTo says where Envoy connects: to the Service's endpoints, or to its cluster IP, as the sidecar of another mesh
+	// needs. Default: Endpoints.
+	//
+	// +optional
+	// +kubebuilder:validation:Enum=Endpoints;ClusterIP
+	RouteTo *string `json:"routeTo,omitempty"`
 
 	// LoadBalancing chooses an endpoint for each request.
 	//
@@ -104,6 +113,12 @@ type ServicePolicySpec struct {
 	// +optional
 	ConnectTimeout *Interval `json:"connectTimeout,omitempty"`
 
+	// MaxConnectionAge replaces an HTTP connection to an endpoint after this time. Requests in progress go on. Default: no
+	// limit.
+	//
+	// +optional
+	MaxConnectionAge *Interval `json:"maxConnectionAge,omitempty"`
+
 	// TCPKeepalive is the silence after which Envoy sends TCP keepalive probes to an endpoint. 0s disables them.
 	// Default: 3m.
 	//
@@ -117,7 +132,7 @@ type ServicePolicySpec struct {
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 32Ki to 64Mi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 32768.0 && bytes <= 67108864.0)"
 	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
 
-	// HTTP2 says how much an endpoint can send at once, if Envoy speaks HTTP/2 to it.
+	// HTTP2 has the windows and pings of connections on which Envoy speaks HTTP/2 to an endpoint.
 	//
 	// +optional
 	HTTP2 *HTTP2Settings `json:"http2,omitempty"`
@@ -128,10 +143,11 @@ type ServicePolicySpec struct {
 	// +optional
 	ConnectionPerClient bool `json:"connectionPerClient,omitempty"`
 
-	// Protocol is the version of HTTP that HTTPRoutes use. Default: by the `appProtocol` of the port.
+	// Protocol is the version of HTTP that HTTPRoutes use. With `Auto`, each endpoint chooses it by ALPN, which needs TLS.
+	// Default: by the `appProtocol` of the port.
 	//
 	// +optional
-	// +kubebuilder:validation:Enum=HTTP1;HTTP2
+	// +kubebuilder:validation:Enum=HTTP1;HTTP2;Auto
 	Protocol *string `json:"protocol,omitempty"`
 
 	// ProxyProtocol begins each connection with a header of this version of the PROXY protocol, which has the client's
@@ -157,18 +173,19 @@ type ServicePolicySpec struct {
 
 // LoadBalancing chooses an endpoint for each request.
 //
-// +kubebuilder:validation:XValidation:message="hashBy and the algorithm RingHash go together",rule="has(self.hashBy) == (self.algorithm == 'RingHash')"
+// +kubebuilder:validation:XValidation:message="hashBy and the algorithm Maglev or RingHash go together",rule="has(self.hashBy) == (self.algorithm in ['Maglev', 'RingHash'])"
 // +kubebuilder:validation:XValidation:message="slowStart needs the algorithm LeastRequest or RoundRobin",rule="!has(self.slowStart) || self.algorithm in ['LeastRequest', 'RoundRobin']"
 type LoadBalancing struct {
-	// Algorithm applies to requests. TCPRoutes and TLSRoutes always use `RoundRobin`.
+	// Algorithm applies to requests. TCPRoutes and TLSRoutes always use `RoundRobin`. `BackendUtilization` weighs
+	// endpoints by the load that their responses report (ORCA).
 	//
 	// +optional
 	// +kubebuilder:default=LeastRequest
-	// +kubebuilder:validation:Enum=LeastRequest;RoundRobin;Random;RingHash
+	// +kubebuilder:validation:Enum=LeastRequest;RoundRobin;Random;RingHash;Maglev;BackendUtilization
 	Algorithm string `json:"algorithm,omitempty"`
 
-	// HashBy are the values of a request that `RingHash` hashes together. A request without any goes to a random
-	// endpoint.
+	// HashBy are the values of a request that `Maglev` and `RingHash` hash together. A request without any goes to a
+	// random endpoint.
 	//
 	// +optional
 	// +listType=atomic

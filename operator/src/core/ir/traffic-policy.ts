@@ -3,8 +3,8 @@ import type { Buffers } from "./buffers.ts";
 /** How a cluster chooses among its endpoints, and protects them. */
 export type TrafficPolicy = {
   /** The algorithm of load balancing. If undefined, it is least requests. */
-  readonly algorithm?: "round-robin" | "random" | "ring-hash";
-  /** What `ring-hash` hashes. Never empty. */
+  readonly algorithm?: "round-robin" | "random" | "ring-hash" | "maglev" | "utilization";
+  /** What `ring-hash` and `maglev` hash. Never empty. */
   readonly hashBy?: readonly HashSource[];
   readonly slowStart?: { readonly windowMs: number; readonly minPercent: number };
   readonly healthCheck?: HealthCheck;

@@ -186,7 +186,7 @@ const bypassOf = (port: ServicePort | undefined, bypassAt: BackendSources["bypas
 
 type TlsPolicy = Pick<BackendTlsView, "tls">;
 
-const appProtocols = { HTTP1: "http", HTTP2: "http2" } as const;
+const appProtocols = { HTTP1: "http", HTTP2: "http2", Auto: "http2" } as const;
 
 /** Looks up the BackendTLSPolicy and the ServicePolicy of a port. */
 function policiesOf(

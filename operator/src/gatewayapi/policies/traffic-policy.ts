@@ -35,7 +35,13 @@ export function clusterSettings(
  */
 const byClient: api.LoadBalancing = { algorithm: "RingHash", hashBy: [{ type: "ClientAddress" }] };
 
-const algorithms = { RoundRobin: "round-robin", Random: "random", RingHash: "ring-hash" } as const;
+const algorithms = {
+  RoundRobin: "round-robin",
+  Random: "random",
+  RingHash: "ring-hash",
+  Maglev: "maglev",
+  BackendUtilization: "utilization",
+} as const;
 
 const translateBalancing = ({ algorithm = "LeastRequest", hashBy, slowStart }: api.LoadBalancing): TrafficPolicy => ({
   ...(algorithm !== "LeastRequest" && { algorithm: algorithms[algorithm] }),

@@ -193,7 +193,7 @@ rejects("a ServicePolicy", (spec: object) => [gateway(), route({}), policy(spec)
     "only Services, ServiceImports and XBackends are supported as targets",
   ],
   [{ targetRefs: [{ name: "app", sectionName: "web" }] }, "targetRefs[0]: Service shop/app has no port named web"],
-  [{ loadBalancing: { algorithm: "RingHash" } }, "hashBy and the algorithm RingHash go together"],
+  [{ loadBalancing: { algorithm: "RingHash" } }, "hashBy and the algorithm Maglev or RingHash go together"],
   [{ loadBalancing: { algorithm: "RingHash", hashBy: [{ type: "Cookie" }] } }, "hashBy[0]: "],
   [{ loadBalancing: { algorithm: "Random", slowStart: { window: "1s" } } }, "slowStart needs the algorithm"],
   [{ loadBalancing: { slowStart: { window: "0s" } } }, "slowStart.window: "],
