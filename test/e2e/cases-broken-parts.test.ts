@@ -144,3 +144,24 @@ describe("a broken part", function () {
     assert.match(JSON.stringify(await cases.status("TrafficExtension", "authn")), /NotAllowed.*answered 500/);
   });
 });
+
+describe("a broken part under requireGuards", function () {
+  this.timeout(120_000);
+  const cases = useCaseGateway([], "HTTP/1.1", { requireGuards: true });
+  const { ask, route, listener } = cases;
+  const open = ["app", "wide"];
+  const targetRefs = open.flatMap((name) => ofRoute(name).targetRefs);
+  cases.filter("office", { rbac, targetRefs, except: [{ routes: open.map((name) => ({ name })) }] });
+
+  route("match", [{ matches: [{ path: regex("/admin(?!/help).*") }], ...to("app") }], { hostnames: ["app.example"] });
+  it("hands no request of an invalid match to an open rule", async () => {
+    assert.equal((await ask("app", "/admin/users")).status, 500);
+    assert.match(JSON.stringify(await cases.status("HTTPRoute", "match")), /requireGuards, so its requests get 500/);
+  });
+
+  listener("lost");
+  route("lost", [to("app")], at("lost"));
+  route("wide", [to("app")], { ...at("https"), hostnames: [] });
+  it("keeps the host of a listener without its Secret from the wildcard", async () =>
+    assert.match(JSON.stringify(await cases.status("Gateway", "gw")), /no other listener serves lost.example/));
+});

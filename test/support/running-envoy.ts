@@ -34,17 +34,18 @@ export async function runEnvoy(config: JsonObject): Promise<RunningEnvoy> {
     await rm(folder, { recursive: true });
   };
   const deadline = Date.now() + 20_000;
-  while ((await ask(socketPath, "/ready").catch(() => "")) !== "LIVE\n") {
+  while ((await askAdmin(socketPath, "/ready").catch(() => "")) !== "LIVE\n") {
     if (ended || Date.now() > deadline) {
       await stop();
       throw new Error(`Envoy does not serve: ${log.slice(0, 4_000)}`);
     }
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
-  return { pid: child.pid ?? 0, admin: (path) => ask(socketPath, path), stop };
+  return { pid: child.pid ?? 0, admin: (path) => askAdmin(socketPath, path), stop };
 }
 
-function ask(socketPath: string, path: string): Promise<string> {
+/** Asks the admin interface at a Unix socket. */
+export function askAdmin(socketPath: string, path: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const asked = request({ socketPath, path, agent: false }, (response) => {
       let body = "";

@@ -47,3 +47,6 @@ export function createRouteObjects(graph: Graph, { objects }: Store): RouteObjec
     },
   };
 }
+
+/** The label by which a route's author declares that strangers may reach its backends. */
+export const publicLabel = "gatewright.dev/public";

@@ -205,10 +205,11 @@ export function createGatewaySide(
     gatewayTls,
     backendLimits,
   });
+  const guardRequirements = createGuardRequirements(graph, inputs, { own, classes, parameters });
   const ofListeners = {
     stated,
     conflictsOf: createClaims(graph, stated),
-    hasGuardedRoute: createGuardedRoutes(graph, inputs.store, filterTargets, labels),
+    hasGuardedRoute: createGuardedRoutes(graph, inputs.store, filterTargets, labels, guardRequirements),
   };
   // A ListenerSet is served only if its Gateway is.
   const gateways = createGateways(graph, inputs, { ...ofListeners, own, classes, gatewayTls, parameters });
@@ -250,7 +251,7 @@ export function createGatewaySide(
     deadlines: allDeadlines(graph, [certificates.deadlines, authorities.deadlines ?? []].flat()),
     clientCertificates,
     clientSettings,
-    guardRequirements: createGuardRequirements(graph, inputs, { own, classes, parameters }),
+    guardRequirements,
     backendLimits,
     filters,
     filterServers,

@@ -2,16 +2,15 @@
 // FUZZ_RUNS is the number of inputs, and FUZZ_INPUT=7,12 runs only these.
 import assert from "node:assert/strict";
 import { mkdtempDisposable } from "node:fs/promises";
-import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { exposeObjects } from "@gatewright/check";
 import { until } from "../../../operator/src/serve/ads/testing/until.ts";
 import { resolverAt, startDnsServer } from "../../support/dns-server.ts";
 import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { startHttpServer } from "../../support/http-server.ts";
+import { askAdmin } from "../../support/running-envoy.ts";
 import { type Manifest, toChange } from "../../support/translation.ts";
 import { startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { allFeatures, diceOf } from "../support/features.ts";
@@ -31,12 +30,7 @@ async function startGateway(closing: AsyncDisposableStack) {
   const dns = closing.adopt(await startDnsServer(), ({ close }) => close());
   const { reconciler, ads } = closing.adopt(await startControlPlane(folder), ({ close }) => close());
   closing.defer((await startDataPlane(folder, { alter: resolverAt(dns.port) })).kill);
-  const listeners = () =>
-    new Promise<string>((resolve) =>
-      get({ socketPath: join(folder, "admin.sock"), path: "/listeners", agent: false }, (answer) =>
-        resolve(text(answer)),
-      ).on("error", () => resolve("")),
-    );
+  const listeners = () => askAdmin(join(folder, "admin.sock"), "/listeners").catch(() => "");
   let earlier: readonly Manifest[] = [];
   let generation = 0;
   return async (objects: readonly Manifest[], port: number | undefined) => {

@@ -100,7 +100,7 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
           conflict: conflicts.get(each.name),
           placement,
           serves,
-          hasGuardedRoute: () => sources.hasGuardedRoute?.(parentKey("Gateway", key), each),
+          hasGuardedRoute: () => sources.hasGuardedRoute?.(parentKey("Gateway", key), each, key),
         }),
       );
       return {

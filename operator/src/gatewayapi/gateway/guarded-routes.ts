@@ -1,16 +1,16 @@
-// Whether a listener that cannot be served has a route with a guard. Attachments and rules depend on the answer, so this
-// reads the routes as they are stored. Only such a listener asks, and so only its Gateway depends on routes.
+// Whether a listener that cannot be served has a route that has or needs a guard. Attachments and rules depend on the answer,
+// so this reads the routes as they are stored. Only such a listener asks, and so only its Gateway depends on routes.
 import type { BackendObjectReference, HTTPRouteFilter, ParentReference } from "@gatewright/crd-types/gateway/v1";
-import { type Graph, namespaceOf, objectKey } from "../../core/lib/index.ts";
+import { type Graph, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { allowsNamespace, intersectHostnames, type Labels, normalizeHostname } from "../attach/index.ts";
 import { backendOf, type FilterTargets, isMeantToKeepOut } from "../filters/index.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
-import { routeKey } from "../route-objects.ts";
+import { publicLabel, routeKey } from "../route-objects.ts";
 import type { CheckedListener } from "./listener.ts";
 
 /** `parent` is a `parentKey`. */
-export type HasGuardedRoute = (parent: string, listener: CheckedListener) => boolean;
+export type HasGuardedRoute = (parent: string, listener: CheckedListener, gateway: string) => boolean;
 
 type Filtering = {
   readonly name?: string;
@@ -41,6 +41,7 @@ export function createGuardedRoutes(
   { objects }: Store,
   { atRoute, atBackend }: FilterTargets,
   labels: (namespace: string) => Labels,
+  requirements: Table<unknown>,
 ): HasGuardedRoute {
   const indexes = (["HTTPRoute", "GRPCRoute", "TLSRoute"] as const).map((kind) => ({
     kind,
@@ -66,7 +67,7 @@ export function createGuardedRoutes(
       .flatMap((ref) => backendOf({ group: "", kind: "Service", ...ref }, ref.namespace ?? namespace) ?? [])
       .flatMap((backend) => atBackend.get(backend) ?? []);
 
-  return (parent, { name, port, hostname, allowedNamespaces }) =>
+  return (parent, { name, port, hostname, allowedNamespaces }, gateway) =>
     indexes.some(({ kind, bySection }) =>
       [sectionKey(parent, name), sectionKey(parent, "", port), sectionKey(parent)]
         .flatMap((section) => [...(bySection.get(section) ?? [])])
@@ -76,7 +77,8 @@ export function createGuardedRoutes(
             route !== undefined &&
             wantsHost(route, hostname) &&
             allowsNamespace(allowedNamespaces, namespaceOf(parseParentKey(parent).key), namespace, labels) &&
-            (listsGuard(route, namespace) ||
+            ((requirements.get(gateway) !== undefined && route.metadata.labels?.[publicLabel] !== "true") ||
+              listsGuard(route, namespace) ||
               [...atRoute(routeKey(kind, key)), ...atBackends(route, namespace)].some(({ filter }) => keepsOut(filter)))
           );
         }),

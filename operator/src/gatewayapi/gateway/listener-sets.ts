@@ -60,7 +60,7 @@ export function createListenerSets(
         conflict: conflicts.get(listener.name),
         placement: placements.get(gateway),
         serves: problem === undefined,
-        hasGuardedRoute: () => hasGuardedRoute?.(parent, listener),
+        hasGuardedRoute: () => hasGuardedRoute?.(parent, listener, gateway),
       }),
     );
     const ports = problem === undefined ? portsOf(checked, conflicts) : [];

@@ -26,6 +26,7 @@ export { delaysFailover, missedStandby } from "./slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./defaults.ts";
 export { createSplitTables, type SplitView } from "./split-tables.ts";
 export { createRequiredGuards, type RequiredGuards } from "./required-guards.ts";
-export { publicLabel, type ExtensionGuard, type RuleAccess } from "./route-access.ts";
+export { publicLabel } from "../route-objects.ts";
+export type { ExtensionGuard, RuleAccess } from "./route-access.ts";
 export { covers as coversPaths } from "./exceptions.ts";
 export { withheld } from "./unavailable.ts";

@@ -5,7 +5,7 @@ import type { Store } from "../../core/store/index.ts";
 import type { WayVerdict } from "../../filters/index.ts";
 import { listed } from "../messages.ts";
 import { describeProblems, type Problem, type RouteRemark } from "../problem.ts";
-import { parseRouteKey } from "../route-objects.ts";
+import { parseRouteKey, publicLabel } from "../route-objects.ts";
 import type { GatewaySide, GuardRequirement, ParentView, RankedRoute, RulesView, RuleView } from "../views.ts";
 import { createMissedSections } from "./missed-sections.ts";
 import {
@@ -13,7 +13,6 @@ import {
   type AccessSources,
   createAccessReader,
   createListenerGuards,
-  publicLabel,
   publicRulesAnnotation,
   type RuleAccess,
 } from "./route-access.ts";
@@ -124,7 +123,9 @@ export function createRequiredGuards(
       const view = remarks.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...remarks] };
       const closures = closuresOf(route, parent, all);
       const { accepted } = view;
-      if (closures.length === 0 || accepted.kind === "problem") return view;
+      if (closures.length === 0) return view;
+      if (accepted.kind === "problem")
+        return { ...view, accepted: { ...accepted, message: `${accepted.message}; ${describeProblems(closures)}` } };
       const message = [describeProblems(closures), ...(accepted.kind === "ok" ? [] : [accepted.message])].join("; ");
       const kind = all.every((each) => each.kind === "unguarded") ? "problem" : "partial";
       return { ...view, accepted: { kind, reason, message } };
@@ -138,6 +139,6 @@ function effectOn(route: string): string {
   return kind === "UDPRoute" ? "its datagrams are dropped there" : "its connections are closed there";
 }
 
-/** The routes of a closed rule. It keeps its matches, so that no wider rule gets its requests. */
-export const closedRoutes = ({ routes }: RuleView): readonly RankedRoute[] =>
-  routes.flatMap(({ route, rank }) => (route.skips ? [] : { route: withheld(route), rank }));
+/** The routes of a closed rule. It keeps its matches, also the invalid ones, so that no wider rule gets its requests. */
+export const closedRoutes = ({ routes, reserves = [] }: RuleView): readonly RankedRoute[] =>
+  [...routes, ...reserves].flatMap(({ route, rank }) => (route.skips ? [] : { route: withheld(route), rank }));

@@ -28,14 +28,11 @@ import {
   verdictOn,
   whoPasses,
 } from "../../filters/index.ts";
-import { type RouteObjects, standInUid } from "../route-objects.ts";
+import { publicLabel, type RouteObjects, standInUid } from "../route-objects.ts";
 import type { ListenerGroup, ListenerView, ParentView, RulesView, RuleView } from "../views.ts";
 import type { MissedSection } from "./missed-sections.ts";
 
-/** The label by which a route's author declares that strangers may reach its backends. */
-export const publicLabel = "gatewright.dev/public";
-
-/** The annotation that declares this for single rules. It lists their names, with commas between them. */
+/** The annotation that declares single rules public. It lists their names, with commas between them. */
 export const publicRulesAnnotation = "gatewright.dev/public-rules";
 
 /** A rule at one listener. */
@@ -146,8 +143,15 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
         return [{ rule: 0, listener, routeTable, ...accessOf(ofConnections(view, own, code, network), isPublic) }];
       const place = placeOf(own, code, network);
       return view.rules.map((rule, index) => {
-        const isIntact = !sources.requirements.get(gateway) || sources.missedSection(parent, rule) === undefined;
-        const access = ofRule(rule, place, (isPublic && isIntact) || isDeclared(rule), isWhole && isIntact);
+        const isRequired = sources.requirements.get(gateway) !== undefined;
+        const isIntact = !isRequired || sources.missedSection(parent, rule) === undefined;
+        const isOpen = (isPublic && isIntact) || isDeclared(rule);
+        // The requests of an invalid match go on to other rules, and are sure to meet only the listener's guards there.
+        const handedOn = isRequired ? rule.reserves?.flatMap(({ route }) => whoPasses(route, place)) : undefined;
+        const mayBeExcepted = isWhole && isIntact;
+        const access = handedOn
+          ? accessOf(handedOn, isOpen, mayBeExcepted)
+          : ofRule(rule, place, isOpen, mayBeExcepted);
         return { rule: index, listener, routeTable, ...access };
       });
     });

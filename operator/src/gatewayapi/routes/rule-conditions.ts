@@ -49,7 +49,7 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
  */
 function insteadOf(dropped: readonly TranslatedRule[]): string {
   const [answer] = dropped.flatMap(({ routes }) => routes.map(({ route }) => route.action));
-  if (answer?.kind !== "respond") return "so that other rules get its requests";
+  if (answer?.kind !== "respond") return "so that other rules get its requests unless these need a guard";
   const answering = `answering ${answer.status} instead`;
   return dropped.some(({ hasLostMatch }) => hasLostMatch) ? `${answering} where a match is valid` : answering;
 }

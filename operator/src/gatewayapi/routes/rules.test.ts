@@ -202,7 +202,11 @@ describe("rules", () => {
     const unreadable: HTTPRouteRule = { matches: [path("/admin[0-9")], backendRefs: [app] };
     const half: HTTPRouteRule = { matches: [path("/admin[0-9"), path("/a.*")], backendRefs: [app] };
     for (const [title, rules, instead] of [
-      ["go on to other rules", [unreadable, good], "Dropped Rule 0, so that other rules get its requests: "],
+      [
+        "go on to other rules",
+        [unreadable, good],
+        "Dropped Rule 0, so that other rules get its requests unless these need a guard: ",
+      ],
       ["are answered 500 in part", [half, good], "Dropped Rule 0, answering 500 instead where a match is valid: "],
       ["do either", [bad, unreadable, good], "Dropped Rules 0, 1, answering 500 instead where a match is valid: "],
     ] as const)

@@ -90,7 +90,7 @@ export function createVirtualHosts(
     return view.rules.flatMap((stated, index) => {
       const rule = withParentFilters(withReserves(stated, routeTable, host), owners, httpKind);
       const place = { statedHost, createdAt, key };
-      if (closed?.includes(index)) return closedRoutes(rule).map((ranked) => ({ ...ranked, ...place }));
+      if (closed?.includes(index)) return closedRoutes(stated).map((ranked) => ({ ...ranked, ...place }));
       // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
       if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...place }));
       return contendersIn(rule, parseRouteTableKey(routeTable).proxy, httpKind, place);
