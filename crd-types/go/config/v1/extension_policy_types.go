@@ -1,5 +1,7 @@
 package v1
 
+import "k8s.io/apimachinery/pkg/api/resource"
+
 // TrafficExtensionPolicy says which namespaces may run code in Envoy, besides the root namespace, and where it runs.
 type TrafficExtensionPolicy struct {
 	// LuaNamespaces may have TrafficExtensions with Lua.
@@ -8,6 +10,11 @@ type TrafficExtensionPolicy struct {
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=256
 	LuaNamespaces []NamespacePattern `json:"luaNamespaces,omitempty"`
+
+	// LuaLimits bound the work and the memory of each script, in HTTPFilters and TrafficExtensions.
+	//
+	// +optional
+	LuaLimits *LuaLimits `json:"luaLimits,omitempty"`
 
 	// WasmNamespaces may have TrafficExtensions with wasm.
 	//
@@ -21,6 +28,22 @@ type TrafficExtensionPolicy struct {
 	//
 	// +optional
 	AtGateways *bool `json:"atGateways,omitempty"`
+}
+
+// LuaLimits say when Envoy stops a script, as if it had raised an error.
+type LuaLimits struct {
+	// Instructions is the most that a script may run while it loads, for a request, and for a response. Default:
+	// `10000000`, which take a loop about 30 ms.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=100000
+	// +kubebuilder:validation:Maximum=1000000000
+	Instructions *int32 `json:"instructions,omitempty"`
+
+	// Memory is the most that a script may hold in each thread of Envoy, from `1Mi` to `1Gi`. Default: `64Mi`.
+	//
+	// +optional
+	Memory *resource.Quantity `json:"memory,omitempty"`
 }
 
 // NamespacePattern is the name of a namespace, or `*` for all.
