@@ -125,6 +125,11 @@ type MeshConfigSpec struct {
 	// +optional
 	RequireGuards *bool `json:"requireGuards,omitempty"`
 
+	// NamespaceBudget limits what the routes of each namespace can take of a Gateway's Envoys.
+	//
+	// +optional
+	NamespaceBudget *NamespaceBudget `json:"namespaceBudget,omitempty"`
+
 	// Backends says which backends routes may have, and how Envoys connect to them.
 	//
 	// +optional
