@@ -261,6 +261,14 @@ describe("a placeholder", () => {
       assert.deepEqual(kindsOf(own(["login"]), own()), ["lost-guard", "guards"]);
     });
 
+  it("needs a value in a match that is an expression, or that one may hide", () => {
+    const matching = (value: string) => ({ ...rule("/"), matches: [{ path: { type: "RegularExpression", value } }] });
+    const unseenWith = (...rules: readonly object[]) => unseenIn(gateway + route("shop/shop", rules));
+    assert.deepEqual(unseenWith(matching("/${PAGE}")), ["${PAGE}"]);
+    assert.deepEqual(unseenWith(matching("/[a-z].*"), rule("/${PAGE}")), ["${PAGE}"]);
+    assert.deepEqual(unseenWith(rule("/${PAGE}")), []);
+  });
+
   it("needs a value where it decides which listener a route gets", () => {
     const [before, after] = [site("*.shop.io", "a.${DOMAIN}", ["login"]), site("*.shop.io", "a.${DOMAIN}")];
     assert.deepEqual([unseenIn(after), kindsOf(before, after)], [["${DOMAIN}"], ["cannot-say"]]);

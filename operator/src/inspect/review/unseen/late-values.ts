@@ -105,6 +105,7 @@ export function decidingPlaceholders(versions: readonly Version[]): readonly Gap
   const specsOf = (kinds: RegExp) =>
     JSON.stringify(objects.map(({ kind, value }) => kinds.test(kind) && value["spec"]));
   const [ofFilters, ofListeners] = [specsOf(/Filter|Extension/), specsOf(/^(Gateway|ListenerSet)$/)];
+  const hasExpressions = specsOf(/Route$/).includes('"RegularExpression"');
 
   function decides({ name, field, written }: (typeof uses)[number]): boolean {
     const { kind } = written;
@@ -121,6 +122,8 @@ export function decidingPlaceholders(versions: readonly Version[]): readonly Gap
       return /selector|target|mtls/i.test(field);
     // A guard may target a single port of a Service.
     if (/\.backendRefs?(\[\d+\])?\.port$/.test(field)) return ofFilters.includes('"sectionName"');
+    // An expression may match nothing with a sample, or take all requests from a rule that has one.
+    if (hasExpressions && field.includes(".matches[")) return true;
     // Whatever requests a rule takes, they have its line, unless a filter tells them apart.
     const isOfRule = /\.(matches\[|weight$|urlRewrite\.)/.test(field);
     return isComparison || !isOfRule || /"(except|publicPaths|permissions|typedConfig|match)"/.test(ofFilters);
