@@ -243,7 +243,7 @@ describe("typed forms for an edge", function () {
       it(`uses ${encoding} for a client that accepts ${accepted}`, async () => {
         const sent = open("/200/5000", { host: "compress", "accept-encoding": accepted }).end();
         const [response] = (await once(sent, "response")) as [IncomingMessage];
-        assert.deepEqual([response.headers["content-encoding"], response.headers.etag], [encoding, 'W/"1"']);
+        assert.deepEqual([response.headers["content-encoding"], response.headers.etag], [encoding, 'W/"1-gwz"']);
         assert.equal(decode(await buffer(response)).toString(), "x".repeat(5000));
       });
 

@@ -6,11 +6,15 @@ import { answers, type FilterReplay, lacks, mayAnswer, unpack } from "../../core
 import { checkEach, envoyFilter, type Prepared } from "../kit/index.ts";
 import { checkBasicAuth } from "./checks.ts";
 import { form } from "./form.ts";
+import { defaultRealm } from "./realm.ts";
 
-const prepare = ({ forwardUsernameHeader, authenticationHeader }: BasicAuth): Partial<Prepared> => ({
+function prepare(config: BasicAuth): Partial<Prepared> {
+config.realm ||= defaultRealm;
+const { forwardUsernameHeader, authenticationHeader } = config;
+return {
   identityHeaders: { sets: [forwardUsernameHeader], reads: [authenticationHeader] },
   schemes: [{ header: authenticationHeader.toLowerCase() || "authorization", scheme: "Basic" }],
-});
+};}
 
 // What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a password is
 // right.

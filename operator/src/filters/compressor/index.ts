@@ -5,6 +5,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/compressor/v3/compressor_pb";
 import { passes } from "../../core/replay/index.ts";
 import { checkEach, compressionLibraries, envoyFilter, noDictionary, type Prepared } from "../kit/index.ts";
+import { restoringEtags } from "./etags.ts";
 import { form } from "./form.ts";
 
 /** The highest level of zstd that is allowed. Higher ones take tens to hundreds of MiB for each response. */
@@ -20,7 +21,7 @@ function prepareCompressor(config: Compressor): Partial<Prepared> {
   // A response of unknown length is made to claim the length 0 (`kit/unknown-length.ts`). The compressor skips it only
   // if the minimum is above that.
   if (isZstd && common?.minContentLength === 0) common.minContentLength = 1;
-  return isZstd ? { needsLength: true } : {};
+  return { ...(isZstd && { needsLength: true }), ...(config.responseDirectionConfig?.weakenEtagOnCompress && restoringEtags()) };
 }
 
 export const compressor = envoyFilter({
@@ -45,4 +46,5 @@ export const compressor = envoyFilter({
   nested: compressionLibraries("compressor"),
   form,
   replay: passes,
+  replays: { etags: passes },
 });

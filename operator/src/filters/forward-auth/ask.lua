@@ -50,6 +50,13 @@ local function allow(handle, context, response)
   metadata:set(namespace, "cookies", cookies)
 end
 
+local function ask_to_sign_in(handle, url, cookies)
+  if not navigates_by(handle:headers(), "POST") then return {[":status"] = "302", location = url, ["set-cookie"] = cookies} end
+  local headers = {[":status"] = "401", ["set-cookie"] = cookies}
+  for name, value in pairs(page_headers) do headers[name] = value end
+  return headers, unsent_form_page(url)
+end
+
 local function denial(handle)
   local variables = variables_of(handle:headers())
   local response, body = ask(handle, handle:filterContext(), variables)
@@ -58,7 +65,7 @@ local function denial(handle)
   response = end_to_end(response, response.connection)
   if status:find("^2") then return allow(handle, context, response) end
   if status == "401" and sign_in then
-    return {[":status"] = "302", location = expand_url(sign_in, variables), ["set-cookie"] = response["set-cookie"]}
+    return ask_to_sign_in(handle, expand_url(sign_in, variables), response["set-cookie"])
   end
   if not (status == "401" or status == "403" or status:find("^3")) then return {[":status"] = "503"} end
   response[":status"] = status

@@ -12,6 +12,7 @@ import {
   type Filter,
   luaFiles,
   nameProblems,
+  navigatesBy,
   normalName,
   requestVariables,
   type ServerCall,
@@ -31,7 +32,7 @@ type ForwardAuth = ServerCall & {
   readonly signInUrl?: string;
 };
 
-const script = luaFiles("kit/server-call.lua", "forward-auth/ask.lua");
+const script = luaFiles("kit/server-call.lua", "kit/login-page.lua", "forward-auth/ask.lua");
 const hop = [...framingHeaders, "expect"].map((name) => `["${name}"] = true`).join(", ");
 const source = () => `local hop = {${hop}}\n${script()}`;
 
@@ -41,11 +42,12 @@ const replay: FilterReplay = (config, request) => {
   for (const name of request.headers.keys())
     if (names.some((reserved) => normalName(reserved) === normalName(name))) request.headers.delete(name);
   for (const name of names) request.unsettled.add(name);
+const [status, answer] = navigatesBy(request, "POST") ? [401, "401 with a link"] : [302, "302"];
   return {
     text: `if the server answers 2xx, the request goes on${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
     branches: [
       ...(signInUrl
-        ? [{ on: "server", status: 302, text: `302 to ${textOf(signInUrl)}, if the server answers 401` } as const]
+        ? [{ on: "server", status, text: `${answer} to ${textOf(signInUrl)}, if the server answers 401` } as const]
         : []),
       { on: "server", text: `the server's response, if it is 3xx${signInUrl ? "" : ", 401"} or 403` },
       { on: "server", status: 503, text: "503, if the server answers anything else or nothing" },

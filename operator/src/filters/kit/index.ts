@@ -13,6 +13,7 @@ export * from "./envoy-filter.ts";
 export * from "./path-parameters.ts";
 export * from "./prepared.ts";
 export * from "./provider-calls.ts";
+export * from "./login-page.ts";
 export * from "./messages.ts";
 export * from "./spellings.ts";
 export * from "./typed-form.ts";

@@ -5,8 +5,6 @@
 -- loop. The ID token's cookies last a week for `id_token_hint`; the session's signature does not.
 local max_tries, kept_flows, hint_seconds = 2, 3, 7 * 24 * 3600
 
-local function html(text) return (text:gsub("[&<>\"']", function(char) return "&#" .. char:byte() .. ";" end)) end
-
 local function parameter(query, name) return query:match("[?&]" .. name .. "=([^&]*)") end
 
 local function delete(login, name)
@@ -23,18 +21,20 @@ local function delete_flows(login, kept)
   end
 end
 
-local function show_page(handle, login, cause, page)
-  if not login.is_page then return end
-  local text = table.concat({
-    '<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>The login failed</title>',
-    "<h1>The login failed</h1><p>", html(cause), '</p><p><a href="', html(login.origin .. page), '">Try again</a></p></html>\n',
-  })
+local function send_page(handle, text)
   handle:body(true):setBytes(text)
   local headers = handle:headers()
-  headers:replace("content-type", "text/html; charset=utf-8")
   headers:replace("content-length", #text)
-  headers:replace("content-security-policy", "default-src 'none'")
-  headers:replace("cache-control", "no-store")
+  for name, value in pairs(page_headers) do headers:replace(name, value) end
+end
+
+-- The link leads to the form's target, since the login may not cover the page that has the form.
+local function show_unsent_form(handle, login) send_page(handle, unsent_form_page(login.origin .. login.path)) end
+
+local function show_page(handle, login, cause, page)
+  if login.is_form then return show_unsent_form(handle, login) end
+  if not login.is_page then return end
+  send_page(handle, page_of("The login failed", "<p>" .. html(cause) .. '</p><p><a href="' .. html(login.origin .. page) .. '">Try again</a></p>'))
 end
 
 local function fail(handle, login, cause, text, page, detail)
@@ -155,8 +155,7 @@ local function read_login(handle, request)
     response = handle:headers(), path = path, query = query, cookies = request:get("cookie") or "",
     prefix = cookie_prefix, domain = context:get("domain"), filter = context:get("filter"),
     origin = (request:get("x-forwarded-proto") or "") .. "://" .. (request:get("x-forwarded-host") or request:get(":authority") or ""),
-    is_page = request:get(":method") == "GET" and (request:get("accept") or ""):find("text/html", 1, true) ~= nil
-      and (request:get("sec-fetch-mode") or "navigate") == "navigate",
+    is_page = navigates_by(request, "GET"), is_form = navigates_by(request, "POST"),
   }, context
 end
 
@@ -179,6 +178,8 @@ function envoy_on_response(handle)
   if is_callback then return answer_callback(handle, login, status) end
   if is_logout then return answer_logout(login, context:get("endSession")) end
   if is_start then return delete_flows(login, kept_flows) end
+  -- Only a request that `oauth2` has not let through still has this header.
+  if status == "401" and login.is_form and request:get("x-gatewright-cookies") then return show_unsent_form(handle, login) end
   local verdict = (handle:streamInfo():dynamicMetadata():get("envoy.filters.http.jwt_authn") or {})[login.prefix]
   if verdict == nil then return end
   -- Ends a session whose ID token is not valid, so that the next page starts a new login.

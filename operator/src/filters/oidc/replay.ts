@@ -1,5 +1,6 @@
 import { OAuth2Schema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/oauth2/v3/oauth_pb";
 import { type FilterReplay, headerOf, matchesAll, matchesString, splitPath, unpack } from "../../core/replay/index.ts";
+import { navigatesBy } from "../kit/index.ts";
 import { idTokenHeader } from "./form.ts";
 
 /** The real cookies' names contain a hash, so a user who wants to see what lies behind a login sends this one. */
@@ -21,9 +22,7 @@ export const replayLogin: FilterReplay = (packed, request) => {
       ],
       response: { status: 302, details: "oauth.logged_in" },
     };
-  const isNavigation =
-    headerOf(request, "accept").includes("text/html") && ["", "navigate"].includes(headerOf(request, "sec-fetch-mode"));
-  const [status, details, answer] = isNavigation
+  const [status, details, answer] = navigatesBy(request, "GET", "HEAD")
     ? ([302, "oauth.missing_credentials", "302 to the provider's login"] as const)
     : ([401, "oauth.unauthorized", "401 (a browser that opens a page is sent to the login)"] as const);
   const prefix = `${config?.credentials?.cookieNames?.oauthHmac.replace(/hmac$/, "")}`;

@@ -6,8 +6,7 @@ end
 
 function envoy_on_request(handle)
   local headers = handle:headers()
-  local kept = other_cookies(headers, { cookie_prefix })
-  if kept == "" then headers:remove("x-gatewright-cookies") else headers:replace("x-gatewright-cookies", kept) end
+  headers:replace("x-gatewright-cookies", (other_cookies(headers, { cookie_prefix })))
   -- Only `oauth2` may set the header from which the verifier takes the ID token.
   headers:remove("x-id-token")
   keep_first(headers, "x-forwarded-proto")

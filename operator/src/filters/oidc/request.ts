@@ -3,7 +3,7 @@
 import { mutatingRequest, type NamedFilter, removeHeader, writeHeader } from "../kit/index.ts";
 import { idTokenHeader } from "./form.ts";
 
-/** `request.lua` has this name too. */
+/** `request.lua` and `answers.lua` have this name too. */
 const aside = "x-gatewright-cookies";
 
 export const restoredCookiesFilter = "gatewright.cookies";

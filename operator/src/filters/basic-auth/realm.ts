@@ -1,0 +1,9 @@
+// A browser remembers one password for each realm of a site. Envoy's default realm is the request's URL, with which the
+// browser asks again in each folder.
+import { hash } from "node:crypto";
+
+export const defaultRealm = "Restricted";
+
+/** Each list of users gets its own realm, or two logins of a site would displace each other. Visitors do not see its name. */
+export const realmOf = (secretName: string, key: string): string =>
+  `${defaultRealm} ${hash("sha256", `${secretName}/${key}`).slice(0, 6)}`;
