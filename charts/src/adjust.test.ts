@@ -75,7 +75,7 @@ describe("the values that adjust an installation", () => {
     assert.equal(find("GatewayClass").spec.parametersRef.name, "chart-values");
     assert.deepEqual(find("MeshConfig", "chart-values").spec, {
       ...initialSettings,
-      ...commonValues.meshConfig,
+      proxy: { ...initialSettings.proxy, ...commonValues.meshConfig.proxy },
       extensionFilters: { ordering: "AsWritten", allowed: [] },
     });
   });

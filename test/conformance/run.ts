@@ -41,7 +41,7 @@ export async function run(options: Options, context: RunContext): Promise<number
     throw new LabError(`the lab "${lab.name}" is not up, so there is no GatewayClass ${options.gatewayClass} in it`);
   let before: ClusterState | undefined;
   try {
-    await lab.up();
+    await lab.up({ maxGraceSeconds: 30 });
     await prioritizeControlPlane(lab, report);
     const gatewayClass = await prepare(lab, options, context, report);
     if (options.inference) await prepareInference(lab, gatewayClass, report);

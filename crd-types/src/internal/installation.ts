@@ -10,6 +10,12 @@ export const initialSettings = {
   gatewayOverrides: "Merge",
   trafficExtensions: { atGateways: true },
   defaultGateways: { namespaces: [] },
+  // Without a request, Kubernetes would reserve the whole limit.
+  proxy: { drainSeconds: 60, resources: { requests: { memory: "256Mi" }, limits: { memory: "2Gi" } } },
+  clients: { errorPage: true },
+  paths: { escapedSlashes: "KeepUnchanged" },
+  // The CRD's default path is stated, since the operator and Helm compare these settings with stored ones.
+  telemetry: { accessLog: { path: "/dev/stdout" }, failureDetails: true },
 } as const satisfies MeshConfigSpec;
 
 /**

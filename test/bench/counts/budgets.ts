@@ -67,7 +67,7 @@ export const editBudgets: Readonly<Record<string, Budget>> = {
   basicAuth: inHost(3),
   bodyLimit: inHost(3),
   cache: built(10, "a script and its settings in each route"),
-  compression: inRoutes(5),
+  compression: inHost(3),
   directResponse: ofRoute,
   errorPages: inHost(2),
   externalProcessor: inHost(3),

@@ -24,7 +24,8 @@ export function ownLab(name: string): OwnLab {
     startLab: async (options) => {
       await mkdir(folder, { recursive: true, mode: 0o700 });
       await lab.down();
-      await lab.up(options);
+      // The Envoys of a new installation drain for a minute, which no test needs.
+await lab.up({ maxGraceSeconds: 30, ...options });
     },
     removeLab: async () => {
       await lab.down();

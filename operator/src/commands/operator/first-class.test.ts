@@ -15,6 +15,10 @@ const asWritten = {
   gatewayOverrides: "Merge",
   defaultGateways: { namespaces: [] },
   trafficExtensions: { atGateways: true },
+  proxy: { drainSeconds: 60, resources: { requests: { memory: "256Mi" }, limits: { memory: "2Gi" } } },
+  clients: { errorPage: true },
+  paths: { escapedSlashes: "KeepUnchanged" },
+  telemetry: { accessLog: { path: "/dev/stdout" }, failureDetails: true },
 };
 const ofChart = { name: "edge", labels: { "app.kubernetes.io/part-of": "gatewright" } };
 
