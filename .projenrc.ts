@@ -399,6 +399,7 @@ new JsonFile(project, "package.json", {
       test: "npm run --silent generate && node --conditions=source test/runner/main.ts",
       "test:cluster":
         "bash test/support/system-packages.sh && npm run --silent generate && GATEWRIGHT_LAB=1 node --conditions=source test/runner/main.ts --labs-only",
+      "test:apps": "bash test/support/system-packages.sh && mocha test/apps/quick.test.ts test/apps/others.ts",
       "test:hydra": "mocha test/providers/hydra.ts",
       "test:keycloak": "mocha test/providers/keycloak.ts",
       "test:node": "npm run --silent generate && node --conditions=source test/node/main.ts",

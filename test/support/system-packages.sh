@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Tests use real peers: a registry for modules, nginx for imports, a browser for the dashboard, Redis for rate limits, Prometheus for metrics, Pebble for ACME, Squid as a forward proxy, OpenSSL for revocation lists, Valgrind to count instructions, and the kernel's tools for mesh and lab.
+# Tests use real peers: a registry for modules, nginx for imports, a browser for the dashboard, Redis for rate limits, Prometheus for metrics, Pebble for ACME, Squid as a forward proxy, OpenSSL for revocation lists, Apache and litmus for WebDAV, Valgrind to count instructions, and the kernel's tools for mesh and lab.
 # As root on Debian this installs them; elsewhere it names them.
-packages=(chromium conntrack curl docker-registry iproute2 libnginx-mod-http-headers-more-filter libnginx-mod-stream nftables nginx openssl pebble prometheus redis-server squid valgrind)
+packages=(apache2-bin chromium conntrack curl docker-registry iproute2 libnginx-mod-http-headers-more-filter libnginx-mod-stream litmus nftables nginx openssl pebble prometheus redis-server squid valgrind)
 
 # Prints one of apt's lines every ten seconds.
 show_progress() {

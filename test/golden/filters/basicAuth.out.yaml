@@ -37,6 +37,7 @@ each spec:
               typed_config:
                 "@type": BasicAuth
                 users.inline_string: redacted:{SHA}AAAAAAAAAAAAAAAAAAAAAAAAAAA=
+                realm: Restricted 4ff207
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted

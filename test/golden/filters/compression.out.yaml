@@ -11,17 +11,32 @@ each spec:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
-          filter_chain.filters.0:
-            name: envoy.filters.http.compressor
-            typed_config:
-              "@type": Compressor
-              compressor_library:
-                name: gzip
-                typed_config.@type: Gzip
-              response_direction_config:
-                common_config.min_content_length: 256
-                uncompressible_response_codes.0: 206
-                weaken_etag_on_compress: true
+          filter_chain.filters:
+            - name: gatewright.etags
+              typed_config:
+                "@type": Lua
+                default_source_code.inline_string: (long text, aa7ad2b9)
+                stat_prefix: etags
+                clear_route_cache: false
+                filter_context: {}
+                shared_vm_id: gatewright
+            - name: envoy.filters.http.compressor
+              typed_config:
+                "@type": Compressor
+                compressor_library:
+                  name: gzip
+                  typed_config.@type: Gzip
+                response_direction_config:
+                  common_config.min_content_length: 256
+                  uncompressible_response_codes.0: 206
+                  weaken_etag_on_compress: true
+            - name: envoy.filters.http.header_mutation
+              typed_config:
+                "@type": HeaderMutation
+                mutations.response_mutations.0:
+                  append.header:
+                    key: x-gatewright-etag
+                    value: "%RESP(etag)%"
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
@@ -37,6 +52,7 @@ each spec:
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters:
+            - (as in compression, c57812e4)
             - name: gatewright.unknown_length
               typed_config:
                 "@type": Lua
@@ -65,6 +81,7 @@ each spec:
                       key: content-length
                       value: "000"
                     append_action: ADD_IF_ABSENT
+            - (as in compression, e9133927)
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
@@ -79,20 +96,22 @@ each spec:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
-          filter_chain.filters.0:
-            name: envoy.filters.http.compressor
-            typed_config:
-              "@type": Compressor
-              compressor_library:
-                name: brotli
-                typed_config.@type: Brotli
-              response_direction_config:
-                common_config:
-                  min_content_length: 100
-                  content_type.0: text/html
-                uncompressible_response_codes.0: 206
-                weaken_etag_on_compress: true
-              choose_first: true
+          filter_chain.filters:
+            - (as in compression, c57812e4)
+            - name: envoy.filters.http.compressor
+              typed_config:
+                "@type": Compressor
+                compressor_library:
+                  name: brotli
+                  typed_config.@type: Brotli
+                response_direction_config:
+                  common_config:
+                    min_content_length: 100
+                    content_type.0: text/html
+                  uncompressible_response_codes.0: 206
+                  weaken_etag_on_compress: true
+                choose_first: true
+            - (as in compression, e9133927)
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
 the last spec with except:
@@ -114,7 +133,9 @@ the last spec with except:
         filter_chain.filters:
           - (as in apiKeyAuth, 2bcb1fdd)
           - (as in apiKeyAuth, c7e5af7e)
+          - (as in compression, c57812e4)
           - (as in compression, e0989552)
+          - (as in compression, e9133927)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
@@ -127,6 +148,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in compression, e8585810)
+      gatewright.listener.first: (as in compression, 19d2bcf3)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -18,7 +18,7 @@ each spec:
             name: gatewright.forward_auth
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, 7a80f9a1)
+              default_source_code.inline_string: (long text, 33d3df81)
               stat_prefix: forward_auth
               clear_route_cache: false
               filter_context:
@@ -50,7 +50,7 @@ each spec:
             name: gatewright.forward_auth
             typed_config:
               "@type": Lua
-              default_source_code: (as in forwardAuth, 22c7043f)
+              default_source_code: (as in forwardAuth, 17af24ef)
               stat_prefix: forward_auth
               clear_route_cache: false
               filter_context:
@@ -83,7 +83,7 @@ the last spec with except:
         filter_chain.filters:
           - (as in apiKeyAuth, 2bcb1fdd)
           - (as in apiKeyAuth, c7e5af7e)
-          - (as in forwardAuth, 39ac893c)
+          - (as in forwardAuth, 1e0ac7ad)
           - (as in apiKeyAuth, 1961be33)
           - (as in basicAuth, fb901472)
           - (as in apiKeyAuth, f58f0584)
@@ -94,6 +94,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in forwardAuth, bef728d0)
+      gatewright.listener.first: (as in forwardAuth, 270e2bc9)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

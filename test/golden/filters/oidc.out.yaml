@@ -117,7 +117,7 @@ each spec:
           - name: gatewright.login_answers
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, aa9f8b1d)
+              default_source_code.inline_string: (long text, a1f26a58)
               stat_prefix: login_answers
               clear_route_cache: false
               filter_context:
@@ -163,6 +163,9 @@ each spec:
                 use_refresh_token: true
                 default_expires_in: 300s
                 deny_redirect_matcher:
+                  - name: :method
+                    invert_match: true
+                    string_match.safe_regex.regex: GET|HEAD
                   - name: sec-fetch-mode
                     invert_match: true
                     string_match.exact: navigate
@@ -337,7 +340,7 @@ each spec:
                       - name: gatewright.login_answers
                         typed_config:
                           "@type": Lua
-                          default_source_code.inline_string: (long text, 9516feb4)
+                          default_source_code.inline_string: (long text, e3164cac)
                           stat_prefix: login_answers
                           clear_route_cache: false
                           filter_context:
@@ -391,7 +394,7 @@ each spec:
                             auth_type: BASIC_AUTH
                             use_refresh_token: true
                             default_expires_in: 300s
-                            deny_redirect_matcher: (as in oidc, 15908d85)
+                            deny_redirect_matcher: (as in oidc, 7abe40d9)
                             cookie_configs: (as in oidc, 427627de)
                             end_session_endpoint: https://id.example.com/logout
                             original_request_uri: "%REQ(x-forwarded-proto)%://%REQ(x-forwarded-host?:authority)%"
@@ -501,8 +504,8 @@ each spec:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters:
             - (as in oidc, 15c7b164)
-            - (as in oidc, 9ed140b0)
-            - (as in oidc, 2c4df2a4)
+            - (as in oidc, 5e42299a)
+            - (as in oidc, c3ef70a2)
             - (as in oidc, ae88848d)
             - (as in jwt, a335d46b)
             - (as in oidc, 869c26fb)
@@ -557,8 +560,8 @@ the last spec with except:
                   format_string.text_format_source.inline_string: "%FILTER_STATE(gatewright.except/56ad15257ca9:PLAIN)%"
                   factory_key: envoy.string
           - (as in oidc, 15c7b164)
-          - (as in oidc, 9ed140b0)
-          - (as in oidc, 2c4df2a4)
+          - (as in oidc, 5e42299a)
+          - (as in oidc, c3ef70a2)
           - (as in oidc, ae88848d)
           - (as in jwt, a335d46b)
           - (as in oidc, 869c26fb)
@@ -589,6 +592,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in oidc, db365101)
+      gatewright.listener.first: (as in oidc, 952e2c4a)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

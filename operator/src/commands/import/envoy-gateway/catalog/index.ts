@@ -31,6 +31,7 @@ export const generalDifferences = {
   "overlapping-certificates":
     "listeners whose certificates share a name keep HTTP/2; Envoy Gateway offers only HTTP/1.1 for them",
   "idle-streams": "a stream may be silent for an hour, not for 5 minutes",
+  "client-state": "a password has one realm in WWW-Authenticate, not one for each URL; compression keeps a weak ETag",
   "grpc-web": "a GRPCRoute serves gRPC-Web only with the filter grpc_web; Envoy Gateway adds that by itself",
   "http-1.0": "HTTP/1.0 is served; Envoy Gateway answers 426",
 };
