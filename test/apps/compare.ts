@@ -28,7 +28,11 @@ export function describeApplications(title: string, applications: readonly Appli
   });
 }
 
-function describeApplication({ name, start, appProtocol, checks, failsBehindPlainRoute = [], cure }: Application, index: number, standalone: () => Standalone): void {
+function describeApplication(
+  { name, start, appProtocol, checks, failsBehindPlainRoute = [], cure }: Application,
+  index: number,
+  standalone: () => Standalone,
+): void {
   const closing = new AsyncDisposableStack();
   const passed: boolean[][] = [];
   let machine: Machine;
@@ -36,7 +40,11 @@ function describeApplication({ name, start, appProtocol, checks, failsBehindPlai
 
   async function open(role: string, example: "hello" | "production", more = {}) {
     const patches = { "Service/app": { ports: [{ name: "http", port: 80, appProtocol }] }, ...more };
-    const gateway = await openGateway(standalone(), `${role}-${index}`, { example, backendPort: machine.port, patches });
+    const gateway = await openGateway(standalone(), `${role}-${index}`, {
+      example,
+      backendPort: machine.port,
+      patches,
+    });
     closing.defer(gateway.close);
     return gateway;
   }
@@ -44,7 +52,11 @@ function describeApplication({ name, start, appProtocol, checks, failsBehindPlai
   before(async () => {
     machine = await openMachine(closing);
     await start(machine);
-    gateways = await Promise.all([open("plain", "hello"), open("example", "production", cure?.patches), open("edited", "production", cure?.patches)]);
+    gateways = await Promise.all([
+      open("plain", "hello"),
+      open("example", "production", cure?.patches),
+      open("edited", "production", cure?.patches),
+    ]);
   });
   after(() => closing.disposeAsync());
 

@@ -11,7 +11,9 @@ import { eventually } from "../support/http-client.ts";
 import { authorization } from "./application.ts";
 
 const objectsOf = (files: string) =>
-  globSync(path.join(import.meta.dirname, "../../examples", files)).flatMap((file) => parseDocuments(readFileSync(file, "utf8")));
+  globSync(path.join(import.meta.dirname, "../../examples", files)).flatMap((file) =>
+    parseDocuments(readFileSync(file, "utf8")),
+  );
 
 export const certificate = String(fieldAt(objectsOf("production/certificate.yaml")[0], "stringData", "tls.crt"));
 
@@ -29,28 +31,47 @@ export type Gateway = {
   readonly close: () => Promise<void>;
 };
 
-export async function openGateway(standalone: Standalone, namespace: string, { example, backendPort, patches }: GatewayOptions): Promise<Gateway> {
+export async function openGateway(
+  standalone: Standalone,
+  namespace: string,
+  { example, backendPort, patches }: GatewayOptions,
+): Promise<Gateway> {
   const [http, https] = [await freePort(), await freePort()];
   const target = example === "hello" ? { port: http } : { port: https, tls: { ca: certificate } };
   const stated = [...parseDocuments(service("app", [{ port: backendPort }])), ...objectsOf(`${example}/*.yaml`)];
-  const objects = new Map(stated.map((each) => [[fieldAt(each, "kind"), fieldAt(each, "metadata", "name")].join("/"), each]));
+  const objects = new Map(
+    stated.map((each) => [[fieldAt(each, "kind"), fieldAt(each, "metadata", "name")].join("/"), each]),
+  );
   const listIn = (key: string, field: string) => listOf(fieldAt(objects.get(key), "spec", field));
   const patch = (key: string, spec: object) => {
     const added = { apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata: { name: path.basename(key) } };
     objects.set(key, mergePatch(objects.get(key) ?? added, { spec }));
   };
   for (const [key, spec] of Object.entries(patches)) patch(key, spec);
-  patch("Gateway/web", { listeners: listIn("Gateway/web", "listeners").map((each, at) => mergePatch(each, { port: [http, https][at] })) });
+  patch("Gateway/web", {
+    listeners: listIn("Gateway/web", "listeners").map((each, at) => mergePatch(each, { port: [http, https][at] })),
+  });
   const rules = listIn("HTTPRoute/app", "rules");
   let edits = 0;
 
   async function apply(): Promise<void> {
     // This rule shows which edit Envoy has.
     const hostname = `edit-${edits}.test`;
-    const probe = { matches: [{ path: { value: "/which-edit" } }], filters: [{ type: "RequestRedirect", requestRedirect: { hostname } }] };
+    const probe = {
+      matches: [{ path: { value: "/which-edit" } }],
+      filters: [{ type: "RequestRedirect", requestRedirect: { hostname } }],
+    };
     patch("HTTPRoute/app", { rules: [...rules, probe] });
-    await standalone.write(`${namespace}.yaml`, asYaml([...objects.values()].map((each) => mergePatch(each, { metadata: { namespace } }) as object)));
-    await eventually({ ...target, host: "localhost" }, "/which-edit", ({ headers }) => String(headers["location"]).includes(hostname), { headers: { authorization } });
+    await standalone.write(
+      `${namespace}.yaml`,
+      asYaml([...objects.values()].map((each) => mergePatch(each, { metadata: { namespace } }) as object)),
+    );
+    await eventually(
+      { ...target, host: "localhost" },
+      "/which-edit",
+      ({ headers }) => String(headers["location"]).includes(hostname),
+      { headers: { authorization } },
+    );
   }
 
   await apply();

@@ -7,7 +7,12 @@ import { inChromium } from "./browser.ts";
 import { python } from "./programs.ts";
 
 const password = randomUUID();
-const notebook = { nbformat: 4, nbformat_minor: 4, metadata: { kernelspec: { name: "python3", display_name: "Python 3" } }, cells: [] };
+const notebook = {
+  nbformat: 4,
+  nbformat_minor: 4,
+  metadata: { kernelspec: { name: "python3", display_name: "Python 3" } },
+  cells: [],
+};
 let root: string;
 
 export const jupyter: Application = {
@@ -15,9 +20,21 @@ export const jupyter: Application = {
   start: async ({ folder, port, serve }) => {
     findChromium();
     root = folder;
-    await serve([await python(), "-m", "jupyterlab", "--no-browser", "--allow-root", "--ip=127.0.0.1", `--port=${port}`,
-      `--PasswordIdentityProvider.hashed_password=sha256:salt:${hash("sha256", `${password}salt`)}`, "--IdentityProvider.token=",
-      "--LabApp.news_url=None", "--LabApp.check_for_updates_class=jupyterlab.NeverCheckForUpdate", "--LabApp.extension_manager=readonly", "--LanguageServerManager.autodetect=False"]);
+    await serve([
+      await python(),
+      "-m",
+      "jupyterlab",
+      "--no-browser",
+      "--allow-root",
+      "--ip=127.0.0.1",
+      `--port=${port}`,
+      `--PasswordIdentityProvider.hashed_password=sha256:salt:${hash("sha256", `${password}salt`)}`,
+      "--IdentityProvider.token=",
+      "--LabApp.news_url=None",
+      "--LabApp.check_for_updates_class=jupyterlab.NeverCheckForUpdate",
+      "--LabApp.extension_manager=readonly",
+      "--LanguageServerManager.autodetect=False",
+    ]);
   },
   cure: { text: "a password in place of its token, since that uses `Authorization` too" },
   checks: {
@@ -32,7 +49,10 @@ export const jupyter: Application = {
       await page.keyboard.press("Shift+Enter");
       await page.getByText("12345654321").waitFor();
       await page.keyboard.press("Control+s");
-      await until("the saved result", async () => (await readFile(`${root}/${file}`, "utf8")).includes("12345654321") || undefined);
+      await until(
+        "the saved result",
+        async () => (await readFile(`${root}/${file}`, "utf8")).includes("12345654321") || undefined,
+      );
     }),
   },
 };

@@ -12,7 +12,10 @@ import { certificate } from "./gateways.ts";
 
 export const timeoutMs = 300_000;
 
-const inFolder = (cwd: string, more: NodeJS.ProcessEnv = {}) => ({ cwd, env: { PATH: process.env["PATH"], HOME: cwd, TMPDIR: cwd, LANG: "C.UTF-8", ...more } });
+const inFolder = (cwd: string, more: NodeJS.ProcessEnv = {}) => ({
+  cwd,
+  env: { PATH: process.env["PATH"], HOME: cwd, TMPDIR: cwd, LANG: "C.UTF-8", ...more },
+});
 
 export async function openMachine(closing: AsyncDisposableStack): Promise<Machine> {
   const folder = await mkdtemp(path.join(tmpdir(), "gatewright-app-"));
@@ -28,9 +31,13 @@ export async function openMachine(closing: AsyncDisposableStack): Promise<Machin
       await exited;
     });
     let output = "";
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output = (output + chunk).slice(-4000)));
-    const answer = eventually({ port, host: "localhost" }, "/", () => true, { withinMs: timeoutMs / 2 }).catch(() => undefined);
-    if (!(await Promise.race([answer, exited.then(() => undefined)]))) throw new Error(`${program} does not answer: ${output}`);
+    for (const stream of [child.stdout, child.stderr])
+      stream.on("data", (chunk) => (output = (output + chunk).slice(-4000)));
+    const answer = eventually({ port, host: "localhost" }, "/", () => true, { withinMs: timeoutMs / 2 }).catch(
+      () => undefined,
+    );
+    if (!(await Promise.race([answer, exited.then(() => undefined)])))
+      throw new Error(`${program} does not answer: ${output}`);
   };
   return { folder, port, serve };
 }
@@ -43,9 +50,17 @@ export async function openWay(machine: Machine, origin: string): Promise<Way> {
   const authority = path.join(folder, "ca.pem");
   await mkdir(folder);
   await writeFile(authority, certificate);
-  const trust = ["SSL_CERT_FILE", "GIT_SSL_CAINFO", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE"].map((name) => [name, authority]);
+  const trust = ["SSL_CERT_FILE", "GIT_SSL_CAINFO", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE"].map(
+    (name) => [name, authority],
+  );
   const run: Way["run"] = async ([program = "", ...args], more) => {
-    const options = inFolder(folder, { ...Object.fromEntries(trust), ORIGIN: origin, ID: id, LOGIN: authorization, ...more });
+    const options = inFolder(folder, {
+      ...Object.fromEntries(trust),
+      ORIGIN: origin,
+      ID: id,
+      LOGIN: authorization,
+      ...more,
+    });
     return (await promisify(execFile)(program, args, { ...options, timeout: timeoutMs / 2 })).stdout;
   };
   return { origin, id, authority, run };

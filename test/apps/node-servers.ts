@@ -5,7 +5,9 @@ import { node } from "./programs.ts";
 const application = (name: string, script: string, checks: Record<string, string>): Application => ({
   name,
   start: async ({ port, serve }) => serve(await node(script), { PORT: String(port) }),
-  checks: Object.fromEntries(Object.entries(checks).map(([title, argument]) => [title, async ({ run }) => run(await node(script, argument))])),
+  checks: Object.fromEntries(
+    Object.entries(checks).map(([title, argument]) => [title, async ({ run }) => run(await node(script, argument))]),
+  ),
 });
 
 export const socketIo = application("socket.io", "socket-io.cjs", {

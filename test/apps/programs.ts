@@ -14,7 +14,10 @@ export const script = (name: string): string => path.join(import.meta.dirname, "
 export const shell = (lines: string): readonly string[] => ["bash", "-euxc", lines];
 
 /** A check whose lines call curl, with the example's user, as `ask`. */
-export const withCurl = (lines: string): Check => ({ run }) => run(shell(`ask() { curl -sSfL --compressed -H "authorization: $LOGIN" "$@"; }\n${lines}`));
+export const withCurl =
+  (lines: string): Check =>
+  ({ run }) =>
+    run(shell(`ask() { curl -sSfL --compressed -H "authorization: $LOGIN" "$@"; }\n${lines}`));
 
 export async function condaProgram(name: string): Promise<string> {
   needProgram("micromamba");
@@ -23,8 +26,12 @@ export async function condaProgram(name: string): Promise<string> {
 
 export async function python(): Promise<string> {
   needProgram("python3");
-  const install = 'python3 -m venv "$0" && "$0/bin/pip" install --disable-pip-version-check --no-compile --only-binary=:all: "$@"';
-  return path.join(await installOnce(ofPyPI.join(), (folder) => ["sh", "-c", install, folder, ...ofPyPI]), "bin/python");
+  const install =
+    'python3 -m venv "$0" && "$0/bin/pip" install --disable-pip-version-check --no-compile --only-binary=:all: "$@"';
+  return path.join(
+    await installOnce(ofPyPI.join(), (folder) => ["sh", "-c", install, folder, ...ofPyPI]),
+    "bin/python",
+  );
 }
 
 /** The command that runs a script with the packages of npm. */

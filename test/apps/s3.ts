@@ -6,10 +6,25 @@ import { condaProgram, python, script, shell } from "./programs.ts";
 const keys = { accessKey: "tester", secretKey: "only-for-this-test" };
 const environment = { ACCESS_KEY: keys.accessKey, SECRET_KEY: keys.secretKey, AWS_EC2_METADATA_DISABLED: "true" };
 
-const boto3 = (check: string): Check => async ({ run }) => run([await python(), script("s3_client.py"), check], environment);
+const boto3 =
+  (check: string): Check =>
+  async ({ run }) =>
+    run([await python(), script("s3_client.py"), check], environment);
 
-const rclone = (lines: string): Check => async ({ origin, run }) =>
-  run(shell(lines), { ...environment, rclone: await condaProgram("rclone"), RCLONE_S3_PROVIDER: "SeaweedFS", RCLONE_S3_ENDPOINT: origin, RCLONE_S3_ENV_AUTH: "false", RCLONE_S3_ACCESS_KEY_ID: keys.accessKey, RCLONE_S3_SECRET_ACCESS_KEY: keys.secretKey, RCLONE_RETRIES: "1", RCLONE_LOW_LEVEL_RETRIES: "1" });
+const rclone =
+  (lines: string): Check =>
+  async ({ origin, run }) =>
+    run(shell(lines), {
+      ...environment,
+      rclone: await condaProgram("rclone"),
+      RCLONE_S3_PROVIDER: "SeaweedFS",
+      RCLONE_S3_ENDPOINT: origin,
+      RCLONE_S3_ENV_AUTH: "false",
+      RCLONE_S3_ACCESS_KEY_ID: keys.accessKey,
+      RCLONE_S3_SECRET_ACCESS_KEY: keys.secretKey,
+      RCLONE_RETRIES: "1",
+      RCLONE_LOW_LEVEL_RETRIES: "1",
+    });
 
 const oddKeys = "boto3 stores keys with repeated slashes";
 
@@ -17,14 +32,40 @@ export const s3: Application = {
   name: "S3: SeaweedFS, with boto3 and rclone",
   start: async ({ folder, port, serve }) => {
     await python();
-    await writeFile(`${folder}/s3.json`, JSON.stringify({ identities: [{ name: "tester", credentials: [keys], actions: ["Admin"] }] }));
-    const ports = ["s3.port.grpc", ...["master", "volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`])];
-    await serve([await condaProgram("weed"), "server", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-master.volumeSizeLimitMB=64", "-volume.max=1000", "-volume.preStopSeconds=0", "-s3", "-s3.config=s3.json", `-s3.port=${port}`, "-s3.port.iceberg=0",
-      ...(await Promise.all(ports.map(async (flag) => `-${flag}=${await freePort()}`)))], environment);
+    await writeFile(
+      `${folder}/s3.json`,
+      JSON.stringify({ identities: [{ name: "tester", credentials: [keys], actions: ["Admin"] }] }),
+    );
+    const ports = [
+      "s3.port.grpc",
+      ...["master", "volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]),
+    ];
+    await serve(
+      [
+        await condaProgram("weed"),
+        "server",
+        "-dir=.",
+        "-ip=127.0.0.1",
+        "-ip.bind=127.0.0.1",
+        "-master.telemetry=false",
+        "-master.volumeSizeLimitMB=64",
+        "-volume.max=1000",
+        "-volume.preStopSeconds=0",
+        "-s3",
+        "-s3.config=s3.json",
+        `-s3.port=${port}`,
+        "-s3.port.iceberg=0",
+        ...(await Promise.all(ports.map(async (flag) => `-${flag}=${await freePort()}`))),
+      ],
+      environment,
+    );
   },
   cure: {
     text: "its own login; `paths.repeatedSlashes: KeepUnchanged` for keys with `//`; `clients.expectContinue: Backend`, so that a refused upload shows its cause",
-    patches: { ...withoutLogin, "MeshConfig/web": { paths: { repeatedSlashes: "KeepUnchanged" }, clients: { expectContinue: "Backend" } } },
+    patches: {
+      ...withoutLogin,
+      "MeshConfig/web": { paths: { repeatedSlashes: "KeepUnchanged" }, clients: { expectContinue: "Backend" } },
+    },
   },
   failsBehindPlainRoute: [oddKeys, "boto3 is refused before it uploads"],
   checks: {

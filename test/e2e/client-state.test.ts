@@ -14,7 +14,9 @@ import { type Standalone, startStandalone } from "./support/standalone.ts";
 
 /** The block of code that starts with this text. */
 const recipe = (page: string, start: string) =>
-  readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8").split(/^```\w*\n/m).find((block) => block.startsWith(start)) ?? assert.fail(`${page} lacks ${start}`);
+  readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8")
+    .split(/^```\w*\n/m)
+    .find((block) => block.startsWith(start)) ?? assert.fail(`${page} lacks ${start}`);
 
 const users = "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";
 const backendRef = { name: "app", port: 80 };
@@ -24,9 +26,19 @@ const filtersFor = (issuer: string): Record<string, readonly object[]> => ({
   compressed: ["Gzip", "Brotli", "Zstd"].map((algorithm) => ({ compression: { algorithm } })),
   staff: [{ basicAuth: { usersFrom: { name: "values", key: "staff" } } }],
   guests: [{ basicAuth: { usersFrom: { name: "values", key: "guests" } } }],
-  opaque: [{ filter: "envoy.filters.http.basic_auth", typedConfig: { "@type": "type.googleapis.com/envoy.extensions.filters.http.basic_auth.v3.BasicAuth", users: { inlineString: users } } }],
+  opaque: [
+    {
+      filter: "envoy.filters.http.basic_auth",
+      typedConfig: {
+        "@type": "type.googleapis.com/envoy.extensions.filters.http.basic_auth.v3.BasicAuth",
+        users: { inlineString: users },
+      },
+    },
+  ],
   cookies: [{ lua: { inlineCode: recipe("guides/rewrite.md", "local function rewrite") } }],
-  tokens: [{ jwt: parse(recipe("reference/filters/jwt_authn.md", "providers:").replaceAll("https://id.example.com", issuer)) }],
+  tokens: [
+    { jwt: parse(recipe("reference/filters/jwt_authn.md", "providers:").replaceAll("https://id.example.com", issuer)) },
+  ],
   oidc: [{ oidc: { issuer, clientID: "app", clientSecretFrom: { name: "values" } } }],
   forwarded: [{ forwardAuth: { backendRef, path: "/?status=401", signInURL: "/start?a&rd={path}" } }],
 });
@@ -37,7 +49,8 @@ let app: HttpServer;
 let port: number;
 let received: NodeJS.Dict<string | string[]>;
 
-const ask = (path: string, headers: SendOptions["headers"] = {}, method = "GET") => send({ port, host: "app" }, path, { method, headers });
+const ask = (path: string, headers: SendOptions["headers"] = {}, method = "GET") =>
+  send({ port, host: "app" }, path, { method, headers });
 
 describe("what clients keep between requests", () => {
   before(async () => {
@@ -49,20 +62,35 @@ describe("what clients keep between requests", () => {
       const query = new URLSearchParams(url.split("?")[1]);
       for (const [name, value] of query) response.appendHeader(name, value);
       response.statusCode = Number(query.get("status") ?? 200);
-      response.setHeader("content-type", "text/html").end(`<h1>${method}</h1><form method="post"><input name="a"><button>Save</button></form>`.padEnd(900));
+      response
+        .setHeader("content-type", "text/html")
+        .end(`<h1>${method}</h1><form method="post"><input name="a"><button>Save</button></form>`.padEnd(900));
     });
     port = await freePort();
     const objects = Object.entries(filtersFor(provider.issuerOf("realm"))).flatMap(([name, specs]) => [
       ...specs.map((spec, at) => typedFilter(name + at, spec)),
-      httpRoute(name, undefined, rules({ matches: [{ path: { value: `/${name}` } }], filters: specs.map((_, at) => filterRef(name + at)), backendRefs: [backendRef] })),
+      httpRoute(
+        name,
+        undefined,
+        rules({
+          matches: [{ path: { value: `/${name}` } }],
+          filters: specs.map((_, at) => filterRef(name + at)),
+          backendRefs: [backendRef],
+        }),
+      ),
     ]);
-    const values = manifestText("v1", "Secret", "values", { stringData: { staff: users, guests: users, "client-secret": "secret" } });
+    const values = manifestText("v1", "Secret", "values", {
+      stringData: { staff: users, guests: users, "client-secret": "secret" },
+    });
     const allowed = ["compressor", "basic_auth", "jwt_authn"].map((name) => `envoy.filters.http.${name}`);
-    gateway = await startStandalone({ files: {
-      "class.yaml": allowingClass(allowed, { trafficExtensions: { luaNamespaces: ["team-a"] } }),
-      "all.yaml": joinDocuments(httpGateway(port), service("app", [app]), values, ...objects),
-    } });
-    for (const path of ["/oidc", "/tokens"]) await eventually({ port, host: "app" }, path, ({ status }) => status === 401);
+    gateway = await startStandalone({
+      files: {
+        "class.yaml": allowingClass(allowed, { trafficExtensions: { luaNamespaces: ["team-a"] } }),
+        "all.yaml": joinDocuments(httpGateway(port), service("app", [app]), values, ...objects),
+      },
+    });
+    for (const path of ["/oidc", "/tokens"])
+      await eventually({ port, host: "app" }, path, ({ status }) => status === 401);
   });
   after(async () => {
     await gateway.close();
@@ -76,7 +104,10 @@ describe("what clients keep between requests", () => {
   it("a login has one realm for all its paths, and other users have another", async () => {
     const paths = ["staff", "guests", "opaque"].flatMap((name) => [`/${name}/a/1`, `/${name}/b/1?c`]);
     const realms = await Promise.all(paths.map(async (path) => (await ask(path)).headers["www-authenticate"]));
-    assert.deepEqual(realms.map((realm) => realms.indexOf(realm)), [0, 0, 2, 2, 4, 4]);
+    assert.deepEqual(
+      realms.map((realm) => realms.indexOf(realm)),
+      [0, 0, 2, 2, 4, 4],
+    );
   });
 
   it("the recipe for cookies keeps the path of __Host-, and the flags that a cookie has", async () => {
@@ -92,7 +123,8 @@ describe("what clients keep between requests", () => {
 
   it("the recipe with two providers takes a valid cookie beside the backend's own token", async () => {
     const token = provider.tokenOf("realm", { aud: "shop" });
-    const statusOf = async (cookie: string, bearer: string) => (await ask("/tokens", { cookie: `session=${cookie}`, authorization: `Bearer ${bearer}` })).status;
+    const statusOf = async (cookie: string, bearer: string) =>
+      (await ask("/tokens", { cookie: `session=${cookie}`, authorization: `Bearer ${bearer}` })).status;
     assert.deepEqual([await statusOf(token, "opaque"), received["authorization"]], [200, "Bearer opaque"]);
     assert.deepEqual([await statusOf("old", token), await statusOf("old", "opaque")], [200, 401]);
   });
@@ -105,7 +137,10 @@ function describeEtags(): void {
       for (const encoding of ["gzip", "br", "zstd", "identity"]) {
         const { headers } = await ask(path, { "accept-encoding": encoding });
         const etag = String(headers["etag"]);
-        assert.deepEqual([headers["content-encoding"] ?? "identity", headers["x-gatewright-etag"]], [encoding, undefined]);
+        assert.deepEqual(
+          [headers["content-encoding"] ?? "identity", headers["x-gatewright-etag"]],
+          [encoding, undefined],
+        );
         assert.equal(etag === given, encoding === "identity" || given.startsWith("W/"));
         await ask(path, { "if-match": `W/"x", ${etag}, "y"`, "if-range": etag }, "PUT");
         assert.deepEqual([received["if-match"], received["if-range"]], [`W/"x", ${given}, "y"`, etag]);
@@ -124,11 +159,15 @@ function describeForms(): void {
   const accept = "text/html";
 
   it("oidc redirects no write", async () => {
-    for (const method of ["POST", "PUT", "PATCH", "DELETE"]) assert.equal((await ask("/oidc", { accept }, method)).status, 401);
+    for (const method of ["POST", "PUT", "PATCH", "DELETE"])
+      assert.equal((await ask("/oidc", { accept }, method)).status, 401);
   });
 
   it("a form gets a page whose link keeps the client's text as text", async () => {
-    for (const [path, link] of [["/oidc/'&", "http://app/oidc/&#39;&#38;"], ["/forwarded", "/start?a&#38;rd=%2Fforwarded"]] as const) {
+    for (const [path, link] of [
+      ["/oidc/'&", "http://app/oidc/&#39;&#38;"],
+      ["/forwarded", "/start?a&#38;rd=%2Fforwarded"],
+    ] as const) {
       const { status, body } = await ask(path, { accept }, "POST");
       assert.deepEqual([status, /not sent.*href="(.*?)"/.exec(body)?.[1]], [401, link]);
       assert.equal((await ask(path, { accept })).status, 302);

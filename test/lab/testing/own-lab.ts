@@ -25,7 +25,7 @@ export function ownLab(name: string): OwnLab {
       await mkdir(folder, { recursive: true, mode: 0o700 });
       await lab.down();
       // The Envoys of a new installation drain for a minute, which no test needs.
-await lab.up({ maxGraceSeconds: 30, ...options });
+      await lab.up({ maxGraceSeconds: 30, ...options });
     },
     removeLab: async () => {
       await lab.down();

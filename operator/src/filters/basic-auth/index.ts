@@ -9,12 +9,13 @@ import { form } from "./form.ts";
 import { defaultRealm } from "./realm.ts";
 
 function prepare(config: BasicAuth): Partial<Prepared> {
-config.realm ||= defaultRealm;
-const { forwardUsernameHeader, authenticationHeader } = config;
-return {
-  identityHeaders: { sets: [forwardUsernameHeader], reads: [authenticationHeader] },
-  schemes: [{ header: authenticationHeader.toLowerCase() || "authorization", scheme: "Basic" }],
-};}
+  config.realm ||= defaultRealm;
+  const { forwardUsernameHeader, authenticationHeader } = config;
+  return {
+    identityHeaders: { sets: [forwardUsernameHeader], reads: [authenticationHeader] },
+    schemes: [{ header: authenticationHeader.toLowerCase() || "authorization", scheme: "Basic" }],
+  };
+}
 
 // What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a password is
 // right.

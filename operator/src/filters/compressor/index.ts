@@ -21,7 +21,10 @@ function prepareCompressor(config: Compressor): Partial<Prepared> {
   // A response of unknown length is made to claim the length 0 (`kit/unknown-length.ts`). The compressor skips it only
   // if the minimum is above that.
   if (isZstd && common?.minContentLength === 0) common.minContentLength = 1;
-  return { ...(isZstd && { needsLength: true }), ...(config.responseDirectionConfig?.weakenEtagOnCompress && restoringEtags()) };
+  return {
+    ...(isZstd && { needsLength: true }),
+    ...(config.responseDirectionConfig?.weakenEtagOnCompress && restoringEtags()),
+  };
 }
 
 export const compressor = envoyFilter({

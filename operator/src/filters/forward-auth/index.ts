@@ -42,7 +42,7 @@ const replay: FilterReplay = (config, request) => {
   for (const name of request.headers.keys())
     if (names.some((reserved) => normalName(reserved) === normalName(name))) request.headers.delete(name);
   for (const name of names) request.unsettled.add(name);
-const [status, answer] = navigatesBy(request, "POST") ? [401, "401 with a link"] : [302, "302"];
+  const [status, answer] = navigatesBy(request, "POST") ? [401, "401 with a link"] : [302, "302"];
   return {
     text: `if the server answers 2xx, the request goes on${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
     branches: [

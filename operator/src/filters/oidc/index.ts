@@ -53,7 +53,11 @@ const pathMatcher = (path: string) => ({ rule: { case: "path", value: exactly(pa
  * clients cannot follow it, and each attempt would leave cookies behind. A write would come back as a GET.
  */
 const noNavigation = [
-{ name: ":method", headerMatchSpecifier: { case: "stringMatch", value: byRegex("GET|HEAD") }, invertMatch: true } as const,
+  {
+    name: ":method",
+    headerMatchSpecifier: { case: "stringMatch", value: byRegex("GET|HEAD") },
+    invertMatch: true,
+  } as const,
   {
     name: "sec-fetch-mode",
     headerMatchSpecifier: { case: "stringMatch", value: exactly("navigate") },
@@ -160,7 +164,13 @@ function buildLogin(filter: RequestFilter<Login>): NamedFilter {
   return { name: "envoy.filters.http.oauth2", typedConfig };
 }
 
-const source = luaFiles("kit/cookies.lua", "kit/login-page.lua", "oidc/request.lua", "oidc/report.lua", "oidc/answers.lua");
+const source = luaFiles(
+  "kit/cookies.lua",
+  "kit/login-page.lua",
+  "oidc/request.lua",
+  "oidc/report.lua",
+  "oidc/answers.lua",
+);
 
 /** Prepares requests for `oauth2`, and corrects its responses. Two scripts would cost each request more than one. */
 function buildLoginScript(filter: RequestFilter<Login>): NamedFilter {
