@@ -18,6 +18,10 @@ const commands = [...formatCommands, ...logCommands].flatMap(([name, { parameter
 
 const good = [
   ...commands,
+  ...[...formatCommands.keys()].filter((name) => name.endsWith("ADDRESS_WITHOUT_PORT")).map((name) => `%${name}(24)%`),
+  "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT(0)% %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT(128)%",
+  "%REQUESTED_SERVER_NAME(SNI_ONLY:ORIG)% %REQUESTED_SERVER_NAME(SNI_FIRST:HOST)% %REQUESTED_SERVER_NAME(HOST_FIRST:ORIG_OR_HOST)%",
+  "%RESPONSE_CODE_DETAILS(ALLOW_WHITESPACES)%",
   "100%% of %PROTOCOL%",
   "%METADATA(LISTENER)%",
   "%METADATA(UPSTREAM_HOST:a):4%",
