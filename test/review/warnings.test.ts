@@ -370,6 +370,46 @@ describeRule("literal-variable", {
   "encoded text": [setting("%C3%A9%EFBC%20 100%")],
 });
 
+const withClass = (spec: object) =>
+  manifest("MeshConfig", "gatewright-system/settings", spec) +
+  `\n---\n${JSON.stringify({
+    apiVersion: "gateway.networking.k8s.io/v1",
+    kind: "GatewayClass",
+    metadata: { name: "gatewright" },
+    spec: {
+      controllerName: "gatewright.dev/gateway-controller",
+      parametersRef: {
+        group: "config.aether.io",
+        kind: "MeshConfig",
+        name: "settings",
+        namespace: "gatewright-system",
+      },
+    },
+  })}\n---\n`;
+
+const fingerprinting = onRule({
+  headerMutation: { request: { set: [{ name: "x-ja4", value: "%TLS_JA4_FINGERPRINT%" }] } },
+});
+
+describeRule("empty-fingerprint", {
+  "a header with a fingerprint": [fingerprinting, /empty at Gateway edge\/web; set clients.tlsFingerprints/],
+  "a Gateway with the setting": [fingerprinting + withClass({ clients: { tlsFingerprints: true } })],
+  "a Gateway that logs them": [
+    fingerprinting + withClass({ telemetry: { accessLog: { json: { ja3: "%TLS_JA3_FINGERPRINT%" } } } }),
+  ],
+});
+
+const notLogging = (ref: object) =>
+  gateway +
+  shop(rule("/", "app")) +
+  withClass({ telemetry: { accessLog: { exceptRoutes: [{ name: "shop", ...ref }] } } });
+
+describeRule("unknown-logged-route", {
+  "a forgotten namespace": [notLogging({}), /exceptRoutes\[0\]: .*no route gatewright-system\/shop/],
+  "a misspelled rule": [notLogging({ namespace: "shop", sectionName: "helth" }), /has no rule helth/],
+  "a route that exists": [notLogging({ namespace: "shop" })],
+});
+
 const refusal = 'handle:respond({[":status"] = "403"}, "")';
 
 describeRule("script-fails-open", {

@@ -82,7 +82,7 @@ describe("createClasses()", () => {
 
   const badLogs: Readonly<Record<string, RegExp>> = {
     "{format: x, json: {a: b}}": /accessLog: at most one of format and json/,
-    '{format: "%FOO%"}': /accessLog\.format: has the unknown command %FOO%; the default format is used$/,
+    '{format: "%FOO%"}': /accessLog\.format: has the unknown command %FOO%; only time, status and route are logged$/,
     '{json: {a: ok, b: "100%"}}': /accessLog\.json\["b"\]: has no valid command at "%"/,
   };
   for (const [log, message] of Object.entries(badLogs))

@@ -108,7 +108,7 @@ function overriddenScale({ spec: { proxy = {} } = {} }: MeshConfig): readonly Pr
 
 /**
  * What is wrong with the format of the access log. One bad format command would make Envoy reject every listener of the
- * class. So on a problem the listeners get the default format, and the rest of the MeshConfig still applies.
+ * class. So on a problem the listeners get a minimal format, and the rest of the MeshConfig still applies.
  */
 export function accessLogProblem({ spec }: MeshConfig): Problem | undefined {
   const { format, json } = spec?.telemetry?.accessLog ?? {};
@@ -168,7 +168,8 @@ const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
 
 function neglectedLog(mesh: MeshConfig, quarantine: Table<Rejection>): Problem | undefined {
   const problem = accessLogProblem(mesh);
-  if (problem !== undefined) return { ...problem, message: `${problem.message}; the default format is used` };
+  if (problem !== undefined)
+    return { ...problem, message: `${problem.message}; only time, status and route are logged` };
   const rejection = rejectionOf(quarantine, "MeshConfig", mesh);
   return rejection === undefined
     ? undefined

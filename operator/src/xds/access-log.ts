@@ -45,11 +45,16 @@ const defaultFormat = [
 type Batching = { readonly batchBytes?: number };
 
 export function buildAccessLog(log: AccessLog & Batching, isTraced = false): Init<typeof AccessLogSchema> {
-  const [name, value] = loggerOf(log, log.format ?? (isTraced ? `${defaultFormat} %TRACE_ID%` : defaultFormat));
+  const usual = [
+    defaultFormat,
+    isTraced && "%TRACE_ID%",
+    log.hasAttempts && "attempts=%UPSTREAM_REQUEST_ATTEMPT_COUNT%",
+  ];
+  const [name, value] = loggerOf(log, log.format ?? usual.filter(Boolean).join(" "));
   return {
     name: `envoy.access_loggers.${name}`,
     configType: { case: "typedConfig", value },
-    ...(log.only && { filter: buildLogFilter(log.only) }),
+    filter: buildLogFilter(log),
   };
 }
 

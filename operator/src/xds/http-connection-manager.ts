@@ -30,6 +30,7 @@ import { buildAccessLog } from "./access-log.ts";
 import { refuseUnreadable } from "./client-address.ts";
 import { clientCertificateHeader } from "./client-certificate-header.ts";
 import { ageJitter } from "./connection-age.ts";
+import { errorPage } from "./error-page.ts";
 import { forwarding } from "./forwarding.ts";
 import { keepingHeaderCase } from "./header-case.ts";
 import { refuseAmbiguous } from "./ambiguous-requests.ts";
@@ -79,6 +80,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       ...(accessLog === undefined ? [] : [buildAccessLog(accessLog, http.tracing !== undefined)]),
       ...buildRequestLogs(http),
     ],
+    ...(clients.errorPage && { localReplyConfig: errorPage }),
     ...withTracing(
       isReceiver
         ? receiverSettings

@@ -3,7 +3,13 @@ import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listene
 import type { ListenerFilterSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
 import { ProxyProtocolSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/proxy_protocol/v3/proxy_protocol_pb";
 import { TlsInspectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/tls_inspector/v3/tls_inspector_pb";
-import { type ClientSettings, type FilterChain, type Listener, parseConfigurationKey } from "../core/ir/index.ts";
+import {
+  type ClientSettings,
+  computesFingerprints,
+  type FilterChain,
+  type Listener,
+  parseConfigurationKey,
+} from "../core/ir/index.ts";
 import { connectionBufferBytes } from "../filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type ChainBuild, isEncrypted, matchesOf } from "./filter-chain.ts";
@@ -38,7 +44,7 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
     address: boundAddress(listener.bind),
     listenerFilters: [
       ...proxyProtocol(listener.clients?.proxyProtocol),
-      ...(listener.receives || listener.filterChains.some(isEncrypted) ? [tlsInspector] : []),
+      ...(listener.receives || listener.filterChains.some(isEncrypted) ? [tlsInspector(listener)] : []),
     ],
     perConnectionBufferLimitBytes: listener.clients?.buffers?.connectionBytes ?? connectionBufferBytes,
     // Keepalive is for TCP sockets: a listener for captured connections has no socket, and that of QUIC is not TCP.
@@ -98,10 +104,14 @@ const proxyProtocol = (mode: ClientSettings["proxyProtocol"]): readonly Init<typ
         ),
       ];
 
-const tlsInspector: Init<typeof ListenerFilterSchema> = typed(
-  "envoy.filters.listener.tls_inspector",
-  packAny(TlsInspectorSchema, {}),
-);
+const tlsInspector = (listener: Listener): Init<typeof ListenerFilterSchema> =>
+  typed(
+    "envoy.filters.listener.tls_inspector",
+    packAny(
+      TlsInspectorSchema,
+      computesFingerprints(listener) ? { enableJa3Fingerprinting: true, enableJa4Fingerprinting: true } : {},
+    ),
+  );
 
 /** Omits invalid chains: a single one would make Envoy reject the whole listener. */
 function fittingChains(

@@ -3,9 +3,10 @@ import {
   ComparisonFilter_Op,
   GrpcStatusFilter_Status,
 } from "@gatewright/crd-types/proto/envoy/config/accesslog/v3/accesslog_pb";
+import { ExpressionFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/filters/cel/v3/cel_pb";
 import type { AccessLog } from "../core/ir/index.ts";
-import type { Init } from "../core/proto/index.ts";
-import { matchingText } from "../filters/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
+import { typed } from "./typed-config.ts";
 
 type Filter = Init<typeof AccessLogFilterSchema>;
 
@@ -15,34 +16,78 @@ export const statusAtLeast = (status: number): Filter => ({
   filterSpecifier: { case: "statusCodeFilter", value: atLeast(status) },
 });
 
-const grpcContent = matchingText("prefix", "application/grpc");
+export const byHeader = (name: string, how: "prefix" | "contains", value: string): Filter => ({
+  filterSpecifier: {
+    case: "headerFilter",
+    value: {
+      header: { name, headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: how, value } } } },
+    },
+  },
+});
+
+/** Matches if an expression in CEL is true. One that fails does not match. */
+export const byExpression = (expression: string): Filter => ({
+  filterSpecifier: {
+    case: "extensionFilter",
+    value: typed("envoy.access_loggers.extension_filters.cel", packAny(ExpressionFilterSchema, { expression })),
+  },
+});
+
+/** Envoy's combinations need two filters or more. */
+const combining =
+  (how: "andFilter" | "orFilter") =>
+  (filters: Filter[]): Filter =>
+    (filters.length === 1 ? filters[0] : undefined) ?? { filterSpecifier: { case: how, value: { filters } } };
+
+export const allOf = combining("andFilter");
+const anyOf = combining("orFilter");
+
+/** Without `flags`, any flag matches. */
+const byFlags = (...flags: string[]): Filter => ({ filterSpecifier: { case: "responseFlagFilter", value: { flags } } });
 
 /**
  * Matches failed gRPC calls. It tests the content type, because Envoy infers a gRPC status for other requests too, such
  * as UNKNOWN for 200.
  */
-const failedCall: Filter[] = [
-  {
-    filterSpecifier: {
-      case: "headerFilter",
-      value: { header: { name: "content-type", headerMatchSpecifier: grpcContent } },
-    },
-  },
+const failedCall = allOf([
+  byHeader("content-type", "prefix", "application/grpc"),
   { filterSpecifier: { case: "grpcStatusFilter", value: { statuses: [GrpcStatusFilter_Status.OK], exclude: true } } },
-];
+]);
 
-const failures: readonly Filter[] = [
-  statusAtLeast(400),
-  { filterSpecifier: { case: "responseFlagFilter", value: {} } },
-  { filterSpecifier: { case: "andFilter", value: { filters: failedCall } } },
-];
+/** Matches the responses that began well, and that a timeout or the backend then ended. The cheap test comes first. */
+export const cutResponse = allOf([
+  byFlags("UT", "UMSDR", "SI", "UC", "UR", "LR", "UPE", "OM"),
+  byExpression("response.code >= 200 && response.code < 400 && !('grpc-status' in response.headers)"),
+]);
 
-export function buildLogFilter({ errors, slowerThanMs }: NonNullable<AccessLog["only"]>): Filter {
-  // The threshold is capped, because Envoy's field has 32 bits.
-  const slow: Filter = {
-    filterSpecifier: { case: "durationFilter", value: atLeast(Math.min(slowerThanMs ?? 0, 2 ** 32 - 1)) },
-  };
-  if (errors === undefined) return slow;
-  const filters = [...failures, ...(slowerThanMs === undefined ? [] : [slow])];
-  return { filterSpecifier: { case: "orFilter", value: { filters } } };
+/** The threshold is capped, because Envoy's field has 32 bits. */
+const slowerThan = (ms: number): Filter => ({
+  filterSpecifier: { case: "durationFilter", value: atLeast(Math.min(ms, 2 ** 32 - 1)) },
+});
+
+/** By default Envoy would sample by the request's ID, with which a client could stay out of the log. */
+const sample = (numerator: number): Filter => ({
+  filterSpecifier: {
+    case: "runtimeFilter",
+    value: { runtimeKey: "gatewright.log_sample", percentSampled: { numerator }, useIndependentRandomness: true },
+  },
+});
+
+const isOfRoutes = (prefixes: readonly string[]): string =>
+  prefixes.map((prefix) => `xds.route_name.startsWith(${JSON.stringify(prefix)})`).join(" || ");
+
+/** Undefined if the log has all requests. */
+export function buildLogFilter({ only = {}, exceptRoutes }: AccessLog): Filter | undefined {
+  const { errors, slowerThanMs, percent, routes } = only;
+  const selecting = [
+    ...(errors ? [statusAtLeast(400), byFlags(), failedCall] : []),
+    ...(slowerThanMs === undefined ? [] : [slowerThan(slowerThanMs)]),
+    ...(percent === undefined ? [] : [sample(percent)]),
+    ...(routes ? [byExpression(isOfRoutes(routes))] : []),
+  ];
+  const conditions = [
+    ...(selecting.length > 0 ? [anyOf(selecting)] : []),
+    ...(exceptRoutes ? [byExpression(`!has(xds.route_name) || !(${isOfRoutes(exceptRoutes)})`)] : []),
+  ];
+  return conditions.length === 0 ? undefined : allOf(conditions);
 }

@@ -6,7 +6,7 @@ import {
 import { configurationTraits, type HttpConnectionManager, parseRouteTableKey } from "../core/ir/index.ts";
 import { buildAccessLog, safeDetails } from "./access-log.ts";
 import { adsCluster } from "./bootstrap.ts";
-import { statusAtLeast } from "./log-filter.ts";
+import { cutResponse, statusAtLeast } from "./log-filter.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { typed } from "./typed-config.ts";
 
@@ -25,11 +25,13 @@ export const buildRequestLogs = (http: HttpConnectionManager): Logger[] => [
 
 function loggersByRoute({ observation, routeTable }: HttpConnectionManager): Logger[] {
   if (observation === undefined) return [];
-  const { logPath: path, logsToOperator } = observation;
-  const json = { ...fields, table: routeTable };
+  const { logPath: path, logsToOperator, hasDetails } = observation;
+  // Further fields would drain the connections of an earlier release. Those of standalone mode end with it anyway.
+  const json = { ...fields, ...((hasDetails ?? path) && failureFields), table: routeTable };
   const isSent = logsToOperator && configurationTraits(parseRouteTableKey(routeTable).proxy).isInDashboard;
   return [
     counters(),
+    ...(hasDetails ? [cutResponses()] : []),
     ...(path === undefined ? [] : [buildAccessLog({ path, json })]),
     ...(isSent ? [buildAccessLog({ ...toOperator, json })] : []),
   ];
@@ -62,13 +64,20 @@ const fields = {
   endpoint: "%UPSTREAM_HOST%",
 };
 
+const failureFields = {
+  flags: "%RESPONSE_FLAGS%",
+  attempts: "%UPSTREAM_REQUEST_ATTEMPT_COUNT%",
+  requestId: "%REQ(X-REQUEST-ID):128%",
+};
+
+const route = { name: "route", valueFormat: "%ROUTE_NAME%" };
+
 /**
  * The access logger that counts requests by route. Unlike a route's `stat_prefix`, this also counts what Envoy answers
  * itself, and only routes in use take memory.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-v3/extensions/access_loggers/stats/v3/stats.proto
  */
 function counters(): Logger {
-  const route = { name: "route", valueFormat: "%ROUTE_NAME%" };
   const tags = [
     route,
     { name: "code", valueFormat: "%RESPONSE_CODE%" },
@@ -85,6 +94,11 @@ function counters(): Logger {
     ],
   });
 }
+
+const cutResponses = (): Logger => ({
+  ...statsLogger({ counters: [{ stat: { name: "cut_responses", tags: [route] }, valueFixed: 1n }] }),
+  filter: cutResponse,
+});
 
 /**
  * Stands in for the router's own counts by code, which take 5 % of each request's instructions. Only a failed request

@@ -236,7 +236,7 @@ statuses:
   GatewayClass malformed:
     conditions:
       - "Accepted=True Accepted: MeshConfig gatewright-system/malformed: spec.telemetry.accessLog: at most one of format and json can be
-        given; the default format is used"
+        given; only time, status and route are logged"
       - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass missing:
     conditions:
@@ -279,7 +279,8 @@ statuses:
       - Accepted=True Accepted
   MeshConfig gatewright-system/malformed:
     conditions:
-      - "Accepted=False Invalid: spec.telemetry.accessLog: at most one of format and json can be given; the default format is used"
+      - "Accepted=False Invalid: spec.telemetry.accessLog: at most one of format and json can be given; only time, status and route are
+        logged"
   MeshConfig gatewright-system/mesh:
     conditions:
       - Accepted=True Accepted

@@ -38,6 +38,10 @@ export type ClientSettings = {
   /** What happens to headers with `_` in their name. If undefined, they are allowed. */
   readonly underscores?: "drop" | "reject";
   readonly keepsRequestId?: true;
+  /** Browsers get a page for Envoy's own errors. */
+  readonly errorPage?: true;
+  /** Undefined: the format of the access log decides. */
+  readonly tlsFingerprints?: boolean;
   readonly maxHeadersKibibytes?: number;
   /** The default for listeners without TLS parameters. */
   readonly tls?: TlsParameters;

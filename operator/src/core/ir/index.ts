@@ -70,7 +70,7 @@ export {
   producerPortOf,
 } from "./capture.ts";
 export { defaultHeapBytes, maxHeaders, maxModuleBytes, maxRegexProgramSize } from "./limits.ts";
-export { hasNetworkExtensions, withTelemetry } from "./listener.ts";
+export { computesFingerprints, fingerprintCommands, hasNetworkExtensions, withTelemetry } from "./listener.ts";
 export type {
   Binding,
   ClientValidation,

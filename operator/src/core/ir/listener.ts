@@ -51,6 +51,14 @@ export type Listener = {
 export const hasNetworkExtensions = (extensions: Listener["extensions"] = []): boolean =>
   extensions.some(({ stage }) => stage === "network");
 
+export const fingerprintCommands = ["%TLS_JA3_FINGERPRINT%", "%TLS_JA4_FINGERPRINT%"];
+
+/** Whether Envoy computes the fingerprints of TLS clients, for which each handshake pays. */
+export function computesFingerprints({ clients, accessLog }: Pick<Listener, "clients" | "accessLog">): boolean {
+  const formats = [accessLog?.format, ...Object.values(accessLog?.json ?? {})].join();
+  return clients?.tlsFingerprints ?? fingerprintCommands.some((command) => formats.includes(command));
+}
+
 export type Binding = {
   readonly address: string;
   readonly port: number;

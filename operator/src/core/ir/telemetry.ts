@@ -29,7 +29,17 @@ export type AccessLog = {
   /** Each line is a JSON object with these members, whose values are Envoy format strings. Excludes `format`. */
   readonly json?: Readonly<Record<string, string>>;
   /** Logs only what meets one of these conditions. */
-  readonly only?: { readonly errors?: true; readonly slowerThanMs?: number };
+  readonly only?: {
+    readonly errors?: true;
+    readonly slowerThanMs?: number;
+    /** The beginnings of Envoy's names of routes, such as `demo/shop/`. */
+    readonly routes?: readonly string[];
+    readonly percent?: number;
+  };
+  /** The routes that are never logged, named as in `only`. */
+  readonly exceptRoutes?: readonly string[];
+  /** The default line ends with the number of attempts. */
+  readonly hasAttempts?: true;
   /** The MeshConfig that configures the log, if any. */
   readonly origin?: Origin;
 };
@@ -59,6 +69,8 @@ export type Observation = {
   readonly logPath?: string;
   /** The Envoys of Gateways also send the lines of failed and slow requests to the operator, for the dashboard. */
   readonly logsToOperator?: true;
+  /** Envoy also counts the responses that were cut, and tells the operator the flags, attempts and IDs of requests. */
+  readonly hasDetails?: true;
 };
 
 export const collectorsOf = ({ tracing, accessLog }: Telemetry): readonly string[] =>

@@ -47,6 +47,8 @@ export const warningRules = {
   "rewritten-path": "A rule rewrites a path that a Service's policy admits to one that it refuses.",
   "removed-identity": "A filter removes the header in which a login names the user.",
   "unverified-header": "A filter copies parts of a client certificate that the listener does not verify.",
+  "empty-fingerprint": "A filter uses a TLS fingerprint that its Gateway does not compute.",
+  "unknown-logged-route": "An access log selects or excepts a route or rule that does not exist.",
   "literal-variable": "A header modifier has a variable of Envoy, which it sends as text.",
   "fixed-header": "A script changes a header that it may not change, so its requests get 500.",
   "script-fails-open": "A script refuses requests, but has no phase, so an error in it lets the request pass.",

@@ -47,9 +47,10 @@ describe("accessLogOf()", () => {
     assert.deepEqual(accessLogOf(mesh({ json: { a: "b" } }), settings), { path: "stdout", json: { a: "b" }, origin });
   });
 
-  it("has the default format where Envoy would refuse the stated one", () => {
-    assert.deepEqual(accessLogOf(mesh({ path: "/a", format: "%FOO%" }), settings), { path: "/a", origin });
-    assert.deepEqual(accessLogOf(mesh({ json: { a: "100%" } }), settings), { path: "stdout", origin });
+  it("logs nothing about the client where Envoy would refuse the stated format", () => {
+    const format = '[%START_TIME%] %RESPONSE_CODE% %RESPONSE_FLAGS% "%ROUTE_NAME%"\n';
+    assert.deepEqual(accessLogOf(mesh({ path: "/a", format: "%FOO%" }), settings), { path: "/a", format, origin });
+    assert.deepEqual(accessLogOf(mesh({ json: { a: "100%" } }), settings), { path: "stdout", format, origin });
   });
 
   it("keeps the other settings if Envoy cannot write to the path", () => {

@@ -1,4 +1,4 @@
-import type { LoggedRequests, MeshConfig } from "@gatewright/crd-types/config/v1";
+import type { LoggedRoute, MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { AccessLog } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import type { Settings } from "../inputs.ts";
@@ -6,23 +6,37 @@ import { accessLogProblem } from "../mesh-config.ts";
 
 const defaultPath = "/dev/stdout";
 
+/** The line in place of an invalid format. It has nothing about the client, which that format may have been meant to hide. */
+const fallback = { format: '[%START_TIME%] %RESPONSE_CODE% %RESPONSE_FLAGS% "%ROUTE_NAME%"', json: undefined };
+
 /** The access log, if any. The path in the settings overrides the class's MeshConfig, which also sets the format. */
 export function accessLogOf(mesh: MeshConfig | undefined, { accessLogPath }: Settings): AccessLog | undefined {
   const stated = mesh?.spec?.telemetry?.accessLog;
   if (mesh === undefined || stated === undefined)
     return accessLogPath === undefined ? undefined : { path: accessLogPath };
   const path = accessLogPath ?? stated.path ?? defaultPath;
-  const { format, json } = accessLogProblem(mesh) === undefined ? stated : {};
+  const { format, json } = accessLogProblem(mesh) === undefined ? stated : fallback;
   return {
     path: path === defaultPath ? "stdout" : path,
     ...(format !== undefined && { format: `${format}\n` }),
     ...(json !== undefined && { json }),
-    ...(stated.only && { only: selectionOf(stated.only) }),
+    ...loggedRequestsOf(mesh),
     origin: { kind: "MeshConfig", namespace: mesh.metadata.namespace ?? "", name: mesh.metadata.name ?? "" },
   };
 }
 
-function selectionOf({ errors, slowerThan }: LoggedRequests): NonNullable<AccessLog["only"]> {
-  const slowerThanMs = slowerThan === undefined ? undefined : parseDurationMs(slowerThan);
-  return { ...(errors === true && { errors }), ...(slowerThanMs !== undefined && { slowerThanMs }) };
+/** Which requests the access log of a MeshConfig selects. */
+export function loggedRequestsOf({ metadata, spec }: MeshConfig): Pick<AccessLog, "only" | "exceptRoutes"> {
+  const { only, exceptRoutes } = spec?.telemetry?.accessLog ?? {};
+  const { errors, slowerThan = "", routes, percent } = only ?? {};
+  const slowerThanMs = parseDurationMs(slowerThan);
+  const prefixOf = ({ namespace = metadata.namespace, name, sectionName }: LoggedRoute) =>
+    `${[namespace, name, sectionName ?? []].flat().join("/")}/`;
+  const conditions = {
+    ...(errors === true && { errors }),
+    ...(slowerThanMs !== undefined && { slowerThanMs }),
+    ...(routes && { routes: routes.map(prefixOf) }),
+    ...(percent !== undefined && { percent }),
+  };
+  return { ...(only && { only: conditions }), ...(exceptRoutes && { exceptRoutes: exceptRoutes.map(prefixOf) }) };
 }

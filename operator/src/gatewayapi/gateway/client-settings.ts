@@ -67,6 +67,7 @@ export function clientSettings(
     ...translateBuffers(policy),
     ...headerSettings(policy),
     ...protocolSettings(policy),
+    ...diagnostics(policy),
     ...(Object.keys(paths).length > 0 && { paths }),
     ...(policy.tls && { tls: policy.tls }),
     ...(Object.keys(defaults).length > 0 && { routeDefaults: translateRouteDefaults(defaults) }),
@@ -93,6 +94,11 @@ const headerSettings = ({
   ...(headerCase === "Preserve" && { keepsHeaderCase: true }),
   ...(sessionCookies && { sessionCookies }),
   ...(certificate?.enabled && { certificateDetails: certificate.details ?? ["Subject", "URI", "DNS"] }),
+});
+
+const diagnostics = ({ errorPage, tlsFingerprints }: ClientPolicy): ClientSettings => ({
+  ...(errorPage && { errorPage }),
+  ...(tlsFingerprints !== undefined && { tlsFingerprints }),
 });
 
 function protocolSettings({ tcpKeepalive, upgrades = [], customMethods, defaultHost }: ClientPolicy): ClientSettings {

@@ -1,4 +1,4 @@
-export { accessLogOf } from "./access-log.ts";
+export { accessLogOf, loggedRequestsOf } from "./access-log.ts";
 export { addressRequest, assumedAddresses } from "./address-requests.ts";
 export { type AddressOutcome, addressOutcome } from "./addresses.ts";
 export { createAdmissions } from "./admissions.ts";

@@ -58,10 +58,10 @@ const serviceHeritage = (own: ProxyService = {}, ofClass: ProxyService = {}) =>
     ? { ...ofClass, udp: { annotations: ofClass.udp?.annotations ?? ofClass.annotations } }
     : ofClass;
 
-/** Where the log goes is inherited in `observability`, which resolves the class's collector with the class's rights. */
-function logHeritage(own: AccessLog = {}, { path: _path, collector: _collector, only, ...layout }: AccessLog = {}) {
-  const takesLayout = (own.format ?? own.json) === undefined && classFieldsOfLog(layout).length === 0;
-  return { ...(takesLayout && layout), ...(only && !own.only && { only }) };
+/** The rest of the log is inherited in `observability`, which resolves the class's references in the class's namespace. */
+function logHeritage(own: AccessLog = {}, { format, json }: AccessLog = {}) {
+  const layout = { ...(format && { format }), ...(json && { json }) };
+  return (own.format ?? own.json) === undefined && classFieldsOfLog(layout).length === 0 ? layout : {};
 }
 
 /** Two merged settings that cannot hold together, although each MeshConfig is valid by itself. */

@@ -10,11 +10,17 @@
 // cannot reach an Envoy in the host's network.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { XTelemetryPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
-import { configurationTraits, type GatewayKey } from "../../core/ir/index.ts";
+import { configurationTraits, type GatewayKey, type Telemetry } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { keyOf, storedKinds } from "../../core/store/index.ts";
 import { type BackendReader, type Resolve, resolverFor, formatBackendKey, presenting } from "../backends/index.ts";
-import { accessLogOf, type BackendLimits, backendsWithin, type GatewayParameters } from "../gateway/index.ts";
+import {
+  accessLogOf,
+  type BackendLimits,
+  backendsWithin,
+  type GatewayParameters,
+  loggedRequestsOf,
+} from "../gateway/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { MeshView } from "../mesh/index.ts";
 import type { Problem } from "../problem.ts";
@@ -23,6 +29,7 @@ import { unreadProblem } from "../unread.ts";
 import type { ClassView, TelemetryView } from "../views.ts";
 import { resolveCollector } from "./collector.ts";
 import { missingLogVolume } from "./log-volume.ts";
+import { unknownLoggedRoutes } from "./logged-routes.ts";
 import { createPolicyChoice } from "./policies.ts";
 import { translateTracing } from "./tracing.ts";
 
@@ -117,18 +124,38 @@ function translate(
 
   const tracing = tracingOf();
   const accessLog = logOf(tracing?.serviceName);
-  const switchOf = (field: "routeMetrics" | "backendResponseMetrics") =>
-    configs.map(({ spec }) => spec?.telemetry?.[field]).find((stated) => stated !== undefined);
-  const counts = switchOf("routeMetrics");
-  const observation = counts === false ? undefined : (settings.observation ?? (counts && {}));
+  for (const config of configs) noting(config, { warnings: unknownLoggedRoutes(config, inputs.store) });
   return {
     ...(tracing && { tracing }),
-    ...(accessLog && { accessLog }),
-    ...(observation && { observation }),
-    ...(switchOf("backendResponseMetrics") === false && { countsOnlyErrors: true }),
+    ...(accessLog && {
+      accessLog: {
+        ...inheritedSelection(configs),
+        ...accessLog,
+        ...(switchOf(configs, "failureDetails") && { hasAttempts: true }),
+      },
+    }),
+    ...metricsOf(configs, inputs),
     ...(policy && { policy: keyOf(policy) }),
     problems,
     backends,
+  };
+}
+
+const switchOf = (
+  configs: readonly MeshConfig[],
+  field: "routeMetrics" | "backendResponseMetrics" | "failureDetails",
+) => configs.map(({ spec }) => spec?.telemetry?.[field]).find((stated) => stated !== undefined);
+
+const inheritedSelection = ([, ofClass]: readonly MeshConfig[]) =>
+  ofClass?.spec?.gatewayOverrides === "Merge" ? loggedRequestsOf(ofClass) : {};
+
+function metricsOf(configs: readonly MeshConfig[], { settings }: Inputs): Telemetry {
+  const counts = switchOf(configs, "routeMetrics");
+  const observation = counts === false ? undefined : (settings.observation ?? (counts && {}));
+  const hasDetails = switchOf(configs, "failureDetails");
+  return {
+    ...(observation && { observation: { ...observation, ...(hasDetails && { hasDetails }) } }),
+    ...(switchOf(configs, "backendResponseMetrics") === false && { countsOnlyErrors: true }),
   };
 }
 

@@ -1,12 +1,14 @@
-import type { VirtualHost } from "../../core/ir/index.ts";
+import type { Proxy, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import type { RequiredGuards } from "../routes/index.ts";
-import type { AttachmentView, ListenerGroup } from "../views.ts";
+import type { AttachmentView, ListenerGroup, TelemetryView } from "../views.ts";
 
 export type WarningSources = {
   readonly virtualHosts: Table<VirtualHost>;
   readonly attachments: Table<AttachmentView>;
   /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
+  readonly proxies?: Table<Proxy>;
+  readonly telemetry?: Table<TelemetryView>;
   readonly guards?: RequiredGuards;
 };

@@ -10,6 +10,7 @@ import type { RemarkableFilters } from "../routes/index.ts";
 import type { ParentView, RulesView } from "../views.ts";
 import { createCertificateWarnings } from "./certificates.ts";
 import { createExceptionWarnings } from "./exceptions.ts";
+import { createFingerprintWarnings } from "./fingerprints.ts";
 import { hiddenRules } from "./hidden-rules.ts";
 import type { HostWarning } from "./host-warning.ts";
 import { createListenerWarnings, plainPasswords } from "./listeners.ts";
@@ -50,6 +51,7 @@ export function createWarnings(
   const foundAt = (host: string, about: string) => (byHost.get(host)?.[about] ?? []).map(({ problem }) => problem);
   const ofListeners = createListenerWarnings(graph, sources, logins);
   const ofExceptions = createExceptionWarnings(graph, store, sources);
+  const ofFingerprints = createFingerprintWarnings(graph, sources);
   const ofCertificates = createCertificateWarnings(graph, sources);
 
   function ofHosts(route: string, { listeners }: ParentView): readonly Problem[] {
@@ -83,7 +85,12 @@ export function createWarnings(
     ofFilter: (filter) => {
       const about = `HTTPFilter ${keyOf(filter)}`;
       const onHosts = [...(hostsOf.get(about) ?? [])].toSorted().flatMap((host) => foundAt(host, about));
-      return [...firstOfEach(onHosts), ...ofExceptions(filter), ...ofCertificates(keyOf(filter))];
+      return [
+        ...firstOfEach(onHosts),
+        ...ofExceptions(filter),
+        ...ofCertificates(keyOf(filter)),
+        ...ofFingerprints(keyOf(filter)),
+      ];
     },
   };
 }

@@ -1,0 +1,71 @@
+// The page that a browser gets for the errors that Envoy answers itself.
+//
+// It is a mapper of local replies, so only those pay for it, and filters such as `errorPages` can still replace it. It
+// depends on the status alone: the reason would tell strangers about the cluster. It is a part of the filter chain, so
+// any edit of this file drains the connections of each Gateway that has the page.
+import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import type { LocalReplyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
+import type { Init } from "../core/proto/index.ts";
+import { textFormat } from "../filters/index.ts";
+import { allOf, byExpression, byHeader, statusAtLeast } from "./log-filter.ts";
+
+const wordsByStatus = {
+  401: ["Login required", "You must log in to see this page."],
+  403: ["Access denied", "You are not allowed to see this page."],
+  404: ["Page not found", "Check the address."],
+  408: ["The request took too long", "Check your connection, and try again."],
+  413: ["Too much data", "What you sent is larger than this site accepts."],
+  429: ["Too many requests", "Wait a moment, and try again."],
+  504: ["The site took too long to answer", "Try again later."],
+};
+
+const html = ([title, advice]: readonly string[]) => `'${title}</h1><p>${advice}'`;
+
+const words = [
+  ...Object.entries(wordsByStatus).map(([status, each]) => `response.code == ${status} ? ${html(each)}`),
+  `response.code < 500 ? ${html(["The request was refused", "This site cannot serve it."])}`,
+  html(["The site is unavailable", "The problem is on our side. Try again later."]),
+].join(" : ");
+
+/** A client may choose its ID, and Envoy cannot escape HTML. So the page leaves out an ID that could be markup or a message. */
+const requestId = `'x-request-id' in request.headers && size(request.id) <= 128 && request.id.matches('^[-A-Za-z0-9_.:=+/|]+$') ? request.id : 'not shown'`;
+
+/** The policy is no header, since that would stay on a page that replaces this one. */
+const page = [
+  '<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">',
+  `<meta http-equiv="content-security-policy" content="default-src 'none'; style-src 'unsafe-inline'">`,
+  "<title>Error %RESPONSE_CODE%</title><style>html{color-scheme:light dark;font:1rem/1.5 system-ui,sans-serif}",
+  "main{max-width:36rem;margin:18vh auto;padding:1rem;overflow-wrap:anywhere}code{display:inline-block;user-select:all}</style>",
+  `<main><h1>%CEL(${words})%</p><p><small>Error %RESPONSE_CODE%, request ID <code>%CEL(${requestId})%</code></small></p></main></html>\n`,
+].join("");
+
+/**
+ * Parts of the details of the replies whose bodies Envoy words itself. Scripts, modules and servers word their own, and
+ * choose any details. Each pattern is short, since Envoy limits its size.
+ */
+const ownDetails = [
+  "^(direct_response|route_not_found|cluster_not_found|no_healthy_|upstream_|overload)",
+  "^(rbac_|jwt_authn_|csrf_|fault_filter_|body_size_|denied_by_adm|wasm_fail|path_norm)",
+  "(_basic_auth|_api_key|client_not_allowed|_rate_limited|_timeout|_too_large)$",
+  "^(ext_authz_error|ext_proc_error|rate_limiter_|cdn_loop_|request_payload_)",
+];
+
+/** A script has answered without a body, as `forwardAuth` does while its server is down. */
+const isEmpty = `response.code_details == 'lua_response' && (!('content-length' in response.headers) || response.headers['content-length'] == '0')`;
+
+const isOwn = [...ownDetails.map((pattern) => `response.code_details.matches('${pattern}')`), isEmpty].join(" || ");
+
+export const errorPage: Init<typeof LocalReplyConfigSchema> = {
+  mappers: [
+    {
+      filter: allOf([
+        statusAtLeast(400),
+        byHeader("accept", "contains", "text/html"),
+        // A `directResponse` with a body has its content type by now.
+        byExpression(`!('content-type' in response.headers) && (${isOwn})`),
+      ]),
+      headersToAdd: [{ header: { key: "cache-control", value: "no-store" }, appendAction: Append.ADD_IF_ABSENT }],
+      bodyFormatOverride: { format: textFormat(page), contentType: "text/html; charset=utf-8" },
+    },
+  ],
+};
