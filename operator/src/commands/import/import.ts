@@ -74,7 +74,7 @@ export function importObjects(objects: readonly SourceObject[], options: ImportO
     const hasStreams = isChosen(streamsHost) && streamsOf(controller).length > 0;
     if (chosen.length === 0 && !hasStreams) return [];
     const closed = new Set<Location>();
-    addGateway({ ...site, options, notes, output, closed, needs: new Set() }, chosen, hasStreams);
+    addGateway({ ...site, options, notes, output, closed, needs: new Set(), unlogged: [] }, chosen, hasStreams);
     for (const server of chosen) confirmDenial(server, notes);
     for (const settings of served) noteAnnotations(settings, site, notes);
     noteGlobalKeys(controller, notes);

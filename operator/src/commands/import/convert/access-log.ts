@@ -24,10 +24,26 @@ const logCommands: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-export function accessLogOf({ controller, notes }: Conversion): AccessLog | undefined {
+const maxExceptedRoutes = 64;
+
+export function accessLogOf(conversion: Conversion): AccessLog | undefined {
+  const { controller, notes, unlogged } = conversion;
+  if (isOn(controller, "disable-access-log") || isOn(controller, "disable-http-access-log")) return undefined;
+  if (unlogged.length > maxExceptedRoutes)
+    notes.add(
+      { topic: "enable-access-log" },
+      "differs",
+      `only ${maxExceptedRoutes} of ${unlogged.length} routes are left out of the log`,
+    );
+  return {
+    ...layoutOf(conversion),
+    ...(unlogged.length > 0 && { exceptRoutes: unlogged.slice(0, maxExceptedRoutes) }),
+  };
+}
+
+function layoutOf({ controller, notes }: Conversion): AccessLog {
   const topic = "log-format-upstream";
   const stated = controller.config.get(topic)?.trim();
-  if (isOn(controller, "disable-access-log") || isOn(controller, "disable-http-access-log")) return undefined;
   if (!stated) return {};
   const missing = new Set<string>();
   const convert = (text: string) =>

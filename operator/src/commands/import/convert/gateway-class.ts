@@ -119,7 +119,8 @@ const unproved = {
   "unencoded-url": "a URL with characters beyond ASCII that are not percent-encoded gets 400; nginx passes it on",
   "forwarding-headers":
     "Services get no X-Original-Forwarded-For or -Host, but X-Envoy-External-Address; X-Request-ID is a UUID, and the names of headers that the Gateway sets are in lower case",
-  "own-answers": "the Gateway's own errors and redirects have a short text or no body, not the HTML page of nginx",
+  "own-answers":
+    "the Gateway's own errors and redirects have a short text or no body, not the HTML page of nginx; clients.errorPage gives browsers a page",
 };
 
 function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolean): void {

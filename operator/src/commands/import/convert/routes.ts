@@ -47,6 +47,8 @@ export function addRoutes(conversion: Conversion, server: Server, parents: Paren
       const parent = parents[listener];
       for (const [index, rules] of (parent === undefined ? [] : pack(placed)).entries()) {
         const metadata = routeMetadata(ingress, server.host, index === 0 ? listener : `${listener}-${index + 1}`);
+        if (placed.every(({ scope }) => !scope.location.settings.isOn("enable-access-log", true)))
+          conversion.unlogged.push({ namespace: ingress.namespace, name: metadata.name });
         output.add(
           fileOf(ingress),
           manifest("HTTPRoute", metadata, { parentRefs: [parent], ...hostnamesOf(server), rules }),

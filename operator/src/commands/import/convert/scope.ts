@@ -1,4 +1,4 @@
-import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
+import type { HTTPFilterSpec, LoggedRoute } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteFilter, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { DatabaseKind } from "../../../core/lib/index.ts";
 import type { Channel } from "../../../inspect/check/index.ts";
@@ -23,6 +23,8 @@ export type Conversion = Site & {
   readonly needs: Set<"fault" | "unverified TLS" | DatabaseKind>;
   /** Locations that answer 403, because something that they need cannot be imported. */
   readonly closed: Set<Location>;
+  /** The routes of the Ingresses that switch the access log off. */
+  readonly unlogged: LoggedRoute[];
 };
 
 export type Scope = Conversion & { readonly server: Server; readonly location: Location };

@@ -69,7 +69,7 @@ function proxySettingsOf(placing: Placing, gateway: SourceObject, proxies: reado
       annotations: withoutClaims(placing, proxies.at(-1) ?? gateway, service["annotations"]),
     },
   };
-  const accessLog = (log["format"] ?? log["json"]) ? log : { json: defaultLog };
+  const accessLog = (log["format"] ?? log["json"]) ? log : { ...log, json: defaultLog };
   return { proxy, telemetry: has("telemetry.accessLog.disable")?.isTrue ? undefined : { accessLog } };
 }
 

@@ -159,7 +159,8 @@ const annotations = table([
   ["stream-snippet", "decide", "it is not imported: write a TCPRoute or UDPRoute"],
   ["enable-(modsecurity|owasp-core-rules)|modsecurity-.*", "differs", "Gatewright has no WAF"],
   ["fastcgi-.*", "differs", "Envoy does not support FastCGI"],
-  ["enable-(access|rewrite)-log", "differs", "the MeshConfig has one access log for all routes"],
+  ["enable-access-log", "same", "accessLog.exceptRoutes of the MeshConfig"],
+  ["enable-rewrite-log", "differs", "Envoy does not log rewrites; gatewright explain shows them"],
   [".*opentelemetry.*", "differs", "Gatewright sends no traces, but passes their headers on"],
   ["http2-push-preload", "no effect", "browsers no longer support server push"],
 ]);

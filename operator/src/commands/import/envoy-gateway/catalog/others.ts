@@ -24,7 +24,7 @@ const withoutInternals = (format: string): string =>
   format.replaceAll(/%(ENVIRONMENT|\w*METADATA|\w*FILTER_STATE)\([^)]*\)(:\d+)?%/g, "-");
 
 /** A Gateway has one log, so the first setting counts. */
-function accessLog({ items: [first] }: Field): unknown {
+function logLayout({ items: [first] }: Field): object | undefined {
   const { text } = first?.at("format.text") ?? {};
   if (text !== undefined) return { format: withoutInternals(text.trimEnd()) };
   const members = [...textsOf(first?.at("format.json").value)].map(([name, format]) => [
@@ -33,6 +33,16 @@ function accessLog({ items: [first] }: Field): unknown {
   ]);
   return members.length === 0 ? undefined : { json: Object.fromEntries(members) };
 }
+
+/** Whether a setting logs nothing but statuses from 400. */
+const logsOnlyErrors = (log: Field): boolean =>
+  log.at("matches").items.length > 0 &&
+  log.at("matches").items.every(({ text = "" }) => /^response\.code *(>=?|==) *[45]\d\d$/.test(text.trim()));
+
+const accessLog = (logs: Field): unknown =>
+  logs.items.length > 0 && logs.items.every(logsOnlyErrors)
+    ? { ...logLayout(logs), only: { errors: true } }
+    : logLayout(logs);
 
 /** `provider` counts as a guard, since its fields can keep the load balancer private. */
 export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrder)$/, [
@@ -103,7 +113,7 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
     "telemetry.accessLog.settings.*",
     "telemetry.accessLog",
     accessLog,
-    "all requests go to the standard output, in the first format, without metadata",
+    "lines go to the standard output, in the first format, without metadata. Matches for error statuses become only.errors; with other matches, all requests are logged",
   ),
   leftOut("telemetry.tracing.*", "name the collector in telemetry.tracing of the MeshConfig"),
   differs(
