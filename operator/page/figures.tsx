@@ -44,7 +44,7 @@ export const Figures = ({ sum }: { readonly sum: Sum }) =>
         {sum.volume} <small>requests</small>
       </span>{" "}
       <span>
-        <ErrorShare sum={sum} /> <small>5xx</small>
+        <ErrorShare sum={sum} /> <small>failed</small>
       </span>{" "}
       <span>
         <Latency ms={sum.p95Ms} /> <small>p95</small>

@@ -43,7 +43,7 @@ export function Overview({ tables, rules, namespace, period, onChoose }: Overvie
     );
   const totals = {
     Requests: total.volume,
-    "Server errors (5xx)": <ErrorShare sum={total} />,
+    "Failed (5xx or cut)": <ErrorShare sum={total} />,
     "Client errors (4xx)": percent(total.clientErrors / total.requests),
     "Latency, median": <Latency ms={quantileMs(total.durations ?? [], 0.5)} />,
     "Latency, p95": <Latency ms={total.p95Ms} />,
@@ -62,8 +62,8 @@ export function Overview({ tables, rules, namespace, period, onChoose }: Overvie
       <div class="rankings">
         <Ranking
           title="Failing"
-          remark={failing.length > 0 && `${count(failing.length, "rule")}, most 5xx first`}
-          empty={<State tone="ok">No rule has answered with a 5xx.</State>}
+          remark={failing.length > 0 && `${count(failing.length, "rule")}, most failures first`}
+          empty={<State tone="ok">No rule has had a 5xx or a cut response.</State>}
           ranked={failing}
           note={(each) => causeOf(each, tables)}
           figure={({ sum }) => [

@@ -22,36 +22,40 @@ export const newestFirst = (requests: Tables["request"]): readonly RequestItem[]
     (left, right) => Date.parse(right.time) - Date.parse(left.time) || Number(right.id) - Number(left.id) || 0,
   );
 
-/** By the beginning of Envoy's details; others are shown as they are. */
-const outcomes = {
-  route_not_found: "no route matches",
-  no_healthy_upstream: "no endpoint is ready",
-  upstream_reset_before_response_started: "the connection to the backend failed",
-  upstream_reset_after_response_started: "the backend broke off",
-  response_timeout: "the backend timed out",
-  upstream_per_try_timeout: "the backend timed out",
-  downstream_remote_disconnect: "the client left",
-  direct_response: "answered by the rule",
-  cluster_not_found: "the backend is invalid",
-};
-
 /** Undefined if the backend answered. */
-export function outcomeOf({ details = "", refusedBy }: RequestItem): string | undefined {
+export function outcomeOf({ details = "", refusedBy, reason, isCut, status }: RequestItem): string | undefined {
   if (refusedBy !== undefined) return `refused by ${refusedBy.map(({ name }) => name || "a filter").join(" or ")}`;
-  if (details === "via_upstream" || details === "") return undefined;
-  return Object.entries(outcomes).find(([start]) => details.startsWith(start))?.[1] ?? details;
+  if (reason !== undefined) return `${isCut ? "cut: " : ""}${reason.text.replaceAll("`", "")}`;
+  return details === "via_upstream" || details === "" || status === 101 ? undefined : details;
+}
+
+const withCode = (text: string) =>
+  text.split("`").map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>));
+
+function causeOf(request: RequestItem) {
+  const { reason } = request;
+  if (reason === undefined) return outcomeOf(request);
+  return (
+    <details class="cause">
+      <summary>
+        {withCode(reason.text)} <span class="facts">{withCode(reason.field ?? "")}</span>
+      </summary>
+      {withCode(reason.cure)}
+    </details>
+  );
 }
 
 const isNotable = ({ fault, status, durationMs }: RequestItem): boolean =>
   fault !== undefined || status === 0 || durationMs >= slowFromMs;
 
 const textOf = (request: RequestItem): string => {
-  const { status, method, url, route, backend, client } = request;
-  return [status, method, url, route, backend, client, outcomeOf(request)].join(" ");
+  const { status, method, url, route, backend, client, reason, requestId } = request;
+  return [status, method, url, route, backend, client, outcomeOf(request), reason?.text, reason?.field, requestId].join(
+    " ",
+  );
 };
 
-function answeredBy(request: RequestItem) {
-  const { backend, endpoint, refusedBy } = request;
+function answeredBy({ backend, endpoint, refusedBy, attempts }: RequestItem) {
   if (refusedBy !== undefined)
     return refusedBy.map((filter, at) => (
       <p key={at}>
@@ -59,13 +63,13 @@ function answeredBy(request: RequestItem) {
         <span class="facts">{filter.object && keyOf(filter.object)}</span>
       </p>
     ));
-  const outcome = outcomeOf(request);
+  if (backend === undefined) return undefined;
   return (
     <>
-      <p>{backend === undefined ? outcome : backend || hidden}</p>
+      <p>{backend || hidden}</p>
       <p class="facts">
         {endpoint && <span>{endpoint}</span>}
-        {backend !== undefined && outcome && <span>{outcome}</span>}
+        {attempts && <span>{attempts} attempts</span>}
       </p>
     </>
   );
@@ -106,12 +110,12 @@ export function Requests({ tables, isCluster }: { readonly tables: Tables; reado
         empty={all.length === 0 ? "No requests yet." : "Nothing matches."}
         columns={{
           Time: ({ time }) => timeOfDay(time),
-          Status: ({ status, fault, grpcStatus }) => (
+          Status: ({ status, fault, grpcStatus, isCut }) => (
             <>
               <State tone={fault === "server" || status === 0 ? "error" : fault ? "warning" : "ok"}>
                 {status || "none"}
               </State>
-              <p class="facts">{grpcStatus}</p>
+              <p class="facts">{isCut ? "cut" : grpcStatus}</p>
             </>
           ),
           Request: (request) => (
@@ -123,6 +127,7 @@ export function Requests({ tables, isCluster }: { readonly tables: Tables; reado
             </>
           ),
           "Backend or filter": answeredBy,
+          Reason: causeOf,
           Client: ({ client }) => client,
           Duration: ({ durationMs }) => <Latency ms={durationMs} />,
         }}

@@ -238,7 +238,7 @@ function describeDashboard(): void {
       `http://${address}/[1-${requests}]`,
     ]);
     await alice.getByRole("combobox", { name: "Period" }).selectOption("all");
-    const figures = new RegExp(`team-a/apples / rule 0 ${requests} requests 0% 5xx <?[\\d.]+ m?s p95`);
+    const figures = new RegExp(`team-a/apples / rule 0 ${requests} requests 0% failed <?[\\d.]+ m?s p95`);
     await alice.getByRole("button", { name: figures }).waitFor();
   });
 

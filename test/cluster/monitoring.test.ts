@@ -197,8 +197,8 @@ function describeMonitoring(): void {
   it("has data for each series that an alert reads", async () => {
     for (const { alert, expr } of prometheus.rules) {
       const series = expr.match(/\b(gatewright|envoy)_\w+(\{[^}]*\}|(?=\[))/g) ?? assert.fail(alert);
-      // These have a series only during their fault, which the tests of modules and of faults cover.
-      const duringFaults = /^gatewright_(module_withdrawn|envoy_behind_seconds|rollout_stuck)/;
+      // These have a series only during their fault, which the tests of modules, faults and reasons cover.
+      const duringFaults = /^gatewright_(module_withdrawn|envoy_behind_seconds|rollout_stuck)|_cut_responses/;
       for (const selector of series.filter((each) => !duringFaults.test(each))) await results(selector);
     }
   });

@@ -101,8 +101,8 @@ describe("the dashboard in a browser", function () {
       .filter({ hasText: /\/v1\/search 100%.*shop\/search:80 no endpoints 2 of 2/ })
       .click();
     await button(page, "rule home").waitFor({ state: "detached" });
-    await button(page, /rule search 2 requests 100% 5xx .*s p95/).waitFor();
-    assert.match(await page.locator(".totals").innerText(), /Server errors \(5xx\)\s+[1-9][\d.]*%/);
+    await button(page, /rule search 2 requests 100% failed .*s p95/).waitFor();
+    assert.match(await page.locator(".totals").innerText(), /Failed \(5xx or cut\)\s+[1-9][\d.]*%/);
   });
 
   it("marks a rule behind a login, and names the filter that refused a request", async () => {
@@ -112,7 +112,11 @@ describe("the dashboard in a browser", function () {
     assert.equal(await shop.get("https://admin.example.com/"), 401);
     await openTab(page, "Requests");
     await page.getByRole("searchbox").fill("basicAuth");
-    await page.getByRole("row", { name: /401 .* refused by login basicAuth shop\/staff 127\.0\.0\.1/ }).waitFor();
+    await page
+      .getByRole("row", {
+        name: /401 .* refused by login basicAuth shop\/staff 127\.0\.0\.1/,
+      })
+      .waitFor();
     assert.equal(await page.getByRole("row").count(), 2);
   });
 

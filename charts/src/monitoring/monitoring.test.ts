@@ -8,6 +8,7 @@ import { Testing } from "cdk8s";
 import { needProgram } from "../../../test/support/needs.ts";
 import { OperatorAlerts } from "../operator-monitoring.ts";
 import { GrafanaDashboards } from "./dashboards.ts";
+import { errorShare } from "./queries.ts";
 
 type Target = { readonly expr: string; readonly legendFormat?: string; readonly instant?: boolean };
 type Panel = { readonly title: string; readonly type: string; readonly targets: readonly [Target] };
@@ -57,6 +58,15 @@ describe("the Grafana dashboards", () => {
       'container_memory_working_set_bytes{namespace="shop", pod="sidecar", container="envoy"}': "50x10",
     };
     assertLegend("Memory of Envoys", series, { a: 76, "b (heap only)": 8 });
+  });
+
+  it("count a response that was cut as failed", () => {
+    const series = {
+      'envoy_gatewright_requests{rule="a", code="200"}': "0+180x10",
+      'envoy_gatewright_requests{rule="a", code="503"}': "0+60x10",
+      'envoy_gatewright_cut_responses{rule="a"}': "0+60x10",
+    };
+    assertLines(errorShare("5m").replaceAll("OF", 'rule="a"'), "rule", series, { a: 0.5 });
   });
 
   it("name requests without a route", () => {

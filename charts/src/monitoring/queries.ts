@@ -10,11 +10,12 @@ export const requestRate = (window: string, condition?: string): string =>
 
 /**
  * A query for the share of each rule's requests that fail. It also looks at `grpc_status`, because a failed gRPC call
- * has the code 200.
+ * has the code 200, as has a response that was cut.
  */
 export function errorShare(window: string): string {
   const errors = `${requestRate(window, 'code=~"5.."')} or ${requestRate(window, `grpc_status=~"${grpcErrors}"`)}`;
-  return `sum by (${byRule}) (${errors}) / sum by (${byRule}) (${requestRate(window)})`;
+  const cuts = `rate(envoy_gatewright_cut_responses{OF}[${window}])`;
+  return `sum by (${byRule}) (${errors} or ${cuts}) / sum by (${byRule}) (${requestRate(window)})`;
 }
 
 /**

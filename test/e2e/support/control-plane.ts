@@ -85,7 +85,7 @@ export async function startControlPlane(
   };
 }
 
-export type DataPlane = { readonly pid: number; readonly kill: () => Promise<void> };
+export type DataPlane = { readonly pid: number; readonly kill: (signal?: NodeJS.Signals) => Promise<void> };
 
 export type DataPlaneOptions = {
   /** Modifies Envoy's bootstrap. */
@@ -114,8 +114,8 @@ export async function startDataPlane(
   const exited = once(child, "exit");
   return {
     pid: child.pid ?? 0,
-    kill: async () => {
-      child.kill("SIGKILL");
+    kill: async (signal = "SIGKILL") => {
+      child.kill(signal);
       await exited;
     },
   };

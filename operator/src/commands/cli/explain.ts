@@ -6,7 +6,10 @@ import type { ExplainCommandOptions } from "./run-explain.ts";
 export function explainCommand(io: Io, finish: Finish): Command {
   return new Command("explain")
     .description("Show which route takes a request and why others do not, or what an object does.")
-    .argument("[question]", "a URL (http, https, tls, tcp, udp), a curl command in quotes, or kind/[namespace/]name")
+    .argument(
+      "[question]",
+      "a URL (http, https, tls, tcp, udp), a curl command or a line of the access log in quotes, or kind/[namespace/]name",
+    )
     .argument("[file...]", "files or folders to read; - is standard input")
     .optionsGroup("The request:")
     .option("-X, --method <method>", "the HTTP method (default: GET)")
@@ -69,6 +72,7 @@ const examples = `
 Examples:
   gatewright explain http://shop.io/cart ./manifests
   gatewright explain "curl -X POST -H 'x-beta: 1' https://shop.io/api" ./manifests
+  gatewright explain "$(grep REQUEST_ID access.log)"
   gatewright explain httproute/demo/shop --context staging
   gatewright explain http://shop.io/cart ./manifests --expect demo/shop/cart
   gatewright explain --requests access.log --before ./old ./manifests

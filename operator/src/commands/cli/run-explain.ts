@@ -4,15 +4,19 @@ import {
   agreesWithLog,
   type Ask,
   type Case,
+  caseOfLog,
   type CaseResult,
   expectationProblem,
+  explainLogged,
   formatExplanation,
   formatLine,
   formatResult,
+  type Logged,
   parseCases,
   parseQuestion,
   type Question,
   type QuestionOptions,
+  readLogLine,
   type RequestExplanation,
   type RequestQuestion,
   runCase,
@@ -38,6 +42,8 @@ export type ExplainCommandOptions = SourceOptions &
     readonly output: "text" | "json";
   };
 
+const lackOfHeaders = "The log has no headers but host and user-agent; the requests are explained without others.";
+
 type Run = {
   readonly options: ExplainCommandOptions;
   readonly io: Io;
@@ -49,8 +55,9 @@ export async function runExplain(args: readonly string[], options: ExplainComman
   let now: Explainer | undefined;
   let before: Explainer | undefined;
   try {
-    const problem = usageProblem(options);
-    if (problem !== undefined) throw new ExplainError(problem);
+    checkUsage(options);
+    const logged = loggedIn(args);
+    if (logged !== undefined) return await runLogged(logged, args.slice(1), options, io);
     const question = options.requests === undefined ? questionOf(args[0] ?? "", options) : undefined;
     const namespace = question?.kind === "object" ? question.namespace : undefined;
     now = await open(
@@ -73,6 +80,11 @@ export async function runExplain(args: readonly string[], options: ExplainComman
     await now?.close();
     await before?.close();
   }
+}
+
+function checkUsage(options: ExplainCommandOptions): void {
+  const problem = usageProblem(options);
+  if (problem !== undefined) throw new ExplainError(problem);
 }
 
 function usageProblem({ expect = [], send, accessLog, sendTo }: ExplainCommandOptions): string | undefined {
@@ -108,16 +120,52 @@ function questionOf(text: string, options: ExplainCommandOptions): Question {
   return question;
 }
 
+const namesCluster = ({ context, kubeconfig, live }: ExplainCommandOptions) =>
+  (context ?? kubeconfig ?? live) !== undefined;
+
 async function open(paths: readonly string[], options: ExplainCommandOptions, io: Io): Promise<Explainer> {
-  const isCluster = (options.context ?? options.kubeconfig ?? options.live) !== undefined;
+  const isCluster = namesCluster(options);
   if (isCluster === paths.length > 0)
     throw new ExplainError("name either files and folders, or a cluster with --context or --live");
   if (options.live) return (await import("./explain-live.ts")).explainLive(options, io);
   return isCluster ? explainCluster(options, io) : explainFiles(paths, options, io);
 }
 
+const maxLostOf = ({ all, output }: ExplainCommandOptions) => (all ? Infinity : { text: 3, json: 50 }[output]);
+
+/** The line of an access log that is the question, if it is one. */
+function loggedIn([question = ""]: readonly string[]): Logged | undefined {
+  const logged = readLogLine(question.trim());
+  if (logged.status !== "") return logged;
+  if (!/^(\{|\[\d{4}-)/.test(question)) return undefined;
+  throw new ExplainError("pass one whole line of the access log, in the default format or as JSON with a status");
+}
+
+/** Explains a line of the access log. That needs no configuration, but with one it also shows the request's way. */
+async function runLogged(
+  logged: Logged,
+  paths: readonly string[],
+  options: ExplainCommandOptions,
+  io: Io,
+): Promise<ExitCode> {
+  if (options.expect ?? options.before ?? options.send ?? options.requests)
+    throw new ExplainError("to test the requests of an access log, pass only its file, with --requests");
+  const now = paths.length > 0 || namesCluster(options) ? await open(paths, options, io) : undefined;
+  const explanation = explainLogged(logged, now && (await replayLogged(logged, now, options).finally(now.close)));
+  io.out(options.output === "json" ? printableJson(explanation) : formatExplanation(explanation));
+  return explanation.certainty === "unknown" ? exitCodes.cannotSay : exitCodes.ok;
+}
+
+async function replayLogged(logged: Logged, now: Explainer, options: ExplainCommandOptions) {
+  const found = caseOfLog(logged, "", { defaults: defaultsOf(options), ports: now.ports });
+  if (found === undefined) return undefined;
+  const ask = askerOf(now, found);
+  const { explanation } = await runCase(found, (question) => ask(question, maxLostOf(options)), undefined);
+  return { ...explanation, notes: [...explanation.notes, lackOfHeaders, ...now.notes] };
+}
+
 async function runOne(question: Question, { options, io, now }: Run): Promise<ExitCode> {
-  const answer = await now.ask(question, options.all ? Infinity : { text: 3, json: 50 }[options.output]);
+  const answer = await now.ask(question, maxLostOf(options));
   if (answer.kind === "invalid") throw new ExplainError([answer.message, ...now.notes].join(". "));
   const sent =
     options.send && question.kind === "request" && answer.kind === "request"
@@ -171,9 +219,7 @@ async function runFile(file: string, run: Run): Promise<ExitCode> {
   });
   if (parsed.kind === "invalid") throw new ExplainError(parsed.message);
   const notes = [
-    ...(parsed.cases[0]?.loggedRoute === undefined
-      ? []
-      : ["The log has no headers but host and user-agent; the requests are explained without others."]),
+    ...(parsed.cases[0]?.loggedRoute === undefined ? [] : [lackOfHeaders]),
     ...(parsed.skipped === 0 ? [] : [`Lines that are not valid HTTP requests were skipped: ${parsed.skipped}.`]),
   ];
   return await runCases(parsed.cases, notes, run);

@@ -32,6 +32,7 @@ export async function startDashboard(session: Session, options: LocalDashboardOp
   const requests = createRecentRequests(session.reconciler.translation);
   const report = createReporting({
     replica: "",
+    cuts: requests.cuts,
     clients: session.clients,
     scrape: async ({ proxy }, path) => {
       const socketPath = session.members().get(gatewayOf(proxy))?.adminSocketPath;

@@ -206,6 +206,13 @@ export type RequestItem = {
   readonly endpoint?: string;
   /** Envoy's RESPONSE_CODE_DETAILS, without any part in brackets. */
   readonly details?: string;
+  /** Why the gateway has ended the request. Its texts have code in backticks. */
+  readonly reason?: { readonly name: string; readonly text: string; readonly field?: string; readonly cure: string };
+  /** Set if the client got only a part of the response, in spite of its status. */
+  readonly isCut?: true;
+  /** Set if Envoy has tried more than once. */
+  readonly attempts?: number;
+  readonly requestId?: string;
   /** The filter that refused the request, or all candidates if we cannot tell which of them did. */
   readonly refusedBy?: readonly FilterUse[];
 };

@@ -10,7 +10,9 @@ const jsonNames = {
   authority: ["authority", ":authority", "host"],
   userAgent: ["user_agent", "user-agent"],
   status: ["response_code", "status"],
-  details: ["response_code_details"],
+  details: ["response_code_details", "details"],
+  flags: ["response_flags", "flags"],
+  attempts: ["upstream_request_attempt_count", "attempts"],
   client: ["downstream_remote_address"],
   id: ["request_id", "x-request-id"],
   route: ["route_name", "route"],
@@ -20,32 +22,40 @@ const jsonNames = {
 
 /** Matches a line in the default text format of our access logs (`xds/access-log.ts`). */
 const textLine =
-  /^\[[^\]]+\] "(?<method>\S+) (?<path>\S+) \S+" (?<status>\S+) \S+ (?<details>\S+) \S+ \S+ \S+ "(?<client>[^"]*)" "(?<authority>[^"]*)" "(?<userAgent>.*)" "(?<id>[^"]*)" "(?<route>[^"]*)" "(?<cluster>[^"]*)" "(?<endpoint>[^"]*)"(?: [0-9a-f-]+)?$/;
+  /^\[[^\]]+\] "(?<method>\S+) (?<path>\S+) \S+" (?<status>\S+) (?<flags>\S+) (?<details>[^"]+?) \d+ \d+ \S+ "(?<client>[^"]*)" "(?<authority>[^"]*)" "(?<userAgent>.*)" "(?<id>[^"]*)" "(?<route>[^"]*)" "(?<cluster>[^"]*)" "(?<endpoint>[^"]*)"(?: [0-9a-f-]+)?(?: attempts=(?<attempts>\d+))?$/;
 
 /** What kubectl logs, stern and container runtimes put before a line: names of pods, times and streams. */
 const prefix = /^(?:(?:\[pod\/\S+\]|\w[\w.:+-]*) ){1,4}(?=[[{])/;
 
 /** Parses a line of an access log. Returns undefined if it is not that of an HTTP request. */
 export function parseLogLine(saved: string): Logged | undefined {
+  const logged = readLogLine(saved);
+  return logged.method !== "" && logged.authority !== "" && logged.path.startsWith("/") ? logged : undefined;
+}
+
+/** Reads what a line has. That of a malformed request has a status, but no method or path. */
+export function readLogLine(saved: string): Logged {
   const line = saved.replace(prefix, "");
   const groups = textLine.exec(line)?.groups;
   const json = line.startsWith("{") ? fieldsOf(parseJson(line)) : {};
   const read = (field: keyof Logged): string => {
-    const value = groups?.[field] ?? jsonNames[field].map((name) => json[name]).find(Boolean);
+    const value =
+      groups?.[field] ?? jsonNames[field].map((name) => json[name]).find((each) => each === 0 || Boolean(each));
     return typeof value === "number" ? String(value) : textOf(value).replace(/^-$/, "");
   };
-  const logged = {
+  return {
     method: read("method"),
     path: read("path"),
     authority: read("authority"),
     userAgent: read("userAgent"),
     status: read("status"),
     details: read("details"),
+    flags: read("flags"),
+    attempts: read("attempts"),
     client: read("client"),
     id: read("id"),
     route: read("route"),
     cluster: read("cluster"),
     endpoint: read("endpoint"),
   };
-  return logged.method !== "" && logged.authority !== "" && logged.path.startsWith("/") ? logged : undefined;
 }

@@ -100,7 +100,11 @@ function caseOf(item: unknown, place: string, defaults: QuestionOptions): Case |
   return wrong(question.kind === "invalid" ? question.message : "expected a request, not an object");
 }
 
-function caseOfLog(logged: Logged | undefined, place: string, { defaults, ports }: CaseOptions): Case | undefined {
+export function caseOfLog(
+  logged: Logged | undefined,
+  place: string,
+  { defaults, ports }: Omit<CaseOptions, "file">,
+): Case | undefined {
   if (logged === undefined) return undefined;
   const { method, path, authority, userAgent, route } = logged;
   const host = withoutPort(authority);

@@ -12,9 +12,12 @@ export type { ExplainOptions, Tables } from "./context.ts";
 export { filtersOf, sharesOf } from "./destinations.ts";
 export { explain } from "./explain.ts";
 export { formatExplanation, formatLine } from "./text.ts";
-export { type Case, type CaseOptions, parseCases } from "./cases.ts";
+export { type Case, caseOfLog, type CaseOptions, parseCases } from "./cases.ts";
 export { agreesWithLog, expectationProblem, isSameOutcome } from "./outcome.ts";
 export { hostsNeededBy } from "./request.ts";
+export { type Logged, readLogLine } from "./access-log.ts";
+export { explainLogged } from "./logged.ts";
+export { findReason } from "./reasons/index.ts";
 export { sendRequest } from "./send.ts";
 export { type Ask, type CaseResult, formatResult, runCase } from "./suite.ts";
 // The engine, for the folders that ask it about whole classes of requests.

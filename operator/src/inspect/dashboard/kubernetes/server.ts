@@ -35,6 +35,7 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
   const { api, namespace, identity, reconciler, logger } = options;
   const requests = receiveRequests(options.logs, reconciler.translation);
   const measure = createReporting({
+    cuts: requests.cuts,
     ...options,
     scrape: (client, path) => scrape(client, options.envoyMetricsPort, path),
   });

@@ -3,7 +3,7 @@ import { configurationTraits } from "../../../core/ir/index.ts";
 import { inParallel } from "../in-parallel.ts";
 import type { RequestItem, Traffic } from "../items.ts";
 import { createFailureMeter, type FailingClusters, parseAttempts } from "./connections.ts";
-import { type CountTable, createMeter, countersPath, parseCounters } from "./traffic.ts";
+import { type CountTable, createMeter, countersPath, countsOfCuts, parseCounters } from "./traffic.ts";
 
 /** What a replica knows of the Envoys that are connected to it. */
 export type Report = {
@@ -24,16 +24,18 @@ export type ReportOptions = {
   readonly clients: () => readonly AdsClient[];
   /** Sends a GET request for `path` to an Envoy. Resolves to the body, or to undefined if that fails. */
   readonly scrape: (client: AdsClient, path: string) => Promise<string | undefined>;
+  /** How many responses of each rule were cut. */
+  readonly cuts?: ReadonlyMap<string, number> | undefined;
 };
 
 /** Returns a function that makes this replica's report. Concurrent callers share one. */
-export function createReporting({ replica, clients, scrape }: ReportOptions): () => Promise<Report> {
+export function createReporting({ replica, clients, scrape, cuts }: ReportOptions): () => Promise<Report> {
   const meter = createMeter();
   const failureMeter = createFailureMeter();
   let running: Promise<Report> | undefined;
 
   async function report(): Promise<Report> {
-    const tables = new Map<string, CountTable>();
+    const tables = new Map<string, CountTable>([["", countsOfCuts(cuts)]]);
     const attempts = new Map<string, ReturnType<typeof parseAttempts>>();
     let unread = 0;
     const counting = clients().filter(({ proxy }) => configurationTraits(proxy).isInDashboard);

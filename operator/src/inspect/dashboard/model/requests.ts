@@ -7,12 +7,15 @@ import {
   type Translation,
   widerHostnames,
 } from "../../../gatewayapi/index.ts";
-import type { RequestItem } from "../items.ts";
+import { findReason } from "../../explain/index.ts";
+import type { FilterUse, RequestItem } from "../items.ts";
 import { describeFilters, describeStated, refusers } from "./filters.ts";
 import { backendId, nameOf } from "./names.ts";
-import { faultOf } from "./traffic.ts";
+import { faultOf, ruleOf } from "./traffic.ts";
 
 const maxRequests = 200;
+/** Envoys name the rules, so their number needs a limit. */
+const maxCutRules = 10_000;
 
 export type RecentRequests = {
   /**
@@ -20,6 +23,8 @@ export type RecentRequests = {
    */
   readonly add: (line: string | Readonly<Record<string, string>>) => void;
   readonly items: () => readonly RequestItem[];
+  /** How many responses of each rule were cut. Envoy's counters by status take them for successes. */
+  readonly cuts?: ReadonlyMap<string, number>;
 };
 
 /**
@@ -29,13 +34,18 @@ export type RecentRequests = {
 export function createRecentRequests(translation?: Translation): RecentRequests {
   /** The kept requests, grouped by route and status. The group that has gone longest without a request comes first. */
   const groups = new Map<string, { readonly id: number; readonly line: Line; item?: RequestItem }[]>();
+  const cuts = new Map<string, number>();
   let count = 0;
   return {
+    cuts,
     add: (text) => {
       const line = readLine(fieldsOf(typeof text === "string" ? parseJson(text) : text));
       // Skips a malformed request, or lines of two Envoys that ran into each other.
       if (line.host === "" || line.path === "") return;
-      const key = `${line.route} ${line.status} ${line.grpcStatus}`;
+      const cutRule = isCut(line) ? ruleOf(line.route) : undefined;
+      if (cutRule !== undefined && (cuts.has(cutRule) || cuts.size < maxCutRules))
+        cuts.set(cutRule, (cuts.get(cutRule) ?? 0) + 1);
+      const key = `${line.route} ${line.status} ${line.grpcStatus} ${cutRule}`;
       const group = [...(groups.get(key) ?? []), { id: count++, line }];
       groups.delete(key);
       groups.set(key, group);
@@ -69,19 +79,42 @@ function readLine(fields: Readonly<Record<string, unknown>>) {
     client: text("client"),
     cluster: text("cluster"),
     endpoint: text("endpoint"),
-    // Cuts the details off at a bracket or `?`, since what follows may be confidential: brackets may hold a policy's
-    // name or parts of a token, and an Envoy that still has an earlier release's configuration also logs query strings.
-    details: text("details").replace(/[[{?].*/, ""),
+    details: text("details"),
+    flags: text("flags"),
+    requestId: text("requestId"),
+    attempts: Number(fields["attempts"]) || 0,
+  };
+}
+
+/** Whether a response has failed although neither its status nor that of gRPC says so. */
+const isCut = (line: Line): boolean =>
+  faultOf(line.status, line.grpcStatus) === undefined && findReason(line)?.isCut === true;
+
+function endingOf(line: Line, filters: readonly FilterUse[] | undefined): Partial<RequestItem> {
+  const fault = faultOf(line.status, line.grpcStatus);
+  const stating = line.details === "direct_response" ? "directResponse" : "fault";
+  const reason = findReason({
+    ...line,
+    ...(fault && filters && { isStated: filters.some(({ name }) => name === stating) }),
+  });
+  return {
+    ...(reason && { reason }),
+    ...(fault && { fault }),
+    ...(isCut(line) && { fault: "server", isCut: true }),
+    ...(line.requestId !== "" && { requestId: line.requestId }),
+    ...(line.attempts > 1 && { attempts: line.attempts }),
   };
 }
 
 function requestItem(id: string, line: Line, translation: Translation | undefined): RequestItem {
-  const { time, method, host, path, status, grpcStatus, route, durationMs, client, endpoint, details } = line;
+  const { time, method, host, path, status, grpcStatus, route, durationMs, client, endpoint } = line;
+  // Cuts the details off at a bracket or `?`, since what follows may be confidential: brackets may hold a policy's
+  // name or parts of a token, and an Envoy that still has an earlier release's configuration also logs query strings.
+  const details = line.details.replace(/[[{?].*/, "");
   const { proxy, port, httpsListener } = parseRouteTableKey(line.table);
-  const { owner, filters = [] } = translation ? placeOf(line, translation) : {};
-  const refusedBy = refusers(filters, details);
+  const { owner, filters } = translation ? placeOf(line, translation) : {};
+  const refusedBy = refusers(filters ?? [], details);
   const backend = line.cluster === "" || refusedBy.length > 0 ? undefined : backendOfCluster(line.cluster);
-  const fault = faultOf(status, grpcStatus);
   return {
     type: "request",
     id,
@@ -94,7 +127,7 @@ function requestItem(id: string, line: Line, translation: Translation | undefine
     durationMs,
     client,
     details,
-    ...(fault && { fault }),
+    ...endingOf(line, filters),
     ...(grpcStatus !== "" && { grpcStatus }),
     ...(owner && { owner }),
     ...(backend && { backend: backendId(formatBackendName(backend), backend.port), endpoint }),

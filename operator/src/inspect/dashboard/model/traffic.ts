@@ -34,6 +34,9 @@ export function faultOf(status: number, grpcStatus = ""): "client" | "server" | 
   return serverFault.test(grpcStatus) ? "server" : "client";
 }
 
+/** The rule in Envoy's name of a route, as `namespace/route/rule`. */
+export const ruleOf = (route = ""): string | undefined => /^([^/]+\/[^/]+\/[^/]+)\//.exec(route)?.[1];
+
 const series = /^envoy_gatewright_request(?:s|_duration_milliseconds_bucket)\{(.{0,1000})\} (\d{1,15})$/gm;
 
 /** Reads the counts of one Envoy, in Prometheus' text format. */
@@ -49,7 +52,7 @@ export function parseCounters(text: string, gateway: string): CountTable {
     const requests = Number(value) - (bound === undefined ? 0 : below);
     below = bound === undefined || bound === "+Inf" ? 0 : Number(value);
     if (requests === 0) continue;
-    const id = /\broute="([^"/]+\/[^"/]+\/[^"/]+)\//.exec(labels)?.[1] ?? gateway;
+    const id = ruleOf(/\broute="([^"]*)/.exec(labels)?.[1]) ?? gateway;
     const counts = table.get(id) ?? { ...noCounts, durations: [] };
     table.set(id, counts);
     if (bound === undefined) {
@@ -64,6 +67,16 @@ export function parseCounters(text: string, gateway: string): CountTable {
   }
   return table;
 }
+
+/** The counts of cut responses, as if a further Envoy had counted them as errors. */
+export const countsOfCuts = (cuts: ReadonlyMap<string, number> = new Map()): CountTable =>
+  new Map(Array.from(cuts, ([id, serverErrors]) => [id, { ...noCounts, serverErrors }]));
+
+/** The count of cut responses outlasts the Envoys that have counted their requests. */
+const capped = (counts: Counts): Counts => ({
+  ...counts,
+  serverErrors: Math.min(counts.serverErrors, counts.requests),
+});
 
 type Reading = { readonly atMs: number; readonly seen: CountTable };
 
@@ -101,7 +114,7 @@ export function createMeter(): (
     return new Map(
       Array.from(total, ([id, counts]) => [
         id,
-        { ...counts, perSecond: since(rateFrom, id).requests / seconds, recent: since(oldest, id) },
+        { ...capped(counts), perSecond: since(rateFrom, id).requests / seconds, recent: capped(since(oldest, id)) },
       ]),
     );
   };

@@ -1,0 +1,64 @@
+import type { Logged } from "./access-log.ts";
+import type { RequestExplanation, Step } from "./explanation.ts";
+import { findReason } from "./reasons/index.ts";
+
+/**
+ * Explains a line of the access log: why the request has ended. `now` is what the configuration does with such a
+ * request, and follows if it is known.
+ */
+export function explainLogged(logged: Logged, now?: RequestExplanation): RequestExplanation {
+  const { method, authority, path, status, details, route } = logged;
+  const reason = findReason({
+    ...logged,
+    status: Number(status),
+    attempts: Number(logged.attempts),
+    ...statedIn(now, logged),
+  });
+  const request = `${method} ${authority}${path}`.trim() || "The request";
+  const isKnown = reason !== undefined || details === "via_upstream" || status === "101";
+  const cause = reason?.text ?? (isKnown ? "the backend has answered" : unknownCause(details));
+  const outcome = status === "0" ? "no response" : reason?.isCut ? `${status}, but its response was cut` : status;
+  const lines = { logged: factsOf(logged), field: reason?.field, cure: reason?.cure, now: now?.summary };
+  const steps = Object.entries(lines).flatMap(([label, text]): Step[] => (text ? [{ label, text: plain(text) }] : []));
+  return {
+    ...(now ?? { ...withoutConfiguration, request, ...(route && { route }) }),
+    ...(!isKnown && { certainty: "unknown" }),
+    summary: `${request} got ${outcome}: ${plain(cause)}`,
+    steps: [...steps, ...(now?.steps ?? [])],
+  };
+}
+
+const withoutConfiguration = {
+  v: 1,
+  kind: "request",
+  certainty: "certain",
+  on: [],
+  backends: [],
+  branches: [],
+  lost: [],
+  moreLost: 0,
+  notes: [],
+} as const;
+
+const plain = (markdown: string): string => markdown.replaceAll("`", "");
+
+const unknownCause = (details: string): string =>
+  details === ""
+    ? "the line does not say why; a JSON log needs the member response_code_details"
+    : "a filter or extension has ended it for a reason of its own";
+
+/** Whether the rule states the logged response. The configuration tells that only while it still gives that response. */
+const statedIn = (now: RequestExplanation | undefined, { route, status, details }: Logged) =>
+  details === "direct_response" && now?.route === route && now.response?.status === Number(status)
+    ? { isStated: now.steps.some(({ label, object }) => label === "answer" && object?.startsWith("HTTPFilter ")) }
+    : {};
+
+const factsOf = ({ flags, details, attempts, route, endpoint }: Logged): string =>
+  [
+    `${flags} ${details}`.trim(),
+    Number(attempts) > 1 && `${attempts} attempts`,
+    route && `route ${route}`,
+    endpoint && `endpoint ${endpoint}`,
+  ]
+    .filter(Boolean)
+    .join(", ");

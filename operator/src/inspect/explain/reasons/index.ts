@@ -1,0 +1,54 @@
+// The catalogue of the reasons why the gateway ends a request. The dashboard, `explain` and the tables of
+// docs/guides/troubleshooting.md come from it. Envoy gets nothing of it, so a new reason changes no listener.
+import { ofBackends } from "./of-backends.ts";
+import { ofClients } from "./of-clients.ts";
+import { ofFilters } from "./of-filters.ts";
+import { ofRoutes } from "./of-routes.ts";
+import type { Ending, Reason } from "./reason.ts";
+
+export const reasons = { ...ofRoutes, ...ofFilters, ...ofBackends, ...ofClients };
+
+/** Envoy's other response flags, and why each is no reason. */
+export const otherFlags: Readonly<Record<string, string>> = {
+  DI: "the filter `fault` has delayed the request, but not ended it",
+  DT: "the connection has reached `clients.maxConnectionAge` or `clients.tcpMaxConnectionAge`, which ends no HTTP request",
+  NFCF: "Envoy lacks the configuration of a filter; listeners wait for it, or have a default",
+  RFCF: "the response is from Envoy's own cache filter, which Gatewright does not use",
+  IH: "an `x-envoy-` header has failed a strict check, which Gatewright does not use",
+  DF: "a name did not resolve in Envoy's forward proxy, which Gatewright does not use",
+  DO: "Envoy was told to drop a share of a backend's requests, which Gatewright never asks for",
+  UDO: "Envoy was told to drop all of a backend's requests, which Gatewright never asks for",
+};
+
+export type FoundReason = Pick<Reason, "text" | "field" | "cure"> & {
+  readonly name: string;
+  /** Set if the response had begun with a good status, so that the client got only a part of it. */
+  readonly isCut?: true;
+};
+
+const all = Object.entries<Reason>(reasons);
+
+function byDetails(ending: Ending) {
+  // Users choose the names of policies, which follow in brackets and may resemble any details.
+  const logged = ending.details.replace(/\[(?!unreadable-x-forwarded-for\]).*/, "");
+  return all.find(([, { details, when }]) => details.some((part) => logged.includes(part)) && (when?.(ending) ?? true));
+}
+
+function byFlags({ details, flags }: Ending) {
+  // A filter that fails open leaves its flag on a request that the backend then answers.
+  const logged = flags
+    .split(",")
+    .filter((flag) => details !== "via_upstream" || !["RL", "RLSE", "UAEX"].includes(flag));
+  return all.find(([, reason]) => reason.flags?.some((flag) => logged.includes(flag)));
+}
+
+/** Why the gateway has ended a request. Undefined if the backend did, or if an extension has logged details of its own. */
+export function findReason(ending: Ending): FoundReason | undefined {
+  const found = byDetails(ending) ?? byFlags(ending);
+  if (found === undefined) return undefined;
+  const [name, { text, field, cure, cuts }] = found;
+  // Every WebSocket ends with a closed connection.
+  if (ending.status === 101 && /^(client-left|(backend|connection)-closed)$/.test(name)) return undefined;
+  const isCut = cuts && ending.status > 0 && ending.status < 400;
+  return { name, text, ...(field && { field }), cure, ...(isCut && { isCut }) };
+}

@@ -1,0 +1,62 @@
+import type { Ending, Reasons } from "./reason.ts";
+
+/** Whether the response has this status although no user has asked for it. */
+const isOurs =
+  (expected: number) =>
+  ({ status, isStated }: Ending) =>
+    status === expected && isStated !== true;
+
+/** The reasons for which a request is not forwarded by any rule. */
+export const ofRoutes = {
+  "no-rule": {
+    text: "no rule matches the request",
+    field: "`hostnames`, `matches` and `parentRefs` of the route",
+    cure: "Ask `gatewright explain` why each route loses.",
+    symptom: "404",
+    details: ["route_not_found", "direct_response", "cluster_not_found"],
+    when: ({ route, details }) => route === "none" || details === "route_not_found",
+    flags: ["NR"],
+  },
+  misdirected: {
+    text: "the connection was opened for another listener",
+    field: "`hostname` of the listener",
+    cure: "Browsers retry by themselves. Let other clients send the same name as SNI and as `Host`.",
+    page: "tls.md",
+    symptom: "421",
+    details: ["direct_response", "fault_filter_abort"],
+    when: isOurs(421),
+  },
+  "ambiguous-request": {
+    text: "a backend could read the path or method differently than the guards do",
+    cure: "Send the path without `;` or dot segments, and the method in upper case.",
+    page: "connections.md#slashes-in-paths",
+    symptom: "400",
+    details: ["direct_response", "fault_filter_abort"],
+    when: isOurs(400),
+  },
+  "invalid-rule": {
+    text: "the rule is closed, because a filter, backend or guard is missing or invalid",
+    field: "`filters` and `backendRefs` of the rule",
+    cure: "Correct what the status of the route or its listener names. In the log, a `directResponse` or `fault` with 500 looks the same.",
+    page: "statuses.md#reasons",
+    symptom: "500, or UNAVAILABLE for gRPC",
+    details: ["direct_response", "fault_filter_abort"],
+    when: (ending) => isOurs(500)(ending) || (ending.isStated === false && [200, 503].includes(ending.status)),
+  },
+  "invalid-backend": {
+    text: "the request fell to a backend that is missing or invalid",
+    field: "`backendRefs` of the rule",
+    cure: "Correct what the route's condition `ResolvedRefs` names.",
+    symptom: "500 for a share of the requests",
+    details: ["cluster_not_found"],
+    flags: ["NC"],
+  },
+  "answered-by-rule": {
+    text: "the rule answers by itself",
+    field: "`RequestRedirect` or `directResponse`",
+    cure: "If a backend should answer, remove that filter.",
+    page: "edge.md#direct-responses",
+    symptom: "the status that the rule states",
+    details: ["direct_response"],
+  },
+} satisfies Reasons;
