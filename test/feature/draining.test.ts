@@ -171,6 +171,16 @@ describe("the shutdown of a proxy", function () {
     agent.destroy();
   });
 
+  it("answers probes with a PROXY header, whose address opens no other path", async () => {
+    for (const [path, status] of Object.entries({ "/ready": 200, "/drain": 404, "/healthcheck/fail": 404 })) {
+      const socket = connect(probePort, "127.0.0.1");
+      socket.write(`PROXY TCP4 127.0.0.1 127.0.0.1 1000 19001\r\nGET ${path} HTTP/1.1\r\nhost: pod\r\n\r\n`);
+      const answer = String(await once(socket, "data"));
+      socket.destroy();
+      assert.match(answer, new RegExp(`^HTTP/1.1 ${status} `));
+    }
+  });
+
   it("can be probed, scraped and drained while Envoy sheds load", async () => {
     envoy.kill("SIGKILL");
     await once(envoy, "exit");

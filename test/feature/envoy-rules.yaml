@@ -10,7 +10,8 @@ spec:
     tcpIdleTimeout: 60s
     maxConnectionAge: 60s
     bufferSize: 65536
-    http2: { streamWindowSize: 65536, connectionWindowSize: 65536, maxConcurrentStreams: 10 }
+    http2: { streamWindowSize: 65536, connectionWindowSize: 65536, maxConcurrentStreams: 10, pingInterval: 9s }
+    maxConnections: 10
     maxRequestHeadersKiB: 64
     tcpKeepalive: 60s
     upgrades: [DERP]
@@ -59,7 +60,8 @@ spec:
   targetRefs: [{ group: "", kind: Service, name: app }]
   bufferSize: 65536
   protocol: HTTP2
-  http2: { streamWindowSize: 65536, connectionWindowSize: 65536, maxConcurrentStreams: 10 }
+  http2: { streamWindowSize: 65536, connectionWindowSize: 65536, maxConcurrentStreams: 10, pingInterval: 9s, pingTimeout: 9s }
+  maxConnectionAge: 60s
   circuitBreaker: { maxConnections: 10, maxPendingRequests: 10 }
   healthCheck:
     port: 8081

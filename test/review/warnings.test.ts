@@ -14,6 +14,7 @@ import {
   jwt,
   listener,
   login,
+  oidc,
   parentRefs,
   route,
   rule,
@@ -453,6 +454,55 @@ const dns = (sectionName?: string) =>
   }) + manifest("ServicePolicy", "shop/dns", { targetRefs: [{ name: "dns", sectionName }], proxyProtocol: "V2" });
 
 describeRule("unused-for-udp", { "a whole Service": [dns(), /UDP port 53/], "its port for TCP": [dns("tcp")] });
+
+const tuned = (spec: object, name = "app") =>
+  manifest("ServicePolicy", "shop/own", { targetRefs: [{ name }], ...spec });
+const served = gateway + shop(rule("/"));
+const overTcp =
+  gatewayWith([listener("TCP", 90)]) +
+  manifest("TCPRoute", "shop/tcp", { parentRefs, rules: [{ backendRefs: [{ name: "app", port: 80 }] }] });
+const withClients = (clients: object, port = 80) =>
+  gatewayWith([listener("HTTP", port)], {
+    infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } },
+  }) + manifest("MeshConfig", "edge/own", { clients });
+const [pings, toClusterIp] = [{ http2: { pingInterval: "9s" } }, { routeTo: "ClusterIP" }];
+
+describeRule("futile-setting", {
+  "pings over HTTP/1.1": [served + tuned(pings), /pingInterval: .* needs HTTP\/2/],
+  "pings over HTTP/2": [served + tuned({ ...pings, protocol: "HTTP2", maxConnectionAge: "1m" })],
+  "ALPN without TLS": [served + tuned({ protocol: "Auto" }), /spec.protocol: .* TLS/],
+  "an age for TCP": [overTcp + tuned({ maxConnectionAge: "1m" }), /tcpMaxConnectionAge/],
+  "reported load for TCP": [overTcp + tuned({ loadBalancing: { algorithm: "BackendUtilization" } }), /RoundRobin/],
+  "a cluster IP that the cluster will assign": [served + tuned(toClusterIp)],
+  "the cluster IP of a Service that the files lack": [gateway + shop(rule("/", "far")) + tuned(toClusterIp, "far")],
+  "the cluster IP of a headless Service": [
+    manifest("Service", "shop/bare", { clusterIP: "None", ports: [{ port: 80 }] }) + tuned(toClusterIp, "bare"),
+    /has no cluster IP/,
+  ],
+  "the cluster IP in our mesh": [
+    `${served + tuned(toClusterIp)}\n---\n{apiVersion: gateway.networking.x-k8s.io/v1alpha1, kind: XMesh, metadata: {name: mesh}, spec: {controllerName: ${options.controllerName}}}`,
+    /mesh is enabled/,
+  ],
+  "sessions at a cluster IP": [
+    gateway + shop(rule("/", "app", [], { sessionPersistence: { cookie: {} } })) + tuned(toClusterIp),
+    /does not keep its pod/,
+  ],
+  "a port for HTTPS without a listener": [withClients({ httpsPorts: [443] }), /no listener has port 443/],
+  "a port for HTTPS in a PROXY header": [withClients({ httpsPorts: [443], proxyProtocol: "Required" })],
+});
+
+const filtered = (spec: object) => filter("own", spec) + shop(rule("/", "app", ["own"]));
+
+describeRule("hindered-filter", {
+  "a login that loses its port": [withClients({ stripHostPort: true }, 8080) + filtered({ oidc }), /stripHostPort/],
+  "a login on the usual port": [withClients({ stripHostPort: true }) + filtered({ oidc })],
+  "a filter that waits for the body": [
+    withClients({ expectContinue: "Backend" }) +
+      filtered({ externalProcessor: { backendRef: { name: "app", port: 80 }, request: { body: "Buffered" } } }),
+    /100 Continue/,
+  ],
+  "a limit of the body": [withClients({ expectContinue: "Backend" }) + filtered({ bodyLimit: { maxSize: "1Mi" } })],
+});
 
 it("translate prints a warning of a Gateway's filter, and exits with 0", async () => {
   const io = captureIo(gateway + onGateway("own", policy("DENY", { permissions: [{ path: "/*" }] })));

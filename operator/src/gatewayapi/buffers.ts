@@ -1,14 +1,22 @@
 import type { ClientPolicy } from "@gatewright/crd-types/config/v1";
 import type { Buffers } from "../core/ir/index.ts";
+import { parseDurationMs } from "../core/lib/index.ts";
 import { bytesOfSize } from "../filters/index.ts";
 
 const wholeBytes = (size: string | number): number => Math.ceil(bytesOfSize(size));
 
-/** Translates the sizes that MeshConfig has for clients, and ServicePolicy for backends. The schemas have checked their ranges. */
+/** Translates the sizes and pings that MeshConfig has for clients, and ServicePolicy for backends. The schemas have checked their ranges. */
 export function translateBuffers({ bufferSize, http2 }: Pick<ClientPolicy, "bufferSize" | "http2">): {
   readonly buffers?: Buffers;
 } {
-  const { streamWindowSize, connectionWindowSize, maxConcurrentStreams } = http2 ?? {};
+  const {
+    streamWindowSize,
+    connectionWindowSize,
+    maxConcurrentStreams,
+    pingInterval = "",
+    pingTimeout = "",
+  } = http2 ?? {};
+  const intervalMs = parseDurationMs(pingInterval);
   const buffers: Buffers = {
     ...(bufferSize !== undefined && { connectionBytes: wholeBytes(bufferSize) }),
     ...(http2 && {
@@ -18,6 +26,7 @@ export function translateBuffers({ bufferSize, http2 }: Pick<ClientPolicy, "buff
         ...(maxConcurrentStreams !== undefined && { maxConcurrentStreams }),
       },
     }),
+    ...(intervalMs !== undefined && { pings: { intervalMs, timeoutMs: parseDurationMs(pingTimeout) ?? 5_000 } }),
   };
   return Object.keys(buffers).length === 0 ? {} : { buffers };
 }

@@ -82,6 +82,8 @@ import {
   type XMeshView,
   type FilteredPorts,
   withNodes,
+  meshSettingsOf,
+  type MeshView,
 } from "./mesh/index.ts";
 import { createEnrolments, type Enrolments, withMtls, withReceivedImports } from "./mtls/index.ts";
 import { createTelemetry } from "./observability/index.ts";
@@ -159,6 +161,7 @@ export function createGatewaySide(
   const enrolments = createEnrolments(graph, inputs, mesh);
   const filterTargets = createFilterTargets(graph, inputs.store);
   const { readService, ...backends } = createBackendSide(graph, inputs, {
+    mesh,
     classes,
     grants,
     authorities,
@@ -284,6 +287,7 @@ type BackendSources = {
   readonly authorities: Authorities;
   readonly certificates: CertificateTables;
   readonly enrolments: Enrolments;
+  readonly mesh: Table<MeshView>;
   readonly filterTargets: FilterTargets;
 };
 
@@ -291,11 +295,17 @@ type BackendSources = {
 function createBackendSide(
   graph: Graph,
   { store, settings }: Inputs,
-  { classes, grants, authorities, certificates, enrolments, filterTargets }: BackendSources,
+  { classes, grants, authorities, certificates, enrolments, filterTargets, mesh }: BackendSources,
 ) {
   const targets = policyTargetsIn(store);
   const backendTls = createBackendTls(graph, store, authorities, targets);
-  const servicePolicies = createServicePolicies(graph, store, backendTls, targets);
+  const servicePolicies = createServicePolicies(
+    graph,
+    store,
+    backendTls,
+    targets,
+    () => meshSettingsOf(mesh) !== undefined,
+  );
   const backendTraffic = createBackendTraffic(graph, store, targets);
   const podsOf = createPodSelection(graph, store);
   const serviceExtensions = createServiceExtensions(graph, store, classes);

@@ -165,7 +165,14 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     },
     // Statuses report what all steps have found.
     statuses: graph.deferrable(() =>
-      createStatuses(graph, inputs, { ...side, ...routes, listeners: extended, http3: http3.views, splitViews }),
+      createStatuses(graph, inputs, {
+        ...side,
+        ...routes,
+        clusters,
+        listeners: extended,
+        http3: http3.views,
+        splitViews,
+      }),
     ),
     classes,
     listenerGroups,

@@ -4,7 +4,7 @@ import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/prot
 import { HealthStatus } from "@gatewright/crd-types/proto/envoy/config/core/v3/health_check_pb";
 import { ClusterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/clusters/composite/v3/cluster_pb";
 import type { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
-import { type Cluster, maxHeaders, membersOf, statsNameOf } from "../core/ir/index.ts";
+import { type Cluster, maxHeaders, membersOf, negotiatesHttp2, statsNameOf } from "../core/ir/index.ts";
 import { aggregate } from "./aggregate.ts";
 import { dnsDiscovery } from "./dns-discovery.ts";
 import { loadAssignment } from "./endpoints.ts";
@@ -12,6 +12,7 @@ import { attemptsOf, retryPolicyOf } from "./failover.ts";
 import { speakingHttp } from "./typed-config.ts";
 import { upstreamFilters } from "./upstream-filters/index.ts";
 import { keepingHeaderCase } from "./header-case.ts";
+import { statedHttp2 } from "./http2-options.ts";
 import { tcpKeepalive } from "./keepalive.ts";
 import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { upstreamSocket } from "./upstream-socket.ts";
@@ -168,28 +169,38 @@ function protocolOptions(
   cluster: Cluster,
   { idleTimeoutMs = idleTimeoutOf(cluster), keepsHeaderCase }: BackendSettings,
 ): Init<typeof HttpProtocolOptionsSchema> {
-  const { protocol, ruleRetries, traffic, endpoints } = cluster;
-  const http2 = { ...defaultHttp2, ...traffic?.buffers?.http2 };
-  const protocolConfig =
-    protocol === "http2"
-      ? ({ case: "http2ProtocolOptions", value: http2 } as const)
-      : ({ case: "httpProtocolOptions", value: keepsHeaderCase ? keepingHeaderCase : {} } as const);
+  const { ruleRetries, traffic, endpoints } = cluster;
   return {
     commonHttpProtocolOptions: {
       idleTimeout: durationFromMs(idleTimeoutMs),
+      ...(traffic?.maxAgeMs !== undefined && { maxConnectionDuration: durationFromMs(traffic.maxAgeMs) }),
       maxHeadersCount: maxHeaders.count,
       maxResponseHeadersKb: maxHeaders.kibibytes,
     },
-    upstreamProtocolOptions:
-      endpoints.kind === "pod"
-        ? { case: "useDownstreamProtocolConfig", value: { httpProtocolOptions: {}, http2ProtocolOptions: http2 } }
-        : { case: "explicitHttpConfig", value: { protocolConfig } },
+    upstreamProtocolOptions: httpVersions(cluster, keepsHeaderCase),
     hashPolicy: hashPolicies(traffic),
     httpFilters: upstreamFilters(cluster),
     // The default retry policy is set once on the cluster instead of on every route.
     ...(ruleRetries === undefined && { retryPolicy: ownRetryPolicy(cluster) }),
     ...(endpoints.kind === "attempts" && { retryPolicy: upgradeRetryPolicy(endpoints.clusters.length) }),
   };
+}
+
+function httpVersions(
+  cluster: Cluster,
+  keepsHeaderCase = false,
+): NonNullable<Init<typeof HttpProtocolOptionsSchema>["upstreamProtocolOptions"]> {
+  const http1 = keepsHeaderCase ? keepingHeaderCase : {};
+  const http2 = { ...defaultHttp2, ...statedHttp2(cluster.traffic?.buffers) };
+  if (cluster.endpoints.kind === "pod")
+    return { case: "useDownstreamProtocolConfig", value: { httpProtocolOptions: {}, http2ProtocolOptions: http2 } };
+  if (negotiatesHttp2(cluster))
+    return { case: "autoConfig", value: { httpProtocolOptions: http1, http2ProtocolOptions: http2 } };
+  const protocolConfig =
+    cluster.protocol === "http2"
+      ? ({ case: "http2ProtocolOptions", value: http2 } as const)
+      : ({ case: "httpProtocolOptions", value: http1 } as const);
+  return { case: "explicitHttpConfig", value: { protocolConfig } };
 }
 
 function ownRetryPolicy(cluster: Cluster) {

@@ -19,12 +19,12 @@ export function downstreamTlsSocket(...terms: Terms) {
 }
 
 /** The transport socket for QUIC. It has no settings for versions, since QUIC always uses TLS 1.3. */
-export function downstreamQuicSocket(...[{ certificates, clients }, hasSecret]: Terms) {
+export function downstreamQuicSocket(...[{ certificates, clients }, hasSecret, defaults]: Terms) {
   const value = packAny(QuicDownstreamTransportSchema, {
     downstreamTlsContext: contextOf({ certificates, alpnProtocols: ["h3"], ...(clients && { clients }) }, hasSecret),
     // 0-RTT is off, because whoever records a request that was sent that way can replay it.
     enableEarlyData: false,
-    enableResumption: clients === undefined,
+    enableResumption: clients === undefined && defaults?.sessionResumption !== "Disabled",
   });
   return typed("envoy.transport_sockets.quic", value);
 }
@@ -37,6 +37,7 @@ function contextOf(
 ): ContextInit {
   return {
     ...(clients && clientRules(clients)),
+    ...(defaults?.sessionResumption === "Disabled" && withoutResumption),
     commonTlsContext: {
       ...((parameters ?? defaults) && { tlsParams: tlsParams(parameters, defaults) }),
       alpnProtocols: [...alpnProtocols],
@@ -72,13 +73,12 @@ export function tlsParams(own: TlsParameters = {}, defaults: TlsParameters = {})
  * certificate.
  */
 const clientRules = ({ accept }: ClientValidation): ContextInit =>
-  accept === "any"
-    ? {}
-    : {
-        requireClientCertificate: accept === "valid",
-        sessionTicketKeysType: { case: "disableStatelessSessionResumption", value: true },
-        disableStatefulSessionResumption: true,
-      };
+  accept === "any" ? {} : { requireClientCertificate: accept === "valid", ...withoutResumption };
+
+const withoutResumption = {
+  sessionTicketKeysType: { case: "disableStatelessSessionResumption", value: true },
+  disableStatefulSessionResumption: true,
+} as const;
 
 /**
  * The settings for verifying clients. Revocation lists need no field, since Envoy applies those that it finds among the

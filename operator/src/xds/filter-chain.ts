@@ -1,5 +1,6 @@
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { FilterChainSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
+import { ConnectionLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/connection_limit/v3/connection_limit_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { AddressRange, FilterChain, Listener } from "../core/ir/index.ts";
 import { cidrOf } from "../filters/index.ts";
@@ -19,7 +20,7 @@ type ChainInit = Init<typeof FilterChainSchema>;
 /** A chain with the settings that it inherits from its listener. */
 export type PlacedChain = {
   readonly chain: ListenerChain;
-  readonly place: Pick<Listener, "name" | "accessLog" | "clients" | "quic">;
+  readonly place: Pick<Listener, "name" | "accessLog" | "clients" | "quic"> & { readonly port?: number };
   readonly networkExtensions: readonly NetworkUse[];
 };
 
@@ -114,6 +115,7 @@ function initOf(
       ...(chain.sources && { sourcePrefixRanges: chain.sources.map(cidrOf) }),
     },
     filters: [
+      ...connectionLimit(place),
       ...(chain.identifiesPods ? [callerEntry] : []),
       ...extended.filters,
       buildNetworkFilter(chain, place, context, keyModuleFolder),
@@ -125,11 +127,17 @@ function initOf(
   };
 }
 
+function connectionLimit({ name, clients: { maxConnections } = {} }: PlacedChain["place"]) {
+  if (maxConnections === undefined) return [];
+  const limit = packAny(ConnectionLimitSchema, { statPrefix: name, maxConnections: BigInt(maxConnections) });
+  return [typed("envoy.filters.network.connection_limit", limit)];
+}
+
 export const isEncrypted = ({ tls, passthrough }: FilterChain): boolean => tls !== undefined || passthrough === true;
 
 function buildNetworkFilter(
   { http, tcp, tls, mtls, isFromTrusted, serverNames }: ListenerChain,
-  { name, accessLog, clients, quic }: PlacedChain["place"],
+  { name, port, accessLog, clients, quic }: PlacedChain["place"],
   { routeTableName }: ChainContext,
   keyModuleFolder: string | undefined,
 ): NonNullable<ChainInit["filters"]>[number] {
@@ -145,6 +153,7 @@ function buildNetworkFilter(
     accessLog,
     clients,
     isFromTrusted: isFromTrusted === true,
+    plainPort: tls ? undefined : port,
     ...(tls?.clients && { validation: tls.clients }),
     ...(quic && { isHttp3: true }),
     ...ofMtls,

@@ -30,6 +30,7 @@ export function createFilterChains(graph: Graph, listeners: Table<Listener>, con
         chain,
         place: {
           name: place.name,
+          port: place.port,
           ...(accessLog && { accessLog }),
           ...(clients && { clients }),
           ...(quic && { quic }),

@@ -3,8 +3,8 @@
 // - Upgrades by CONNECT, or to HTTP or TLS: the requests in the tunnel would pass no guard.
 // - `allow_connect` (WebSockets over HTTP/2): Envoy sends the backend no `Sec-WebSocket-Key`, and a client takes a
 //   plain 200 for a handshake. Browsers use HTTP/1.1 instead.
-// - `proxy_100_continue` (103 Early Hints): Envoy forwards only the first 1xx, so a client would wait for its 100 for
-//   ever. It also sends 103 to clients of HTTP/1.0.
+// - `proxy_100_continue`, unless the user asks: Envoy forwards only the first 1xx, so after 103 Early Hints a client
+//   gets no 100. It also sends 103 to clients of HTTP/1.0.
 // - `enable_trailers`: guards do not check trailers, and some backends merge them into the headers.
 // - `allow_custom_methods`, unless the user asks: it admits `delete`, which a guard for `DELETE` misses, so a filter
 //   then refuses lower case.
@@ -33,11 +33,13 @@ import { ageJitter } from "./connection-age.ts";
 import { errorPage } from "./error-page.ts";
 import { forwarding } from "./forwarding.ts";
 import { keepingHeaderCase } from "./header-case.ts";
+import { statedHttp2 } from "./http2-options.ts";
 import { refuseAmbiguous } from "./ambiguous-requests.ts";
 import { buildHttpFilters, upgradeTypes } from "./filters/index.ts";
 import { callersEntry, receiverSettings } from "./mesh/index.ts";
 import { adsConfigSource } from "../core/proto/index.ts";
 import { buildRequestLogs } from "./request-logs.ts";
+import { schemeSettings } from "./scheme.ts";
 import { withTracing } from "./tracing.ts";
 
 export type HttpOptions = {
@@ -50,6 +52,8 @@ export type HttpOptions = {
   /** Whether the peers are proxies of `clients.trustedProxies`. */
   readonly isFromTrusted: boolean;
   readonly isHttp3?: true;
+  /** The listener's port, if the chain has no TLS. */
+  readonly plainPort?: number | undefined;
   /** Set for a chain that receives mTLS from the Envoys of the mesh or of Gateways. */
   readonly isReceiver?: true;
   /** How client certificates are validated. Set if the filter chain asks for them. */
@@ -99,8 +103,9 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       : HttpConnectionManager_PathWithEscapedSlashesAction.UNESCAPE_AND_REDIRECT,
     // Keep the backend's `Server` header.
     serverHeaderTransformation: HttpConnectionManager_ServerHeaderTransformation.PASS_THROUGH,
-    // Some HTTP/2 servers, such as Kestrel, reject a `:scheme` that is not their connection's. `x-forwarded-proto` has the client's.
-    schemeHeaderTransformation: { matchUpstream: true },
+    ...schemeSettings(clients, options.plainPort),
+    proxy100Continue: clients.forwardsExpect === true,
+    ...(clients.stripsHostPort && { stripPortMode: { case: "stripAnyHostPort", value: true } }),
     upgradeConfigs: [...new Set([...upgradeTypes, ...(clients.upgrades ?? [])])].map((upgradeType) => ({
       upgradeType,
     })),
@@ -140,7 +145,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       // An upload advances by a window in each round trip. The windows also bound what Envoy buffers for a client.
       initialStreamWindowSize: 512 * 1024,
       initialConnectionWindowSize: 4 * 1024 * 1024,
-      ...clients.buffers?.http2,
+      ...statedHttp2(clients.buffers),
       // A larger header closes the connection. Envoy accepts values from 64 KiB, its default, to 256 KiB.
       ...(maxHeadersKibibytes > 64 && { maxHeaderFieldSizeKb: Math.min(maxHeadersKibibytes, 256) }),
     },

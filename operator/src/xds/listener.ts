@@ -1,15 +1,8 @@
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import type { ListenerFilterSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
-import { ProxyProtocolSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/proxy_protocol/v3/proxy_protocol_pb";
 import { TlsInspectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/tls_inspector/v3/tls_inspector_pb";
-import {
-  type ClientSettings,
-  computesFingerprints,
-  type FilterChain,
-  type Listener,
-  parseConfigurationKey,
-} from "../core/ir/index.ts";
+import { computesFingerprints, type FilterChain, type Listener, parseConfigurationKey } from "../core/ir/index.ts";
 import { connectionBufferBytes } from "../filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type ChainBuild, isEncrypted, matchesOf } from "./filter-chain.ts";
@@ -17,6 +10,7 @@ import { type Init, packAny, typeUrl } from "../core/proto/index.ts";
 import { capturing, receiving } from "./mesh/index.ts";
 import { tcpKeepalive } from "./keepalive.ts";
 import { chainsOf } from "./listener-chains.ts";
+import { proxyProtocol } from "./proxy-protocol.ts";
 import {
   type Build,
   type Encoded,
@@ -93,16 +87,6 @@ function withChains(head: Encoded, chains: readonly Encoded[]): Encoded {
 function aboutListener({ proxy, name }: Listener) {
   return { type: "listener", resource: name, proxy, origin: parseConfigurationKey(proxy) } as const;
 }
-
-const proxyProtocol = (mode: ClientSettings["proxyProtocol"]): readonly Init<typeof ListenerFilterSchema>[] =>
-  mode === undefined
-    ? []
-    : [
-        typed(
-          "envoy.filters.listener.proxy_protocol",
-          packAny(ProxyProtocolSchema, { allowRequestsWithoutProxyProtocol: mode === "optional" }),
-        ),
-      ];
 
 const tlsInspector = (listener: Listener): Init<typeof ListenerFilterSchema> =>
   typed(

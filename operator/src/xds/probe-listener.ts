@@ -14,6 +14,7 @@ import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type
 import { inlineSource } from "../filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
+import { proxyProtocol } from "./proxy-protocol.ts";
 import { typed } from "./typed-config.ts";
 
 const adminCluster = "gatewright-admin";
@@ -144,6 +145,8 @@ export function probeListener(
         ? { address: "::", port, ipv4Compat: true }
         : { address: address ?? "0.0.0.0", port },
     ),
+    // A load balancer sends its PROXY header with health checks too. No route here trusts an address.
+    listenerFilters: [...proxyProtocol("optional")],
     // Probes are exempt from overload limits. Otherwise overload would make all proxies unready at once, and hide their
     // metrics.
     bypassOverloadManager: true,

@@ -3,6 +3,7 @@ import { type Any, durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Cluster_LbPolicy, type ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import type { HealthCheckSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/health_check_pb";
 import type { RouteAction_HashPolicySchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { ClientSideWeightedRoundRobinSchema } from "@gatewright/crd-types/proto/envoy/extensions/load_balancing_policies/client_side_weighted_round_robin/v3/client_side_weighted_round_robin_pb";
 import { OverrideHostSchema } from "@gatewright/crd-types/proto/envoy/extensions/load_balancing_policies/override_host/v3/override_host_pb";
 import { RoundRobinSchema } from "@gatewright/crd-types/proto/envoy/extensions/load_balancing_policies/round_robin/v3/round_robin_pb";
 import { CodecClientType } from "@gatewright/crd-types/proto/envoy/type/v3/http_pb";
@@ -92,6 +93,12 @@ function byMetadata({
   return { loadBalancingPolicy: onlyPolicy("override_host", config) };
 }
 
+/** Envoy trusts an endpoint's reports once they have come for a second. By default it would wait for ten. */
+function byUtilization(): ClusterInit {
+  const config = packAny(ClientSideWeightedRoundRobinSchema, { blackoutPeriod: durationFromMs(1_000) });
+  return { loadBalancingPolicy: onlyPolicy("client_side_weighted_round_robin", config) };
+}
+
 function balancing({
   protocol,
   keepsSessions,
@@ -108,7 +115,7 @@ function balancing({
   // `least-request` would distort them. For connections, it would prefer an endpoint that refuses them.
   const takesTurns = protocol === "tcp" || protocol === "udp" || keepsSessions;
   const algorithm = takesTurns ? "round-robin" : (traffic.algorithm ?? "least-request");
-  if (algorithm === "utilization") return {};
+  if (algorithm === "utilization") return byUtilization();
   const lbPolicy = policies[algorithm];
   if (traffic.slowStart === undefined) return { lbPolicy };
   const { windowMs, minPercent } = traffic.slowStart;

@@ -61,8 +61,18 @@ const podAnnotations = (proxy: Proxy, { files, agent }: InfraSettings) => ({
   ...proxy.deployment.podAnnotations,
   ...proxy.annotations,
   // Envoy reads these files only at startup, so a change must replace the pods.
-  "gatewright.dev/config": createHash("sha256").update(JSON.stringify(files)).digest("hex").slice(0, 16),
+  "gatewright.dev/config": createHash("sha256")
+    .update(JSON.stringify(files, withoutProbeFilters))
+    .digest("hex")
+    .slice(0, 16),
 });
+
+/**
+ * The probe port of Envoys up to release 0.5.0 reads no PROXY header. That is no reason to end their connections, so its
+ * listener filters, the only ones in the bootstrap, do not count as a change.
+ */
+const withoutProbeFilters = (name: string, value: unknown): unknown =>
+  name === bootstrapFile ? String(value).replace(/,"listener_?filters":\[[^\]]*\]/i, "") : value;
 
 export type PodSettings = Pick<InfraSettings, "image" | "assignsUsers" | "agent">;
 

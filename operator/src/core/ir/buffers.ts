@@ -1,4 +1,4 @@
-/** How much Envoy takes in from the other side of a connection. Omitted fields have their defaults. */
+/** How much Envoy takes in from the other side of a connection, and how it watches that side. Omitted fields have their defaults. */
 export type Buffers = {
   readonly connectionBytes?: number;
   readonly http2?: {
@@ -6,4 +6,6 @@ export type Buffers = {
     readonly initialConnectionWindowSize?: number;
     readonly maxConcurrentStreams?: number;
   };
+  /** The pings that find a dead HTTP/2 connection. */
+  readonly pings?: { readonly intervalMs: number; readonly timeoutMs: number };
 };

@@ -22,6 +22,10 @@ export type ClientSettings = {
     | { readonly kind: "pods" };
   /** Whether connections begin with a header of the PROXY protocol. Undefined: none does. */
   readonly proxyProtocol?: "optional" | "required";
+  /** The ports on which a load balancer terminates TLS: those in the PROXY header, or else those of listeners. Never empty. */
+  readonly httpsPorts?: readonly number[];
+  /** The limit of connections for each filter chain. */
+  readonly maxConnections?: number;
   /** HTTPS listeners also serve HTTP/3 where they can. */
   readonly http3?: { readonly advertisedPort?: number };
   /** The timeout of an HTTP connection without requests. 0 disables this timeout, and likewise those below. */
@@ -58,6 +62,9 @@ export type ClientSettings = {
   /** The host to assume for HTTP/1.0 requests that have none. */
   readonly defaultHost?: string;
   readonly keepsHeaderCase?: true;
+  readonly stripsHostPort?: true;
+  /** Backends answer `Expect: 100-continue`. */
+  readonly forwardsExpect?: true;
   readonly paths?: KeptSlashes;
   readonly sessionCookies?: SessionCookies;
   /** Translation has already applied these to the Gateway's routes. */

@@ -97,6 +97,12 @@ export type FailoverMember = Pick<Cluster, "credentials"> & {
 export const membersOf = ({ endpoints, priorities = [] }: Cluster): readonly string[] =>
   endpoints.kind === "failover" ? endpoints.members.map(({ cluster }) => cluster) : priorities;
 
+/** Whether each endpoint chooses between HTTP/1.1 and HTTP/2 in the TLS handshake. */
+export const negotiatesHttp2 = ({ protocol, tls, traffic }: Cluster): boolean =>
+  traffic?.offersHttp2 === true && protocol === "http1" && tls !== undefined;
+
+export const maySpeakHttp2 = (cluster: Cluster): boolean => cluster.protocol === "http2" || negotiatesHttp2(cluster);
+
 /** The default host name of a backend, for the `Host` or SNI of calls that Envoy itself makes to it. */
 export function hostOf({ origin: { kind, namespace, name }, tls, endpoints }: Cluster): string {
   if (kind === "Service") return `${name}.${namespace}.svc`;

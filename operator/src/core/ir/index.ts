@@ -177,7 +177,7 @@ export {
   waysOf,
   withLists,
 } from "./way.ts";
-export { hostOf, membersOf, urlMark } from "./cluster.ts";
+export { hostOf, maySpeakHttp2, membersOf, negotiatesHttp2, urlMark } from "./cluster.ts";
 export { applyPatch, patchKeys, type ProxyPatch } from "./proxy-patch.ts";
 export { ownFolders, ownPorts } from "./proxy.ts";
 export type { RetryBudget } from "./traffic-policy.ts";

@@ -7,6 +7,7 @@ export type TlsParameters = {
   readonly maxVersion?: TlsVersion;
   /** A non-empty subset of `tlsCiphers`. */
   readonly ciphers?: readonly string[];
+  readonly sessionResumption?: "Enabled" | "Disabled";
   /** Replace the ALPN protocols of the listener. Never empty. */
   readonly alpnProtocols?: readonly string[];
 };

@@ -12,6 +12,12 @@ export type TrafficPolicy = {
   readonly shedding?: Shedding;
   readonly retryBudget?: RetryBudget;
   readonly buffers?: Buffers;
+  /** The age at which an HTTP connection is drained. */
+  readonly maxAgeMs?: number;
+  /** Endpoints may choose HTTP/2 by ALPN, where `negotiatesHttp2` says that they can. */
+  readonly offersHttp2?: boolean;
+  /** The only endpoint is the Service's cluster IP. */
+  readonly usesClusterIp?: true;
   readonly limits?: {
     readonly maxConnections?: number;
     readonly maxPendingRequests?: number;

@@ -53,6 +53,8 @@ export const warningRules = {
   "fixed-header": "A script changes a header that it may not change, so its requests get 500.",
   "script-fails-open": "A script refuses requests, but has no phase, so an error in it lets the request pass.",
   "unused-settings": "Nothing refers to a MeshConfig in the operator's namespace, while the class refers to another.",
+  "futile-setting": "A setting for connections cannot take effect on its backend or Gateway.",
+  "hindered-filter": "A setting under clients keeps a filter from working as usual.",
   "unused-for-udp": "A ServicePolicy targets a port for UDP, on which it has no effect.",
 } as const;
 

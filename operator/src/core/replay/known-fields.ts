@@ -26,12 +26,13 @@ const table: Readonly<Record<string, string>> = {
     merge_slashes strip_trailing_host_dot path_with_escaped_slashes_action server_header_transformation upgrade_configs
     request_headers_timeout stream_idle_timeout common_http_protocol_options max_request_headers_kb http_protocol_options
     http2_protocol_options preserve_external_request_id request_id_extension scheme_header_transformation
-    forward_client_cert_details set_current_client_cert_details skip_xff_append local_reply_config http1_safe_max_connection_duration`,
+    forward_client_cert_details set_current_client_cert_details skip_xff_append local_reply_config http1_safe_max_connection_duration
+    strip_any_host_port proxy_100_continue forward_proto_config`,
   "config.core.v3.HttpProtocolOptions":
     "idle_timeout max_connection_duration max_connection_duration_jitter max_headers_count headers_with_underscores_action",
   "config.core.v3.Http1ProtocolOptions":
     "accept_http_10 default_host_for_http_10 allow_custom_methods header_key_format ignore_http_11_upgrade",
-  "config.core.v3.SchemeHeaderTransformation": "match_upstream",
+  "config.core.v3.SchemeHeaderTransformation": "match_upstream scheme_to_overwrite",
   "extensions.filters.http.composite.v3.Composite": "matcher",
   "extensions.filters.http.composite.v3.ExecuteFilterAction": "filter_chain",
   "extensions.filters.http.filter_chain.v3.FilterChainConfig": "default_filter_chain",

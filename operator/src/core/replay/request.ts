@@ -8,6 +8,8 @@ export type Headers = Map<string, readonly (string | undefined)[]>;
 export type Request = {
   readonly method: string;
   readonly scheme: "http" | "https";
+  /** The port to which the client has connected, if known. */
+  readonly port?: number;
   authority: string;
   /** The path and the query. */
   path: string;

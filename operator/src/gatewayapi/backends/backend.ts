@@ -6,7 +6,13 @@ import { compareText } from "../../core/lib/index.ts";
 import { type BackendProtocol, h2c, needsTls, parseAppProtocol } from "./app-protocol.ts";
 import type { BackendId, BackendTransport } from "./backend-id.ts";
 import { clusterName, unverified } from "./cluster-name.ts";
-import { type BackendTls, type BackendTlsView, clusterSettings, type ServicePolicies } from "../policies/index.ts";
+import {
+  type BackendTls,
+  type BackendTlsView,
+  clusterIpOf,
+  clusterSettings,
+  type ServicePolicies,
+} from "../policies/index.ts";
 import type { Problem, Subject } from "../problem.ts";
 import { findPort, type PortSource, portSource } from "./endpoint-port.ts";
 import { type ClusterNames, externalProblem } from "./hostname.ts";
@@ -90,7 +96,7 @@ export type EndpointsSource = PortSource & {
   readonly selector?: Selector;
   /** The ports of each pod. Default: `targetPort`. */
   readonly podPorts?: readonly number[];
-  /** The IP of a ServiceImport. With `isOnly` it is always used, and otherwise only while there is no EndpointSlice. */
+  /** The IP of a ServiceImport, or a cluster IP. With `isOnly` it is always used, and otherwise only while there is no EndpointSlice. */
   readonly imported?: { readonly address: string; readonly port: number; readonly isOnly: boolean };
 };
 
@@ -144,7 +150,7 @@ export function translateBackend(
   if (port === undefined && !external) return unknownPort(title, service, number, wanted);
   const bypass = bypassOf(port, bypassAt);
   if (bypass !== undefined) return invalid("RefNotPermitted", `${title} cannot be used: ${bypass}`);
-  const { policy, settings, appProtocol } = policiesOf(name, port, transport, policies);
+  const { policy, spec, settings, appProtocol } = policiesOf(name, port, transport, policies);
   const speaks = protocolOf(appProtocol, transport, policy !== undefined);
   if (speaks === undefined)
     return invalid(
@@ -166,11 +172,24 @@ export function translateBackend(
     ...clusterOf(backend, clusterName(backend, speaks.mark, policy !== undefined), speaks, dns),
     ...settings,
   };
-  return withAffinity(
-    service,
-    transport,
-    policy === undefined ? { kind: "service", cluster, endpoints } : secured(cluster, endpoints, policy),
-  );
+  const view = secured(cluster, endpoints, policy);
+  return atClusterIp(view, spec, service, number) ?? withAffinity(service, transport, view);
+}
+
+/** The backend with the Service's cluster IP in place of its endpoints, if its policy asks for that and it has one. */
+function atClusterIp(
+  view: BackendView,
+  spec: ServicePolicySpec | undefined,
+  service: Service,
+  port: number,
+): BackendView | undefined {
+  const address = spec?.routeTo === "ClusterIP" ? clusterIpOf(service) : undefined;
+  if (address === undefined || view.kind === "invalid" || view.cluster.endpoints.kind !== "eds") return undefined;
+  return {
+    ...view,
+    cluster: { ...view.cluster, traffic: { ...view.cluster.traffic, usesClusterIp: true } },
+    endpoints: { ...view.endpoints, imported: { address, port, isOnly: true } },
+  };
 }
 
 /** We do not hash by address unasked: behind a load balancer that hides its clients, few pods would get all requests. */
@@ -186,7 +205,7 @@ const bypassOf = (port: ServicePort | undefined, bypassAt: BackendSources["bypas
 
 type TlsPolicy = Pick<BackendTlsView, "tls">;
 
-const appProtocols = { HTTP1: "http", HTTP2: "http2", Auto: "http2" } as const;
+const appProtocols = { HTTP1: "http", HTTP2: "http2", Auto: "http" } as const;
 
 /** Looks up the BackendTLSPolicy and the ServicePolicy of a port. */
 function policiesOf(
@@ -197,12 +216,13 @@ function policiesOf(
 ) {
   const { name = "", appProtocol } = port ?? {};
   const spec = transport === "udp" ? undefined : settingsFor(service, name);
-  if (spec === "unread") return { policy: { tls: undefined }, settings: undefined, appProtocol };
+  if (spec === "unread") return { policy: { tls: undefined }, spec: undefined, settings: undefined, appProtocol };
   const policy = isRaw(transport) ? undefined : (policyFor(service, name) ?? unverifiedTls(spec));
-  // A port that asks for TLS never gets plain text, whatever version of HTTP is set.
-  const lacksTls = policy === undefined && needsTls(appProtocol);
+  // A port that asks for TLS never gets plain text, whatever version of HTTP is set. And without TLS, there is no ALPN.
+  const lacksTls = policy === undefined && (needsTls(appProtocol) || spec?.protocol === "Auto");
   return {
     policy,
+    spec,
     settings: spec && clusterSettings(spec),
     appProtocol: spec?.protocol === undefined || lacksTls ? appProtocol : appProtocols[spec.protocol],
   };
@@ -235,14 +255,14 @@ const clusterOf = (
  * A backend with the TLS of its policy. Without a usable CA there is no connection to the backend: requests are
  * answered 503.
  */
-const secured = (cluster: Cluster, endpoints: EndpointsSource, { tls }: TlsPolicy): BackendView => ({
-  kind: "service",
-  cluster:
-    tls === undefined
-      ? { ...cluster, endpoints: { kind: "none" } }
-      : { ...cluster, tls, ...(tls.authorities.kind === "unverified" && { name: unverified(cluster.name) }) },
-  endpoints,
-});
+function secured(cluster: Cluster, endpoints: EndpointsSource, policy: TlsPolicy | undefined): BackendView {
+  const view = { kind: "service", cluster, endpoints } as const;
+  if (policy === undefined) return view;
+  const { tls } = policy;
+  if (tls === undefined) return { ...view, cluster: { ...cluster, endpoints: { kind: "none" } } };
+  const name = tls.authorities.kind === "unverified" ? unverified(cluster.name) : cluster.name;
+  return { ...view, cluster: { ...cluster, tls, name } };
+}
 
 /** Whether the transport forwards bytes unchanged. */
 export const isRaw = (transport: BackendTransport): transport is "tcp" | "udp" =>

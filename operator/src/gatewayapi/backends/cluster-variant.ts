@@ -29,17 +29,23 @@ function derive(own: Cluster, name: string, variant: ClusterVariant): Cluster {
     return { ...own, name, ...retries, endpoints: { ...endpoints, members: membersFor(endpoints.members, name) } };
   const ofSessions = upgrade?.startsWith("session-") === true;
   if (upgrade?.endsWith("upgrades")) return forUpgrades(own, name, certificate, ofSessions);
+  const base = member ? memberCluster(own, member === "last-member") : own;
   return {
-    ...(member ? memberCluster(own, member === "last-member") : own),
+    ...base,
     name,
     ...(tls && certificate !== undefined && { tls: { ...tls, clientCertificate: certificate } }),
     ...retries,
     ...(own.priorities && { priorities: own.priorities.map((each) => presenting(each, certificate)) }),
-    ...(upgrade?.endsWith("http1") && { protocol: "http1" }),
+    ...(upgrade?.endsWith("http1") && overHttp1(base)),
     ...(ofSessions && { followsSession: true }),
     ...asPicker(own, variant),
   };
 }
+
+const overHttp1 = ({ traffic }: Cluster): Partial<Cluster> => ({
+  protocol: "http1",
+  ...(traffic?.offersHttp2 && { traffic: { ...traffic, offersHttp2: false } }),
+});
 
 /**
  * The health check of an endpoint picker with `FailOpen`. Envoy keeps no copy of a body that it has sent to a picker,

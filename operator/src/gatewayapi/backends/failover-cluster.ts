@@ -1,5 +1,5 @@
 // A failover cluster has no endpoints of its own. It tries its members, which are variants of the backends' own clusters.
-import type { Cluster, FailoverMember, HealthCheck } from "../../core/ir/index.ts";
+import { type Cluster, type FailoverMember, type HealthCheck, maySpeakHttp2 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { headersOf } from "../../filters/index.ts";
 import {
@@ -26,7 +26,7 @@ export function failoverCluster(backends: readonly [Backend, ...Backend[]]): Clu
     (each, index): FailoverMember => ({
       cluster: asMember(each.name, index === backends.length - 1),
       label: withoutMarks(each.name),
-      ...(each.protocol === "http2" && { isHttp2: true }),
+      ...(maySpeakHttp2(each) && { isHttp2: true }),
       ...(countsRequests(each) && { countsRequests: true }),
       ...(each.host && { host: each.host }),
       ...(each.credentials && { credentials: each.credentials }),

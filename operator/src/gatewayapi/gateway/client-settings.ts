@@ -64,6 +64,7 @@ export function clientSettings(
     ...(streamIdleTimeoutMs !== undefined && { streamIdleTimeoutMs }),
     ...(tcpIdleTimeoutMs !== undefined && { tcpIdleTimeoutMs }),
     ...maxAges(policy),
+    ...arrivalSettings(policy),
     ...translateBuffers(policy),
     ...headerSettings(policy),
     ...protocolSettings(policy),
@@ -74,6 +75,18 @@ export function clientSettings(
   };
   return Object.keys(settings).length === 0 ? undefined : settings;
 }
+
+const arrivalSettings = ({
+  httpsPorts = [],
+  maxConnections,
+  stripHostPort,
+  expectContinue,
+}: ClientPolicy): ClientSettings => ({
+  ...(httpsPorts.length > 0 && { httpsPorts: httpsPorts.toSorted((left, right) => left - right) }),
+  ...(maxConnections !== undefined && { maxConnections }),
+  ...(stripHostPort && { stripsHostPort: true }),
+  ...(expectContinue === "Backend" && { forwardsExpect: true }),
+});
 
 function maxAges({ maxConnectionAge, tcpMaxConnectionAge }: ClientPolicy): ClientSettings {
   const [maxAgeMs = 0, tcpMaxAgeMs = 0] = [maxConnectionAge, tcpMaxConnectionAge].map(milliseconds);

@@ -89,7 +89,7 @@ function contradictionOfProxy({ autoscaling, resources = {}, service = {} }: Pro
 const protections = [
   /^proxy\.service\.(type|loadBalancer|allocate|externalTrafficPolicy|annotations|labels|udp\.annotations)/,
   /^proxy\.(podLabels|podAnnotations|resources\.limits|scheduling\.(nodeSelector|affinity))/,
-  /^clients\.(tls\.(minVersion|ciphers)|sessionCookies|trustedProxies|http2\.maxConcurrentStreams)/,
+  /^clients\.(tls\.(minVersion|ciphers|sessionResumption)|sessionCookies|trustedProxies|http2\.maxConcurrentStreams)/,
   /^clients\.forwardClientCertificate\.details/,
   /^routeDefaults\.\w+\.timeouts/,
   /^telemetry\.accessLog\.(format|json)/,
@@ -98,6 +98,7 @@ const protections = [
 /** Nothing is lost where the class only states one of these defaults, or allows more than they do. */
 const harmless: Readonly<Record<string, readonly unknown[]>> = {
   "clients.tls.minVersion": ["1.0", "1.1", "1.2"],
+  "clients.tls.sessionResumption": ["Enabled"],
   "proxy.service.type": ["LoadBalancer"],
   "proxy.service.externalTrafficPolicy": ["Cluster"],
   "proxy.service.allocateLoadBalancerNodePorts": [true],

@@ -60,9 +60,12 @@ export const withReceivedImports = (bypasses: Bypasses, { portsOf }: Enrolments)
   },
 });
 
-function refusalOf({ problem, carries }: EnrolledPort, { protocol, tls, endpoints }: Cluster): string | undefined {
+function refusalOf(
+  { problem, carries }: EnrolledPort,
+  { protocol, tls, endpoints, traffic }: Cluster,
+): string | undefined {
   if (problem !== undefined) return problem.message;
-  if (endpoints.kind === "dns") return "it has endpoints that are not pods";
+  if (endpoints.kind === "dns" || traffic?.usesClusterIp) return "it has endpoints that are not pods";
   // Over plain TCP, the client itself would write the headers that the receiver trusts to come from the caller's Envoy.
   if (carries === "requests" && protocol === "tcp") return "the port is for HTTP, so it takes only requests";
   if (carries === "connections" && tls !== undefined) return "Envoy can add TLS to the pod only on a port for HTTP";

@@ -19,3 +19,4 @@ export { createServicePolicies, type ServicePolicies, type ServicePolicyView } f
 export { clusterSettings } from "./traffic-policy.ts";
 export type { BackendPolicyKind, PolicyTargets } from "./targets.ts";
 export { callersOf, createMtlsPolicies, everybodyIn } from "./mtls.ts";
+export { clusterIpOf } from "./cluster-ip.ts";

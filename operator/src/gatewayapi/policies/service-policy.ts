@@ -6,6 +6,7 @@ import { verdict } from "../conditions.ts";
 import { joinProblems, type Problem, warningOf } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";
 import type { BackendTls } from "./backend-tls.ts";
+import { unusedClusterIp } from "./cluster-ip.ts";
 import {
   createPrecedence,
   missingTargets,
@@ -45,6 +46,7 @@ export function createServicePolicies(
   store: Store,
   { policyFor }: BackendTls,
   backends: PolicyTargets,
+  hasMesh: () => boolean = () => false,
 ): ServicePolicies {
   const { ServicePolicy } = store.objects;
   const { winnerAt, conflictOf } = createPrecedence(graph, ServicePolicy);
@@ -59,13 +61,16 @@ export function createServicePolicies(
         (missing.length === targets.length ? joinProblems(missing) : undefined);
       const unverified = policy.spec.unverifiedTLS === undefined ? [] : targets.map(({ target }) => target);
       const verified = unverified.filter((target) => policyFor(serviceOf(target), portOf(target)) !== undefined);
+      const services = [...new Set(targets.map(({ target }) => serviceOf(target)))];
+      const byClusterIp = policy.spec.routeTo === "ClusterIP" ? services : [];
       return {
         accepted: verdict(PolicyConditionAccepted, problem, [
           ...missing,
           ...verified.map(overridden),
           ...targets.flatMap((each) => unusedForUdp(each, backends)),
+          ...byClusterIp.flatMap((name) => unusedClusterIp(name, backends.serviceOf(name), hasMesh())),
         ]),
-        services: [...new Set(targets.map(({ target }) => serviceOf(target)))],
+        services,
         isUnverified: verified.length < unverified.length,
       };
     },
@@ -80,7 +85,9 @@ export function createServicePolicies(
     settingsFor: (service, portName) => {
       const winner = winnerAt(service, portName);
       const policy = winner === undefined ? undefined : ServicePolicy.get(winner);
-      return policy && (unreadProblem(policy) === undefined ? policy.spec : "unread");
+      if (policy === undefined) return undefined;
+      if (unreadProblem(policy) !== undefined) return "unread";
+      return policy.spec.routeTo === "ClusterIP" && hasMesh() ? { ...policy.spec, routeTo: "Endpoints" } : policy.spec;
     },
   };
 }

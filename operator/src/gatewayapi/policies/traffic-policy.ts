@@ -19,6 +19,7 @@ export function clusterSettings(
     ...(loadShedding && { shedding: translateShedding(loadShedding) }),
     ...(circuitBreaker && { limits: circuitBreaker }),
     ...translateBuffers(spec),
+    ...translateConnections(spec),
   };
   return {
     ...(connectTimeout !== undefined && { connectTimeoutMs: milliseconds(connectTimeout) }),
@@ -28,6 +29,11 @@ export function clusterSettings(
     ...(Object.keys(traffic).length > 0 && { traffic }),
   };
 }
+
+const translateConnections = ({ maxConnectionAge, protocol }: api.ServicePolicySpec): TrafficPolicy => ({
+  ...(maxConnectionAge !== undefined && { maxAgeMs: milliseconds(maxConnectionAge) }),
+  ...(protocol === "Auto" && { offersHttp2: true }),
+});
 
 /**
  * The default load balancing with `connectionPerClient`: a hash of the client's address, since all requests of an NTLM

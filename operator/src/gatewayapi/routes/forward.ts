@@ -3,6 +3,7 @@ import {
   type Cluster,
   filtersOfBackend,
   type ForwardAction,
+  maySpeakHttp2,
   membersOf,
   type PathChange,
   type RequestFilter,
@@ -132,14 +133,16 @@ const isOneBackend = (refs: readonly HTTPBackendRef[]): boolean => refs.length =
 const idleTimeoutOf = ({ idleTimeoutMs }: Filters) => (idleTimeoutMs === undefined ? {} : { idleTimeoutMs });
 
 function withUpgrades(backend: WeightedBackend, own: Cluster | undefined, context: RuleContext): WeightedBackend {
-  const { protocol, endpoints } = own ?? context.references.cluster(backend.cluster) ?? {};
-  if (endpoints?.kind === "failover") {
+  const cluster = own ?? context.references.cluster(backend.cluster);
+  if (cluster === undefined) return backend;
+  const { endpoints } = cluster;
+  if (endpoints.kind === "failover") {
     if (!context.hasUpgrades || !endpoints.members.some(({ isHttp2 }) => isHttp2)) return backend;
     const [upgrades] = upgradeClustersOf(backend.cluster);
     const variant = context.references.cluster(upgrades);
     return { ...backend, upgradeClusters: [upgrades, ...(variant ? membersOf(variant) : [])] };
   }
-  if (!context.hasUpgrades || protocol !== "http2") return backend;
+  if (!context.hasUpgrades || !maySpeakHttp2(cluster)) return backend;
   const hasSessions = context.sessionOwner !== undefined || sessionOf(backend) !== undefined;
   return { ...backend, upgradeClusters: upgradeClustersOf(backend.cluster, hasSessions) };
 }
@@ -159,8 +162,10 @@ const credentialsOfStandbys = ({ endpoints }: Cluster): readonly RequestFilter[]
  */
 function clusterOf(target: FoundBackend, field: string, { sessionOwner, report, isAlone }: ShareContext): Cluster {
   const { cluster, failover, forSessions, session } = target;
-  if (target.losesAffinity && !(sessionOwner ?? session)) report.remark(field, lostAffinity, "session-affinity");
-  if (failover === undefined || (sessionOwner ?? session) === undefined) return failover ?? cluster;
+  const hasSessions = (sessionOwner ?? session) !== undefined;
+  if (cluster.traffic?.usesClusterIp && hasSessions) report.remark(field, sessionWithoutPod, "futile-setting");
+  if (target.losesAffinity && !hasSessions) report.remark(field, lostAffinity, "session-affinity");
+  if (failover === undefined || !hasSessions) return failover ?? cluster;
   if (sessionOwner !== undefined && !isAlone) {
     report.remark(field, "its standbys take no requests, because the rule keeps sessions among several backends");
     return cluster;
@@ -175,6 +180,8 @@ function standbysIn({ endpoints, priorities }: Cluster): Pick<WeightedBackend, "
   const [primary] = endpoints.kind === "failover" ? endpoints.members : [];
   return primary ? { primaryLabel: primary.label } : {};
 }
+
+const sessionWithoutPod = "a session does not keep its pod, because the ServicePolicy has routeTo: ClusterIP";
 
 const unlikeStandby =
   "a standby takes no requests with sessions, because it is an external name, has a host, or differs from this backend in policies, protocol or credentials";

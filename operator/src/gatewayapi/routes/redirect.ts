@@ -1,5 +1,5 @@
 import type { HTTPPathModifier, HTTPRequestRedirectFilter, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
-import type { RedirectAction, Route } from "../../core/ir/index.ts";
+import type { ClientSettings, RedirectAction, Route } from "../../core/ir/index.ts";
 import { isHeaderValue, isPreciseHostname } from "../../core/lib/index.ts";
 import { encodedForUrl, translatePathChange } from "./path-change.ts";
 import type { RuleReport } from "./report.ts";
@@ -83,6 +83,13 @@ export type ListenerFacts = {
    */
   readonly hasForwardingClients?: boolean;
 };
+
+/** A listener for plain HTTP as its clients see it, if a load balancer may terminate their TLS. */
+export function plainListener(port: number, { httpsPorts, proxyProtocol }: ClientSettings = {}): ListenerFacts {
+  if (httpsPorts?.includes(port)) return { port, scheme: "https" };
+  // Each PROXY header may name another port. With the default one, a redirect keeps the scheme and port of its request.
+  return { port: httpsPorts && proxyProtocol ? defaultPorts.http : port, scheme: "http" };
+}
 
 /**
  * Resolves a redirect's port as Gateway API specifies: the explicit port, else the default of an explicit scheme, else

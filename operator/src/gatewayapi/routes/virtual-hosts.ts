@@ -31,6 +31,7 @@ import { withOwnPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "./parent-filters.ts";
 import { type Contender, inOrder, type Standing, takesAll } from "./precedence.ts";
 import type { ReceivedRule } from "./received-rule.ts";
+import { plainListener } from "./redirect.ts";
 import { closedRoutes, type RequiredGuards } from "./required-guards.ts";
 import { afterAllPasses } from "./host-passes.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
@@ -75,6 +76,10 @@ export function createVirtualHosts(
   const sessionCookies = graph.map("sessionCookies", {
     from: gatewaySide.clientSettings,
     compute: (clients) => clients.sessionCookies,
+  });
+  const behindBalancers = graph.map("clientsBehindBalancers", {
+    from: gatewaySide.clientSettings,
+    compute: (clients) => clients.httpsPorts && clients,
   });
 
   function contendersOf(routeKey: string, routeTable: string, host: string): readonly Contender[] {
@@ -147,7 +152,9 @@ export function createVirtualHosts(
       return afterAllPasses(own, {
         listener: configurationTraits(proxy).hasForwardingClients
           ? { port, scheme: "http", hasForwardingClients: true }
-          : { port, scheme: httpsListener === undefined ? "http" : "https" },
+          : httpsListener === undefined
+            ? plainListener(port, behindBalancers.get(gateway))
+            : { port, scheme: "https" },
         certificate: clientCertificates.get(gateway),
         cookies: sessionCookies.get(gateway),
         defaults: gatewaySide.routeDefaults?.get(gateway),

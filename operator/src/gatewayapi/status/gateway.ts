@@ -22,6 +22,8 @@ export type GatewaySurroundings = ListenerSurroundings & {
   readonly attachedListenerSets: number;
   /** The ports of the Gateway's listeners, and of those of its ListenerSets. */
   readonly ports: () => readonly ProxyPort[];
+  /** The warnings about its settings for clients. */
+  readonly futile?: readonly Problem[];
   /** Whether the API has `routability` of addresses. */
   readonly hasRoutability: boolean;
 };
@@ -38,7 +40,9 @@ export function gatewayStatus(
   const outcome: AddressOutcome = hasPlace ? addressOutcome(spec, around.placement) : { addresses: [] };
   const conditions = [
     ...view.conditions.map((each) =>
-      each.type === GatewayConditionAccepted ? withWarnings(each, unusedPorts(spec, around)) : each,
+      each.type === GatewayConditionAccepted
+        ? withWarnings(each, [...unusedPorts(spec, around), ...(around.futile ?? [])])
+        : each,
     ),
     programmedCondition(view, around, outcome),
     ...(outcome.condition === undefined ? [] : [outcome.condition]),

@@ -12,6 +12,7 @@ import type { DesiredCondition, DesiredStatus } from "../views.ts";
 import { ancestorsStatus } from "./ancestors.ts";
 import type { Ancestors } from "./backend-tls.ts";
 import { deriveStatuses, statusOf } from "./derive.ts";
+import { createFutileSettings } from "./futile-settings.ts";
 import { createCallerWarnings } from "./mtls-callers.ts";
 import { createMtlsCondition } from "./mtls.ts";
 import type { StatusSources } from "./sources.ts";
@@ -19,17 +20,21 @@ import type { StatusSources } from "./sources.ts";
 export function createServicePolicyStatuses(
   graph: Graph,
   inputs: Inputs,
-  { servicePolicies, backendLimits, failover, enrolments, enrolledPods }: StatusSources,
+  { servicePolicies, backendLimits, failover, enrolments, enrolledPods, clusters }: StatusSources,
   { reaching, sending }: Ancestors,
 ): Table<DesiredStatus> {
   const mtlsOf = enrolments && enrolledPods && createMtlsCondition(graph, inputs, enrolments, enrolledPods);
   const callerWarningsOf = enrolments && createCallerWarnings(graph, inputs, enrolments, { sending });
+  const futileOf = clusters && createFutileSettings(graph, clusters);
   return deriveStatuses(graph, "ServicePolicy", {
     from: inputs.store.objects.ServicePolicy,
     compute: (policy, key) => {
       const view = servicePolicies.views.get(key);
       if (view === undefined) return undefined;
-      const accepted = withWarnings(view.accepted, callerWarningsOf?.(policy) ?? []);
+      const accepted = withWarnings(view.accepted, [
+        ...(callerWarningsOf?.(policy) ?? []),
+        ...(futileOf?.(policy.spec, view.services) ?? []),
+      ]);
       const resolved = policy.spec.failover === undefined ? [] : [resolvedRefs(failover?.problemsOf(key) ?? [])];
       const ofMtls = [mtlsOf?.(key) ?? []].flat();
       const gateways = reaching(view.services);

@@ -1,4 +1,4 @@
-import type { ClientSettings, Listener, Proxy, VirtualHost } from "../../core/ir/index.ts";
+import type { ClientSettings, Cluster, Listener, Proxy, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import type { BackendReports } from "../backends/index.ts";
 import type { Extensions } from "../extensions/index.ts";
@@ -50,6 +50,7 @@ export type StatusSources = {
   readonly backendLimits: Table<BackendLimits>;
   readonly clientSettings?: Table<ClientSettings>;
   readonly servicePolicies: ServicePolicies;
+  readonly clusters?: Table<Cluster>;
   readonly failover?: Failover;
   readonly guards?: RequiredGuards;
   readonly enrolments?: Enrolments;

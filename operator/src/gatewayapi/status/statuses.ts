@@ -25,6 +25,7 @@ import { createAncestors, createPolicyStatuses } from "./backend-tls.ts";
 import { createBackendStatuses } from "./backends.ts";
 import { databaseConditions } from "./databases.ts";
 import { deriveStatuses, statusOf } from "./derive.ts";
+import { futileHttpsPorts } from "./futile-settings.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatuses } from "./http-filter.ts";
 import { createClosedRules } from "./order-gaps.ts";
@@ -216,7 +217,7 @@ type Surround = ReturnType<typeof createListenerSurroundings>;
 function createGatewayStatuses(
   graph: Graph,
   { store, unavailable }: Inputs,
-  { gateways, listenerSets, proxies }: StatusSources,
+  { gateways, listenerSets, proxies, clientSettings }: StatusSources,
   surround: Surround,
 ): Table<DesiredStatus> {
   const { Gateway } = store.objects;
@@ -230,11 +231,13 @@ function createGatewayStatuses(
       if (gateway === undefined) return undefined;
       const attachedListenerSets = sets.get(key)?.size ?? 0;
       const hasRoutability = unavailable?.get("Gateway.status.addresses.routability")?.kind !== "absent";
+      const behindBalancer = clientSettings?.get(key)?.httpsPorts && proxies.get(key);
       const around = {
         ...surround(key, parentKey("Gateway", key)),
         attachedListenerSets,
         hasRoutability,
         ports: () => proxies.get(key)?.ports ?? [],
+        ...(behindBalancer && { futile: futileHttpsPorts(behindBalancer) }),
       };
       return { generation: view.generation, ...gatewayStatus(view, gateway, around) };
     },

@@ -1,4 +1,4 @@
-import type { Proxy, VirtualHost } from "../../core/ir/index.ts";
+import type { ClientSettings, Proxy, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import type { RequiredGuards } from "../routes/index.ts";
 import type { AttachmentView, ListenerGroup, TelemetryView } from "../views.ts";
@@ -10,5 +10,6 @@ export type WarningSources = {
   readonly listenerGroups: Table<ListenerGroup>;
   readonly proxies?: Table<Proxy>;
   readonly telemetry?: Table<TelemetryView>;
+  readonly clientSettings?: Table<ClientSettings>;
   readonly guards?: RequiredGuards;
 };

@@ -9,6 +9,7 @@ import { parseRouteKey } from "../route-objects.ts";
 import type { RemarkableFilters } from "../routes/index.ts";
 import type { ParentView, RulesView } from "../views.ts";
 import { createCertificateWarnings } from "./certificates.ts";
+import { createHindranceWarnings } from "./client-settings.ts";
 import { createExceptionWarnings } from "./exceptions.ts";
 import { createFingerprintWarnings } from "./fingerprints.ts";
 import { hiddenRules } from "./hidden-rules.ts";
@@ -52,6 +53,7 @@ export function createWarnings(
   const ofListeners = createListenerWarnings(graph, sources, logins);
   const ofExceptions = createExceptionWarnings(graph, store, sources);
   const ofFingerprints = createFingerprintWarnings(graph, sources);
+  const ofSettings = createHindranceWarnings(graph, sources);
   const ofCertificates = createCertificateWarnings(graph, sources);
 
   function ofHosts(route: string, { listeners }: ParentView): readonly Problem[] {
@@ -90,6 +92,7 @@ export function createWarnings(
         ...ofExceptions(filter),
         ...ofCertificates(keyOf(filter)),
         ...ofFingerprints(keyOf(filter)),
+        ...ofSettings(keyOf(filter)),
       ];
     },
   };

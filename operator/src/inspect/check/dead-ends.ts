@@ -51,13 +51,14 @@ function redirectLoops(
 ): readonly DeadEnd[] {
   const { action, match } = route;
   if (action.kind !== "redirect" || !matchesAgain(action, match)) return [];
-  return parents.flatMap(({ parent, listeners }) =>
+  return parents.flatMap(({ parent, gateway, listeners }) =>
     listeners.flatMap(({ listener, port, hosts, routeTable }): readonly DeadEnd[] => {
-      const scheme =
-        listenerGroups
-          .get(parent)
-          ?.listeners.find(({ name }) => name === listener)
-          ?.protocol.toLowerCase() ?? "http";
+      const scheme = ir.proxies.get(gateway)?.clients?.httpsPorts?.includes(port)
+        ? "https"
+        : (listenerGroups
+            .get(parent)
+            ?.listeners.find(({ name }) => name === listener)
+            ?.protocol.toLowerCase() ?? "http");
       const targetPort = action.port ?? (action.scheme === undefined ? port : { http: 80, https: 443 }[action.scheme]);
       if ((action.scheme ?? scheme) !== scheme || targetPort !== port) return [];
       const hostAt = (host: string) => ir.virtualHosts.get(virtualHostKey(routeTable, host));

@@ -17,7 +17,7 @@ import type { Backend } from "./explanation.ts";
 import { failedConditions, routeKeyOf } from "./problems.ts";
 import { referencesOf } from "../overview/index.ts";
 import { CannotSay, readEndpoints, type Sent } from "./replay/index.ts";
-import type { Cluster, RequestFilter } from "../../core/ir/index.ts";
+import { type Cluster, negotiatesHttp2, type RequestFilter } from "../../core/ir/index.ts";
 import { matchesPredicate, type Request } from "../../core/replay/index.ts";
 import { failoverBufferBytes, headersOf } from "../../filters/index.ts";
 
@@ -100,6 +100,7 @@ function describeEndpoints(context: Context, sent: Sent, name: string): Destinat
   const details = [
     `${title} at ${endpoints.slice(0, maxListed).join(", ")}${endpoints.length > maxListed ? ` and ${endpoints.length - maxListed} more` : ""}`,
     cluster.protocol === "http2" && "over HTTP/2",
+    negotiatesHttp2(cluster) && "over HTTP/2 or HTTP/1.1, as it chooses",
     cluster.proxyProtocol && "with the PROXY protocol",
     describeTls(cluster),
   ];

@@ -113,7 +113,10 @@ export function hostsNeededBy(question: RequestQuestion): (domain: string) => bo
   return (domain) => covers(domain, host);
 }
 
-function requestOf({ method, headers: lines, from }: RequestQuestion, { scheme, authority, path }: Target): Request {
+function requestOf(
+  { method, headers: lines, from }: RequestQuestion,
+  { scheme, port, authority, path }: Target,
+): Request {
   const headers: Headers = new Map();
   for (const [name, value] of lines.map(splitHeader)) addHeader(headers, name, value);
   const host = headers.get("host")?.join(",") ?? authority;
@@ -121,6 +124,7 @@ function requestOf({ method, headers: lines, from }: RequestQuestion, { scheme, 
   return {
     method,
     scheme: scheme === "https" ? scheme : "http",
+    port,
     authority: host,
     path,
     headers,

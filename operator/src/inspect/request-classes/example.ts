@@ -131,6 +131,7 @@ function requestOf(site: Site, sample: Sample): Request {
   return {
     method: valueOf(sample, "method"),
     scheme: site.scheme === "https" ? "https" : "http",
+    port: site.port,
     authority: `${valueOf(sample, "host")}${site.port === 80 || site.port === 443 ? "" : `:${site.port}`}`,
     path: pathOf(sample),
     headers,

@@ -11,6 +11,7 @@ import {
   type HttpConnectionManager,
   HttpConnectionManagerSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
+import { ConnectionLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/connection_limit/v3/connection_limit_pb";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { TcpProxySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/tcp_proxy/v3/tcp_proxy_pb";
 import { RouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/route_pb";
@@ -99,9 +100,18 @@ export function acceptConnection(sent: Sent, listener: Listener, connection: Con
   };
 }
 
-/** Runs a network filter: a program, or the RBAC filter that stands in for one that cannot run. */
+/** Runs a network filter: a limit, a program, or the RBAC filter that stands in for one that cannot run. */
 function denies(sent: Sent, entry: Filter, events: Event[]): boolean {
   const filter = readFilter(sent, entry);
+  if (holds(ConnectionLimitSchema, filter)) {
+    const { maxConnections } = unpack(ConnectionLimitSchema, filter);
+    events.push({
+      label: "or",
+      on: "client",
+      text: `closed, if the listener has ${maxConnections} connections already`,
+    });
+    return false;
+  }
   const about = { filter, name: entry.name };
   if (/\.network\.(wasm|dynamic_modules)\./.test(filter.typeUrl)) {
     events.push(

@@ -34,6 +34,7 @@ import {
   type Request,
   splitPath,
   unpack,
+  withoutPort,
 } from "../../../core/replay/index.ts";
 import { withoutDotSegments } from "../target.ts";
 
@@ -61,6 +62,7 @@ export function prepareRequest(
   if (response !== undefined) return response;
   if (request.path !== sentPath)
     events.push({ label: "cleaned", text: `${sentPath} becomes ${request.path} before routing` });
+  if (manager.stripPortMode.value) request.authority = withoutPort(request.authority);
   if (manager.stripTrailingHostDot) request.authority = request.authority.replace(/\.(?=(:\d+)?$)/, "");
 
   for (const { name, typedConfig } of manager.earlyHeaderMutationExtensions)
@@ -69,7 +71,7 @@ export function prepareRequest(
     // Our mutation `parentDecision` sets the sampling flag of `traceparent` at random, so the value is unknown.
     else if (request.headers.has("traceparent")) request.headers.set("traceparent", [undefined]);
   ignoreUpgrades(manager, request);
-  sanitize(request);
+  sanitize(manager, request);
   const client = clientOf(manager, request);
   if (client === "unreadable") {
     events.push({
@@ -173,7 +175,7 @@ function ignoreUpgrades({ httpProtocolOptions }: HttpConnectionManager, request:
   if (headerOf(request, "upgrade").split(",").every(isIgnored)) request.headers.delete("upgrade");
 }
 
-function sanitize(request: Request): void {
+function sanitize({ proxy100Continue }: HttpConnectionManager, request: Request): void {
   const { headers } = request;
   const connection = headerOf(request, "connection");
   if (connection.split(",").some((token) => !/^(|close|keep-alive|upgrade|te)$/i.test(token.trim())))
@@ -183,7 +185,7 @@ function sanitize(request: Request): void {
   for (const name of alwaysRemoved) headers.delete(name);
   if (/\btrailers\b/.test(headerOf(request, "te"))) headers.set("te", ["trailers"]);
   else headers.delete("te");
-  if (/^100-continue$/i.test(headerOf(request, "expect"))) headers.delete("expect");
+  if (!proxy100Continue && /^100-continue$/i.test(headerOf(request, "expect"))) headers.delete("expect");
   if (/[#\s]|^\w+:\/\/[^/]*@/.test(headerOf(request, "referer"))) headers.delete("referer");
 }
 
@@ -193,14 +195,21 @@ function setForwarding(manager: HttpConnectionManager, request: Request): void {
   // For a client on loopback Envoy writes an address of its own machine.
   if (!manager.skipXffAppend)
     addHeader(headers, "x-forwarded-for", /^(127\.0\.0\.1|::1)$/.test(peer ?? "") ? undefined : peer);
-  if ((isEdge && manager.xffNumTrustedHops === 0) || !headers.has("x-forwarded-proto"))
-    headers.set("x-forwarded-proto", [request.scheme]);
+  setScheme(manager, request);
   if ((isEdge && !manager.preserveExternalRequestId) || !headers.has("x-request-id"))
     headers.set("x-request-id", [undefined]);
   if (manager.setCurrentClientCertDetails) headers.set("x-forwarded-client-cert", [undefined]);
   if (!isEdge) return;
   for (const name of removedAtEdge) headers.delete(name);
   headers.set("x-envoy-external-address", [request.client]);
+}
+
+function setScheme(manager: HttpConnectionManager, { headers, scheme, port = 0 }: Request): void {
+  const fixed = manager.schemeHeaderTransformation?.transformation.value;
+  const isTrusted = manager.useRemoteAddress !== true || manager.xffNumTrustedHops > 0;
+  if (fixed === undefined && isTrusted && headers.has("x-forwarded-proto")) return;
+  const isTerminated = manager.forwardProtoConfig?.httpsDestinationPorts.includes(port);
+  headers.set("x-forwarded-proto", [fixed ?? (isTerminated ? "https" : scheme)]);
 }
 
 function clientOf(

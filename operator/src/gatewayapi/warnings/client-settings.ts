@@ -1,0 +1,58 @@
+import {
+  type ClientSettings,
+  filtersOfHost,
+  gatewayOf,
+  keyOfOrigin,
+  parseRouteTableKey,
+  parseVirtualHostKey,
+  type RequestFilter,
+} from "../../core/ir/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
+import { shortNameOf, traitsOf } from "../../filters/index.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import type { WarningSources } from "./sources.ts";
+
+/** How a setting of a Gateway hinders some filters. */
+type Hindrance = {
+  readonly concerns: (filter: RequestFilter) => boolean;
+  readonly isAt: (clients: ClientSettings, port?: number) => boolean;
+  readonly text: string;
+};
+
+const hindrances: readonly Hindrance[] = [
+  {
+    concerns: ({ filter }) => ["oidc", "csrf"].includes(shortNameOf(filter)),
+    isAt: ({ stripsHostPort }, port) => stripsHostPort === true && port !== 80 && port !== 443,
+    text: "clients.stripHostPort, so the filter gets the site's origin wrong unless browsers use port 80 or 443",
+  },
+  {
+    concerns: (filter) => traitsOf(filter).readsBody === true || traitsOf(filter).needs?.includes("wholeBody") === true,
+    isAt: ({ forwardsExpect }) => forwardsExpect === true,
+    text: "clients.expectContinue: Backend, so a client that waits for 100 Continue gets none while the filter waits for its body",
+  },
+];
+
+/** Returns the warnings of an HTTPFilter that a Gateway's settings for clients hinder. */
+export function createHindranceWarnings(graph: Graph, { virtualHosts, clientSettings }: WarningSources) {
+  const hosts = graph.index("hostsWithSensitiveFilters", virtualHosts, (host) =>
+    filtersOfHost(host).flatMap((each) =>
+      hindrances.flatMap(({ concerns }, index) => (concerns(each) ? `${index} ${keyOfOrigin(each.origin)}` : [])),
+    ),
+  );
+  // Without such a Gateway, a filter's status does not depend on its hosts, of which there may be thousands.
+  const gateways =
+    clientSettings &&
+    graph.index("hinderingGateways", clientSettings, (clients) =>
+      hindrances.flatMap(({ isAt }, index) => (isAt(clients) ? `${index}` : [])),
+    );
+  return (filter: string): readonly Problem[] =>
+    hindrances.flatMap(({ isAt, text }, index) => {
+      if (gateways?.get(`${index}`) === undefined) return [];
+      const [gateway] = [...(hosts.get(`${index} ${filter}`) ?? [])]
+        .map((host) => parseRouteTableKey(parseVirtualHostKey(host).routeTable))
+        .filter(({ proxy, port }) => isAt(clientSettings?.get(gatewayOf(proxy)) ?? {}, port))
+        .map(({ proxy }) => gatewayOf(proxy))
+        .toSorted();
+      return gateway === undefined ? [] : warningOf("hindered-filter", `Gateway ${gateway} has ${text}`);
+    });
+}
