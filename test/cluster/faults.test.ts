@@ -489,8 +489,7 @@ function describeFaults(): void {
           await faults.takesChanges("amid-a-misspelling");
           await stands();
           await restartOperator();
-          await faults.says("gateway/steady", { Accepted: "False", Programmed: "False" });
-          assert.match(await reason("gateway/steady"), /InvalidParameters/);
+          await faults.takesChanges("after-a-restart-amid-it");
           await stands();
           await pointTo("of-class");
           await faults.takesChanges("after-a-misspelling");
@@ -501,6 +500,7 @@ function describeFaults(): void {
         await faults.takesChanges("without-parameters");
         await faults.remove("meshconfig/proxies");
         await faults.says("gateway/steady", { Accepted: "False" });
+        await restartOperator();
         await faults.apply(route("amid-a-deletion", { gateway: "steady" }));
         await faults.answers("amid-a-deletion.example", "200");
         await stands();

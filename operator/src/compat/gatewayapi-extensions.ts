@@ -1,5 +1,7 @@
+import * as steps from "../gatewayapi/extensions/index.ts";
+import { takingInEffect } from "./in-effect.ts";
+
 export {
-  /** @deprecated */ createExtensions,
   /** @deprecated */ createExtensionStatuses,
   /** @deprecated */ type DeclaredModule,
   /** @deprecated */ declaredModules,
@@ -16,3 +18,6 @@ export {
   /** @deprecated Use `validateExtension`. */
   validateExtension as judgeExtension,
 } from "../gatewayapi/extensions/index.ts";
+
+/** @deprecated */
+export const createExtensions: typeof steps.createExtensions = takingInEffect(steps.createExtensions);

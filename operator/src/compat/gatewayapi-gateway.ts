@@ -1,6 +1,7 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { HttpConnectionManager } from "../core/ir/index.ts";
-import { keptSlashes } from "../gatewayapi/gateway/index.ts";
+import * as steps from "../gatewayapi/gateway/index.ts";
+import { takingInEffect } from "./in-effect.ts";
 
 export {
   /** @deprecated */ accessLogOf,
@@ -18,11 +19,9 @@ export {
   /** @deprecated */ createAttachedFilters,
   /** @deprecated */ createBackendLimits,
   /** @deprecated */ createBackendSecretUses,
-  /** @deprecated */ createCertificates,
   /** @deprecated */ createClaims,
   /** @deprecated */ createClientSettings,
   /** @deprecated */ createClusterUses,
-  /** @deprecated */ createGateways,
   /** @deprecated */ createGatewayTls,
   /** @deprecated */ createHttp3,
   /** @deprecated */ createListenerBackends,
@@ -32,8 +31,6 @@ export {
   /** @deprecated */ createListeners,
   /** @deprecated */ createListenerSets,
   /** @deprecated */ createOverlaps,
-  /** @deprecated */ createOwnGateways,
-  /** @deprecated */ createParameters,
   /** @deprecated */ createPorts,
   /** @deprecated */ createPortsWithHttp3,
   /** @deprecated */ createProxies,
@@ -63,5 +60,17 @@ export type TableFeatures = { readonly extensions: readonly string[]; readonly c
  */
 export const managerOf = (routeTable: string, mesh: MeshConfig | undefined): HttpConnectionManager => ({
   routeTable,
-  ...keptSlashes(mesh?.spec?.paths),
+  ...steps.keptSlashes(mesh?.spec?.paths),
 });
+
+/** @deprecated */
+export const createCertificates: typeof steps.createCertificates = takingInEffect(steps.createCertificates);
+
+/** @deprecated */
+export const createGateways: typeof steps.createGateways = takingInEffect(steps.createGateways);
+
+/** @deprecated */
+export const createOwnGateways: typeof steps.createOwnGateways = takingInEffect(steps.createOwnGateways);
+
+/** @deprecated */
+export const createParameters: typeof steps.createParameters = takingInEffect(steps.createParameters);

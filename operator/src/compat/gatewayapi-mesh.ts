@@ -1,10 +1,12 @@
+import * as steps from "../gatewayapi/mesh/index.ts";
+import { takingInEffect } from "./in-effect.ts";
+
 export {
   /** @deprecated */ carriesRequests,
   /** @deprecated */ createCapturedListeners,
   /** @deprecated */ createMesh,
   /** @deprecated */ createMeshRoutes,
   /** @deprecated */ createNodesGrants,
-  /** @deprecated */ createXMeshes,
   /** @deprecated */ type FilteredPorts,
   /** @deprecated */ indexCapturedTables,
   /** @deprecated */ isHeadless,
@@ -14,3 +16,6 @@ export {
   /** @deprecated */ withNodes,
   /** @deprecated */ type XMeshView,
 } from "../gatewayapi/mesh/index.ts";
+
+/** @deprecated */
+export const createXMeshes: typeof steps.createXMeshes = takingInEffect(steps.createXMeshes);

@@ -2,6 +2,7 @@ import type { VirtualHost } from "../core/ir/index.ts";
 import type { Graph } from "../core/lib/index.ts";
 import { createTranslation as translate, type Inputs } from "../gatewayapi/index.ts";
 import { convertHost, convertIr, withKind } from "./filter-shapes.ts";
+import { takingInEffect } from "./in-effect.ts";
 import { translatedHosts } from "./running-order.ts";
 
 export {
@@ -124,7 +125,7 @@ export {
  * @deprecated
  */
 export function createTranslation(graph: Graph, inputs: Inputs) {
-  const translation = translate(graph, inputs);
+  const translation = takingInEffect(translate)(graph, inputs);
   return { ...translation, ir: convertIr(graph, translation.ir, withKinds) };
 }
 

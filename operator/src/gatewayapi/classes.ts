@@ -12,6 +12,7 @@ import type { Graph, Table } from "../core/lib/index.ts";
 import { keyOf, objectKey, storedKinds } from "../core/store/index.ts";
 import { isFalse, isTrue } from "./conditions.ts";
 import type { Inputs, Rejection } from "./inputs.ts";
+import { recall, recallReference } from "./memory.ts";
 import { effectivePart, meshConfigProblem, neglectedPart } from "./mesh-config.ts";
 import { formatKind } from "./messages.ts";
 import { describeProblem, type Problem, type Subject } from "./problem.ts";
@@ -23,16 +24,23 @@ const gatewayApiVersion = "v1.7.1";
 
 /** The GatewayClasses that name us as their controller, by name. */
 export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
-  const { store, settings, quarantine, inEffect } = inputs;
+  const { store, settings, quarantine, classesInUse } = inputs;
   const { GatewayClass, MeshConfig } = store.objects;
-  return graph.map("classes", {
-    from: GatewayClass,
-    compute: (gatewayClass, name): ClassView | undefined => {
-      if (gatewayClass.spec.controllerName !== settings.controllerName) return undefined;
-      const parameters = resolveParameters(gatewayClass, settings.rootNamespace, MeshConfig);
+  return graph.join<ClassView>("classes", {
+    keysOf: classesInUse ? [GatewayClass, classesInUse] : [GatewayClass],
+    compute: (name) => {
+      // Users delete a class by mistake, or to change the immutable `controllerName`.
+      const stated = GatewayClass.get(name);
+      const isOurs = stated
+        ? stated.spec.controllerName === settings.controllerName
+        : recall(inputs, "GatewayClass", name);
+      if (!isOurs) return undefined;
+      const parametersRef = stated?.spec.parametersRef ?? (classesInUse && recallReference(inputs, name));
+      const owner = { metadata: {}, ...stated, spec: parametersRef ? { parametersRef } : {} };
+      const parameters = resolveParameters(owner, settings.rootNamespace, MeshConfig);
       const view =
         parameters.kind === "invalid"
-          ? viewInvalid(parameters.problem, inEffect?.classes.get(name))
+          ? viewInvalid(parameters.problem, recall(inputs, "GatewayClass", name)?.config)
           : viewClass(parameters, quarantine);
       return { ...view, conditions: [...view.conditions, versionCondition(inputs)] };
     },
@@ -90,10 +98,15 @@ function versionCondition({ unavailable }: Inputs): DesiredCondition {
       );
 }
 
-function viewInvalid(problem: Problem, before: { readonly mesh?: MeshConfig } | undefined): ClassView {
+function viewInvalid(problem: Problem, before: MeshConfig | undefined): ClassView {
   const served = before === undefined ? "" : "; existing Gateways keep their last valid parameters";
   const refused = isFalse(GatewayClassConditionStatusAccepted, { ...problem, message: `${problem.message}${served}` });
-  return { conditions: [refused], accepted: false, isInEffect: before !== undefined, ...before };
+  return {
+    conditions: [refused],
+    accepted: false,
+    isInEffect: before !== undefined,
+    ...(before?.metadata.name && { mesh: before }),
+  };
 }
 
 function viewClass(parameters: GoodParameters, quarantine: Table<Rejection>): ClassView {

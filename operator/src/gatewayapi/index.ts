@@ -30,6 +30,17 @@ export {
   type Unavailability,
   type UnservedRule,
 } from "./inputs.ts";
+export {
+  describePruned,
+  type Kept,
+  keptConfig,
+  type KeptName,
+  memoryKey,
+  prunedAdvice,
+  recall,
+  recallReference,
+  type UsableCertificate,
+} from "./memory.ts";
 export type { ExtensionProblem, ExtensionSpec } from "../core/ir/index.ts";
 /** The name that `configurationOf` had in release 0.1, kept for programs that use it. */
 export { configurationOf as proxyKeyOf } from "../core/ir/index.ts";
@@ -72,7 +83,6 @@ export { meshSettingsOf } from "./mesh/index.ts";
 export { validateMeshConfig } from "./mesh-config.ts";
 export { patchRefusal } from "./proxy-patches.ts";
 export { addressRequest, assumedAddresses, authorityDataOf, parseTlsSecret } from "./gateway/index.ts";
-export type { UsableCertificate } from "./inputs.ts";
 export { problemsIn } from "./conditions.ts";
 export { describeProblem, type Problem, type Subject } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";

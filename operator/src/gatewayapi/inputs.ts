@@ -11,13 +11,13 @@ import {
   parseConfigurationKey,
   type ProviderState,
   type ProxyDeployment,
-  type TlsCertificate,
   type TrafficExtension,
 } from "../core/ir/index.ts";
 import type { Outbound, Sensitive, Table } from "../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../modules/index.ts";
 import type { Store } from "../core/store/index.ts";
 import type { EnrolledPort } from "./enrolment.ts";
+import type { Kept, UsableCertificate } from "./memory.ts";
 
 /** All inputs of translation. Equal inputs give the same IR and statuses, whatever the order of changes. */
 export type Inputs = {
@@ -54,9 +54,16 @@ export type Inputs = {
   readonly enrolmentSteps?: Table<EnrolledPort>;
   /** What each node of the mesh says about mTLS, by its name. Only statuses read it. */
   readonly nodeReports?: Table<NodeReport>;
+  /** The last usable inputs, by `memoryKey`. Without it, nothing stands in for an unusable one. */
+  readonly memory?: Pick<Table<Kept>, "get">;
   /**
-   * The last valid settings, which stay in effect while parameters are invalid. Without it, there is no such fallback.
+   * The classes that serve Gateways, by name. With this table, these outlast their deletion, and each class outlasts the
+   * loss of its `parametersRef`.
    */
+  readonly classesInUse?: Table<unknown>;
+  /** The extensions that each listener ran after the last round, by the listener's key. */
+  readonly runningExtensions?: Table<readonly TrafficExtension[]>;
+  /** Only programs of earlier releases set it, and `compat` turns it into `memory`. */
   readonly inEffect?: InEffect;
   /**
    * The code of each TrafficExtension, by its key and then by class. Without this table, nothing is fetched and fail
@@ -84,10 +91,7 @@ export type Inputs = {
 
 export type UnservedRule = { readonly gateway: string; readonly field: string; readonly message: string };
 
-/**
- * The last valid parameters. Served Gateways keep them if the parameters become missing or invalid, as the API recommends:
- * https://gateway-api.sigs.k8s.io/reference/spec/#gatewayclass
- */
+/** The memory in its released form. */
 export type InEffect = {
   /** The MeshConfig in effect for each class, by class name. */
   readonly classes: Table<{ readonly mesh?: MeshConfig }>;
@@ -105,17 +109,6 @@ export type InEffect = {
   readonly guardedGateways?: Table<true>;
   /** The last usable certificate of each Secret that is in use, by Secret key. */
   readonly certificates?: Table<UsableCertificate>;
-};
-
-export type UsableCertificate = {
-  readonly kind: "usable";
-  readonly certificate: TlsCertificate;
-  readonly notBeforeMs: number;
-  readonly notAfterMs: number;
-  /** The `uid` of the Secret. */
-  readonly uid?: string;
-  /** Why the Secret's present content is unusable. `certificate` is then the last one that was usable. */
-  readonly fault?: string;
 };
 
 /** Why the objects of a kind are not known. */

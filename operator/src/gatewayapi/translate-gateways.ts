@@ -61,6 +61,7 @@ import {
   createPortsWithHttp3,
   createProxies,
   createStatedListeners,
+  type GatewayParameters,
   indexDefaultGateways,
   indexFrontendAuthorities,
   indexListenerAuthorities,
@@ -120,6 +121,7 @@ export function createGatewaySide(
     readonly filteredPorts: FilteredPorts;
     readonly filterTargets: FilterTargets;
     readonly enrolments: Enrolments;
+    readonly parameters: Table<GatewayParameters>;
     readonly xmeshes: Table<XMeshView>;
     readonly rateLimitService: RateLimitService;
     readonly authorityDates: Authorities["dates"];
@@ -208,7 +210,7 @@ export function createGatewaySide(
     gatewayTls,
     backendLimits,
   });
-  const guardRequirements = createGuardRequirements(graph, inputs, { own, classes, parameters });
+  const guardRequirements = createGuardRequirements(graph, { own, classes, parameters });
   const ofListeners = {
     stated,
     conflictsOf: createClaims(graph, stated),
@@ -255,6 +257,7 @@ export function createGatewaySide(
     clientCertificates,
     clientSettings,
     guardRequirements,
+    parameters,
     backendLimits,
     filters,
     filterServers,

@@ -15,6 +15,7 @@ import {
   createListeners,
   createUnclaimedGateways,
   createWaitingGateways,
+  type GatewayParameters,
   isDeniedCluster,
   withHttp3,
 } from "./gateway/index.ts";
@@ -77,6 +78,8 @@ export type Translation = {
    * programs of earlier releases build a translation without it.
    */
   readonly clientSettings?: Table<ClientSettings>;
+  /** The parameters of each Gateway that names some, by its key. */
+  readonly parameters?: Table<GatewayParameters>;
   /** Keyed by BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
   /** The mesh's settings. Read them with `meshSettingsOf`. */
@@ -188,6 +191,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     filters,
     classFilters,
     clientSettings,
+    parameters: side.parameters,
     tlsPolicies: routes.tlsPolicies,
     mesh,
     enrolments,

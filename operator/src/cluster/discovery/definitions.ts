@@ -14,7 +14,8 @@ export type DefinitionsOptions = {
    * documents lag behind its CRDs.
    */
   readonly delaysMs: readonly number[];
-  readonly onChange: () => void;
+  /** Gets the names of the CRDs that have changed. */
+  readonly onChange: (names: ReadonlySet<string>) => void;
   /** Called when the watch works: from then on no change is missed. */
   readonly onListed: () => void;
   /** Called when the result of `versionProblem` has changed. */
@@ -34,10 +35,17 @@ export function watchDefinitions(options: DefinitionsOptions): {
   const versions = createBundleVersions();
   let watch: ListWatch | undefined;
   let cancel: (() => void)[] = [];
+  const changed = new Set<string>();
 
-  function soon(): void {
+  function soon(names: readonly string[]): void {
     stop();
-    cancel = options.delaysMs.map((delayMs) => options.clock.after(delayMs, options.onChange));
+    for (const name of names) changed.add(name);
+    cancel = options.delaysMs.map((delayMs, index, { length }) =>
+      options.clock.after(delayMs, () => {
+        options.onChange(changed);
+        if (index === length - 1) changed.clear();
+      }),
+    );
   }
 
   function stop(): void {
@@ -58,7 +66,10 @@ export function watchDefinitions(options: DefinitionsOptions): {
           if (versions.take(events)) options.onVersions();
           // The key of a CRD is its plural and its group, as in `httproutes.gateway.networking.k8s.io`. The CRDs of the
           // first list do not count as changes.
-          if (isListed && events.some(({ key }) => options.groups.has(key.slice(key.indexOf(".") + 1)))) soon();
+          const names = events
+            .map(({ key }) => key)
+            .filter((key) => options.groups.has(key.slice(key.indexOf(".") + 1)));
+          if (isListed && names.length > 0) soon(names);
         },
         onState: () => {
           const wasListed = isListed;

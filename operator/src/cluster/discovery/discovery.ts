@@ -68,6 +68,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   const closing = new AbortController();
   const backoff = createBackoff({ firstMs: 250, maxMs: intervalMs, random });
   const listeners = new Set<() => void>();
+  const reviewers = new Set<(kind: KindName, at: ServedKind) => void>();
   const misses = new Map<KindName, number>();
   const fieldReading = createFieldReading(api, options.kinds);
   let served: ReadonlyMap<KindName, ServedKind> = new Map();
@@ -237,7 +238,9 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     clock,
     groups: new Set(options.kinds.map((name) => kinds[name].group)),
     delaysMs: afterChangeMs,
-    onChange: () => {
+    onChange: (names) => {
+      for (const [kind, at] of served)
+        if (names.has(`${at.plural}.${at.group}`)) for (const reviewer of reviewers) reviewer(kind, at);
       fieldReading.doubt();
       void probe();
     },
@@ -259,6 +262,10 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     onChange: (listener) => {
       listeners.add(listener);
       return () => listeners.delete(listener);
+    },
+    onRedefined: (listener) => {
+      reviewers.add(listener);
+      return () => reviewers.delete(listener);
     },
     start: () =>
       new Promise((resolve) => {

@@ -12,4 +12,6 @@ export type ServedKinds = {
   readonly served: () => ReadonlyMap<KindName, ServedKind>;
   /** Returns a function that unsubscribes. */
   readonly onChange: (listener: () => void) => () => void;
+  /** Tells of a kind whose CRD has changed, several times, since the API server lags behind its CRDs. */
+  readonly onRedefined?: (listener: (kind: KindName, at: ServedKind) => void) => () => void;
 };

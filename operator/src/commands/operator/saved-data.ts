@@ -35,7 +35,7 @@ const retryMs = 5_000;
  * read them. Certificates go into Secrets, whose values are in Base64.
  */
 export function createSavedData(
-  what: "guards" | "certificates" | "keys" | "modules" | "settings",
+  what: "guards" | "certificates" | "keys" | "modules" | "settings" | "specs" | "losses",
   options: SavedDataOptions,
   onWritten?: () => void,
 ): SavedData {

@@ -79,7 +79,7 @@ export async function startOperator(
     health,
     admission,
   };
-  const input = createInput(options, observers, distributeChanges(options, observers));
+  const input = createInput(options, observers, distributeChanges(observers));
   const endpointEvents = createEndpointEvents({
     reconciler: replica.reconciler,
     events: writers.events,

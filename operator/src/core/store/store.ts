@@ -39,13 +39,17 @@ export function createStore(graph: Graph): Store {
   };
 }
 
+/** What the store has under a kind and key. */
+export const changeOf = ({ objects }: Store, kind: StoredKind, key: string): Change =>
+  ({ kind, key, object: objects[kind].get(key) }) as Change;
+
 /** Returns a function that takes the changes since its last call. */
-export function watchChanges({ objects }: Store): () => readonly Change[] {
-  const watches = (Object.keys(storedKinds) as StoredKind[]).map((kind) => ({ kind, changed: objects[kind].watch() }));
-  return () =>
-    watches.flatMap(({ kind, changed }) =>
-      [...changed.take()].map((key) => ({ kind, key, object: objects[kind].get(key) }) as Change),
-    );
+export function watchChanges(store: Store): () => readonly Change[] {
+  const watches = (Object.keys(storedKinds) as StoredKind[]).map((kind) => ({
+    kind,
+    changed: store.objects[kind].watch(),
+  }));
+  return () => watches.flatMap(({ kind, changed }) => [...changed.take()].map((key) => changeOf(store, kind, key)));
 }
 
 type Stored = { readonly metadata: { readonly resourceVersion?: string }; readonly status?: unknown };

@@ -90,7 +90,7 @@ const isSlow = ({ extension: { origin } }: Running, { slowModules }: Inputs): bo
  */
 function standInFor(pending: Running, key: string, { proxy }: Listener, inputs: Inputs): readonly TrafficExtension[] {
   const { extension: fallback, isGuard, needsSignature } = pending;
-  const before = inputs.inEffect?.extensions?.get(key)?.filter((each) => deepEqual(each.origin, fallback.origin));
+  const before = inputs.runningExtensions?.get(key)?.filter((each) => deepEqual(each.origin, fallback.origin));
   const kept = before ?? (configurationTraits(proxy).hasEarlierTraffic ? [] : undefined);
   if (kept === undefined || kept.some(({ code }) => code.kind === "pending"))
     return [isSlow(pending, inputs) ? fallback : { ...fallback, code: { kind: "pending" } }];

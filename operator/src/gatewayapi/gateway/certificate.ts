@@ -4,7 +4,7 @@ import { ed25519Mark } from "../../core/ir/index.ts";
 import { derElements, parsePem, Sensitive } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
-import type { UsableCertificate } from "../inputs.ts";
+import type { UsableCertificate } from "../memory.ts";
 import { describeMissingPem, readCertificates, strictPem } from "../trust/index.ts";
 import { orderChain } from "./chain-order.ts";
 

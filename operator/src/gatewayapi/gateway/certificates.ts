@@ -2,6 +2,7 @@ import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { indexTlsRefs } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
+import { recall } from "../memory.ts";
 import { formatTime } from "../messages.ts";
 import type { Admission } from "./admissions.ts";
 import { type CertificateView, parseTlsSecret } from "./certificate.ts";
@@ -18,10 +19,11 @@ export type CertificateTables = {
 
 export function createCertificates(
   graph: Graph,
-  { store, clock, inEffect }: Inputs,
+  inputs: Inputs,
   gateways: Table<Gateway>,
   admissions: Table<Admission>,
 ): Required<CertificateTables> {
+  const { store, clock } = inputs;
   const { Secret, ListenerSet } = store.objects;
   const named = graph.index("certificateRefs", gateways, ({ metadata, spec }) =>
     secretsOf(metadata.namespace ?? "", [
@@ -53,7 +55,7 @@ export function createCertificates(
       if (view?.kind !== "unusable") return view;
       // A Secret that is written in two steps, or wrongly, must not take its hosts down. One that was created again
       // gets nothing from its predecessor, since deleting a Secret is how its owner ends the use of a key.
-      const last = inEffect?.certificates?.get(key);
+      const last = recall(inputs, "Secret", key)?.certificate;
       return last !== undefined && last.uid === secret?.metadata.uid ? { ...last, fault: view.message } : view;
     },
   });

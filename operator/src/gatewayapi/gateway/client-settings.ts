@@ -32,7 +32,7 @@ export const createClientSettings = (
     compute: (gateway, key): ClientSettings | undefined => {
       const ofClass = classes.get(gateway.spec.gatewayClassName)?.mesh?.spec;
       const stated = parameters.get(key);
-      return stated?.kind === "invalid"
+      return stated?.kind === "invalid" || (inEffect && stated?.problem)
         ? inEffect?.clients.get(key)
         : clientSettings(
             { ...ofClass?.clients, ...stated?.clients },

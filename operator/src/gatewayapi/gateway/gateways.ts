@@ -9,12 +9,13 @@ import {
   GatewayReasonResolvedRefs,
   ListenerConditionResolvedRefs,
 } from "@gatewright/crd-types/gateway/v1";
-import { configurationOf, type ProxyDeployment } from "../../core/ir/index.ts";
+import { configurationOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, reasonsOf, repeats, verdict } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import { parentKey } from "../listener-parents.ts";
 import type { Inputs } from "../inputs.ts";
+import { recallGateway } from "../memory.ts";
 import { listed } from "../messages.ts";
 import type { ClassView, DesiredCondition, GatewayView, ListenerView } from "../views.ts";
 import { unsupportedAddress } from "./address-requests.ts";
@@ -31,18 +32,14 @@ import type { StatedListeners } from "./stated-listeners.ts";
  * The Gateways whose class is ours, by Gateway key. If a served Gateway is edited to name a class that does not exist,
  * it keeps its old class until the new one is created.
  */
-export const createOwnGateways = (
-  graph: Graph,
-  { store, inEffect }: Inputs,
-  classes: Table<ClassView>,
-): Table<Gateway> =>
+export const createOwnGateways = (graph: Graph, inputs: Inputs, classes: Table<ClassView>): Table<Gateway> =>
   graph.map("ownGateways", {
-    from: store.objects.Gateway,
-    compute: (gateway, key): Gateway | undefined => {
+    from: inputs.store.objects.Gateway,
+    compute: (gateway): Gateway | undefined => {
       if (classes.get(gateway.spec.gatewayClassName)) return gateway;
-      if (store.objects.GatewayClass.get(gateway.spec.gatewayClassName) !== undefined) return undefined;
-      const before = inEffect?.gatewayClasses?.get(key);
-      return before?.uid === (gateway.metadata.uid ?? "") && classes.get(before.className)
+      if (inputs.store.objects.GatewayClass.get(gateway.spec.gatewayClassName) !== undefined) return undefined;
+      const before = recallGateway(inputs, gateway);
+      return before && classes.get(before.className)
         ? { ...gateway, spec: { ...gateway.spec, gatewayClassName: before.className } }
         : undefined;
     },
@@ -85,7 +82,8 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
       const { problem, note, serves, waits } = validateGateway(gateway, {
         gatewayClass,
         parameters: parameters.get(key),
-        before: inputs.inEffect?.deployments.get(key),
+        wasServed: () => recallGateway(inputs, gateway) !== undefined,
+        hasClass: inputs.store.objects.GatewayClass.get(gateway.spec.gatewayClassName) !== undefined,
         statedClass: inputs.store.objects.Gateway.get(key)?.spec.gatewayClassName,
       });
       const checked = stated.get(parentKey("Gateway", key))?.listeners ?? [];
@@ -139,8 +137,9 @@ type GatewayValidation = {
 type GatewaySettings = {
   readonly gatewayClass: ClassView;
   readonly parameters: GatewayParameters | undefined;
-  /** The last deployment settings, if the Gateway has been served. */
-  readonly before: ProxyDeployment | undefined;
+  readonly wasServed: () => boolean;
+  /** False if the class that serves the Gateway was deleted. */
+  readonly hasClass: boolean;
   /** The class that the Gateway names. If that class does not exist, the Gateway keeps its former one in effect. */
   readonly statedClass: string | undefined;
 };
@@ -148,10 +147,10 @@ type GatewaySettings = {
 /** Decides whether a Gateway is accepted. A served Gateway keeps its last valid parameters if they become invalid. */
 function validateGateway(
   { spec }: Gateway,
-  { gatewayClass, parameters, before, statedClass }: GatewaySettings,
+  { gatewayClass, parameters, wasServed, hasClass, statedClass }: GatewaySettings,
 ): GatewayValidation {
   const words = `GatewayClass ${spec.gatewayClassName} is not accepted: ${reasonsOf(gatewayClass.conditions)}`;
-  if (!gatewayClass.accepted && (!gatewayClass.isInEffect || before === undefined))
+  if (!gatewayClass.accepted && (!gatewayClass.isInEffect || !wasServed()))
     return {
       serves: false,
       waits: true,
@@ -161,8 +160,8 @@ function validateGateway(
   // The API server rejects duplicate names, but files may contain them.
   const doubled = doubledName(spec.listeners);
   const own = doubled === undefined ? unsupportedAddress(spec) : { reason: GatewayReasonInvalid, message: doubled };
-  if (parameters?.kind === "invalid") {
-    const serves = before !== undefined && own === undefined;
+  if (parameters?.problem !== undefined) {
+    const serves = parameters.kind === "valid" && own === undefined;
     const { problem } = parameters;
     const message = `${problem.message}${serves ? "; the last valid parameters stay in effect" : ""}`;
     return { serves, ...(!serves && { waits: true }), problem: { ...problem, message } };
@@ -170,6 +169,11 @@ function validateGateway(
   if (own !== undefined) return { serves: false, problem: own };
   if (statedClass !== spec.gatewayClassName)
     return { serves: true, problem: missingClass(statedClass ?? "", spec.gatewayClassName) };
+  if (!hasClass)
+    return {
+      serves: true,
+      note: `GatewayClass ${statedClass} was deleted; the Gateway is still served with its settings`,
+    };
   const note = gatewayClass.accepted ? ignoredParameters(parameters, gatewayClass) : words;
   return { serves: true, ...(note !== undefined && { note }) };
 }

@@ -1,5 +1,4 @@
 import type { Graph, Table } from "../../core/lib/index.ts";
-import type { Inputs } from "../inputs.ts";
 import { standInUid } from "../route-objects.ts";
 import type { GuardRequirement } from "../views.ts";
 import type { ClientSources } from "./client-settings.ts";
@@ -7,7 +6,6 @@ import type { ClientSources } from "./client-settings.ts";
 /** The Gateways that require guards, by key. A Gateway can add the requirement, but not lift that of its class. */
 export const createGuardRequirements = (
   graph: Graph,
-  { inEffect }: Inputs,
   { own, classes, parameters }: ClientSources,
 ): Table<GuardRequirement> =>
   graph.map("guardRequirements", {
@@ -16,8 +14,7 @@ export const createGuardRequirements = (
       // Nothing tells which guards the real Gateway has.
       if (metadata.uid === standInUid) return undefined;
       const stated = parameters.get(key);
-      // A deleted MeshConfig must not open what it has closed.
-      const isOwn = (stated?.kind === "invalid" ? inEffect?.guardedGateways?.get(key) : stated?.requireGuards) === true;
+      const isOwn = stated?.kind === "valid" && stated.requireGuards === true;
       if (classes.get(className)?.mesh?.spec?.requireGuards === true) return { className, isOwn };
       return isOwn ? { isOwn } : undefined;
     },

@@ -4,6 +4,7 @@ import type { ProxyDeployment } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { keyOf, objectKey, storedKinds } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
+import { recallGateway } from "../memory.ts";
 import { classFieldsOf, gatewaysTelemetry, meshConfigProblem } from "../mesh-config.ts";
 import { formatKind, listed } from "../messages.ts";
 import { describeProblem, type Problem, type Subject } from "../problem.ts";
@@ -24,6 +25,10 @@ export type GatewayParameters =
       readonly telemetry?: MeshConfig;
       readonly surplus?: Surplus;
       readonly warnings?: readonly Problem[];
+      /** The MeshConfig, with what it inherits from that of the class. */
+      readonly config?: MeshConfig;
+      /** Why the parameters that the Gateway names are unusable. These are then its last valid ones. */
+      readonly problem?: Problem;
     }
   | { readonly kind: "invalid"; readonly problem: Problem };
 
@@ -33,14 +38,19 @@ type Surplus = { readonly key: string; readonly fields: readonly string[] };
 /** The parameters of each Gateway that names some, by Gateway key. */
 export function createParameters(
   graph: Graph,
-  { store, settings }: Inputs,
+  inputs: Inputs,
   own: Table<Gateway>,
   classes: Table<ClassView>,
 ): Table<GatewayParameters> {
-  const { MeshConfig } = store.objects;
+  const { MeshConfig } = inputs.store.objects;
   return graph.map("gatewayParameters", {
     from: own,
-    compute: (gateway) => resolveParameters(gateway, settings.rootNamespace, MeshConfig, classes),
+    compute: (gateway): GatewayParameters | undefined => {
+      const stated = resolveParameters(gateway, inputs.settings.rootNamespace, MeshConfig, classes);
+      if (stated?.kind !== "invalid") return stated;
+      const last = recallGateway(inputs, gateway)?.config;
+      return last ? { ...parametersOf(last), problem: stated.problem } : stated;
+    },
   });
 }
 
@@ -83,9 +93,8 @@ function overriding(stated: MeshConfig, className: string, ofClass: MeshConfig |
   const contradiction = ofClass?.spec?.gatewayOverrides === "Merge" ? contradictionIn(mesh.spec) : undefined;
   if (contradiction !== undefined)
     return invalid(`MeshConfig ${key}: with the settings of GatewayClass ${className}, ${contradiction}; set both`);
-  const { clients, paths, routeDefaults, requireGuards } = mesh.spec;
-  const deployment = deploymentOf(mesh);
-  const merged = mergeDeployments(deploymentOf(ofClass), deployment);
+  const parameters = parametersOf(mesh);
+  const merged = mergeDeployments(deploymentOf(ofClass), parameters.deployment);
   const ungranted = ungrantedFields(merged, metadata.namespace ?? "", ofClass);
   const cause =
     (merged.network ?? "Pod") === "Pod"
@@ -99,15 +108,23 @@ function overriding(stated: MeshConfig, className: string, ofClass: MeshConfig |
   const fields = classFieldsOf(stated);
   const warnings = droppedProtections(key, own, ofClass?.spec);
   return {
+    ...parameters,
+    ...(fields.length > 0 && { surplus: { key, fields } }),
+    ...(warnings.length > 0 && { warnings }),
+  };
+}
+
+function parametersOf(config: MeshConfig): GatewayParameters & { readonly kind: "valid" } {
+  const { clients, paths, routeDefaults, requireGuards, telemetry } = config.spec ?? {};
+  return {
     kind: "valid",
-    deployment,
+    config,
+    deployment: deploymentOf(config),
     ...(clients && { clients }),
     ...(paths && { paths }),
     ...(routeDefaults && { routeDefaults }),
     requireGuards,
-    ...(mesh.spec.telemetry && { telemetry: gatewaysTelemetry(mesh) }),
-    ...(fields.length > 0 && { surplus: { key, fields } }),
-    ...(warnings.length > 0 && { warnings }),
+    ...(telemetry && { telemetry: gatewaysTelemetry(config) }),
   };
 }
 

@@ -36,7 +36,7 @@ export type ProxySources = {
 
 export function createProxies(
   graph: Graph,
-  { inEffect }: Inputs,
+  _inputs: Inputs,
   { own, classes, parameters, clientSettings, gateways, ports }: ProxySources,
 ): Table<Proxy> {
   return graph.map("proxies", {
@@ -49,9 +49,7 @@ export function createProxies(
       const stated = parameters.get(key);
       const mesh = classes.get(view.className)?.mesh;
       const clients = clientSettings.get(key);
-      const deployment =
-        (stated?.kind === "invalid" ? inEffect?.deployments.get(key) : undefined) ??
-        mergeDeployments(deploymentOf(mesh), stated?.kind === "valid" ? stated.deployment : undefined);
+      const deployment = mergeDeployments(deploymentOf(mesh), stated?.kind === "valid" ? stated.deployment : undefined);
       return {
         namespace: view.namespace,
         name: view.name,

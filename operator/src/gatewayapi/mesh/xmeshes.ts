@@ -5,6 +5,7 @@ import { resolveParameters } from "../classes.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { createdAt } from "../created-at.ts";
 import type { Inputs } from "../inputs.ts";
+import { recall } from "../memory.ts";
 import { effectivePart } from "../mesh-config.ts";
 import type { DesiredCondition } from "../views.ts";
 
@@ -17,7 +18,8 @@ export type XMeshView = {
 const defaults: MeshConfig = { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata: {}, spec: {} };
 
 /** The XMeshes that name us as their controller, by name. A node has one proxy, so only the oldest takes effect. */
-export function createXMeshes(graph: Graph, { store, settings, quarantine, inEffect }: Inputs): Table<XMeshView> {
+export function createXMeshes(graph: Graph, inputs: Inputs): Table<XMeshView> {
+  const { store, settings, quarantine } = inputs;
   const { XMesh, MeshConfig: configs } = store.objects;
   const byController = graph.index("meshesOfController", XMesh, ({ spec }) => [spec.controllerName]);
   const ageOf = (name: string) => `${createdAt(XMesh.get(name) ?? defaults)} ${name}`;
@@ -37,7 +39,7 @@ export function createXMeshes(graph: Graph, { store, settings, quarantine, inEff
           accepted: isTrue(MeshConditionAccepted, MeshReasonAccepted),
           config: parameters.kind === "mesh" ? effectivePart(parameters.mesh, quarantine) : defaults,
         };
-      const config = inEffect?.meshes?.get(name);
+      const config = recall(inputs, "XMesh", name)?.config;
       const message = `${parameters.problem.message}${config ? "; the mesh keeps its last valid parameters" : ""}`;
       return {
         accepted: isFalse(MeshConditionAccepted, { ...parameters.problem, message }),

@@ -41,6 +41,7 @@ import {
   withRefusedClusters,
   withUnservedRules,
 } from "./route.ts";
+import { withPrunedFields } from "./pruned-fields.ts";
 import { withInvalidObjects } from "./invalid-objects.ts";
 import { createPrimaries, createServicePolicyStatuses } from "./service-policy.ts";
 import type { StatusSources } from "./sources.ts";
@@ -85,7 +86,7 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
 }
 
 /** Merges the tables into one, whose keys include the kind. */
-function mergeStatuses(graph: Graph, tables: StatusTables, { invalidObjects }: Inputs): Table<DesiredStatus> {
+function mergeStatuses(graph: Graph, tables: StatusTables, { invalidObjects, store }: Inputs): Table<DesiredStatus> {
   const byKind = new Map<string, Table<DesiredStatus>>(Object.entries(tables));
   return graph.join<DesiredStatus>("statuses", {
     keysOf: Object.values(tables).map((table) =>
@@ -93,7 +94,8 @@ function mergeStatuses(graph: Graph, tables: StatusTables, { invalidObjects }: I
     ),
     compute: (merged) => {
       const blank = merged.indexOf(" ");
-      const status = byKind.get(merged.slice(0, blank))?.get(merged.slice(blank + 1));
+      const found = byKind.get(merged.slice(0, blank))?.get(merged.slice(blank + 1));
+      const status = found && withPrunedFields(found, store);
       return status && invalidObjects
         ? withInvalidObjects(status, (name) => invalidObjects.get(name) !== undefined)
         : status;

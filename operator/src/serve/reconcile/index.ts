@@ -1,5 +1,4 @@
 export type { Resource as EncodedResource, ResourceChange, Answer } from "../../core/lib/index.ts";
-export type { SettingsOwner } from "./in-effect.ts";
 export type { Publisher } from "./publisher.ts";
 export type { SharedRejection } from "./rejections.ts";
 export { createReconciler } from "./reconciler.ts";

@@ -9,6 +9,7 @@ import type {
   Settings,
   Translation,
   Unavailability,
+  UsableCertificate,
 } from "../../gatewayapi/index.ts";
 import type { ConfigurationKey, GatewayKey, Ir, NodeReport } from "../../core/ir/index.ts";
 import type { Clock, InspectedTable, Logger, Sensitive, Table } from "../../core/lib/index.ts";
@@ -16,7 +17,7 @@ import type { DatabaseStore, ModuleStore } from "../../modules/index.ts";
 import type { ProviderStore } from "../../providers/index.ts";
 import type { Change, OptionalField, Store, StoredKind } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
-import type { InEffectMemory, SettingsOwner } from "./in-effect.ts";
+import type { Memory } from "./memory.ts";
 import type { Publisher } from "./publisher.ts";
 import type { SharedRejection } from "./rejections.ts";
 import type { Round } from "./round.ts";
@@ -40,6 +41,8 @@ export type ReconcilerOptions = {
   readonly maxDelayMs?: number;
   /** For a fast start: rounds follow each other at once and compute no statuses, until `started` is called. */
   readonly startsFast?: boolean;
+  /** Set if a class in use outlasts its deletion, and each class the loss of its `parametersRef`, as in a cluster. */
+  readonly keepsClasses?: boolean;
   /** The clock for retries. */
   readonly clock?: Clock;
 };
@@ -97,16 +100,14 @@ export type Reconciler = {
   readonly adopt: (replica: string, rejections: readonly SharedRejection[] | undefined) => void;
   /** Takes over the quarantined objects of a replica that has ended; they stay left out until they change. */
   readonly inherit: (replica: string) => void;
-  /**
-   * Sets the parameters that a class or an XMesh had before the start. They apply while its own are missing or invalid.
-   * Call it before `synced`.
-   */
-  readonly recall: (owner: SettingsOwner, config: MeshConfig) => void;
-  /**
-   * Sets the last usable certificate of the Secret with this key, unless this replica knows one itself. It is optional
-   * because programs of earlier releases build a reconciler without it.
-   */
-  readonly recallCertificate?: InEffectMemory["recallCertificate"];
+  /** The last usable inputs. It is optional because programs of earlier releases build a reconciler without it. */
+  readonly memory?: Pick<Memory, "restore" | "watch"> & Pick<Memory["table"], "get">;
+  /** This and the next are the released forms of `memory.restore`. */
+  readonly recall: (
+    owner: { readonly kind: "GatewayClass" | "XMesh"; readonly name: string },
+    config: MeshConfig,
+  ) => void;
+  readonly recallCertificate?: (key: string, certificate: UsableCertificate) => void;
   /** Resolves when everything so far is translated and published. */
   readonly settled: () => Promise<void>;
   /** Calls `listener` after each round. Returns a function that unsubscribes. */

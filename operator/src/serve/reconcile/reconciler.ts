@@ -10,6 +10,7 @@ import { createPublications, type Publications } from "./publications.ts";
 import type { Reconciler, ReconcilerOptions } from "./reconciler-types.ts";
 import { createRemovedTables } from "./removed-tables.ts";
 import type { Round } from "./round.ts";
+import { followRunningExtensions } from "./running-extensions.ts";
 import { createSetters } from "./setters.ts";
 import { createModuleFeed } from "./slow-modules.ts";
 import { createSources } from "./sources.ts";
@@ -36,7 +37,8 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const tables = createTables(graph, sources, time.table, options);
   const { store, rejections } = sources;
   const { translation, ir, xds } = tables;
-  const noteInEffect = sources.inEffect.follow(translation);
+  const remember = sources.memory.follow(store, translation);
+  const noteRunning = followRunningExtensions(ir.listeners, sources.runningExtensions);
   const moveTime = time.follow(translation.deadlines);
   const noteUnserved = followUnservedRules(graph, xds.problems, sources.unservedRules);
   const transitions = createTransitions(graph, tables, {
@@ -91,6 +93,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
 
   /** Updates the sources that follow from results of translation. */
   async function feedBack(): Promise<void> {
+    while (remember()) await settle();
     if (enrolmentSteps.sync()) await settle();
     for (const feed of [providerFeed, databaseFeed]) if (feed?.sync().size) await settle();
     const fetched = [...(moduleFeed?.sync() ?? [])];
@@ -102,7 +105,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     if (removedTables.sync()) await settle();
     while (moveTime()) await settle();
     if (noteUnserved()) await settle();
-    noteInEffect();
+    noteRunning();
   }
 
   async function runRound(lane: Lane): Promise<void> {

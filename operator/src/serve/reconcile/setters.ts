@@ -1,4 +1,4 @@
-import type { Unavailability } from "../../gatewayapi/index.ts";
+import type { Kept, Unavailability } from "../../gatewayapi/index.ts";
 import { configurationOf, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Publications } from "./publications.ts";
 import type { Reconciler } from "./reconciler-types.ts";
@@ -17,6 +17,7 @@ type Setters = Pick<
   | "report"
   | "adopt"
   | "inherit"
+  | "memory"
   | "recall"
   | "recallCertificate"
 >;
@@ -24,7 +25,7 @@ type Setters = Pick<
 /** The methods of a reconciler that write a source. Each write waits for the next round, so that a round sees one state. */
 export function createSetters(
   {
-    inEffect,
+    memory,
     invalidObjects,
     placements,
     unavailable,
@@ -38,6 +39,7 @@ export function createSetters(
   publications: Publications,
   enqueue: (action: () => void) => void,
 ): Setters {
+  const restore = (kept: Kept) => enqueue(() => memory.restore(kept));
   return {
     invalidate: (names) =>
       enqueue(() => {
@@ -72,7 +74,8 @@ export function createSetters(
     report: (gateway, state) => enqueue(() => proxyStates.set(gateway, state)),
     adopt: (replica, theirs) => enqueue(() => rejections.adopt(replica, theirs)),
     inherit: (replica) => enqueue(() => rejections.inherit(replica)),
-    recall: (owner, config) => enqueue(() => inEffect.recall(owner, config)),
-    recallCertificate: (key, certificate) => enqueue(() => inEffect.recallCertificate(key, certificate)),
+    memory: { get: memory.table.get, watch: memory.watch, restore },
+    recall: ({ kind, name }, config) => restore({ kind, key: name, config }),
+    recallCertificate: (key, certificate) => restore({ kind: "Secret", key, certificate }),
   };
 }

@@ -9,11 +9,11 @@ import {
   type Unavailability,
   type UnservedRule,
 } from "../../gatewayapi/index.ts";
-import type { NodeReport, ProviderState } from "../../core/ir/index.ts";
+import type { NodeReport, ProviderState, TrafficExtension } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../../modules/index.ts";
 import { createStore, isStoredKind } from "../../core/store/index.ts";
-import { createInEffect } from "./in-effect.ts";
+import { createMemory } from "./memory.ts";
 import { createRejections } from "./rejections.ts";
 
 export type Sources = ReturnType<typeof createSources>;
@@ -36,7 +36,8 @@ export function createSources(graph: Graph) {
     modules,
     contentOfSuspect,
     rejections: createRejections(graph, contentOfSuspect),
-    inEffect: createInEffect(graph),
+    memory: createMemory(graph),
+    runningExtensions: graph.source<readonly TrafficExtension[]>("runningExtensions", deepEqual),
     placements: graph.source<Placement>("placements"),
     proxyStates: graph.source<ProxyState>("proxyStates", deepEqual),
     providers: graph.source<ProviderState>("providerStates", deepEqual),

@@ -9,9 +9,15 @@ export type Tables = ReturnType<typeof createTables>;
 
 /** Derives the translation from the sources, and the xDS resources from the translation. */
 export function createTables(graph: Graph, sources: Sources, time: Table<number>, options: ReconcilerOptions) {
-  const { providers, databases, rejections, ...inputs } = sources;
+  const { providers, databases, rejections, memory, ...inputs } = sources;
   const translation = createTranslation(graph, {
     ...inputs,
+    memory: memory.table,
+    ...(options.keepsClasses && {
+      classesInUse: graph.index("classesInUse", memory.table, (kept) =>
+        kept.kind === "Gateway" ? [kept.className] : [],
+      ),
+    }),
     ...(options.providers && { providers }),
     ...(options.modules?.databases && { databases }),
     refusedListeners: rejections.all.listeners,

@@ -7,4 +7,3 @@ export {
 } from "./kubernetes-source.ts";
 export { type ClusterReading, readClusterObject } from "./read-object.ts";
 export { withTypesOf } from "./unread-fields.ts";
-export { keptCauseOf } from "./vanished-guards.ts";

@@ -29,6 +29,7 @@ import { createConfirmation } from "./confirmation.ts";
 import { createFreshness, type Freshness } from "./freshness.ts";
 import { createNamespaceGate } from "./namespace-gate.ts";
 import { routeKinds } from "./protection.ts";
+import { createPrunedFields, type PrunedFields } from "./pruned-fields.ts";
 import { readClusterObject } from "./read-object.ts";
 import { createReferencedData, type DataRef } from "./referenced-data.ts";
 import { selectorsOf } from "./selectors.ts";
@@ -81,8 +82,8 @@ export type KubernetesSource = {
   readonly state: () => ReadonlyMap<StoredKind, KindState>;
   /** Whether the view is current. It is judged from the moment that the source is synced. */
   readonly freshness: Freshness;
-  /** For the guards that have vanished with their CRD. */
-  readonly guards: Pick<VanishedGuards, "keep" | "discard">;
+  /** For the guards that have vanished with their CRD, or have lost fields to it. */
+  readonly guards: Pick<VanishedGuards, "keep" | "discard"> & Partial<Pick<PrunedFields, "keepSpec">>;
   readonly close: () => void;
 };
 
@@ -120,6 +121,10 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     exists: ({ kind, key }) => [...(readings.get(kind)?.watch.keys() ?? [])].includes(key),
     logger,
     clock,
+  });
+  const pruned = createPrunedFields({ api: options.api, deliver: (change) => deliver([change]) });
+  const stopReviewing = served.onRedefined?.((kind, at) => {
+    if (isStoredKind(kind)) pruned.review(kind, at).catch(onError);
   });
   const closed = createClosedAtStart({ api: options.api, order, isEnding: vanished.isEnding, logger });
   const freshness = createFreshness({
@@ -165,7 +170,13 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
       selectors: selectorsOf(kind),
       parse: parseSkippingManagedFields,
       onEvents: (events, origin) =>
-        deliver(events.flatMap((event) => take(kind, event, skipped) ?? []).map(share), origin),
+        deliver(
+          events
+            .flatMap((event) => take(kind, event, skipped) ?? [])
+            .map(share)
+            .map(pruned.pass),
+          origin,
+        ),
       onRewind: () => {
         for (const reading of readings.values()) if (reading.watch !== watch) reading.watch.refresh(0);
       },
@@ -257,7 +268,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   function drop(kind: StoredKind, { watch }: Reading): void {
     readings.delete(kind);
     watch.close();
-    deliver([...watch.keys()].map((key) => ({ kind, key, object: undefined })));
+    deliver([...watch.keys()].map((key) => pruned.pass({ kind, key, object: undefined })));
   }
 
   function tellState(): void {
@@ -305,13 +316,14 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
         ]),
       ),
     freshness,
-    guards: vanished,
+    guards: { ...vanished, keepSpec: pruned.keepSpec },
     close: () => {
       closing.abort();
       order.close();
       vanished.close();
       freshness.close();
       stopListening?.();
+      stopReviewing?.();
       referenced.close();
       for (const { watch } of readings.values()) watch.close();
     },

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../kubernetes/testing/index.ts";
-import { unreadFieldsOf } from "../../../core/store/index.ts";
+import { keptCauseOf, unreadFieldsOf } from "../../../core/store/index.ts";
 import { type Cluster, filter, filterDefinition, route, startCluster } from "./testing/cluster.ts";
-import { keptCauseOf } from "./vanished-guards.ts";
 
 describe("a guard that Kubernetes deletes", () => {
   let cluster: Cluster;

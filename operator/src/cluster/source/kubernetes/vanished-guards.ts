@@ -1,20 +1,11 @@
 // Kubernetes deletes the objects of a namespace or a CRD for us, in any order. Nobody has then asked for a route to be
 // open, so a guard that vanishes in this way stays in force.
 import type { ApiServer } from "../../kubernetes/index.ts";
-import { type Clock, fieldOf, type Logger, namespaceOf } from "../../../core/lib/index.ts";
-import type { Change, StoredKind } from "../../../core/store/index.ts";
+import { type Clock, type Logger, namespaceOf } from "../../../core/lib/index.ts";
+import { type Change, type KeptCause, keptCauseOf, type StoredKind } from "../../../core/store/index.ts";
 import type { Held } from "./change-order.ts";
 import { definitionPath, type Lifetime, namespacePath, readLifetime } from "./lifetimes.ts";
 import { guardKinds, type Stored, withFields } from "./protection.ts";
-
-/** What was deleted, and has taken a guard with it. */
-export type KeptCause = "CRD" | "namespace";
-
-/** Why the store still has a guard that the cluster lacks. The API server prunes this field, so no user can set it. */
-export function keptCauseOf(object: Stored | undefined): KeptCause | undefined {
-  const cause = fieldOf(object, "kept");
-  return cause === "CRD" || cause === "namespace" ? cause : undefined;
-}
 
 export type VanishedGuardsOptions = {
   readonly api: ApiServer;

@@ -11,7 +11,7 @@ import { type Availability, createAvailability } from "../availability.ts";
 import { createHandOver, type HandOver } from "../hand-over.ts";
 import type { OperatorOptions } from "../options.ts";
 import { askPeer } from "../peer-view.ts";
-import { createSavedGuards, type SavedGuards } from "../saved-guards.ts";
+import { createSavedMemory, type SavedMemory } from "../memory/saved-memory.ts";
 import type { Replica } from "./replica.ts";
 import type { Writers } from "./writers.ts";
 
@@ -20,7 +20,7 @@ export type Input = {
   readonly availability: Availability;
   readonly source: KubernetesSource;
   readonly handOver: HandOver;
-  readonly savedGuards: SavedGuards;
+  readonly savedMemory: SavedMemory;
 };
 
 /** The operator's Service gives each connection to a replica at random, so we ask several times. */
@@ -32,16 +32,17 @@ export function createInput(
   onChanges: (changes: readonly Change[]) => void,
 ): Input {
   const { api, discovery, namespaces, reconciler, election } = replica;
-  const savedGuards = createSavedGuards({
+  const savedMemory = createSavedMemory({
     ...options,
     api,
     namespace: replica.namespace,
+    reconciler,
     events: replica.events,
     guards: () => source.guards,
     isLeader: election.isLeader,
     clock: systemClock,
   });
-  election.onChange(savedGuards.update);
+  election.onChange(savedMemory.update);
   const availability = createAvailability({
     kinds: [
       "BackendTLSPolicy",
@@ -65,7 +66,7 @@ export function createInput(
     logger: options.logger,
     onChanges: (changes) => {
       onChanges(changes);
-      savedGuards.observe(changes);
+      savedMemory.observe(changes);
     },
     // The webhook must not refuse a filter because the deletion of its predecessor still waits.
     onArrival: replica.admission.observe,
@@ -75,7 +76,7 @@ export function createInput(
     onState: availability.update,
     onMissing: () => void discovery.probe(),
   });
-  return { availability, source, savedGuards, handOver: handOverOf(options, replica, source.freshness) };
+  return { availability, source, savedMemory, handOver: handOverOf(options, replica, source.freshness) };
 }
 
 function handOverOf({ adsPort, logger }: OperatorOptions, replica: Replica, freshness: Freshness): HandOver {

@@ -113,6 +113,7 @@ export async function createPipeline(
     },
     checkExtension,
     startsFast: true,
+    keepsClasses: true,
     publisher: ads,
     modules,
     providers,

@@ -13,12 +13,10 @@ export async function shutDown(parts: Assembly): Promise<void> {
   parts.meshAuthority?.close();
   savedKeys.close();
   records.close();
-  parts.savedSettings.close();
-  parts.savedCertificates.close();
   endpointEvents.close();
   parts.health.close();
   nodes?.close();
-  parts.savedGuards.close();
+  parts.savedMemory.close();
   parts.handOver.close();
   availability.close();
   source.close();

@@ -34,8 +34,6 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
     }
     records.update();
     savedKeys.update();
-    parts.savedSettings.update();
-    parts.savedCertificates.update();
     parts.references.update();
     authority.update();
     admission.update();
@@ -53,7 +51,7 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
     ...modules.metrics,
     ...providers.metrics,
     ...parts.health.metrics,
-    parts.savedGuards.metric,
+    parts.savedMemory.metric,
   ])
     metrics.define(definition);
   modules.onReports(refusals.update);

@@ -43,12 +43,7 @@ export function createWriters(
   const applier = createApplier({
     ...common,
     controllerName,
-    isOwnClass: (label) =>
-      [...reconciler.store.objects.GatewayClass.keys()].some(
-        (name) =>
-          labelValue(name) === label &&
-          reconciler.store.objects.GatewayClass.get(name)?.spec.controllerName === controllerName,
-      ),
+    isOwnClass: (label) => [...reconciler.translation.classes.keys()].some((name) => labelValue(name) === label),
     kinds: infraKinds,
     namespaces,
     reservedPorts,

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { changesOf } from "../../../../test/e2e/support/control-plane.ts";
-import { gatewayClass, joinDocuments } from "../../../../test/e2e/support/manifests.ts";
-import { makeCertificate } from "../../../../test/support/certificates.ts";
-import { checkExtension, controllerName, placed, rootNamespace } from "../../../../test/support/translation.ts";
-import type { ApiServer } from "../../cluster/kubernetes/index.ts";
-import { createFakeApiServer, createManualTime } from "../../cluster/kubernetes/testing/index.ts";
-import { readClusterObject } from "../../cluster/source/kubernetes/index.ts";
-import { silentLogger } from "../../core/lib/index.ts";
-import type { Change } from "../../core/store/index.ts";
-import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
-import { createSavedCertificates } from "./saved-certificates.ts";
+import { changesOf } from "../../../../../test/e2e/support/control-plane.ts";
+import { gatewayClass, joinDocuments } from "../../../../../test/e2e/support/manifests.ts";
+import { makeCertificate } from "../../../../../test/support/certificates.ts";
+import { checkExtension, controllerName, placed, rootNamespace } from "../../../../../test/support/translation.ts";
+import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
+import { createFakeApiServer, createManualTime } from "../../../cluster/kubernetes/testing/index.ts";
+import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
+import { silentLogger } from "../../../core/lib/index.ts";
+import type { Change } from "../../../core/store/index.ts";
+import { createReconciler, type Reconciler } from "../../../serve/reconcile/index.ts";
+import { createSavedMemory } from "./saved-memory.ts";
 
 const gateway = `
 apiVersion: gateway.networking.k8s.io/v1
@@ -46,6 +46,7 @@ function openCluster() {
     ...createFakeApiServer(),
     request: async ({ path, body }) => {
       await Promise.resolve();
+      if (!path.includes("/secrets/")) return { status: 200, body: {} };
       const key = `${rootNamespace}/${path.split("/").at(-1)}`;
       const reading =
         body === undefined ? undefined : readClusterObject("Secret", body as Parameters<typeof readClusterObject>[1]);
@@ -67,7 +68,9 @@ function openCluster() {
         checkExtension,
       });
       const isLeader = () => replicas.at(-1)?.reconciler === reconciler;
-      const saved = createSavedCertificates({
+      const saved = createSavedMemory({
+        guards: () => assert.fail(),
+        events: { tell: () => assert.fail() },
         api,
         clock,
         namespace: rootNamespace,
@@ -97,7 +100,7 @@ function openCluster() {
   };
 }
 
-describe("createSavedCertificates()", () => {
+describe("the copy of a certificate", () => {
   let cluster: ReturnType<typeof openCluster>;
   beforeEach(async () => {
     cluster = openCluster();

@@ -1,15 +1,15 @@
 // The parts that keep the settings of a class, together with a reconciler.
 import assert from "node:assert/strict";
-import { changesOf } from "../../../../test/e2e/support/control-plane.ts";
-import { checkExtension, controllerName, rootNamespace } from "../../../../test/support/translation.ts";
-import type { ApiRequest, ApiServer } from "../../cluster/kubernetes/index.ts";
-import { createFakeApiServer, createManualTime, failure } from "../../cluster/kubernetes/testing/index.ts";
-import { fieldsOf, silentLogger } from "../../core/lib/index.ts";
-import type { Change } from "../../core/store/index.ts";
-import { meshSettingsOf } from "../../gatewayapi/index.ts";
-import { createReconciler } from "../../serve/reconcile/index.ts";
-import { createKeptReferences } from "./kept-references.ts";
-import { createSavedSettings } from "./saved-settings.ts";
+import { changesOf } from "../../../../../test/e2e/support/control-plane.ts";
+import { checkExtension, controllerName, rootNamespace } from "../../../../../test/support/translation.ts";
+import type { ApiRequest, ApiServer } from "../../../cluster/kubernetes/index.ts";
+import { createFakeApiServer, createManualTime, failure } from "../../../cluster/kubernetes/testing/index.ts";
+import { fieldsOf, silentLogger } from "../../../core/lib/index.ts";
+import type { Change } from "../../../core/store/index.ts";
+import { meshSettingsOf } from "../../../gatewayapi/index.ts";
+import { createReconciler } from "../../../serve/reconcile/index.ts";
+import { createKeptReferences } from "./references.ts";
+import { createSavedMemory } from "./saved-memory.ts";
 
 const referenceTo = (name: string) => ({
   group: "config.aether.io",
@@ -69,12 +69,20 @@ describe("the settings of a class", () => {
   async function start(objects: readonly (readonly Change[])[], isLeader = () => true) {
     const clock = createManualTime();
     const logger = silentLogger;
-    const reconciler = createReconciler({ logger, settings: { controllerName, rootNamespace }, checkExtension });
+    const reconciler = createReconciler({
+      logger,
+      settings: { controllerName, rootNamespace },
+      checkExtension,
+      keepsClasses: true,
+    });
     const common = { api, clock, logger, reconciler, controllerName, namespace: rootNamespace, isLeader };
-    const settings = createSavedSettings(common);
+    const settings = createSavedMemory({
+      ...common,
+      guards: () => assert.fail(),
+      events: { tell: () => assert.fail() },
+    });
     const references = createKeptReferences({
       ...common,
-      settings,
       events: { tell: (_, { reason }) => told.push(reason) },
     });
     replicas.defer(() => references.close().then(settings.close).then(reconciler.close));
@@ -84,7 +92,7 @@ describe("the settings of a class", () => {
     reconciler.onRound(() => modes.add(mode()));
     function observe(changes: readonly Change[]): void {
       settings.observe(changes);
-      reconciler.apply(references.keep(changes));
+      reconciler.apply(changes);
     }
     const settled = () => reconciler.settled().then(clock.settle);
     reconciler.prepare();

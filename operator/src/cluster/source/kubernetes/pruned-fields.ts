@@ -1,0 +1,90 @@
+// When a CRD is replaced by one that lacks a field, the API server prunes that field from the stored objects. Nobody has
+// then asked for a route to be open, so an object that can guard requests keeps its former spec until it is edited.
+import {
+  type ApiServer,
+  ApiUnreachableError,
+  isRawObject,
+  type RawObject,
+  resourcePath,
+  type ServedKind,
+} from "../../kubernetes/index.ts";
+import { deepEqual, fieldOf, listOf, namespaceOf } from "../../../core/lib/index.ts";
+import {
+  type Change,
+  findPrunedFields,
+  guardingKinds,
+  type StoredKind,
+  unreadFieldsOf,
+} from "../../../core/store/index.ts";
+import { type Stored, withFields } from "./protection.ts";
+import { readClusterObject } from "./read-object.ts";
+
+export type PrunedFieldsOptions = {
+  readonly api: ApiServer;
+  /** Takes a change that has passed already. */
+  readonly deliver: (change: Change) => void;
+};
+
+export type PrunedFields = {
+  /** Returns a change that was read as it is, or with the former spec. */
+  readonly pass: (change: Change) => Change;
+  /** Takes an object as another replica has saved it. */
+  readonly keepSpec: (saved: Change) => void;
+  /** Reads the objects of a kind again, since no watch reports pruning. Call it when the kind's CRD has changed. */
+  readonly review: (kind: StoredKind, at: ServedKind) => Promise<void>;
+};
+
+export function createPrunedFields({ api, deliver }: PrunedFieldsOptions): PrunedFields {
+  /** Each object as the cluster has it, and as it is in force. */
+  const known = new Map(guardingKinds.map((kind) => [kind, new Map<string, { read?: Change; whole: Stored }>()]));
+
+  function pass(read: Change, saved?: Stored): Change {
+    const objects = known.get(read.kind);
+    if (objects === undefined) return read;
+    const change = withFormerSpec(read, saved ?? objects.get(read.key)?.whole);
+    if (change.object === undefined) objects.delete(read.key);
+    else objects.set(read.key, { read, whole: change.object });
+    return change;
+  }
+
+  function keepSpec({ kind, key, object: saved }: Change): void {
+    if (saved === undefined) return;
+    const { read, whole = saved } = known.get(kind)?.get(key) ?? {};
+    if (read === undefined) known.get(kind)?.set(key, { whole: saved });
+    else if (findPrunedFields(saved, whole).length > 0) deliver(pass(read, saved));
+  }
+
+  function compare(kind: StoredKind, raw: RawObject): void {
+    const reading = readClusterObject(kind, raw);
+    if (reading.kind !== "change") return;
+    const read = known.get(kind)?.get(reading.change.key)?.read;
+    // The watch reports any other version.
+    if (read?.object?.metadata.resourceVersion !== raw.metadata.resourceVersion) return;
+    const specs = [read, reading.change].map((each) => fieldOf(each?.object, "spec"));
+    if (!deepEqual(specs[0], specs[1])) deliver(pass(reading.change));
+  }
+
+  async function review(kind: StoredKind, at: ServedKind): Promise<void> {
+    try {
+      // By namespace, since the operator may lack the right to list all.
+      for (const namespace of new Set(known.get(kind)?.keys().map(namespaceOf))) {
+        const { body } = await api.request({ method: "GET", path: resourcePath({ ...at, namespace }) });
+        for (const raw of listOf(fieldOf(body, "items")).filter(isRawObject)) compare(kind, raw);
+      }
+    } catch (error) {
+      // The former spec stays in force all the same.
+      if (!(error instanceof ApiUnreachableError)) throw error;
+    }
+  }
+
+  return { pass: (change) => pass(change), keepSpec, review };
+}
+
+function withFormerSpec(change: Change, before: Stored | undefined): Change {
+  const { object } = change;
+  // A field that we cannot read may be a default of the former CRD, which nobody has asked for.
+  if (object === undefined || before === undefined || unreadFieldsOf(before).length > 0) return change;
+  const pruned = findPrunedFields(before, object);
+  if (pruned.length === 0) return change;
+  return withFields(change, object, { spec: fieldOf(before, "spec"), unread: undefined, pruned });
+}

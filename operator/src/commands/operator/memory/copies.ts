@@ -1,0 +1,96 @@
+// The form in which the cluster has a copy of each entry of the memory. Releases read each other's copies.
+import { hash } from "node:crypto";
+import { isRawObject } from "../../../cluster/kubernetes/index.ts";
+import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
+import { fieldOf, fieldsOf, ownLabels, parseJson, textOf } from "../../../core/lib/index.ts";
+import { type Change, isStoredKind, objectKey } from "../../../core/store/index.ts";
+import { type Kept, keptConfig, type KeptName, memoryKey, parseTlsSecret } from "../../../gatewayapi/index.ts";
+import { type Data, joinText, splitText } from "../saved-data.ts";
+
+const topics = {
+  GatewayClass: "settings",
+  XMesh: "settings",
+  Gateway: "settings",
+  Secret: "certificates",
+  Guard: "guards",
+  Spec: "specs",
+} as const satisfies Record<Kept["kind"], string>;
+
+export type Topic = (typeof topics)[Kept["kind"]];
+
+/** The two parts of a copy's name. */
+export function placeOf(name: KeptName): { readonly topic: Topic; readonly id: string } {
+  const topic = topics[name.kind];
+  return { topic, id: `-${hash("sha256", topic === "settings" ? memoryKey(name) : name.key).slice(0, 16)}` };
+}
+
+/**
+ * The entry with the key and the `uid` of an unusable Secret. Like the other two, its name is one of those that the
+ * operator keeps when it reads a Secret to which nothing refers.
+ */
+const originEntry = "secret.key";
+
+/** Undefined if the entry needs no copy. A private key is copied only while its own Secret is unusable. */
+export function formatCopy(kept: Kept): Data | undefined {
+  if (kept.kind === "Secret") {
+    const { certificate, uid, fault } = kept.certificate;
+    if (fault === undefined) return undefined;
+    return {
+      "tls.crt": btoa(certificate.certificateChain),
+      "tls.key": btoa(certificate.privateKey.reveal()),
+      [originEntry]: btoa(`${kept.key} ${uid}`),
+    };
+  }
+  if ("change" in kept) {
+    const { object } = kept.change;
+    // With a fixed version, a write of the status causes none of the copy.
+    const metadata = { ...object?.metadata, resourceVersion: "1" };
+    return splitText(JSON.stringify({ ...object, metadata, status: undefined }));
+  }
+  const { kind, key: name, config, ...more } = kept;
+  return config && splitText(JSON.stringify({ owner: { kind, name, ...more }, ...config.metadata, spec: config.spec }));
+}
+
+/** Undefined if the copy is damaged. */
+export function parseCopy(topic: Topic, data: Data): Kept | undefined {
+  if (topic === "certificates") return parseCertificate(data);
+  const saved = fieldsOf(parseJson(joinText(data)));
+  if (topic === "settings") return parseSettings(saved);
+  const { kept: _, unread: __, pruned: ___, ...object } = saved;
+  const change = parseObject(object);
+  return change && { kind: topic === "guards" ? "Guard" : "Spec", key: `${change.kind} ${change.key}`, change };
+}
+
+function parseObject(object: unknown): Change | undefined {
+  const kind = textOf(fieldOf(object, "kind"));
+  const reading = isStoredKind(kind) && isRawObject(object) ? readClusterObject(kind, object) : undefined;
+  return reading?.kind === "change" ? reading.change : undefined;
+}
+
+function parseCertificate(data: Data): Kept | undefined {
+  const origin = Buffer.from(data[originEntry] ?? "", "base64").toString();
+  const [key = "", uid = ""] = origin.split(" ");
+  const [namespace = "", name = ""] = key.split("/");
+  const metadata = { namespace, name, uid };
+  const certificate = parseTlsSecret({ apiVersion: "v1", kind: "Secret", type: "kubernetes.io/tls", metadata, data });
+  return certificate.kind === "usable" ? { kind: "Secret", key, certificate } : undefined;
+}
+
+function parseSettings({ owner, name, namespace, spec }: ReturnType<typeof fieldsOf>): Kept | undefined {
+  const metadata = { name: textOf(name), namespace: textOf(namespace), resourceVersion: "" };
+  const object = parseObject({ kind: "MeshConfig", metadata, spec: fieldsOf(spec) })?.object;
+  if (object?.kind !== "MeshConfig") return undefined;
+  const { kind, name: key, uid, className } = fieldsOf(owner);
+  const common = { key: textOf(key), config: keptConfig(object) };
+  if (kind === "Gateway") return { kind, ...common, uid: textOf(uid), className: textOf(className) };
+  return kind === "GatewayClass" || kind === "XMesh" ? { kind, ...common } : undefined;
+}
+
+/** Releases up to 0.5.0 saved nothing of Gateways. But the Service of one shows that it was served, and by which class. */
+export function gatewayOfService({ object }: Change): Kept | undefined {
+  if (object?.kind !== "Service" || object.metadata.labels?.[ownLabels.managedBy] !== "gatewright") return undefined;
+  const { namespace = "", labels, ownerReferences } = object.metadata;
+  const owner = ownerReferences?.find(({ kind }) => kind === "Gateway");
+  const className = labels[ownLabels.gatewayClass] ?? "";
+  return owner && { kind: "Gateway", key: objectKey(namespace, owner.name), uid: owner.uid, className };
+}

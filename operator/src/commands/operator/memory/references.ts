@@ -1,0 +1,86 @@
+// docs/adr/0116-a-class-keeps-its-settings.md
+import { kinds } from "@gatewright/crd-types";
+import { type ApiServer, resourcePath } from "../../../cluster/kubernetes/index.ts";
+import { createApplyQueue, type EventRecorder, outcomeOf } from "../../../cluster/writer/kubernetes/index.ts";
+import type { Clock, Logger } from "../../../core/lib/index.ts";
+import { recallReference } from "../../../gatewayapi/index.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import { regarding } from "../regarding.ts";
+
+export type KeptReferencesOptions = {
+  readonly api: ApiServer;
+  readonly reconciler: Pick<Reconciler, "store" | "translation" | "memory" | "read" | "onRound">;
+  readonly events: Pick<EventRecorder, "tell">;
+  readonly isLeader: () => boolean;
+  readonly logger: Logger;
+  readonly clock: Clock;
+};
+
+export type KeptReferences = {
+  /** Call it when the leader may have changed. */
+  readonly update: () => void;
+  readonly close: () => Promise<void>;
+};
+
+/**
+ * Gives a class its `parametersRef` back when that is removed, as any tool does that applies the class without it. The
+ * settings stay in effect meanwhile. Only the reference to a MeshConfig without settings can be removed.
+ */
+export function createKeptReferences(options: KeptReferencesOptions): KeptReferences {
+  const { api, reconciler, events, isLeader, logger, clock } = options;
+  const classes = reconciler.store.objects.GatewayClass;
+  const changed = classes.watch();
+  const queue = createApplyQueue({
+    clock,
+    maxInFlight: 1,
+    mayRun: isLeader,
+    work: writeBack,
+    onError: (gatewayClass, error) =>
+      logger.error({ gatewayClass, err: error }, "failed to restore the parametersRef; this is a bug"),
+  });
+
+  const lostReference = (name: string) =>
+    classes.get(name)?.spec.parametersRef === undefined && reconciler.translation.classes.get(name)
+      ? recallReference(reconciler, name)
+      : undefined;
+
+  async function writeBack(name: string): Promise<number | undefined> {
+    const [object, parametersRef] = await reconciler.read(() => [classes.get(name), lostReference(name)] as const);
+    if (object === undefined || parametersRef === undefined) return undefined;
+    const { resourceVersion = "" } = object.metadata;
+    const outcome = await outcomeOf(
+      api.request({
+        method: "PATCH",
+        path: resourcePath({ ...kinds.GatewayClass, name }),
+        contentType: "application/merge-patch+json",
+        // With the resourceVersion, the patch fails rather than overwrite a reference that somebody has just set.
+        body: { metadata: { resourceVersion }, spec: { parametersRef } },
+      }),
+    );
+    if (outcome.kind === "gone") return undefined;
+    if (outcome.kind === "conflict" || outcome.kind === "unavailable") return queue.nextRetryMs(name, false);
+    if (outcome.kind !== "done") {
+      logger.warn(
+        { gatewayClass: name, err: outcome.message },
+        "cannot restore the parametersRef of a GatewayClass; its settings stay in effect",
+      );
+      return queue.nextRetryMs(name, true);
+    }
+    const config = `MeshConfig ${parametersRef.namespace}/${parametersRef.name}`;
+    const note = `spec.parametersRef was removed, so the reference to ${config} was restored. To use the default settings, refer to a MeshConfig without a spec`;
+    logger.warn({ gatewayClass: name }, note);
+    events.tell(regarding(name, object), {
+      type: "Warning",
+      action: "RestoreParameters",
+      reason: "ParametersRestored",
+      note,
+    });
+    return undefined;
+  }
+
+  reconciler.onRound(() => {
+    for (const name of changed.take()) if (lostReference(name)) queue.wake(name);
+  });
+
+  return { update: queue.resume, close: queue.close };
+}

@@ -1,0 +1,124 @@
+// docs/adr/0116-a-class-keeps-its-settings.md
+import type { KubernetesSource } from "../../../cluster/source/kubernetes/index.ts";
+import type { EventRecorder } from "../../../cluster/writer/kubernetes/index.ts";
+import { type Change, isStoredKind, keptCauseOf, prunedFieldsOf } from "../../../core/store/index.ts";
+import type { MetricDefinition } from "../../../core/telemetry/index.ts";
+import { describePruned, type KeptName, memoryKey, prunedAdvice } from "../../../gatewayapi/index.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import { regarding } from "../regarding.ts";
+import { createSavedData, type SavedDataOptions } from "../saved-data.ts";
+import { formatCopy, gatewayOfService, parseCopy, placeOf, type Topic } from "./copies.ts";
+
+export type SavedMemoryOptions = SavedDataOptions & {
+  readonly reconciler: Pick<Reconciler, "memory" | "onRound">;
+  readonly guards: () => KubernetesSource["guards"];
+  readonly events: Pick<EventRecorder, "tell">;
+};
+
+export type SavedMemory = {
+  /** Call it with the changes that the reconciler has got. */
+  readonly observe: (changes: readonly Change[]) => void;
+  /** Call it when the leader may have changed. */
+  readonly update: () => void;
+  readonly metric: MetricDefinition;
+  readonly close: () => void;
+};
+
+/**
+ * Lets the memory outlast all replicas, so that one that has just started serves what an old one serves. The leader
+ * keeps a copy of each entry in the cluster, and each replica reads the copies before its first round.
+ */
+export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
+  const { reconciler, guards, events, isLeader, logger } = options;
+  const { memory } = reconciler;
+  const takeChanged = memory?.watch();
+  const open = (topic: Topic) => ({ ...createSavedData(topic, options), topic, names: new Map<string, KeptName>() });
+  const shelves = {
+    settings: open("settings"),
+    certificates: open("certificates"),
+    guards: open("guards"),
+    specs: open("specs"),
+  };
+  const all = Object.values(shelves);
+  /** The entries whose guards are in force although the cluster has lost them. */
+  const keptGuards = new Set<string>();
+  let hasStarted = false;
+
+  function flush(): void {
+    for (const shelf of all) shelf.flush();
+  }
+
+  function save({ kind, key }: KeptName): void {
+    const name = { kind, key };
+    const { topic, id } = placeOf(name);
+    const { stored, due, names, keyOf } = shelves[topic];
+    const kept = memory?.get(memoryKey(name));
+    const data = kept && formatCopy(kept);
+    // Only the leader takes what is due, so others must not collect needless deletions.
+    if (data !== undefined || stored.has(id) || isLeader()) due.set(id, data);
+    else due.delete(id);
+    if (kept === undefined) names.delete(id);
+    else names.set(id, name);
+    tell(memoryKey(name), kept && "change" in kept ? kept.change : undefined, keyOf(id));
+  }
+
+  function tell(name: string, change: Change | undefined, copy: string): void {
+    const note = change && describeKept(change, copy);
+    if (note === undefined || change?.object === undefined) return void keptGuards.delete(name);
+    if (keptGuards.has(name)) return;
+    keptGuards.add(name);
+    logger.warn({}, note);
+    const event = { type: "Warning", action: "KeepGuard", reason: "GuardKept", note } as const;
+    if (isLeader()) events.tell(regarding(change.key, change.object), event);
+  }
+
+  function read({ topic, stored, due, names }: ReturnType<typeof open>, id: string): void {
+    const [data, known] = [stored.get(id), names.get(id)];
+    const copy = data && parseCopy(topic, data);
+    // A write that is still due is from before this change. The next round compares a restored entry with its copy.
+    due.delete(id);
+    if (copy !== undefined) {
+      const { kind, key } = copy;
+      names.set(id, { kind, key });
+      memory?.restore(copy);
+      if (copy.kind === "Guard" && known === undefined) guards().keep(copy.change);
+      if (copy.kind === "Spec") guards().keepSpec?.(copy.change);
+    } else if (known?.kind === "Guard" && data === undefined) {
+      // Deleting its copy is how an administrator ends a kept guard.
+      const [kind = "", key = ""] = known.key.split(" ");
+      if (isStoredKind(kind)) guards().discard(kind, key);
+    } else if (known !== undefined && hasStarted) save(known);
+  }
+
+  reconciler.onRound(() => {
+    hasStarted = true;
+    for (const name of takeChanged?.() ?? []) save(name);
+    flush();
+  });
+
+  return {
+    observe: (changes) => {
+      for (const shelf of all) for (const id of shelf.observe(changes)) read(shelf, id);
+      for (const gateway of hasStarted ? [] : changes.flatMap((change) => gatewayOfService(change) ?? []))
+        if (!shelves.settings.names.has(placeOf(gateway).id)) memory?.restore(gateway);
+      flush();
+    },
+    update: flush,
+    metric: {
+      name: "gatewright_kept_guards",
+      help: "Guards that stay in force although a CRD has taken them, or some of their fields.",
+      kind: "gauge",
+      read: () => [{ value: keptGuards.size }],
+    },
+    close: () => {
+      for (const shelf of all) shelf.close();
+    },
+  };
+}
+
+function describeKept({ kind, key, object }: Change, copy: string): string | undefined {
+  if (keptCauseOf(object) === "CRD")
+    return `${kind} ${key} was deleted with its CRD, and stays in force. Create it again, or delete the ConfigMap ${copy} to end it`;
+  const pruned = prunedFieldsOf(object);
+  return pruned.length === 0 ? undefined : `${kind} ${key}: ${describePruned(pruned)}; ${prunedAdvice}`;
+}

@@ -1,0 +1,49 @@
+// The fields by which the source marks an object that the store has, although the cluster has lost it or a part of it.
+// The API server prunes these fields, so no user can set them.
+import { fieldOf, isFields, listOf, textOf } from "../lib/index.ts";
+import type { StoredKind } from "./kinds.ts";
+
+/** What was deleted, and has taken a guard with it. */
+export type KeptCause = "CRD" | "namespace";
+
+/** Why the store still has a guard that the cluster lacks. */
+export function keptCauseOf(object: unknown): KeptCause | undefined {
+  const cause = fieldOf(object, "kept");
+  return cause === "CRD" || cause === "namespace" ? cause : undefined;
+}
+
+/** The kinds whose fields can guard requests. Their objects keep the fields that a CRD prunes. */
+export const guardingKinds: readonly StoredKind[] = [
+  "HTTPFilter",
+  "TrafficExtension",
+  "ServicePolicy",
+  "MeshConfig",
+  "Gateway",
+  "ListenerSet",
+];
+
+/** The paths of the fields that the store still has, although a CRD has pruned them. */
+export const prunedFieldsOf = (object: unknown): readonly string[] => listOf(fieldOf(object, "pruned")).map(textOf);
+
+type Versioned = {
+  readonly kind: string;
+  readonly metadata: { readonly uid?: string; readonly generation?: number };
+};
+
+/** The fields that an object has lost although nobody has edited it, which would have raised its generation. */
+export function findPrunedFields(before: Versioned, after: Versioned): readonly string[] {
+  const { uid, generation } = before.metadata;
+  if (uid === undefined || generation === undefined) return [];
+  if (uid !== after.metadata.uid || generation !== after.metadata.generation) return [];
+  const lost = lostFields(fieldOf(before, "spec"), fieldOf(after, "spec"), "spec");
+  const hasListeners = after.kind === "Gateway" || after.kind === "ListenerSet";
+  return hasListeners && !lost.some((field) => /\.(filters|tls)\b/.test(field)) ? [] : lost;
+}
+
+function lostFields(before: unknown, after: unknown, path: string): readonly string[] {
+  if (after === undefined) return before === undefined ? [] : [path];
+  if (Array.isArray(before) && Array.isArray(after) && before.length === after.length)
+    return before.flatMap((item, index) => lostFields(item, after[index], `${path}[${index}]`));
+  if (!isFields(before) || !isFields(after)) return [];
+  return Object.entries(before).flatMap(([name, value]) => lostFields(value, after[name], `${path}.${name}`));
+}

@@ -1,0 +1,138 @@
+// docs/adr/0116-a-class-keeps-its-settings.md
+import { type Kept, keptConfig, type KeptName, memoryKey, recall, type Translation } from "../../gatewayapi/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import {
+  type Change,
+  changeOf,
+  findPrunedFields,
+  guardingKinds,
+  keptCauseOf,
+  prunedFieldsOf,
+  type Store,
+} from "../../core/store/index.ts";
+
+/** The one table of last usable inputs. */
+export type Memory = {
+  readonly table: Table<Kept>;
+  /** Takes an entry that another replica has saved, unless this one knows it first hand. */
+  readonly restore: (kept: Kept) => void;
+  /** Returns a function that takes the names of the entries that have changed or were restored since its last call. */
+  readonly watch: () => () => readonly KeptName[];
+  /**
+   * Returns a function that brings the entries up to date, and says whether the graph must settle again. Call that when
+   * all objects are read.
+   */
+  readonly follow: (store: Store, translation: Translation) => () => boolean;
+};
+
+export function createMemory(graph: Graph): Memory {
+  const table = graph.source<Kept>("memory", deepEqual);
+  /** The keys of the entries that are as another replica has saved them. */
+  const secondHand = new Set<string>();
+  const restored: KeptName[] = [];
+  const watchers: KeptName[][] = [];
+  let hasStarted = false;
+
+  function restore(kept: Kept): void {
+    const name = memoryKey(kept);
+    for (const changed of watchers) changed.push(kept);
+    if (table.get(name) !== undefined && !secondHand.has(name)) return;
+    secondHand.add(name);
+    table.set(name, kept);
+    // In a cluster that is being restored from a backup, settings may come before their class or XMesh.
+    if (hasStarted || (kept.kind !== "GatewayClass" && kept.kind !== "XMesh")) restored.push(kept);
+  }
+
+  function follow(store: Store, translation: Translation): () => boolean {
+    const { classes, xmeshes, gateways, parameters, certificates } = translation;
+    const watches = [
+      watch(classes, ["GatewayClass"]),
+      watch(xmeshes, ["XMesh"]),
+      ...[store.objects.Gateway, gateways, parameters].map((each) => watch(each, ["Gateway"])),
+      watch(certificates, ["Secret"]),
+      ...guardingKinds.map((kind) => watch(store.objects[kind], ["Guard", "Spec"], `${kind} `)),
+    ];
+    const tables = { store, translation, memory: table, secondHand };
+    return () => {
+      hasStarted = true;
+      let hasChanged = false;
+      for (const due of [...restored.splice(0), ...watches.flatMap((take) => take())]) {
+        const [name, next] = [memoryKey(due), rules[due.kind](due.key, tables)];
+        if (deepEqual(next, table.get(name))) continue;
+        table.set(name, next);
+        secondHand.delete(name);
+        for (const changed of watchers) changed.push(due);
+        hasChanged = true;
+      }
+      return hasChanged;
+    };
+  }
+
+  return {
+    table,
+    restore,
+    follow,
+    watch: () => {
+      const changed: KeptName[] = [];
+      watchers.push(changed);
+      return () => changed.splice(0);
+    },
+  };
+}
+
+function watch(table: Table<unknown> | undefined, kinds: readonly Kept["kind"][], prefix = ""): () => KeptName[] {
+  const changed = table?.watch();
+  return () => [...(changed?.take() ?? [])].flatMap((key) => kinds.map((kind) => ({ kind, key: prefix + key })));
+}
+
+type Tables = {
+  readonly store: Store;
+  readonly translation: Translation;
+  readonly memory: Table<Kept>;
+  readonly secondHand: ReadonlySet<string>;
+};
+
+/** What the memory must hold for each kind and key. Mostly that is what translation uses, be it stated or recalled. */
+const rules: Readonly<Record<Kept["kind"], (key: string, tables: Tables) => Kept | undefined>> = {
+  GatewayClass: (key, { translation }) => {
+    const view = translation.classes.get(key);
+    return view?.isInEffect ? { kind: "GatewayClass", key, config: keptConfig(view.mesh) } : undefined;
+  },
+  XMesh: (key, { translation }) => {
+    const config = translation.xmeshes.get(key)?.config;
+    return config && { kind: "XMesh", key, config: keptConfig(config) };
+  },
+  Gateway: (key, tables) => {
+    const { gateways, parameters, ir } = tables.translation;
+    const [proxy, stated] = [ir.proxies.get(key), parameters?.get(key)];
+    if (proxy === undefined || stated?.kind === "invalid") return gateways.get(key) && recall(tables, "Gateway", key);
+    return { kind: "Gateway", key, uid: proxy.uid, className: proxy.className, config: keptConfig(stated?.config) };
+  },
+  Secret: (key, { translation }) => {
+    const certificate = translation.certificates?.get(key);
+    return certificate?.kind === "usable" ? { kind: "Secret", key, certificate } : undefined;
+  },
+  // The source puts a restored guard or spec into the store, which can take some rounds. Its entry waits for that.
+  Guard: (key, tables) => {
+    const change = storedAs(key, tables);
+    if (change?.object) return keptCauseOf(change.object) === "CRD" ? { kind: "Guard", key, change } : undefined;
+    return tables.secondHand.has(memoryKey({ kind: "Guard", key })) ? recall(tables, "Guard", key) : undefined;
+  },
+  Spec: (key, tables) => {
+    const [change, before] = [storedAs(key, tables), recall(tables, "Spec", key)];
+    if (change?.object === undefined || keptCauseOf(change.object) !== undefined) return undefined;
+    const { object } = change;
+    if (before?.change.object && findPrunedFields(before.change.object, object).length > 0) return before;
+    if (object.kind === "Gateway" && tables.translation.gateways.get(change.key) === undefined) return undefined;
+    // Istio's CRD lacks these fields, and may replace ours while no replica runs.
+    const isAtRisk = object.kind === "TrafficExtension" && (object.spec.atGateways || object.spec.dynamicModule);
+    return isAtRisk || prunedFieldsOf(object).length > 0 ? { kind: "Spec", key, change } : undefined;
+  },
+};
+
+/** The object with a name such as `HTTPFilter shop/login`. */
+function storedAs(name: string, { store }: Tables): Change | undefined {
+  const [stated, key = ""] = name.split(" ");
+  const kind = guardingKinds.find((each) => each === stated);
+  return kind && changeOf(store, kind, key);
+}
