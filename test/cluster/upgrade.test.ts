@@ -12,6 +12,7 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
 import { patienceMs } from "./support/case-places.ts";
+import { describeKeptInputs } from "./support/kept-inputs.ts";
 import { meshConfig, operatorRole, systemNamespace } from "./support/manifests.ts";
 import { buildReleasedVersion, type ReleasedVersion, releases } from "./support/released-version.ts";
 import { classWithMesh, type Guide, openGuide, upgradeCommands } from "./support/upgrade-guide.ts";
@@ -23,6 +24,7 @@ describeInLab("an upgrade", function () {
     (each === releases.at(-1) ? describe : slow.describe)(`from the release with ${each.title}`, () =>
       describeUpgrade(each),
     );
+  slow.describe("while a guard, a certificate and settings are kept", () => describeKeptInputs(releases[5].commit));
   const kubernetes = supportedReleases.kubernetes.oldest;
   slow.describe("on the oldest Kubernetes", () => describeUpgrade(releases[1], { kubernetes }));
   slow.describe("into the mode for some namespaces", () => describeUpgrade(releases[1], {}, ["shop"]));

@@ -5,6 +5,7 @@ import { createWorld } from "../../../../test/support/translation.ts";
 import { createTranslation } from "../../gatewayapi/index.ts";
 import { checkExtension } from "../../xds/index.ts";
 import { createLostGuards } from "./lost-guards.ts";
+import type { Data } from "./saved-data.ts";
 
 const apiVersion = "gateway.networking.k8s.io/v1";
 const gateway = JSON.stringify({
@@ -28,12 +29,17 @@ const route = (rules: readonly object[] = [rule()], labels: object = {}) =>
   });
 
 /** Applies each edit, or deletes the object that it names. Gives the number of events and of samples after each. */
-function follow(...edits: readonly string[]) {
+const follow = (...edits: readonly string[]) => followWith(new Map(), edits);
+
+function followWith(stored: Map<string, Data>, edits: readonly string[]) {
+  const due = new Map<string, Data | undefined>();
+  const flush = () => due.forEach((data, id) => (data ? stored.set(id, data) : stored.delete(id)));
   const world = createWorld((graph, inputs) => createTranslation(graph, { ...inputs, checkExtension }));
   const notes: string[] = [];
   const { update, metric } = createLostGuards(
     { store: world.inputs.store, translation: world },
     { tell: (_, { note }) => void notes.push(note) },
+    { stored, due, flush },
   );
   world.apply(joinDocuments(gatewayClass, gateway, service("app", [])));
   const counts = edits.map((edit) => {
@@ -52,6 +58,12 @@ describe("createLostGuards()", () => {
       assert.deepEqual(counts, ["0 0", "0 0", "1 1", "1 0"]);
       assert.match(notes.join(), /spec\.rules\[0\] at listener web of Gateway team-a\/gw is now open to strangers/);
     });
+
+  it("hands a loss to the next replica, which tells of it no second time", () => {
+    const [stored, own] = [new Map<string, Data>(), guard("a", { targetRefs: [{ kind: "HTTPRoute", name: "shop" }] })];
+    followWith(stored, [route(), own, "HTTPFilter team-a/a"]);
+    assert.deepEqual([followWith(stored, [route(), own]).counts, stored.size], [["0 1", "0 0"], 0]);
+  });
 
   it("tells of a removed label until the route is declared public", () => {
     const own = guard("a", { targetSelectors: [{ kind: "HTTPRoute", matchLabels: { access: "office" } }] });

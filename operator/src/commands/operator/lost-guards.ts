@@ -1,4 +1,5 @@
 import type { EventRecorder } from "../../cluster/writer/index.ts";
+import { fieldsOf, parseJson } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import {
   listed,
@@ -11,6 +12,7 @@ import {
 } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { regarding } from "./regarding.ts";
+import { type Data, joinText, type SavedData, splitText } from "./saved-data.ts";
 
 export type LostGuards = {
   /** Call it after each round. */
@@ -30,19 +32,30 @@ type Counts = Readonly<Record<Kind, number>>;
 /** `counts` are from the last time that all was well. */
 type Memory = { readonly counts: Counts; readonly isLost: boolean };
 
+/** So many routes fit into one ConfigMap. */
+const maxSaved = 500;
+
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
 
 /**
  * Tells of routes that lose their last guard. No status can: it describes only the present, in which such a route looks
- * like one that was always open.
+ * like one that was always open. So the losses are saved, for the next replica and for `doctor`.
  */
-export function createLostGuards({ store, translation }: Tables, events: Pick<EventRecorder, "tell">): LostGuards {
+export function createLostGuards(
+  { store, translation }: Tables,
+  events: Pick<EventRecorder, "tell">,
+  saved: Pick<SavedData, "stored" | "due" | "flush">,
+): LostGuards {
   const { rules, attachments, clientSettings, guards } = translation;
   const changedRoutes = [rules.watch(), attachments.watch()];
   const changedParents = [guards?.listeners.watch(), guards?.extensions?.watch(), clientSettings?.watch()];
   const changedObjects = routeKinds.map((kind) => ({ kind, changes: store.objects[kind].watch() }));
   /** Only of the routes that have had a guard, by `routeKey` and then by listener. */
   const memories = new Map<string, ReadonlyMap<string, Memory>>();
+  const lost = new Set<string>();
+  /** The copy that was last read. Another replica may write it after this one has started. */
+  let known: Data | undefined;
+  let isUnsaved = false;
 
   function takeDue(): ReadonlySet<string> {
     const due = new Set(changedRoutes.flatMap((each) => [...each.take()]));
@@ -77,9 +90,17 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
         for (const loss of lossesAt(listener, parent, lacking)) losses.add(loss);
       }
     }
-    if (after.size > 0) memories.set(route, after);
-    else memories.delete(route);
+    record(route, after);
     if (losses.size > 0) tell(route, listed([...losses], "; "), missesGuard);
+  }
+
+  function record(route: string, own: ReadonlyMap<string, Memory>): void {
+    if (own.size > 0) memories.set(route, own);
+    else memories.delete(route);
+    const isLost = own.values().some((each) => each.isLost);
+    isUnsaved ||= isLost || lost.has(route);
+    if (isLost) lost.add(route);
+    else lost.delete(route);
   }
 
   function lossesAt(listener: string, { gateway }: ParentView, lacking: readonly RuleAccess[]): readonly string[] {
@@ -102,26 +123,53 @@ export function createLostGuards({ store, translation }: Tables, events: Pick<Ev
     events.tell(regarding(key, object), { type: "Warning", action: "FindGuards", reason: "GuardLost", note });
   }
 
+  function restore(): void {
+    known = saved.stored.get("");
+    isUnsaved = true;
+    for (const [route, own] of parseLosses(known)) {
+      if (memories.has(route)) continue;
+      memories.set(route, own);
+      look(route);
+    }
+  }
+
+  function save(): void {
+    const routes = [...lost].toSorted().slice(0, maxSaved);
+    const losses = Object.fromEntries(routes.map((route) => [route, Object.fromEntries(memories.get(route) ?? [])]));
+    saved.due.set("", routes.length === 0 ? undefined : splitText(JSON.stringify(losses)));
+    saved.flush();
+  }
+
   return {
     update: () => {
+      if (saved.stored.get("") !== known) restore();
       for (const route of takeDue()) look(route);
+      if (isUnsaved) save();
+      isUnsaved = false;
     },
     metric: {
       name: "gatewright_route_guard_lost",
       help: "A route with a rule that has lost its last guard, and is neither guarded again nor declared public.",
       kind: "gauge",
       labels: ["kind", "object"],
-      read: () =>
-        [...memories].flatMap(([route, own]) => {
-          const { kind, key } = parseRouteKey(route);
-          return [...own.values()].some(({ isLost }) => isLost) ? [{ labels: { kind, object: key }, value: 1 }] : [];
-        }),
+      read: () => [...lost].map(parseRouteKey).map(({ kind, key }) => ({ labels: { kind, object: key }, value: 1 })),
     },
   };
 }
 
+const noCounts: Counts = { guarded: 0, unguarded: 0, excepted: 0, declared: 0, "no-backend": 0 };
+
+const parseLosses = (data: Data = {}) =>
+  Object.entries(fieldsOf(parseJson(joinText(data)))).map(([route, listeners]) => {
+    const own = Object.entries(fieldsOf(listeners)).map(([id, memory]): [string, Memory] => {
+      const { counts, isLost } = fieldsOf(memory);
+      return [id, { counts: { ...noCounts, ...fieldsOf(counts) }, isLost: isLost === true }];
+    });
+    return [route, new Map(own)] as const;
+  });
+
 function remember(before: Memory | undefined, rules: readonly RuleAccess[], open: readonly Kind[]): Memory {
-  const counts = { guarded: 0, unguarded: 0, excepted: 0, declared: 0, "no-backend": 0 };
+  const counts = { ...noCounts };
   for (const { kind } of rules) counts[kind]++;
   if (before === undefined || counts.guarded >= before.counts.guarded) return { counts, isLost: false };
   const openIn = (all: Counts) => open.reduce((sum, kind) => sum + all[kind], 0);

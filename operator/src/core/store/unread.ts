@@ -2,7 +2,8 @@
 export type UnreadField = {
   /** The path of the field, such as `spec.rules[0].retry`. */
   readonly field: string;
-  readonly reason: "UnknownField" | "UnsupportedValue";
+  /** With `GuardsDeleted`, the source closes an object whose filters went with their CRD. Its status has that reason too. */
+  readonly reason: "UnknownField" | "UnsupportedValue" | "GuardsDeleted";
   readonly message: string;
 };
 

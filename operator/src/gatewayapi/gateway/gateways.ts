@@ -12,7 +12,7 @@ import {
 import { configurationOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, reasonsOf, repeats, verdict } from "../conditions.ts";
-import type { Problem } from "../problem.ts";
+import { joinProblems, type Problem } from "../problem.ts";
 import { parentKey } from "../listener-parents.ts";
 import type { Inputs } from "../inputs.ts";
 import { recallGateway } from "../memory.ts";
@@ -160,15 +160,18 @@ function validateGateway(
   // The API server rejects duplicate names, but files may contain them.
   const doubled = doubledName(spec.listeners);
   const own = doubled === undefined ? unsupportedAddress(spec) : { reason: GatewayReasonInvalid, message: doubled };
+  const ofClass =
+    statedClass === spec.gatewayClassName ? undefined : missingClass(statedClass ?? "", spec.gatewayClassName);
   if (parameters?.problem !== undefined) {
     const serves = parameters.kind === "valid" && own === undefined;
     const { problem } = parameters;
     const message = `${problem.message}${serves ? "; the last valid parameters stay in effect" : ""}`;
-    return { serves, ...(!serves && { waits: true }), problem: { ...problem, message } };
+    const told = { ...problem, message };
+    if (!serves) return { serves, waits: true, problem: told };
+    return { serves, problem: (ofClass && joinProblems([ofClass, told])) ?? told };
   }
   if (own !== undefined) return { serves: false, problem: own };
-  if (statedClass !== spec.gatewayClassName)
-    return { serves: true, problem: missingClass(statedClass ?? "", spec.gatewayClassName) };
+  if (ofClass !== undefined) return { serves: true, problem: ofClass };
   if (!hasClass)
     return {
       serves: true,

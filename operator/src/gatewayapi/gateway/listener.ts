@@ -34,6 +34,7 @@ import {
 } from "./listener-filters.ts";
 import { type ListenerTls, resolveListenerTls } from "./listener-tls.ts";
 import { foreignOptions } from "./tls-options.ts";
+import { asProblems } from "../unread.ts";
 import type { UnreadField } from "../../core/store/index.ts";
 
 /** A listener that was validated by itself, before conflict detection. */
@@ -136,7 +137,13 @@ const unprotectedHeaders = (listener: Listener | ListenerEntry): readonly Proble
 const closedBy = (unread: readonly UnreadField[] | undefined, tls: ListenerTls): ListenerTls =>
   unread === undefined || unread.length === 0
     ? tls
-    : { ...tls, invalid: { reason: ListenerReasonUnsupportedValue, message: describeProblems(unread) } };
+    : {
+        ...tls,
+        invalid: {
+          reason: asProblems(unread)[0]?.reason ?? ListenerReasonUnsupportedValue,
+          message: describeProblems(unread),
+        },
+      };
 
 const isGuarded = (
   listener: Listener | ListenerEntry,

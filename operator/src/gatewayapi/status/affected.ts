@@ -4,11 +4,13 @@
 // `services/status` can give any Service a load balancer's address, and so draw that address's traffic (CVE-2020-8554).
 // An event would expire after an hour. So `explain` names a Service's filters, which are all in its own namespace.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import { configurationTraits } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { isTrue } from "../conditions.ts";
 import { type FilterTargets, parentTargetsOf } from "../filters/index.ts";
+import type { ProxyState } from "../inputs.ts";
 import type { ParentKey } from "../listener-parents.ts";
-import { listed } from "../messages.ts";
+import { cutMessage, listed } from "../messages.ts";
 import type { DesiredCondition, RulesView } from "../views.ts";
 
 const affected = "gatewright.dev/HTTPFilterAffected";
@@ -26,6 +28,23 @@ export function affectedConditions({ targetedBy = [] }: Pick<RulesView, "targete
         `HTTPFilter ${filter} ${isGuard ? "guards" : "targets"} ${rule === undefined ? "all rules" : `the rule ${rule}`}`,
     );
   return ["HTTPFilterAffected", affected].flatMap((type) => conditionOf(type, sentences));
+}
+
+/**
+ * Returns a function that lets a route's condition say when Envoys of its Gateway are behind. It names no Envoy, since
+ * each would rewrite the statuses of all such routes.
+ */
+export function createLagNotes(graph: Graph, states: Table<ProxyState>, kind: string) {
+  const lagging = graph.map(`laggingGatewaysOf${kind}`, {
+    from: states,
+    compute: ({ behind }, key) => (behind && configurationTraits(key).parentKind === "Gateway" ? true : undefined),
+  });
+  return (gateway: string, conditions: readonly DesiredCondition[]): readonly DesiredCondition[] =>
+    conditions.map((each) => {
+      if (!each.type.endsWith("HTTPFilterAffected") || !lagging.get(gateway)) return each;
+      const note = `some Envoys of Gateway ${gateway} may lack these filters, as its condition EnvoysBehind says`;
+      return { ...each, message: cutMessage(`${each.message}; ${note}`) };
+    });
 }
 
 /** Returns a function that gives the condition of a Gateway or ListenerSet, or of one of its listeners. */

@@ -50,7 +50,7 @@ import { createTelemetryPolicyStatuses } from "./telemetry-policy.ts";
 import { createXMeshStatuses } from "./xmesh.ts";
 import { appliedBy, onNodes } from "../envoys.ts";
 import type { ReportedBackendKind } from "../backend-objects.ts";
-import { createAffectedParents } from "./affected.ts";
+import { createAffectedParents, createLagNotes } from "./affected.ts";
 
 export const statusKey = (kind: DesiredStatus["kind"], key: string): string => `${kind} ${key}`;
 
@@ -159,6 +159,7 @@ function createRouteStatuses(
 ): Table<DesiredStatus> {
   const { controllerName } = inputs.settings;
   const objects: Table<StoredKinds[RouteKindName]> = inputs.store.objects[kind];
+  const withLag = createLagNotes(graph, inputs.proxyStates, kind);
   return deriveStatuses(graph, kind, {
     from: objects,
     compute: (route, key) => {
@@ -169,7 +170,7 @@ function createRouteStatuses(
       const parents = entries.map(({ parentRef, gateway, conditions }) => ({
         parentRef,
         controllerName,
-        conditions: observedAt(generation, appliedBy(gateway, conditions, inputs)),
+        conditions: observedAt(generation, appliedBy(gateway, withLag(gateway, conditions), inputs)),
       }));
       const problems = entries.flatMap(({ conditions }) => conditions.flatMap(({ warnings = [] }) => warnings));
       return { generation, status: { parents }, ...(problems.length > 0 && { problems }) };

@@ -72,7 +72,12 @@ export async function readServed(reader: Reader, controller: string): Promise<Se
   const classes = all.filter(({ spec }) => spec.controllerName === controller);
   const names = new Set(classes.map(({ metadata }) => metadata.name));
   const gateways = names.size === 0 ? [] : await reader.list<Gateway>(pathOf(kinds.Gateway));
-  return { controller, classes, gateways: gateways.filter(({ spec }) => names.has(spec.gatewayClassName)) };
+  // A Gateway that names a missing class stays with its former one.
+  const existing = new Set(all.map(({ metadata }) => metadata.name));
+  const isServed = ({ spec: { gatewayClassName: name }, status }: Gateway) =>
+    names.has(name) ||
+    (!existing.has(name) && status?.conditions?.some(({ reason }) => reason === "GatewayClassNotFound"));
+  return { controller, classes, gateways: gateways.filter(isServed) };
 }
 
 export function clusterFacts(reader: Reader, options: DoctorOptions): ClusterFacts {

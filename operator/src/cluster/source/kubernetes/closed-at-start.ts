@@ -26,9 +26,14 @@ export type ClosedAtStart = {
 const targetKinds: readonly StoredKind[] = [...routeKinds, ...parentKinds];
 
 const ofNamespace = "the namespace was being deleted when the operator started, so its guards may be gone";
+/** 0.5.0 knows a closed object only by these words, which upgrades and rollbacks therefore need. */
 const ofDefinition = "the HTTPFilters that targeted this object were deleted with their CRD";
 
-const closing = (field: string, message: string) => ({ unread: [{ field, reason: "UnsupportedValue", message }] });
+const guardsDeleted = "GuardsDeleted";
+
+const closing = (field: string, message: string, reason = "UnsupportedValue") => ({
+  unread: [{ field, reason, message }],
+});
 
 export function createClosedAtStart({ api, order, isEnding, logger }: ClosedAtStartOptions): ClosedAtStart {
   const namespaces = new Set<string>();
@@ -48,7 +53,11 @@ export function createClosedAtStart({ api, order, isEnding, logger }: ClosedAtSt
     if (object === undefined || before === undefined) return change;
     if (before.uid !== object.metadata.uid || before.generation !== object.metadata.generation) return change;
     orphans.set(name, change);
-    return withFields(change, object, closing("spec", `${ofDefinition}; create one again, or edit this spec`));
+    return withFields(
+      change,
+      object,
+      closing("spec", `${ofDefinition}; create one again, or edit this spec`, guardsDeleted),
+    );
   }
 
   const changesOf = (kind: StoredKind, isWanted: (object: Stored, key: string) => boolean): Change[] =>
@@ -124,6 +133,7 @@ function conditionsOf(object: Stored | undefined): readonly Condition[] {
 const isAffected = ({ type, status }: Condition): boolean =>
   status === "True" && textOf(type).endsWith("HTTPFilterAffected");
 
-const isClosing = ({ message }: Condition): boolean => textOf(message).includes(ofDefinition);
+const isClosing = ({ reason, message }: Condition): boolean =>
+  reason === guardsDeleted || textOf(message).includes(ofDefinition);
 
 const tellsOfFilters = (condition: Condition): boolean => isAffected(condition) || isClosing(condition);

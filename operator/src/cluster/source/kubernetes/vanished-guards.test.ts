@@ -102,14 +102,17 @@ describe("a guard that Kubernetes deletes", () => {
         assert.deepEqual(cluster.opened, []);
       });
 
-    it("leaves its route closed for the next operator too, until the route is edited", async () => {
-      const message = "spec: the HTTPFilters that targeted this object were deleted with their CRD";
-      report({ type: "Accepted", status: "False", message });
-      await cluster.start();
-      assert.notEqual(closure(), undefined);
-      report({}, 2);
-      await until(() => closure() === undefined);
-    });
+    for (const [sign, told] of Object.entries({
+      "its reason": { reason: "GuardsDeleted" },
+      "the words of 0.5.0": { message: "spec: the HTTPFilters that targeted this object were deleted with their CRD" },
+    }))
+      it(`leaves its route closed for the next operator by ${sign}, until the route is edited`, async () => {
+        report({ type: "Accepted", status: "False", ...told });
+        await cluster.start();
+        assert.notEqual(closure(), undefined);
+        report({}, 2);
+        await until(() => closure() === undefined);
+      });
 
     it("closes nothing if somebody has deleted just the guard", async () => {
       await cluster.start();

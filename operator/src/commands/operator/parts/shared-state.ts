@@ -4,11 +4,16 @@ import { withEnvoyReports } from "../module-delivery.ts";
 import { createModuleRecords, type ModuleRecords } from "../module-records.ts";
 import type { OperatorOptions } from "../options.ts";
 import { createRejectionSharing, type RejectionSharing } from "../rejection-sharing.ts";
+import { createSavedData, type SavedData } from "../saved-data.ts";
 import type { Later } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
-/** What replicas tell each other through ConfigMaps: what their Envoys have rejected, and how trials have ended. */
-export type SharedState = { readonly refusals: RejectionSharing; readonly records: ModuleRecords };
+/** What replicas tell each other through ConfigMaps: their Envoys' rejections, the ends of trials, and lost guards. */
+export type SharedState = {
+  readonly refusals: RejectionSharing;
+  readonly records: ModuleRecords;
+  readonly losses: SavedData;
+};
 
 export function createSharedState(options: OperatorOptions, replica: Replica, { isServing }: Later): SharedState {
   const { api, namespace, election, modules, reconciler } = replica;
@@ -34,5 +39,12 @@ export function createSharedState(options: OperatorOptions, replica: Replica, { 
     isLeader: election.isLeader,
     clock: systemClock,
   });
-  return { refusals, records };
+  const losses = createSavedData("losses", {
+    ...options,
+    api,
+    namespace,
+    isLeader: election.isLeader,
+    clock: systemClock,
+  });
+  return { refusals, records, losses };
 }

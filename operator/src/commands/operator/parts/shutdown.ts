@@ -13,6 +13,7 @@ export async function shutDown(parts: Assembly): Promise<void> {
   parts.meshAuthority?.close();
   savedKeys.close();
   records.close();
+  parts.losses.close();
   endpointEvents.close();
   parts.health.close();
   nodes?.close();

@@ -14,7 +14,7 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
   reconciler.onRound(endpointEvents.update);
   election.onChange(endpointEvents.update);
   reconciler.onRound(tellLeavingPorts(reconciler, events));
-  const lostGuards = createLostGuards(reconciler, events);
+  const lostGuards = createLostGuards(reconciler, events, parts.losses);
   reconciler.onRound(lostGuards.update);
   metrics.define(lostGuards.metric);
 
@@ -34,6 +34,7 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
     }
     records.update();
     savedKeys.update();
+    parts.losses.flush();
     parts.references.update();
     authority.update();
     admission.update();

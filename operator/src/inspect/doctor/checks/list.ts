@@ -5,6 +5,7 @@ import { checkGatewayAddresses } from "./gateway-addresses.ts";
 import { checkGatewayApi } from "./gateway-api.ts";
 import { checkGatewayClasses } from "./gateway-classes.ts";
 import { checkGateways } from "./gateways.ts";
+import { checkGuards } from "./guards.ts";
 import { checkInstallerRights } from "./installer-rights.ts";
 import { checkKubernetes } from "./kubernetes.ts";
 import { checkLogins } from "./logins.ts";
@@ -42,6 +43,7 @@ export const checks: Readonly<Record<string, Check>> = {
   "gateway-services": checkGatewayServices,
   envoys: checkEnvoys,
   "route-tables": checkRouteTables,
+  guards: checkGuards,
   notes: checkNotes,
   logins: checkLogins,
   signatures: checkSignatures,

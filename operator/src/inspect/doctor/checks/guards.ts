@@ -1,0 +1,41 @@
+import { kinds } from "@gatewright/crd-types";
+import type { ConfigMap } from "@gatewright/crd-types/core/v1";
+import { controllerAnnotation, fieldsOf, ownLabels, parseJson, textOf } from "../../../core/lib/index.ts";
+import { prunedFieldsOf } from "../../../core/store/index.ts";
+import { describePruned, parseRouteKey, prunedAdvice, publicLabel } from "../../../gatewayapi/index.ts";
+import type { Check } from "../cluster-facts.ts";
+import { pathOf } from "../reader.ts";
+import { error, orOk, type Result } from "../result.ts";
+
+/** Finds the guards that are lost, or in force without an object. Only what the operator has saved shows these. */
+export const checkGuards: Check = async ({ reader, served, namespace }) => {
+  const { controller } = (await served()) ?? {};
+  if (controller === undefined) return [];
+  const query = { labelSelector: `${ownLabels.managedBy}=gatewright` };
+  const all = await reader.list<ConfigMap>(pathOf(kinds.ConfigMap, namespace), { query });
+  const saved = all.filter(
+    ({ metadata }) => metadata.annotations?.[controllerAnnotation] === controller && !metadata.ownerReferences,
+  );
+  return orOk(saved.flatMap(resultsOf), "no route has lost its last guard, and no CRD has taken one");
+};
+
+function resultsOf({ metadata: copy, data = {} }: ConfigMap): readonly Result[] {
+  const [, topic] = /^gatewright-(losses|guards|specs)-/.exec(copy.name ?? "") ?? [];
+  if (topic === undefined) return [];
+  const saved = fieldsOf(parseJson(Object.values(data).join("")));
+  if (topic === "losses")
+    return Object.keys(saved)
+      .map(parseRouteKey)
+      .map(({ kind, key }) =>
+        error(
+          `a rule of ${kind} ${key} has lost its last guard`,
+          `give it a guard again, or give the route the label ${publicLabel}: "true"`,
+        ),
+      );
+  const { namespace, name } = fieldsOf(saved["metadata"]);
+  const title = `${textOf(saved["kind"])} ${textOf(namespace)}/${textOf(name)}`;
+  const ending = `create it again, or end it: kubectl -n ${copy.namespace} delete configmap ${copy.name}`;
+  if (topic === "guards") return [error(`${title} was deleted with its CRD, and stays in force`, ending)];
+  const pruned = prunedFieldsOf(saved);
+  return pruned.length === 0 ? [] : [error(`${title}: ${describePruned(pruned)}`, prunedAdvice)];
+}
