@@ -48,11 +48,15 @@ export function describeKeptInputs(commit: string): void {
   const apply = (text: string) => lab.kubectl(["apply", "--server-side", "--force-conflicts", "--filename=-"], text);
   const system = (...args: readonly string[]) => lab.kubectl([`--namespace=${systemNamespace}`, ...args]);
   const shows = (read: () => Promise<string>, ...patterns: readonly RegExp[]) =>
-    until("the output", async () => {
-      const text = (await read()).replaceAll(/\s+/g, " ");
-      for (const pattern of patterns) assert.match(text, pattern);
-      return text;
-    }, patienceMs);
+    until(
+      "the output",
+      async () => {
+        const text = (await read()).replaceAll(/\s+/g, " ");
+        for (const pattern of patterns) assert.match(text, pattern);
+        return text;
+      },
+      patienceMs,
+    );
   const copies = () => system("get", "configmaps,secrets", "--output=name");
   const doctor = async () => (await lab.run([process.execPath, ...gatewrightMain, "doctor"])).stdout;
   const newEnvoy = () => place.kubectl("delete", "pods", `--selector=${selector}`);
@@ -108,8 +112,15 @@ export function describeKeptInputs(commit: string): void {
   });
 
   it("follows changes after a restart without class, parameters and a guard's field, and doctor names all", async () => {
-    const removal = [{ op: "remove", path: "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/atGateways" }];
-    await system("patch", "crd/trafficextensions.extensions.istio.io", "--type=json", `--patch=${JSON.stringify(removal)}`);
+    const removal = [
+      { op: "remove", path: "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/atGateways" },
+    ];
+    await system(
+      "patch",
+      "crd/trafficextensions.extensions.istio.io",
+      "--type=json",
+      `--patch=${JSON.stringify(removal)}`,
+    );
     await shows(() => place.kubectl("get", "trafficextension/deny", "--output=json"), /has pruned spec.atGateways/);
     await place.kubectl("delete", "meshconfig/proxies", "httpfilter/lost");
     await place.apply({ ...web, spec: { ...web.spec, gatewayClassName: "typo" } });
