@@ -33,6 +33,7 @@ const translationSteps = [
   "filters",
   "order",
   "routes",
+  "budgets",
   "gateway",
   "mesh",
   "mtls",

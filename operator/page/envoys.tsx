@@ -1,5 +1,6 @@
 import type { EnvoyItem } from "../src/inspect/dashboard/items.ts";
 import { State, Table } from "./controls.tsx";
+import { Costs } from "./costs.tsx";
 import type { Tables } from "./live.ts";
 import { keyOf, sortedBy } from "./words.ts";
 
@@ -43,5 +44,6 @@ export const Envoys = ({ tables }: { readonly tables: Tables }) => (
         ),
       }}
     />
+    <Costs tables={tables} />
   </>
 );

@@ -12,6 +12,7 @@ export const initialSettings = {
   defaultGateways: { namespaces: [] },
   // Without a request, Kubernetes would reserve the whole limit.
   proxy: { drainSeconds: 60, resources: { requests: { memory: "256Mi" }, limits: { memory: "2Gi" } } },
+  namespaceBudget: { configuration: "128Mi", bufferedBytes: "512Mi" },
   clients: { errorPage: true },
   paths: { escapedSlashes: "KeepUnchanged" },
   // The CRD's default path is stated, since the operator and Helm compare these settings with stored ones.

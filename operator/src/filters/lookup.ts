@@ -1,6 +1,6 @@
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig, RequestFilter, VirtualHost } from "../core/ir/index.ts";
-import { compareText, type DatabaseKind, isFraming } from "../core/lib/index.ts";
+import { compareText, type DatabaseKind, deepEqual, isFraming, remembering } from "../core/lib/index.ts";
 import type { FilterReplay } from "../core/replay/index.ts";
 import {
   asksForKeys,
@@ -135,12 +135,22 @@ export const cookiePrefixOf = (filter: RequestFilter): string | undefined =>
 
 export const urlOf = ({ filter, config }: RequestFilter): ServerUrl | undefined => byName.get(filter)?.urlOf?.(config);
 
+/** The latest builds of a configuration. All uses of an HTTPFilter share it, and seldom differ in anything else. */
+const buildsOf = remembering((_config: object): { readonly use: RequestFilter; readonly built: Built }[] => []);
+const maxKeptBuilds = 16;
+
 /**
- * Builds Envoy's filters for one of ours. Translation rejects unknown filters; if one gets here nevertheless, it
- * refuses all requests.
+ * Builds Envoy's filters for one of ours, once for all equal uses. Translation rejects unknown filters; if one gets here
+ * nevertheless, it refuses all requests.
  */
-export const buildFilter = (filter: RequestFilter): Built =>
-  byName.get(filter.filter)?.build(filter) ?? buildFilter(refuseAll);
+export function buildFilter(filter: RequestFilter): Built {
+  const builds = filter.config instanceof Object ? buildsOf(filter.config) : [];
+  const known = builds.find(({ use }) => deepEqual(use, filter));
+  if (known) return known.built;
+  const built = byName.get(filter.filter)?.build(filter) ?? buildFilter(refuseAll);
+  if (builds.unshift({ use: filter, built }) > maxKeptBuilds) builds.pop();
+  return built;
+}
 
 export const buildInCluster = (filter: RequestFilter): NamedFilter | undefined =>
   byName.get(filter.filter)?.buildInCluster?.(filter);

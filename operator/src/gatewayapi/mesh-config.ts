@@ -2,6 +2,7 @@ import { type AccessLog, type MeshConfig, MeshConfigReasonInvalid } from "@gatew
 import { formatProblem, type Table } from "../core/lib/index.ts";
 import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
+import { configurationBudgetProblems } from "./configuration-budget.ts";
 import { databaseProblems } from "./databases.ts";
 import type { Rejection } from "./inputs.ts";
 import { listed } from "./messages.ts";
@@ -157,6 +158,7 @@ export const neglectedPart = (mesh: MeshConfig, quarantine: Table<Rejection>): P
 /** The values that the CRD admits, but that no operator can use. */
 const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
   ...signerProblems(mesh),
+  ...configurationBudgetProblems(mesh.spec),
   ...filterSettingsIn(mesh.spec).problems.map(({ field, message }) => ({
     reason: MeshConfigReasonInvalid,
     field: `spec.${field}`,

@@ -16,6 +16,7 @@ import {
   type PodsOf,
   serverKeysOfBackend,
 } from "./backends/index.ts";
+import { type Budgets, createBudgets } from "./budgets/index.ts";
 import { createdAt } from "./created-at.ts";
 import {
   createDeclaredGuards,
@@ -57,6 +58,7 @@ import {
   createRules,
   createVirtualHosts,
   type Failover,
+  indexRoutesOfHost,
   indexStandbys,
   type RequiredGuards,
   type RouteTables,
@@ -68,6 +70,7 @@ import type { FilterView, GatewaySide, GuardRequirement, RulesView, TelemetryVie
 export type RouteSide = RouteTables & {
   readonly extensions: Extensions;
   readonly failover: Failover;
+  readonly budgets?: Budgets;
   readonly guards?: RequiredGuards;
   readonly enrolledPods: EnrolledPods;
   readonly receivers: Receivers;
@@ -211,6 +214,9 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const { guardRequirements = graph.source<GuardRequirement>("noGuardRequirements") } = gatewaySide;
   const declaredGuards = createDeclaredGuards(graph, store.objects.TrafficExtension, extensions.running);
   const guards = createRequiredGuards(graph, store, { ...gatewaySide, guardRequirements, rules, declaredGuards });
+  // Budgets come before hosts, where a route's cost multiplies.
+  const routesOfHost = indexRoutesOfHost(graph, attachments);
+  const budgets = createBudgets(graph, { ...gatewaySide, rules, routesOfHost });
   // Hosts come last: they join the rules of all routes with the listeners that these are attached to.
   const live = createLiveTables(graph, listenerGroups, [indexCapturedTables(graph, attachments), receivers.rules]);
   const virtualHosts = createVirtualHosts(
@@ -225,6 +231,8 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
       clientCertificates,
       serviceFilters,
       routeDefaults,
+      routesOfHost,
+      standInsAt: budgets.standInsAt,
       receivedRules: receivers.rules,
       guards,
     },
@@ -242,6 +250,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     backendsOfRoute,
     extensions,
     failover,
+    budgets,
     guards,
     enrolledPods,
     receivers,

@@ -3,6 +3,7 @@
 import type { ClientSettings, Ir, Listener, MeshNode, WantedProvider } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { WantedDatabase } from "../modules/index.ts";
+import type { Budgets } from "./budgets/index.ts";
 import { createWantedDatabases } from "./databases.ts";
 import type { ExtensionPlans, Extensions } from "./extensions/index.ts";
 import { type ClassFilters, createWantedProviders } from "./filters/index.ts";
@@ -91,6 +92,8 @@ export type Translation = {
   readonly xmeshes: Table<XMeshView>;
   /** Which rules have guards, and which are closed for lack of one. */
   readonly guards?: RequiredGuards;
+  /** What the routes of each namespace cost, and which do not fit. */
+  readonly budgets?: Budgets;
   /** The TLS Secrets in use, by key. This and the next are optional for programs that build a `Translation`. */
   readonly certificates?: Table<CertificateView>;
   /** The CA certificates of each object in use, by a key such as `ConfigMap infra/ca`. */
@@ -198,6 +201,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     meshNodes: createMeshNodes(graph, inputs, enrolments, routes.enrolledPods),
     xmeshes,
     ...guards,
+    ...(routes.budgets && { budgets: routes.budgets }),
     certificates: side.certificates,
     authorityDates: side.authorityDates,
     deadlines: side.deadlines,

@@ -43,14 +43,14 @@ const change = (computations: number, bytes: number, why: string) => ({
 
 /** Keys that the tables compute again, and bytes of the resources that Envoy gets. */
 export const changeBudgets = {
-  newRoute: change(15, 215, "one virtual host, and two statuses"),
-  wildcardRoute: change(17, 438, "two virtual hosts, and two statuses"),
-  changedRoute: change(10, 212, "one virtual host, and one status"),
-  newBackend: change(20, 737, "a virtual host, a cluster and its endpoints"),
+  newRoute: change(19, 215, "one virtual host, the budget, and two statuses"),
+  wildcardRoute: change(22, 438, "two virtual hosts, the budget, and two statuses"),
+  changedRoute: change(13, 212, "one virtual host, the budget, and one status"),
+  newBackend: change(23, 737, "a virtual host, the budget, a cluster and its endpoints"),
   changedEndpoint: change(3, 41, "the endpoints of one cluster"),
   changedLabel: change(4, 0, "the tables that read the route"),
   sameRoute: change(0, 0, "the store drops an equal object"),
-  removedRoute: change(4, 0, "the removal of a virtual host, and two statuses"),
+  removedRoute: change(6, 0, "the removal of a virtual host, the budget, and two statuses"),
 };
 
 const built = (filters: number, why: string): Budget => ({ figure: filters, margin: 0, why });

@@ -6,6 +6,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
   "Accepted",
   "AddressesAssigned",
   "Conflicted",
+  "CostlyNamespaces",
   "DatabasesFresh",
   "DefaultGateway",
   "Detached",

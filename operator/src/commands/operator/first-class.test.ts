@@ -16,6 +16,7 @@ const asWritten = {
   defaultGateways: { namespaces: [] },
   trafficExtensions: { atGateways: true },
   proxy: { drainSeconds: 60, resources: { requests: { memory: "256Mi" }, limits: { memory: "2Gi" } } },
+  namespaceBudget: { configuration: "128Mi", bufferedBytes: "512Mi" },
   clients: { errorPage: true },
   paths: { escapedSlashes: "KeepUnchanged" },
   telemetry: { accessLog: { path: "/dev/stdout" }, failureDetails: true },

@@ -10,6 +10,7 @@ type Tables = Pick<Reconciler, "statuses" | "ir"> & { readonly translation?: Rec
 export const objectMetrics = (tables: Tables): readonly MetricDefinition[] => [
   notServed(tables),
   staleKeys(tables),
+  ...namespaceCosts(tables),
   certificateExpiry(tables),
   authorityExpiry(tables.translation?.authorityDates),
 ];
@@ -42,6 +43,36 @@ const staleKeys = ({ statuses }: Tables): MetricDefinition => ({
       return [{ labels: { object: desired.key }, value: fieldOf(fresh, "status") === "True" ? 0 : 1 }];
     }),
 });
+
+function namespaceCosts({ translation }: Tables): readonly MetricDefinition[] {
+  const costs = translation?.budgets?.costs;
+  const gauge = (name: string, help: string, part: "cost" | "budget"): MetricDefinition => ({
+    name,
+    help,
+    kind: "gauge",
+    // Prometheus gives the label `namespace` to the operator's own.
+    labels: ["gateway", "route_namespace"],
+    read: () =>
+      [...(costs?.keys() ?? [])]
+        .flatMap((key) => costs?.get(key) ?? [])
+        .map(({ gateway, namespace, bytes, budget }) => ({
+          labels: { gateway, route_namespace: namespace },
+          value: part === "cost" ? bytes : budget.bytes,
+        })),
+  });
+  return [
+    gauge(
+      "gatewright_namespace_configuration_bytes",
+      "The estimated memory of a namespace's routes in each Envoy of a Gateway.",
+      "cost",
+    ),
+    gauge(
+      "gatewright_namespace_budget_bytes",
+      "The budget for that memory, whether the class enforces it or not.",
+      "budget",
+    ),
+  ];
+}
 
 function listAt(holder: unknown, field: string): readonly unknown[] {
   const value = fieldOf(holder, field);

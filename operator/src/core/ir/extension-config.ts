@@ -4,4 +4,6 @@ export type ExtensionConfig = {
   readonly value: Uint8Array;
   /** A request header to remove after the filter has read it, where Envoy's message has no field for that. */
   readonly consumes?: string;
+  /** The RE2 instructions of all regular expressions in the message, if they are many. */
+  readonly regexProgramSize?: number;
 };

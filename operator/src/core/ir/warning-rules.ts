@@ -17,6 +17,8 @@ export const warningRules = {
 
   // Settings of classes and Gateways
   "dropped-protection": "A Gateway's own MeshConfig drops a protection of its class, such as source ranges.",
+  "over-budget":
+    "The routes of a namespace cost Envoy more than a new installation allows, and the class sets no budget.",
   certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",
 
   // Backends and servers

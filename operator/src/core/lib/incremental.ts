@@ -69,6 +69,12 @@ export type DerivedOptions<V> = ValueOptions<V> & {
   readonly compute: (key: string) => V | undefined;
 };
 
+/**
+ * Lets `change` set sources in the pause of an update, and computes what follows from it at once. An entry that the update
+ * has yet to compute keeps its place, so the results may rest on old values until the update ends.
+ */
+export type Overtake = (change: () => void) => void;
+
 export type Graph = {
   readonly source: <V>(name: string, equal?: (left: V, right: V) => boolean, options?: SourceOptions<V>) => Source<V>;
   /** Derives a table from the entries of another. */
@@ -88,10 +94,13 @@ export type Graph = {
   /** Updates all tables. */
   readonly settle: () => void;
   /**
-   * Updates all tables in slices of about `sliceMs`, and lets the event loop run in between. Do not set sources
-   * meanwhile. `defers`: deferrable tables keep their values until a later update.
+   * Updates all tables in slices of about `sliceMs`, and lets the event loop run in between. Meanwhile, set sources
+   * only through `onPause`. `defers`: deferrable tables keep their values until a later update.
    */
-  readonly settleInSlices: (sliceMs: number, options?: { readonly defers?: boolean }) => Promise<void>;
+  readonly settleInSlices: (
+    sliceMs: number,
+    options?: { readonly defers?: boolean; readonly onPause?: (overtake: Overtake) => void },
+  ) => Promise<void>;
   /** How often derived functions have run, as a measure of work. */
   readonly computations: () => number;
   /** All tables in the order of their creation, for debugging. Call it while no update runs. */
@@ -170,8 +179,6 @@ const setOf = (members: Members): Set<string> => (typeof members === "string" ? 
 
 const nothing: ReadonlySet<string> = new Set();
 
-/** The clock is read only once in this many steps, because most steps take less time than reading it. */
-const stepsPerLook = 8;
 /**
  * Once a computation has read more cells than this, we stop looking for repeated reads: the search would cost more than
  * storing a read twice.
@@ -366,8 +373,8 @@ export function createGraph(options: GraphOptions = {}): Graph {
     return view;
   }
 
-  function* steps(defers: boolean): Generator<void> {
-    let count = 0;
+  /** Does the work that is due, until `performance.now()` passes the deadline. Returns whether it is done. */
+  function work(defers: boolean, deadline?: number): boolean {
     for (let rank = busy.indexOf(true); rank !== -1; rank = busy.indexOf(true, rank + 1)) {
       const table = tables[rank];
       if (table === undefined || (defers && table.isDeferrable)) continue;
@@ -377,7 +384,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
         for (const cell of table.due) {
           done++;
           table.refresh(cell);
-          if (++count % stepsPerLook === 0) yield;
+          if (deadline !== undefined && performance.now() >= deadline) return false;
         }
       } finally {
         table.due = table.due.slice(done);
@@ -385,7 +392,22 @@ export function createGraph(options: GraphOptions = {}): Graph {
       if (table.changed.length > 0) tellIndexes(table);
       busy[rank] = false;
     }
+    return true;
   }
+
+  const overtake: Overtake = (change) => {
+    const waiting = tables.map((table) => ({ table, due: table.due.splice(0), changed: table.changed.splice(0) }));
+    try {
+      change();
+      work(true);
+    } finally {
+      for (const { table, due, changed } of waiting) {
+        table.due = due.concat(table.due);
+        table.changed = changed.concat(table.changed);
+        busy[table.rank] = table.due.length + table.changed.length > 0;
+      }
+    }
+  };
 
   return {
     source,
@@ -401,15 +423,11 @@ export function createGraph(options: GraphOptions = {}): Graph {
         isDeferrable = false;
       }
     },
-    settle: () => {
-      for (const _ of steps(false));
-    },
-    settleInSlices: async (sliceMs, { defers = false } = {}) => {
-      let started = performance.now();
-      for (const _ of steps(defers)) {
-        if (performance.now() - started < sliceMs) continue;
+    settle: () => void work(false),
+    settleInSlices: async (sliceMs, { defers = false, onPause } = {}) => {
+      while (!work(defers, performance.now() + sliceMs)) {
         await new Promise<void>((resolve) => setImmediate(resolve));
-        started = performance.now();
+        onPause?.(overtake);
       }
     },
     computations: () => computations,

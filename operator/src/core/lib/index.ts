@@ -47,6 +47,7 @@ export {
   type DerivedOptions,
   type EntryRef,
   type Graph,
+  type Overtake,
   type GraphOptions,
   type InspectedTable,
   type MapOptions,
@@ -61,11 +62,12 @@ export { allowsPlainHttp, isListedHost } from "./plain-http.ts";
 export { parsePem, type PemBlock } from "./pem.ts";
 export { counted, more } from "./counted.ts";
 export { printable, printableJson, printableLines } from "./printable.ts";
-export { parseQuantity } from "./quantity.ts";
+export { formatMebibytes, parseQuantity } from "./quantity.ts";
 export { messageOf } from "./message-of.ts";
 export { editDistance, nearestName } from "./nearest-name.ts";
 export { compareText } from "./compare-text.ts";
 export { bytesOf, compileRegex, parseRegex, type Regex, regexProblem } from "./regex.ts";
+export { expressionsProblem, maxStepsOfObject, regexSteps, withoutCounts } from "./regex-size.ts";
 export { embedRegex, escapeRegex, literalPrefix, mapEncoded, regexTokens } from "./regex-text.ts";
 export { Sensitive } from "./sensitive.ts";
 export { type FormatPlace, type FormatProblem, formatProblem } from "./substitution.ts";

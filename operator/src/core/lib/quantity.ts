@@ -25,3 +25,9 @@ export function parseQuantity(text: string): number | undefined {
   const unit = units[suffix];
   return number === undefined || unit === undefined ? undefined : Number(number) * unit;
 }
+
+/** A size for people, with three digits unless it has more before the point. */
+export function formatMebibytes(bytes: number): string {
+  const size = bytes / 2 ** 20;
+  return `${size < 100 ? Number(size.toPrecision(3)) : Math.round(size)} MiB`;
+}

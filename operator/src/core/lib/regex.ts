@@ -1,6 +1,7 @@
 import { RE2JS } from "re2js";
 import { messageOf } from "./message-of.ts";
 import { unicodeClasses } from "./regex-classes.ts";
+import { maxCompiledSteps, regexSteps } from "./regex-size.ts";
 import { regexTokens } from "./regex-text.ts";
 
 /** A regular expression in RE2's syntax, which Envoy uses. https://github.com/google/re2/wiki/Syntax */
@@ -27,25 +28,45 @@ export const compileRegex = (pattern: string): RE2JS =>
 const portable = (tokens: readonly string[]): string =>
   tokens.map((token, at) => (token === "\\C" ? "(?s:.)" : token.replace(/^\(\?P?<\w+>$/, `(?P<n${at}>`))).join("");
 
+type Facts = Omit<Extract<Regex, { kind: "regex" }>, "matches"> | Extract<Regex, { kind: "invalid" }>;
+
+/** What compiling has told of recent expressions, since each host of a route asks again. Programs are too large to keep. */
+const known = { facts: new Map<string, Facts>(), characters: 0 };
+const maxKnownCharacters = 1_000_000;
+
 export function parseRegex(pattern: string): Regex {
+  const facts = known.facts.get(pattern) ?? remember(pattern, examine(pattern));
+  if (facts.kind === "invalid") return facts;
+  let compiled: RE2JS | undefined;
+  return { ...facts, matches: (text) => (compiled ??= compileRegex(pattern)).matches(bytesOf(text)) };
+}
+
+function remember(pattern: string, facts: Facts): Facts {
+  if (known.characters > maxKnownCharacters) Object.assign(known, { facts: new Map(), characters: 0 });
+  known.characters += pattern.length;
+  known.facts.set(pattern, facts);
+  return facts;
+}
+
+function examine(pattern: string): Facts {
   // Envoy requires at least one character.
   if (pattern === "") return { kind: "invalid", message: "the regular expression is empty" };
+  const steps = regexSteps(pattern);
+  if (steps > maxCompiledSteps) {
+    const cure = "shorten it, or write + or * in place of large counts";
+    return { kind: "invalid", message: `the regular expression is too complex: it has about ${steps} steps; ${cure}` };
+  }
   const problem = escapeProblem(pattern);
   if (problem !== undefined) return unreadable(problem);
   try {
     const compiled = compileRegex(pattern);
-    return {
-      kind: "regex",
-      programSize: estimateProgramSize(compiled),
-      groups: compiled.groupCount(),
-      matches: (text) => compiled.matches(bytesOf(text)),
-    };
+    return { kind: "regex", programSize: estimateProgramSize(compiled), groups: compiled.groupCount() };
   } catch (error) {
     return unreadable(messageOf(error));
   }
 }
 
-const unreadable = (why: string): Regex => ({ kind: "invalid", message: `RE2 rejects it: ${why}` });
+const unreadable = (why: string): Facts => ({ kind: "invalid", message: `RE2 rejects it: ${why}` });
 
 /** The problem of a regular expression that is invalid or larger than `maxProgramSize`; undefined if there is none. */
 export function regexProblem(pattern: string, maxProgramSize: number): string | undefined {
@@ -85,10 +106,11 @@ function estimateProgramSize(compiled: RE2JS): number {
 
 function rangesBeyondFirst(step: unknown): number {
   const stated = isRecord(step) ? step["runes"] : undefined;
-  const runes: readonly unknown[] = stated instanceof Int32Array || Array.isArray(stated) ? [...stated] : [];
-  // Pairs of first and last character; a single character has no pair.
-  const starts = runes.filter((rune, index) => index % 2 === 0 && Number(rune) <= lastByte);
-  return Math.max(0, starts.length - 1);
+  const runes: ArrayLike<unknown> = stated instanceof Int32Array || Array.isArray(stated) ? stated : [];
+  // Sorted pairs of first and last character; a single character has no pair.
+  let further = 0;
+  while (Number(runes[2 * (further + 1)]) <= lastByte) further++;
+  return further;
 }
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -1,6 +1,7 @@
 import { type DescMessage, fromBinary, type JsonObject, type Message, type MessageShape } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
+import { remembering } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { type FilterReplay, passes } from "../../core/replay/index.ts";
 import { normalizeSchemes, replayAuthScheme } from "./auth-scheme.ts";
@@ -68,7 +69,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
   ...rest
 }: Definition<Desc, Field>): KnownFilter {
   const { name, perRoute, traits } = rest;
-  function prepared(bytes: Uint8Array): Prepared {
+  const prepared = remembering((bytes: Uint8Array): Prepared => {
     const config = fromBinary(perRoute, bytes);
     const parts = prepare?.(config);
     const identity = parts?.identityHeaders;
@@ -78,7 +79,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
       ...(identity && { identityHeaders: { ...identity, sets: identity.sets.filter(Boolean) } }),
       typedConfig: parts?.typedConfig ?? packAny<DescMessage>(perRoute, config),
     };
-  }
+  });
   return {
     checks: [],
     nested: [],

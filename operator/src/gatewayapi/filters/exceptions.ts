@@ -6,7 +6,7 @@ import {
   parseRanges,
   type PathMatch,
 } from "../../core/ir/index.ts";
-import { isAbsolutePath, normalPath, normalPathRegex, regexProblem } from "../../core/lib/index.ts";
+import { expressionsProblem, isAbsolutePath, normalPath, normalPathRegex, regexProblem } from "../../core/lib/index.ts";
 import { type FormProblem, ignoringParameters, isUnambiguousPath } from "../../filters/index.ts";
 
 type Stated = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
@@ -18,6 +18,10 @@ export function translateExceptions(spec: HTTPFilterSpec, namespace = ""): reado
     ...except.map((entry, index) => ({ ...entry, field: `spec.except[${index}].path.value`, isPublicPath: false })),
     ...publicPaths.map((path, index) => ({ path, field: `spec.oidc.publicPaths[${index}].value`, isPublicPath: true })),
   ];
+  const tooLarge = expressionsProblem(
+    stated.flatMap(({ path }) => (path?.type === "RegularExpression" ? path.value : [])),
+  );
+  if (tooLarge) return { field: except.length > 0 ? "spec.except" : "spec.oidc.publicPaths", message: tooLarge };
   const exceptions: FilterException[] = [];
   for (const { hostnames, methods, clientCIDRs, routes, path: statedPath, field, isPublicPath } of stated) {
     const path = statedPath && translatePath(statedPath);

@@ -61,7 +61,7 @@ function exactPath(service: string, method: string): PathMatch {
   return { kind: "prefix", value: `/${service}` };
 }
 
-const regexPath = (service: string, method: string): PathMatch => ({
+export const regexPath = (service: string, method: string): PathMatch => ({
   kind: "regex",
   value: `/${[service, method].map((text) => (text === "" ? anyName : embedRegex(text))).join("/")}`,
 });

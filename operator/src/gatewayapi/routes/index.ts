@@ -13,8 +13,8 @@ export {
 export { createLiveTables, createRouteTables, type RouteTables } from "./tables.ts";
 export { lostPathsOf } from "./own-paths.ts";
 export { createRules } from "./translated-rules.ts";
-export { createVirtualHosts, misdirected } from "./virtual-hosts.ts";
-export { comparePrecedence, decidingCriterion, type Standing } from "./precedence.ts";
+export { createVirtualHosts, hostKeysOf, indexRoutesOfHost, misdirected } from "./virtual-hosts.ts";
+export { comparePrecedence, decidingCriterion, type Standing, takesAll } from "./precedence.ts";
 export { createRemarkableFilters, type RemarkableFilters, remarkableFiltersOf, remarksAt } from "./listener-remarks.ts";
 export { createFailover, type Failover, indexStandbys } from "./failover.ts";
 export { carrying, withForwarded, withOwnCredentials } from "./forwarded.ts";
@@ -29,4 +29,5 @@ export { createRequiredGuards, type RequiredGuards } from "./required-guards.ts"
 export { publicLabel } from "../route-objects.ts";
 export type { ExtensionGuard, RuleAccess } from "./route-access.ts";
 export { covers as coversPaths } from "./exceptions.ts";
-export { withheld } from "./unavailable.ts";
+export { mergedStandIns, standInsOf } from "./stand-ins.ts";
+export { unavailableTo, withheld } from "./unavailable.ts";

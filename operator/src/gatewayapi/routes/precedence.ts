@@ -73,5 +73,5 @@ const onlyForCalls = (route: Route): Route => ({
 });
 
 /** Whether a route matches every request. */
-export const takesAll = ({ route: { match } }: Contender): boolean =>
+export const takesAll = ({ route: { match } }: RankedRoute): boolean =>
   match.path.kind === "prefix" && match.path.value === "/" && matchesByPathAlone(match);

@@ -14,7 +14,7 @@ import { headersOfAnswer, restrictsAccess, sessionPersistence, traitsOf } from "
 import type { RankedRoute, RuleView, TargetingFilter, WeightedCluster } from "../views.ts";
 import { type Filters, translateFilters } from "./filters.ts";
 import { translateForward } from "./forward.ts";
-import { grpcRank } from "./grpc.ts";
+import { grpcRank, regexPath, type RequestMatch } from "./grpc.ts";
 import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
 import { hasRegex, rankOf, translateMatch } from "./match.ts";
 import { withRewritesAtPickers } from "./pickers.ts";
@@ -23,6 +23,7 @@ import { createRuleReport, type RuleProblems, type RuleReport } from "./report.t
 import { withRuleFilters } from "./running-order.ts";
 import { withPrivateServices } from "./service-privacy.ts";
 import { combinationsOf, skipping } from "./skipped-settings.ts";
+import { withSmallExpressions } from "./stand-ins.ts";
 import { widerMatch } from "./wider-match.ts";
 import { writtenOrderOf } from "./written-order.ts";
 import { parseSession } from "../policies/index.ts";
@@ -219,6 +220,18 @@ export function failRule(
     return mayHaveGuard ? [closedRoute(wider, index, rule, place)] : [];
   });
 }
+
+/** A rule of a route whose expressions are too large to compile. Its matches get wider, and keep their ranks. */
+export const refuseRule = (rule: HTTPRouteRule, place: RulePlace): readonly RankedRoute[] =>
+  matchesOf(rule).map((stated: RequestMatch, index) => {
+    const { route, rank } = closedRoute(widerMatch(withSmallExpressions(stated)), index, rule, place);
+    const { path, grpcMethod: { type, service = "", method = "" } = {} } = stated;
+    const ofPath = path?.type === "RegularExpression" && { pathLength: path.value?.length ?? 1 };
+    return {
+      route,
+      rank: { ...rank, ...(type === "RegularExpression" ? grpcRank(regexPath(service, method)) : ofPath) },
+    };
+  });
 
 type Treatment = Pick<
   Route,

@@ -1,5 +1,5 @@
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import { trimmed } from "../../core/lib/index.ts";
+import { expressionsProblem, trimmed } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import { clusterVariant } from "../backends/index.ts";
 import type { RulesView, RuleView, TargetingFilter } from "../views.ts";
@@ -7,8 +7,10 @@ import { clusterNamesOf } from "./clusters-of.ts";
 import type { References } from "./references.ts";
 import type { RouteObject } from "../route-objects.ts";
 import { httpRulesOf } from "./grpc.ts";
-import type { HttpRouteKind } from "./unavailable.ts";
-import { failRule, translateRule } from "./rule.ts";
+import { describeProblem, type Problem } from "../problem.ts";
+import { expressionsOf } from "./stand-ins.ts";
+import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
+import { failRule, refuseRule, translateRule } from "./rule.ts";
 import { missedRules, targetedBy } from "./targeting.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
@@ -33,6 +35,12 @@ export function translateRules(
   const { kind, object } = route;
   const { namespace = "", name = "" } = object.metadata;
   const rules = rulesOf(route);
+  const tooLarge = expressionsProblem(rules.flatMap(({ matches = [] }) => matches.flatMap(expressionsOf)));
+  if (tooLarge !== undefined) {
+    const message = `all their requests get ${unavailableTo(kind).status}: ${tooLarge}`;
+    const problem = { reason: "TooLarge", field: "spec.rules", message };
+    return { ...closedRules(route, problem, targeting, refuseRule), problems: [problem] };
+  }
   const translated = rules.map((rule, index) =>
     translateRule(
       rule,
@@ -61,18 +69,28 @@ export function translateRules(
 
 /** The rules of a route that Envoy rejected. It keeps its hosts, and every request that it matches gets a 500. */
 export function failRules(route: RuledRoute, rejection: string, targeting: readonly TargetingFilter[] = []): RulesView {
+  const message = `Envoy rejected the configuration: ${rejection}`;
+  return closedRules(route, { reason: "Rejected", message }, targeting, failRule);
+}
+
+function closedRules(
+  route: RuledRoute,
+  problem: Problem,
+  targeting: readonly TargetingFilter[],
+  close: typeof failRule,
+): RulesView {
   const { kind, object } = route;
   const { namespace = "", name = "" } = object.metadata;
   const rules = rulesOf(route);
   return {
     createdAt: createdAt(object),
     rules: rules.map((rule, index) =>
-      ruleView(rule, { routes: failRule(rule, { kind, namespace, route: name, index }, targeting) }),
+      ruleView(rule, { routes: close(rule, { kind, namespace, route: name, index }, targeting) }),
     ),
     clusters: [],
     ...targetedBy(rules, targeting),
     resolvedRefs: { kind: "ok" },
-    accepted: { kind: "problem", reason: "Rejected", message: `Envoy rejected the configuration: ${rejection}` },
+    accepted: { kind: "problem", reason: problem.reason, message: describeProblem(problem) },
   };
 }
 

@@ -84,6 +84,8 @@ describe("virtual hosts", () => {
         graph.settle();
         return graph.computations() - before;
       };
+      // Paths of the same length leave the cost of the namespace as it is.
+      costOf(to("/a"));
       const alone = costOf(to("/b"));
       for (let index = 0; index < 20; index++)
         put(httpRoute(`r${index}`, [to("/")], { hostnames: [`${index}.example.com`] }));

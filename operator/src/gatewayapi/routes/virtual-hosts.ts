@@ -22,7 +22,7 @@ import { restrictsAccess, traitsOf } from "../../filters/index.ts";
 import { anyHost, compareSpecificity, widerHostnames } from "../attach/index.ts";
 import type { ServiceFilters } from "../filters/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import type { AttachmentView, GatewaySide, RulesView, RuleView } from "../views.ts";
+import type { AttachmentView, GatewaySide, RankedRoute, RulesView, RuleView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
 import { createCertificateForwarders, createTenantAuthorities } from "./certificate-header.ts";
 import { createHostFilters } from "./host-filters.ts";
@@ -58,6 +58,9 @@ export function createVirtualHosts(
     /** Keyed by the key of a route table. */
     readonly receivedRules?: Table<ReceivedRule>;
     readonly guards?: Pick<RequiredGuards, "closedAt">;
+    readonly routesOfHost?: Table<ReadonlySet<string>>;
+    /** What takes the place of a route that does not fit into its namespace's budget. */
+    readonly standInsAt?: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
   },
   live: Table<unknown>,
   rules: Table<RulesView>,
@@ -68,7 +71,7 @@ export function createVirtualHosts(
   const forwarders = createCertificateForwarders(graph, gatewaySide.clientSettings);
   const tenantAt = createTenantAuthorities(graph, gatewaySide.listenerGroups);
   const filtersOf = createHostFilters(graph, gatewaySide, forwarders);
-  const routesOf = graph.index("routesOfHost", attachments, hostKeysOf);
+  const routesOf = gatewaySide.routesOfHost ?? indexRoutesOfHost(graph, attachments);
   const { receivedRules } = gatewaySide;
   const receiving =
     receivedRules && graph.index("receivingHosts", receivedRules, (_, table) => [virtualHostKey(table, anyHost)]);
@@ -82,13 +85,15 @@ export function createVirtualHosts(
     compute: (clients) => clients.httpsPorts && clients,
   });
 
-  function contendersOf(routeKey: string, routeTable: string, host: string): readonly Contender[] {
+  function contendersOf(routeKey: string, routeTable: string, host: string, isCopy: boolean): readonly Contender[] {
     const view = rules.get(routeKey);
     const attachment = attachments.get(routeKey);
     if (view === undefined || attachment === undefined) return [];
     const statedHost = mostSpecific(attachment, routeTable, host);
     const { createdAt } = view;
     const { kind, key } = parseRouteKey(routeKey);
+    const standIns = gatewaySide.standInsAt?.(routeKey, gatewayOf(parseRouteTableKey(routeTable).proxy), isCopy);
+    if (standIns) return standIns.map((ranked) => ({ ...ranked, statedHost, createdAt, key }));
     const httpKind = kind === "GRPCRoute" ? kind : "HTTPRoute";
     const owners = parentFiltersOf(routeTable, gatewaySide.serviceFilters);
     const closed = gatewaySide.guards?.closedAt(routeKey, routeTable, host);
@@ -124,7 +129,8 @@ export function createVirtualHosts(
     for (const stated of [host, ...widerHostnames(host)]) {
       const key = virtualHostKey(routeTable, stated);
       for (const routeKey of routesOf.get(key) ?? [])
-        if (!contenders.has(routeKey)) contenders.set(routeKey, contendersOf(routeKey, routeTable, stated));
+        if (!contenders.has(routeKey))
+          contenders.set(routeKey, contendersOf(routeKey, routeTable, stated, stated !== host));
       // Stop at the listener's hostname, or at a route that matches every request. The host then does not depend on
       // wider hosts, so most edits of a wildcard route recompute only the wildcard host.
       if (reservedHosts.get(key) !== undefined || [...contenders.values()].some((routes) => routes.some(takesAll)))
@@ -172,7 +178,11 @@ export function createVirtualHosts(
 const exceptsRoutes = (filter: RequestFilter): boolean =>
   restrictsAccess(traitsOf(filter)) && filter.except?.some(({ routes }) => routes) === true;
 
-function* hostKeysOf({ parents }: AttachmentView): Generator<string> {
+/** The keys of the routes that are attached to each virtual host. */
+export const indexRoutesOfHost = (graph: Graph, attachments: Table<AttachmentView>): Table<ReadonlySet<string>> =>
+  graph.index("routesOfHost", attachments, hostKeysOf);
+
+export function* hostKeysOf({ parents }: AttachmentView): Generator<string> {
   for (const { listeners } of parents)
     for (const { routeTable, hosts } of listeners) for (const host of hosts) yield virtualHostKey(routeTable, host);
 }

@@ -7,7 +7,7 @@ import { rankOf, translateMatch } from "./match.ts";
 import { createRuleReport } from "./report.ts";
 
 /** A pattern for all texts that start as the matches of this expression do, as far as an invalid one tells. */
-function startOf(expression: string): string {
+export function startOf(expression: string): string {
   const flag = /^\^?\(\?i\)/.exec(expression)?.[0] ?? "";
   return `${flag}${literalPrefix(expression.slice(flag.length)).slice(0, 256)}.*`;
 }

@@ -18,6 +18,8 @@ import type { Problem } from "../problem.ts";
 
 /** The inputs of a Gateway's status from outside the Gateway. */
 export type GatewaySurroundings = ListenerSurroundings & {
+  /** The condition that names the namespaces whose routes cost most. */
+  readonly costly?: DesiredCondition | undefined;
   /** How many ListenerSets are accepted. */
   readonly attachedListenerSets: number;
   /** The ports of the Gateway's listeners, and of those of its ListenerSets. */
@@ -30,6 +32,8 @@ export type GatewaySurroundings = ListenerSurroundings & {
 
 /** The API's limit for `status.addresses`. */
 const maxAddresses = 16;
+/** The API's limit for `status.conditions`. */
+const maxConditions = 8;
 
 export function gatewayStatus(
   view: GatewayView,
@@ -49,6 +53,7 @@ export function gatewayStatus(
     ...envoyConditions(around.state),
     ...(around.affected?.() ?? []),
   ];
+  if (around.costly && conditions.length < maxConditions) conditions.push(around.costly);
   const listeners = reportListeners(view.listeners, view.generation, around);
   const status = {
     addresses: outcome.addresses

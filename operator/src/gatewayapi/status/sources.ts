@@ -1,6 +1,7 @@
 import type { ClientSettings, Cluster, Listener, Proxy, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import type { BackendReports } from "../backends/index.ts";
+import type { Budgets } from "../budgets/index.ts";
 import type { Extensions } from "../extensions/index.ts";
 import type { FilterTargets, RateLimitService, ServiceFilters } from "../filters/index.ts";
 import type { BackendLimits, Http3View, OverlapsOf } from "../gateway/index.ts";
@@ -52,6 +53,7 @@ export type StatusSources = {
   readonly servicePolicies: ServicePolicies;
   readonly clusters?: Table<Cluster>;
   readonly failover?: Failover;
+  readonly budgets?: Budgets;
   readonly guards?: RequiredGuards;
   readonly enrolments?: Enrolments;
   readonly enrolledPods?: EnrolledPods;

@@ -24,6 +24,8 @@ import { type RouteKindName, routeKey } from "../route-objects.ts";
 import { createAncestors, createPolicyStatuses } from "./backend-tls.ts";
 import { createBackendStatuses } from "./backends.ts";
 import { databaseConditions } from "./databases.ts";
+import { withExcess } from "../budgets/index.ts";
+import { createCostlyNamespaces } from "./costly-namespaces.ts";
 import { deriveStatuses, statusOf } from "./derive.ts";
 import { futileHttpsPorts } from "./futile-settings.ts";
 import { gatewayStatus } from "./gateway.ts";
@@ -126,7 +128,7 @@ function createRouteConditions(
   graph: Graph,
   { remarkable, warnings }: { readonly remarkable: Table<RemarkableFilters>; readonly warnings: Warnings },
   { refusedClusters, unservedRules }: Inputs,
-  { attachments, rules, backendLimits, classFilters, clientSettings, virtualHosts, guards }: StatusSources,
+  { attachments, rules, backendLimits, classFilters, clientSettings, virtualHosts, guards, budgets }: StatusSources,
 ): Table<readonly ParentConditions[]> {
   const withClosedRules = createClosedRules(graph, virtualHosts);
   return graph.map("routeConditions", {
@@ -144,7 +146,7 @@ function createRouteConditions(
         const allowed = needsLeave ? rulesWhere(classFilters.get(gateway), named) : named;
         const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
         const built = withUnservedRules(withClosedRules(key, gateway, allowed), unserved);
-        return guards ? guards.withClosures(key, parent, built) : built;
+        return withExcess(guards?.withClosures(key, parent, built) ?? built, budgets?.problemAt(key, gateway));
       };
       return parentConditions(attachment, rulesAt, (parent) => warnings.ofRoute(key, view, parent, attachment.parents));
     },
@@ -220,13 +222,14 @@ type Surround = ReturnType<typeof createListenerSurroundings>;
 function createGatewayStatuses(
   graph: Graph,
   { store, unavailable }: Inputs,
-  { gateways, listenerSets, proxies, clientSettings }: StatusSources,
+  { budgets, gateways, listenerSets, proxies, clientSettings }: StatusSources,
   surround: Surround,
 ): Table<DesiredStatus> {
   const { Gateway } = store.objects;
   const sets = graph.index("attachedListenerSets", listenerSets, ({ gateway, accepted: { status } }) =>
     status === "True" ? [gateway] : [],
   );
+  const costly = budgets && createCostlyNamespaces(graph, budgets.costs);
   return deriveStatuses(graph, "Gateway", {
     from: gateways,
     compute: (view, key) => {
@@ -237,6 +240,7 @@ function createGatewayStatuses(
       const behindBalancer = clientSettings?.get(key)?.httpsPorts && proxies.get(key);
       const around = {
         ...surround(key, parentKey("Gateway", key)),
+        costly: costly?.get(key),
         attachedListenerSets,
         hasRoutability,
         ports: () => proxies.get(key)?.ports ?? [],

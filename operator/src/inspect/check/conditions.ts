@@ -62,6 +62,8 @@ function tellRoutes(translated: Translated, options: ConditionOptions): void {
         reporter.tellProblem(kind, key, problem);
       for (const problem of translated.guards?.closuresAt(routeKey, parent) ?? [])
         reporter.tellProblem(kind, key, problem);
+      const excess = translated.budgets?.problemAt(routeKey, parent.gateway);
+      if (excess) reporter.tellProblem(kind, key, excess);
     }
     for (const problem of problemsOf(view)) reporter.tellProblem(kind, key, problem);
     const atParents = (attachments.get(routeKey)?.parents ?? []).flatMap((parent) => {

@@ -9,6 +9,13 @@ export type GatewayItem = {
   readonly id: string;
   readonly object: ObjectName;
   readonly addresses: readonly string[];
+  /** What the routes of each namespace cost an Envoy, and how many of them do not fit into its budget. */
+  readonly costs?: readonly {
+    readonly namespace: string;
+    readonly bytes: number;
+    readonly budget: { readonly bytes: number; readonly isEnforced: boolean };
+    readonly excessRoutes: number;
+  }[];
   /** Why the Gateway is not programmed. */
   readonly failure?: string;
 };

@@ -29,7 +29,10 @@ export function redact(item: Item, mayRead: MayRead): Item | undefined {
       return redactEnvoy(item, mayRead);
     case "request":
       return redactRequest(item, mayName);
-    case "gateway":
+    case "gateway": {
+      const costs = item.costs?.filter((cost) => mayRead("HTTPRoute", cost.namespace));
+      return costs && costs.length !== item.costs?.length ? { ...item, costs } : item;
+    }
     case "backend":
     case "traffic":
       return item;

@@ -35,7 +35,9 @@ export function problemsOfRule(context: Context, rule: Ref, gateway: string, rou
   const rules = context.rules.get(routeKeyOf(rule));
   if (rules === undefined) return [];
   const { accepted, problems = [] } = rules;
-  if (accepted.kind === "problem" && problems.length === 0) return [accepted];
+  if (accepted.kind === "problem" && (problems.length === 0 || accepted.reason === "TooLarge")) return [accepted];
+  const excess = context.budgets?.problemAt(routeKeyOf(rule), gateway);
+  if (excess && !excess.isWarning && !excess.isPartial) return [excess];
   const unsendable = [...context.xds.problems.keys()].flatMap((key): readonly Problem[] => {
     const { origin, violations = [] } = context.xds.problems.get(key) ?? {};
     if (origin === undefined || !isSame(refOf(origin), rule)) return [];
@@ -52,9 +54,10 @@ export function problemsOfRule(context: Context, rule: Ref, gateway: string, rou
   const closures = (context.attachments.get(routeKeyOf(rule))?.parents ?? [])
     .flatMap((parent) => (parent.gateway === gateway && context.guards?.closuresAt(routeKeyOf(rule), parent)) || [])
     .filter(({ routeTables }) => routeTable === undefined || routeTables.includes(routeTable));
-  return [...closures, ...problems, ...disallowancesOf(rules, settings), ...ofOrder, ...unsendable].filter(
+  const own = [...closures, ...problems, ...disallowancesOf(rules, settings), ...ofOrder, ...unsendable].filter(
     ({ field = "" }) => field.startsWith(rule.field ?? ""),
   );
+  return excess?.isPartial ? [...own, excess] : own;
 }
 
 /** Throws `CannotSay` if a problem may exist only because something could not be read. */

@@ -9,6 +9,8 @@ export type Inbox = {
   readonly addChanges: (changes: readonly Change[], action: () => void) => Lane;
   /** Returns the actions for a round of this lane, in order. */
   readonly take: (lane: Lane) => readonly (() => void)[];
+  /** Returns the actions of the fast lane that may overtake the running round, since it changes none of their subjects. */
+  readonly takeOvertaking: () => readonly (() => void)[];
 };
 
 /**
@@ -16,9 +18,10 @@ export type Inbox = {
  * They do not if they would overtake a waiting change of the same Service, slice or pod.
  */
 export function createInbox({ objects }: Store): Inbox {
-  let fast: (() => void)[] = [];
+  let fast: { readonly action: () => void; readonly subjects: readonly string[]; readonly mayOvertake: boolean }[] = [];
   let others: (() => void)[] = [];
   let waiting = new Set<string>();
+  let running = new Set<string>();
 
   function subjectsOf({ kind, key, object }: Change): readonly string[] {
     if (kind === "Service" || kind === "Pod") return [`${kind} ${key}`];
@@ -34,7 +37,10 @@ export function createInbox({ objects }: Store): Inbox {
         changes.every(({ kind }) => kind === "EndpointSlice" || kind === "Pod") &&
         !subjects.some((subject) => waiting.has(subject));
       if (mayGoFirst) {
-        fast.push(action);
+        const mayOvertake = !subjects.some((subject) => running.has(subject));
+        // Later changes of these subjects must stay behind this one.
+        if (!mayOvertake) for (const subject of subjects) running.add(subject);
+        fast.push({ action, subjects, mayOvertake });
         return "fast";
       }
       others.push(action);
@@ -42,12 +48,18 @@ export function createInbox({ objects }: Store): Inbox {
       return "whole";
     },
     take: (lane) => {
-      const first = fast;
+      const first = fast.map(({ action }) => action);
+      running = new Set([...fast.flatMap(({ subjects }) => subjects), ...(lane === "fast" ? [] : waiting)]);
       fast = [];
       if (lane === "fast") return first;
       const taken = [...first, ...others];
       others = [];
       waiting = new Set();
+      return taken;
+    },
+    takeOvertaking: () => {
+      const taken = fast.flatMap(({ action, mayOvertake }) => (mayOvertake ? action : []));
+      fast = fast.filter(({ mayOvertake }) => !mayOvertake);
       return taken;
     },
   };

@@ -6,6 +6,7 @@ import { createEnrolmentSteps } from "./enrolment-steps.ts";
 import { createFeed, supplyOfDatabases, supplyOfProviders } from "./feeds.ts";
 import { createInbox } from "./inbox.ts";
 import { createLoop, type Lane } from "./loop.ts";
+import { createOvertaking } from "./overtaking.ts";
 import { createPublications, type Publications } from "./publications.ts";
 import type { Reconciler, ReconcilerOptions } from "./reconciler-types.ts";
 import { createRemovedTables } from "./removed-tables.ts";
@@ -75,6 +76,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     isHeld: transitions.isHeld,
   });
   const inbox = createInbox(store);
+  const overtaking = createOvertaking(inbox, tables, publisher, publications.isPublished);
   const loop = createLoop(options.maxDelayMs ?? 100, logger, runRound, () => isStarting);
 
   const changedStatuses = translation.statuses.watch();
@@ -89,7 +91,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     loop.wake();
   }
 
-  const settle = () => graph.settleInSlices(sliceMs, { defers: isStarting });
+  const settle = () => graph.settleInSlices(sliceMs, { defers: isStarting, onPause: overtaking.onPause });
 
   /** Updates the sources that follow from results of translation. */
   async function feedBack(): Promise<void> {
@@ -120,6 +122,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     const { wanted, proxies } = publications.publish();
     transitions.published();
     enrolmentSteps.published();
+    overtaking.published();
     sequence++;
     const round: Round = {
       sequence,

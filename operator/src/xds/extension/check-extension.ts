@@ -11,7 +11,7 @@ import { sizeProblem } from "./limits.ts";
 import { nestedProblem } from "./nested.ts";
 import { camelCase, fieldAt, placeWithin, spellPlace } from "./place.ts";
 import { type Finding, type Read, readJson, readType } from "./read-json.ts";
-import { createRegexReader, regexChecks } from "./regex-check.ts";
+import { createRegexReader, regexChecks, regexStepsIn } from "./regex-check.ts";
 import { removedHeadersCheck } from "./removed-headers.ts";
 import { sharedChecks } from "./shared-checks.ts";
 import { unavailableFilters } from "./unavailable-filters.ts";
@@ -36,14 +36,23 @@ export function checkExtension(
   const result = readConfig(known, typedConfig);
   if (result.kind === "message") {
     const whole = known.server?.withStandIn(encode(known.perRoute, result.message)) ?? result.message;
-    const findings = [...ruleFindings(known.perRoute, whole), ...codeFindings(known, result.message)];
+    const { findings: ofCode, regexProgramSize: stated } = codeFindings(known, result.message);
+    const findings = [...ruleFindings(known.perRoute, whole), ...ofCode];
     const placed = findings.map((each) => ({ ...each, place: each.place.slice(result.isHeld ? 1 : 0) }));
     if (placed.length > 0) return refuse(placed, typedConfig);
     const value = encode(known.perRoute, result.message);
-    return { kind: "valid", config: { typeUrl: typeUrl(known.perRoute), value } };
+    const regexProgramSize = Math.max(
+      stated,
+      value.length > negligibleBytes ? regexStepsIn(known.prepare(value).typedConfig) : 0,
+    );
+    const programs = regexProgramSize > negligibleProgramSize && { regexProgramSize };
+    return { kind: "valid", config: { typeUrl: typeUrl(known.perRoute), value, ...programs } };
   }
   return refuse(result.findings, typedConfig);
 }
+
+const negligibleProgramSize = 200;
+const negligibleBytes = 512;
 
 /** `isHeld` is set if the author wrote the message for a filter chain, which is now a field of that for a route. */
 function readConfig(known: KnownFilter, typedConfig: unknown): Read & { readonly isHeld?: true } {
@@ -90,11 +99,12 @@ function ruleFindings(desc: DescMessage, message: Message): readonly Finding[] {
 }
 
 /** Violations of the checks in Envoy's code, and of our own restrictions. */
-function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, message: Message): readonly Finding[] {
+function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, message: Message) {
+  let regexProgramSize = 0;
   const findings: Finding[] = [];
   const readRegex = createRegexReader();
   const all = [
-    ...regexChecks(readRegex),
+    ...regexChecks(readRegex, (size) => (regexProgramSize += size)),
     removedHeadersCheck(readRegex),
     ...sharedChecks(formatsBodies ? "body" : "header"),
     ...ignoredFields,
@@ -111,7 +121,7 @@ function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, 
       });
     }
   });
-  return findings;
+  return { findings, regexProgramSize };
 }
 
 /** The most problems that we report: more than a user will read, and few enough to fit in a status. */

@@ -1,11 +1,14 @@
+import { isMessage } from "@bufbuild/protobuf";
+import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import {
   RegexMatchAndSubstituteSchema,
   RegexMatcherSchema,
 } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/regex_pb";
 import { RegexMatcherSchema as XdsRegexMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/regex_pb";
 import { maxRegexProgramSize } from "../../core/ir/index.ts";
-import { parseRegex, type Regex } from "../../core/lib/index.ts";
+import { maxStepsOfObject, parseRegex, type Regex, regexSteps } from "../../core/lib/index.ts";
 import { checkEach, type MessageCheck, type Report } from "../../filters/index.ts";
+import { visitMessages } from "./visit.ts";
 
 /** Parses each regular expression of a configuration once. Undefined if their total size exceeds the limit. */
 export type ReadRegex = (pattern: string) => Regex | undefined;
@@ -17,12 +20,14 @@ export type ReadRegex = (pattern: string) => Regex | undefined;
 export function createRegexReader(): ReadRegex {
   const known = new Map<string, Regex>();
   let left = 2 * maxRegexProgramSize;
+  let stepsLeft = maxStepsOfObject;
   return (pattern) => {
     const found = known.get(pattern);
-    if (found !== undefined || left < 0) return found;
+    if (found !== undefined || left < 0 || stepsLeft < 0) return found;
     const regex = parseRegex(pattern);
     known.set(pattern, regex);
-    if (regex.kind === "regex") left -= regex.programSize;
+    left -= regex.kind === "regex" ? regex.programSize : 0;
+    stepsLeft -= regexSteps(pattern);
     return regex;
   };
 }
@@ -41,13 +46,15 @@ function substitutionProblem(text: string, groups: number): string | undefined {
   return undefined;
 }
 
-export function regexChecks(read: ReadRegex): readonly MessageCheck[] {
+/** `count` gets the size of each program that Envoy compiles, also of a repeated one. */
+export function regexChecks(read: ReadRegex, count: (programSize: number) => void): readonly MessageCheck[] {
   function check(pattern: string, maxProgramSize: number, report: Report): void {
     const regex = read(pattern);
     if (regex === undefined) report(["regex"], "is one of too many large regular expressions", "TooLarge");
     else if (regex.kind === "invalid") report(["regex"], regex.message);
     else if (regex.programSize > maxProgramSize)
       report(["regex"], `needs a program of about ${regex.programSize} instructions, ${maxProgramSize} are allowed`);
+    else count(regex.programSize);
   }
   return [
     checkEach(RegexMatcherSchema, ({ regex, engineType }, report) => {
@@ -63,4 +70,13 @@ export function regexChecks(read: ReadRegex): readonly MessageCheck[] {
       if (problem !== undefined) report(["substitution"], problem, "InvalidValue");
     }),
   ];
+}
+
+/** The size of the expressions that Envoy gets, which include those that we derive from the paths of a policy. */
+export function regexStepsIn(config: Any): number {
+  let steps = 0;
+  visitMessages(AnySchema, config, (message) => {
+    if (isMessage(message, RegexMatcherSchema)) steps += regexSteps(message.regex);
+  });
+  return steps;
 }

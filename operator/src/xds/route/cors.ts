@@ -3,7 +3,7 @@ import type { Any } from "@bufbuild/protobuf/wkt";
 import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { CorsPolicy, RequestFilter } from "../../core/ir/index.ts";
-import { escapeRegex } from "../../core/lib/index.ts";
+import { escapeRegex, remembering } from "../../core/lib/index.ts";
 import { isEnvoyFilter, mutatingResponse, removeHeader, traitsOf } from "../../filters/index.ts";
 import { corsFilter } from "../filters/names.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
@@ -33,10 +33,12 @@ export const varyByOrigin = { header: { key: "vary", value: "Origin" } };
 
 export const variesByOrigin = (filter: RequestFilter): boolean => traitsOf(filter).isCors === true;
 
+const policyIn = remembering((bytes: Uint8Array) => fromBinary(CorsPolicySchema, bytes));
+
 /** Whether a filter is a CORS policy that does not allow credentials. */
 export function forbidsCredentials(filter: RequestFilter): boolean {
   if (!isEnvoyFilter(filter) || filter.filter !== corsFilter) return false;
-  const { allowCredentials, filterEnabled } = fromBinary(CorsPolicySchema, filter.config.value);
+  const { allowCredentials, filterEnabled } = policyIn(filter.config.value);
   return allowCredentials !== true && filterEnabled?.defaultValue?.numerator !== 0;
 }
 

@@ -6,14 +6,19 @@ import { listenerId, nameOf, parseName } from "./names.ts";
 
 /** Gateways and their listeners, in the states that their statuses report. */
 export function* gatewayItems(translation: Translation): Generator<GatewayItem | ListenerItem> {
-  const { listenerGroups, statuses } = translation;
+  const { listenerGroups, statuses, budgets } = translation;
+  const accounts = [...(budgets?.costs.keys() ?? [])].flatMap((key) => budgets?.costs.get(key) ?? []);
+  const accountsAt = Map.groupBy(accounts, ({ gateway }) => gateway);
   for (const parent of listenerGroups.keys()) {
     const { gateway = "", listeners = [] } = listenerGroups.get(parent) ?? {};
     const object = parseName(parent);
     const status = statuses.get(parent)?.status;
     if (object.kind === "Gateway") {
       const addresses = listOf(status?.["addresses"]).map((address) => textOf(fieldOf(address, "value")));
-      yield { type: "gateway", id: gateway, object, addresses, ...failureOf(status) };
+      const costs = accountsAt
+        .get(gateway)
+        ?.map(({ namespace, bytes, budget, excesses }) => ({ namespace, bytes, budget, excessRoutes: excesses.size }));
+      yield { type: "gateway", id: gateway, object, addresses, ...(costs && { costs }), ...failureOf(status) };
     }
     for (const { name, protocol, port, hostname, attached, certificates } of listeners) {
       const exact = hostname === undefined || hostname.startsWith("*") ? [] : [hostname];

@@ -53,6 +53,7 @@ export function createModel(options: ModelOptions): Model {
   const mapInputs = [translation.statuses, translation.rules, translation.attachments, ir.secrets, ir.listeners].map(
     (table) => table.watch(),
   );
+  if (translation.budgets) mapInputs.push(translation.budgets.costs.watch());
   reconciler.onRound(() => {
     if (mapInputs.filter((changes) => changes.take().size > 0).length > 0) map.outdate();
     backends.outdate();

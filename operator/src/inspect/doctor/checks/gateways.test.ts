@@ -70,6 +70,12 @@ describe("the doctor's checks of classes and Gateways", () => {
     ]);
   });
 
+  it("name the namespaces that have routes past their budget", async () => {
+    const costly = { ...condition("CostlyNamespaces", "True", "team-a 90 %"), reason: "OverBudget" };
+    const lists = { gatewayclasses: [classOf("ours", [accepted])], gateways: [gatewayOf("web", [costly])] };
+    assert.deepEqual(await diagnose(lists, { checks: ["budgets"] }), ["warning Gateway shop/web: team-a 90 %"]);
+  });
+
   it("fail for Gateways without an operator, unless one runs in another namespace", async () => {
     const gatewayclasses = [classOf("ours", [accepted])];
     const gateways = [gatewayOf("web", [accepted])];

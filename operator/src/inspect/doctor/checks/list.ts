@@ -1,4 +1,5 @@
 import type { Check } from "../cluster-facts.ts";
+import { checkBudgets } from "./budgets.ts";
 import { checkCrdOwners } from "./crd-owners.ts";
 import { checkEnvoys } from "./envoys.ts";
 import { checkGatewayAddresses } from "./gateway-addresses.ts";
@@ -44,6 +45,7 @@ export const checks: Readonly<Record<string, Check>> = {
   envoys: checkEnvoys,
   "route-tables": checkRouteTables,
   guards: checkGuards,
+  budgets: checkBudgets,
   notes: checkNotes,
   logins: checkLogins,
   signatures: checkSignatures,

@@ -1,0 +1,49 @@
+// A short expression can have a huge program, since RE2 writes out each counted repetition. These functions read only
+// the text, in linear time and whether it is valid or not, so they can judge an expression before it is compiled.
+
+/** A quotation, an escape, a character class, the start of a group, a counted repetition, or a single character. */
+const token =
+  /\\Q[^]*?(?:\\E|$)|\\[xpP]\{\^?\w{0,32}\}|\\[pP]\w|\\[^]|\[\^?\]?(?:\[:\^?[a-z]{1,8}:\]|\\[^]|[^\]\\])*\]?|\((?:\?[imsU-]*[:)])?|\{(0|[1-9]\d{0,3})(?:,([1-9]\d{0,3})?)?\}|[^]/g;
+
+/** Reading a Unicode class takes as long as compiling this many steps. */
+const stepsOfUnicodeClass = 100;
+
+/** About how many steps an expression has once its repetitions are written out. Compiling takes time for each. */
+export function regexSteps(expression: string): number {
+  const outer: number[] = [];
+  let [steps, last] = [0, 0];
+  for (const [text, least, most = least] of expression.matchAll(token)) {
+    // A count after flags or an empty quotation repeats what precedes them.
+    if (text === "\\Q\\E" || (text.startsWith("(?") && text.endsWith(")"))) continue;
+    if (text.startsWith("(")) outer.push(steps++);
+    else if (text === ")") last = steps - (outer.pop() ?? steps);
+    else if (least === undefined && !"*+?".includes(text))
+      [steps, last] = [steps + (text.startsWith("\\Q") ? text.length : 1), 1];
+    else {
+      const copies = Math.max(1, Number(most ?? 1));
+      const added = Math.min(last * (copies - 1) + Math.max(0, copies - Number(least ?? 0)), 2 ** 32);
+      [steps, last] = [steps + added, last + added];
+    }
+  }
+  return Math.max(expression.length, steps) + stepsOfUnicodeClass * (expression.match(/\\[pP]/g)?.length ?? 0);
+}
+
+/** An expression without counted repetitions that matches all that this one does. */
+export const withoutCounts = (expression: string): string =>
+  expression.replaceAll(token, (text, least?: string) => (least === undefined ? text : least === "0" ? "*" : "+"));
+
+/** A larger expression is never compiled. This is far above what Envoy takes, since RE2 merges some steps. */
+export const maxCompiledSteps = 50_000;
+
+export const maxStepsOfObject = 100_000;
+
+/** Says why the expressions of one object are too large to be compiled, if they are. */
+export function expressionsProblem(expressions: Iterable<string>): string | undefined {
+  const sizes = [...new Set(expressions)].map(regexSteps);
+  // One oversized expression is a mistake in its own field, and leaves room for the others.
+  if (sizes.reduce((sum, steps) => sum + Math.min(steps, maxCompiledSteps), 0) <= maxStepsOfObject) return undefined;
+  return (
+    `the regular expressions have about ${sizes.reduce((sum, steps) => sum + steps)} steps together, and one object ` +
+    `may have ${maxStepsOfObject}; write + or * in place of large counts such as {1,1000}, or use fewer expressions`
+  );
+}

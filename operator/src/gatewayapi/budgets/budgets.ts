@@ -1,0 +1,146 @@
+// The budget of configuration that each namespace has on a Gateway: docs/reference/budgets.md
+import { formatMebibytes, type Graph, namespaceOf, remembering, type Table } from "../../core/lib/index.ts";
+import { configurationBudgetOf, defaultConfigurationBudget } from "../configuration-budget.ts";
+import { describeProblem, type Problem, warningOf } from "../problem.ts";
+import { parseRouteKey } from "../route-objects.ts";
+import { mergedStandIns, standInsOf, unavailableTo } from "../routes/index.ts";
+import type { GatewaySide, RankedRoute, RulesView } from "../views.ts";
+import { type Claim, type ClaimSources, createClaims, hostsAt } from "./claims.ts";
+import { type Budget, type Entry, type Excess, type Ledger, maxRouteBytes, settleLedger } from "./ledger.ts";
+import { costIn, sumOf } from "./weight.ts";
+
+/** What the routes of a namespace cost each Envoy of a Gateway. */
+export type NamespaceCost = Ledger & { readonly gateway: string; readonly namespace: string; readonly budget: Budget };
+
+/** Why a route does not fit. `isPartial` is set if it is still served for its own hostnames. */
+export type BudgetProblem = Problem & { readonly isPartial?: boolean };
+
+export type Budgets = {
+  readonly costs: Table<NamespaceCost>;
+  /** The routes that take the place of a refused one, in its own host or as a copy in a narrower one. */
+  readonly standInsAt: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
+  readonly problemAt: (routeKey: string, gateway: string) => BudgetProblem | undefined;
+};
+
+type Sources = ClaimSources & Pick<GatewaySide, "classes" | "classFilters">;
+
+const unenforced: Budget = { bytes: defaultConfigurationBudget, isEnforced: false };
+
+const standIns = {
+  each: remembering(standInsOf),
+  merged: remembering((view: RulesView) => mergedStandIns(standInsOf(view))),
+};
+
+export function createBudgets(graph: Graph, sources: Sources): Budgets {
+  const costs = createCosts(graph, sources);
+  // Hosts and statuses read this table, so that a change of one route's cost does not recompute those of the others.
+  const excesses = graph.map("budgetExcesses", {
+    from: graph.index("routesOverBudget", costs, (cost) => cost.excesses.keys()),
+    compute: (accounts, route) =>
+      new Map([...accounts].flatMap((key) => costs.get(key) ?? []).map((at) => [at.gateway, at.excesses.get(route)])),
+  });
+  return {
+    costs,
+    standInsAt: (route, gateway, isCopy) => {
+      const excess = excesses.get(route)?.get(gateway);
+      if (excess?.standIns === undefined || (excess.part === "copies" && !isCopy)) return undefined;
+      const view = sources.rules.get(route);
+      return view && standIns[excess.standIns](view);
+    },
+    problemAt: (route, gateway) => {
+      const excess = excesses.get(route)?.get(gateway);
+      return excess && problemOf(route, excess);
+    },
+  };
+}
+
+/** The routes of a namespace are added up in so many groups, so that an edit among 10,000 reads some 300 values. */
+const groupCount = 37;
+
+function groupOf(route: string): number {
+  let hash = 0;
+  for (let index = 0; index < route.length; index++) hash = (hash * 31 + route.charCodeAt(index)) % groupCount;
+  return hash;
+}
+
+/** Keyed by `gateway|namespace`. */
+function createCosts(graph: Graph, sources: Sources): Table<NamespaceCost> {
+  const budgets = graph.map("budgets", {
+    from: sources.classFilters,
+    compute: ({ className }): Budget | undefined => {
+      const bytes = configurationBudgetOf(sources.classes.get(className)?.mesh?.spec);
+      return bytes === undefined ? undefined : { bytes, isEnforced: true };
+    },
+  });
+  const claims = createClaims(graph, sources);
+  const claimsAt = (route: string, gateway: string | undefined): readonly Claim[] =>
+    claims.get(route)?.filter((claim) => claim.gateway === gateway) ?? [];
+  const groups = graph.index("budgetGroups", claims, (all, route) =>
+    all.map(({ gateway }) => `${gateway}|${namespaceOf(parseRouteKey(route).key)}|${groupOf(route)}`),
+  );
+  const sums = graph.map("budgetSums", {
+    from: groups,
+    compute: (routes, group) => {
+      const [gateway] = group.split("|");
+      const all = [...routes].flatMap((route) => claimsAt(route, gateway));
+      return {
+        bytes: sumOf(all, ({ weight, hosts, copies }) => costIn(weight) * (hosts + copies)),
+        unsharedBytes: sumOf(all, ({ weight, hosts, copies }) => weight.bytes * (hosts + copies)),
+      };
+    },
+  });
+
+  function entriesOf(key: string, gateway: string): readonly Entry[] {
+    const view = sources.rules.get(key);
+    const hostKeys = hostsAt(gateway, sources.attachments.get(key));
+    return view ? claimsAt(key, gateway).map((claim) => ({ ...claim, key, view, hostKeys })) : [];
+  }
+
+  return graph.map("namespaceCosts", {
+    from: graph.index("budgetAccounts", sums, (_, group) => [group.slice(0, group.lastIndexOf("|"))]),
+    compute: (own, account): NamespaceCost => {
+      const [gateway = "", namespace = ""] = account.split("|");
+      const about = { gateway, namespace, budget: budgets.get(gateway) ?? unenforced };
+      const parts = [...own].flatMap((group) => sums.get(group) ?? []);
+      // Only a namespace that may exceed its budget pays for sorting its routes.
+      if (sumOf(parts, ({ unsharedBytes }) => unsharedBytes) <= about.budget.bytes)
+        return { ...about, bytes: sumOf(parts, ({ bytes }) => bytes), excesses: new Map() };
+      const entries = [...own].flatMap((group) =>
+        [...(groups.get(group) ?? [])].flatMap((key) => entriesOf(key, gateway)),
+      );
+      return { ...about, ...settleLedger(entries, about.budget) };
+    },
+  });
+}
+
+function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }: Excess): BudgetProblem {
+  const { kind, key } = parseRouteKey(route);
+  const isPartial = part === "copies";
+  const where = `${hosts} ${isPartial ? "narrower " : ""}host${hosts === 1 ? "" : "s"}`;
+  const cost = `${isPartial ? "the copies of " : ""}these rules cost Envoy about ${formatMebibytes(bytes)} in ${where}`;
+  const limit =
+    form && !budget.isEnforced
+      ? `the ${formatMebibytes(maxRouteBytes)} that one route may cost`
+      : `what is left of the budget of ${formatMebibytes(budget.bytes)} that namespace ${namespaceOf(key)} has here`;
+  const requests = form === "merged" ? "all requests below the prefix that their paths share" : "their requests";
+  const effect = form
+    ? `so ${requests} get ${unavailableTo(kind).status}${isPartial ? " there" : ""}`
+    : "but the class does not enforce it";
+  const cure = isPartial
+    ? "give the route exact hostnames"
+    : "use fewer matches and hostnames, or smaller filters and expressions";
+  const setting = `${budget.isEnforced ? "raise" : "set"} spec.namespaceBudget.configuration in the class's MeshConfig`;
+  const message = `${cost}, which exceeds ${limit}, ${effect}; ${cure}, or ${setting}`;
+  const field = "spec.rules";
+  return form ? { reason: "OverBudget", field, message, isPartial } : warningOf("over-budget", message, field);
+}
+
+/** Adds a refusal, or the warning in its place, to what a route's status says for a parent. */
+export function withExcess(view: RulesView, problem: BudgetProblem | undefined): RulesView {
+  if (problem === undefined) return view;
+  const { accepted, remarks = [] } = view;
+  if (problem.isWarning) return { ...view, remarks: [{ field: "spec.rules", message: problem.message }, ...remarks] };
+  const message = [describeProblem(problem), ...(accepted.kind === "ok" ? [] : [accepted.message])].join("; ");
+  const kind = problem.isPartial && accepted.kind !== "problem" ? "partial" : "problem";
+  return { ...view, accepted: { kind, reason: problem.reason, message } };
+}

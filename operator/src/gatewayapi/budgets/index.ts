@@ -1,0 +1,1 @@
+export { type Budgets, createBudgets, type NamespaceCost, withExcess } from "./budgets.ts";

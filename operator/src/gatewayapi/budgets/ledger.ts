@@ -1,0 +1,77 @@
+// Decides which routes of a namespace fit into its budget. The result depends only on the objects, and not on the order
+// in which they came, so all replicas refuse the same routes.
+import { compareText, remembering } from "../../core/lib/index.ts";
+import { standInsOf } from "../routes/index.ts";
+import type { RulesView } from "../views.ts";
+import type { Claim } from "./claims.ts";
+import { costIn, sumOf, weigh } from "./weight.ts";
+
+export type Budget = { readonly bytes: number; readonly isEnforced: boolean };
+
+/** What a single route may cost where no budget is enforced. */
+export const maxRouteBytes = 512 * 2 ** 20;
+
+/** The stand-ins of a namespace may cost this part of its budget on top. Further ones are merged. */
+const partForStandIns = 1 / 4;
+
+export type Entry = Claim & { readonly key: string; readonly view: RulesView; readonly hostKeys: readonly string[] };
+
+/** A route that does not fit. */
+export type Excess = {
+  /** Whether that concerns the whole route, or only its copies in narrower hosts. */
+  readonly part: "route" | "copies";
+  readonly bytes: number;
+  readonly hosts: number;
+  readonly budget: Budget;
+  /** What takes its requests. Undefined if it is served all the same. */
+  readonly standIns?: "each" | "merged";
+};
+
+export type Ledger = {
+  /** The cost of all that is served. */
+  readonly bytes: number;
+  /** Keyed by `routeKey`. */
+  readonly excesses: ReadonlyMap<string, Excess>;
+};
+
+const weighStandIns = remembering((view: RulesView) => weigh(standInsOf(view)));
+
+const byAge = (left: Entry, right: Entry): number =>
+  compareText(left.view.createdAt, right.view.createdAt) || compareText(left.key, right.key);
+
+export function settleLedger(entries: readonly Entry[], budget: Budget): Ledger {
+  const excesses = new Map<string, Excess>();
+  const spent = { withinBudget: 0, beyond: 0, onStandIns: 0 };
+
+  /** Returns whether this part of the route is served. */
+  function admit({ key, view, ...claim }: Entry, part: Excess["part"], bytes: number): boolean {
+    if (spent.withinBudget + bytes <= budget.bytes) {
+      spent.withinBudget += bytes;
+      return true;
+    }
+    const excess = { part, bytes, hosts: part === "route" ? claim.hosts : claim.copies, budget };
+    if (!budget.isEnforced && bytes <= maxRouteBytes) {
+      spent.beyond += bytes;
+      if (!excesses.has(key)) excesses.set(key, excess);
+      return true;
+    }
+    const ofStandIns = weighStandIns(view).bytes * (claim.copies + (part === "route" ? claim.hosts : 0));
+    const hasRoom = spent.onStandIns + ofStandIns <= budget.bytes * partForStandIns;
+    if (hasRoom) spent.onStandIns += ofStandIns;
+    excesses.set(key, { ...excess, standIns: hasRoom ? "each" : "merged" });
+    return false;
+  }
+
+  const starts = new Map<string, string | undefined>();
+  const served: Entry[] = [];
+  for (const entry of entries.toSorted(byAge)) {
+    const { hostKeys, weight } = entry;
+    const bytes = sumOf(hostKeys, (host) => costIn(weight, starts.get(host)));
+    if (!admit(entry, "route", bytes)) continue;
+    served.push(entry);
+    for (const host of hostKeys) starts.set(host, starts.get(host) ?? weight.start?.id);
+  }
+  // Copies come last, since other teams decide their number. So no team can push another's routes off their own hosts.
+  for (const entry of served) admit(entry, "copies", entry.copies * costIn(entry.weight));
+  return { bytes: spent.withinBudget + spent.beyond, excesses };
+}

@@ -1,0 +1,109 @@
+// Estimates the memory that Envoy needs for routes in one host, without building them. The prices are rough:
+// docs/reference/budgets.md#what-a-route-costs
+import { backendsOf, keyOfOrigin, type RequestFilter, type Route, sequenceOf, waysOf } from "../../core/ir/index.ts";
+import { parseRegex, remembering, Sensitive } from "../../core/lib/index.ts";
+import { isEnvoyFilter, traitsOf, treatsUpgradesApart } from "../../filters/index.ts";
+import type { RankedRoute } from "../views.ts";
+
+const prices = {
+  route: 3_072,
+  backend: 256,
+  filter: 1_024,
+  /** A user's Lua comes with its sandbox, and has an interpreter of its own. */
+  script: 65_536,
+  /** Envoy keeps a text in the message that it got, in its parsed forms, and in what it builds of these. */
+  byte: 4,
+  /** An entry of a list, such as a header. */
+  item: 128,
+  /** More than its memory: Envoy compiles it again for each edit of the port, and that takes as long as so many bytes. */
+  instruction: 128,
+} as const;
+
+/** A use of a shared filter still costs this part of a copy, since the operator lays out each route before it shares. */
+const partOfSharedUse = 1 / 32;
+
+export type Weight = {
+  /** The cost if each of Envoy's routes has its own copy of all its filters. */
+  readonly bytes: number;
+  /** The filters with which most lists start. A host can hold one such start for all its routes. */
+  readonly start?: { readonly id: string; readonly bytes: number; readonly savedBytes: number };
+};
+
+export const sumOf = <T>(items: readonly T[], valueOf: (item: T) => number): number =>
+  items.reduce((sum, item) => sum + valueOf(item), 0);
+
+function costOfData(value: unknown): number {
+  if (typeof value === "string" || value instanceof Uint8Array) return prices.byte * value.length;
+  if (typeof value !== "object" || value === null) return 0;
+  if (value instanceof Sensitive) return costOfData(value.reveal());
+  if (Array.isArray(value)) return prices.item * value.length + sumOf(value, costOfData);
+  const isRegex = "kind" in value && value.kind === "regex";
+  const regex = isRegex && parseRegex(String("pattern" in value ? value.pattern : "value" in value && value.value));
+  const program = regex && regex.kind === "regex" ? prices.instruction * regex.programSize : 0;
+  return program + sumOf(Object.values(value), costOfData);
+}
+
+/** All uses of an HTTPFilter share its configuration and its exceptions. */
+const ofPart = remembering((part: object) => ({ bytes: costOfData(part) }));
+
+const costOfFilter = (filter: RequestFilter): number =>
+  (traitsOf(filter).runsCode ? prices.script : prices.filter) +
+  sumOf([filter.config, filter.except], (part) => (part instanceof Object ? ofPart(part).bytes : costOfData(part))) +
+  (isEnvoyFilter(filter) ? prices.instruction * (filter.config.regexProgramSize ?? 0) : 0);
+
+function costWithoutFilters(route: Route): number {
+  const { match, action, requestHeaders, responseHeaders, cors, overrides } = route;
+  const ofAction = action.kind === "forward" ? [action.rewrite, action.mirrors, action.retry] : [action];
+  const ofBackends = backendsOf(route).flatMap((each) => [each.cluster, each.requestHeaders, each.responseHeaders]);
+  const parts = [match, requestHeaders, responseHeaders, cors, overrides, ...ofAction, ...ofBackends];
+  return prices.route + prices.backend * backendsOf(route).length + sumOf(parts, costOfData);
+}
+
+type List = readonly RequestFilter[];
+
+/** A route has one list of filters, unless its backends have filters: then each has a list, with those of the rule. */
+function listsOf(route: Route): readonly List[] {
+  const isByBackend = backendsOf(route).some(({ filters }) => filters);
+  if (!isByBackend && route.filters === undefined && route.extensions.length === 0) return [];
+  return waysOf({}, route)
+    .slice(0, isByBackend ? undefined : 1)
+    .map(sequenceOf);
+}
+
+const idOf = (list: List): string => list.map(({ origin }) => keyOfOrigin(origin)).join();
+
+/** The first filters of a list, as far as `xds/filters/sharing.ts` can share them, in the units in which it does so. */
+function sharableOf(list: List): readonly List[] {
+  const filters = list.filter((filter) => !traitsOf(filter).isCors);
+  const end = filters.findIndex(({ origin, counter }) => origin === undefined || counter !== undefined);
+  const isInSlots = filters.some((filter) => filter.except ?? treatsUpgradesApart(filter));
+  if (isInSlots) return end === -1 ? [filters] : [];
+  return filters.slice(0, end === -1 ? undefined : end).map((filter) => [filter]);
+}
+
+/** Of the starts that have the first `length` units, which all lists share, the one that saves most. */
+function bestStart(lists: readonly (readonly List[])[], length: number): NonNullable<Weight["start"]> {
+  const filters = lists[0]?.slice(0, length).flat() ?? [];
+  const bytes = sumOf(filters, costOfFilter);
+  const own = { id: idOf(filters), bytes, savedBytes: Math.floor(lists.length * bytes * (1 - partOfSharedUse)) };
+  const longer = lists.filter((units) => units.length > length);
+  return Map.groupBy(longer, (units) => idOf(units[length] ?? []))
+    .values()
+    .map((group) => bestStart(group, length + 1))
+    .reduce((best, other) => (other.savedBytes > best.savedBytes ? other : best), own);
+}
+
+export function weigh(ranked: readonly RankedRoute[]): Weight {
+  // A CORS policy takes a further route for preflights.
+  const routes = ranked.flatMap(({ route }) => (route.cors ? [route, route] : route));
+  const lists = routes.flatMap(listsOf);
+  const bytes = sumOf(routes, costWithoutFilters) + sumOf(lists.flat(), costOfFilter);
+  const start = lists.length > 0 ? bestStart(lists.map(sharableOf), 0) : undefined;
+  return start?.bytes ? { bytes, start } : { bytes };
+}
+
+/** The cost in a host that holds the start with the ID `held`, or none so far. */
+export function costIn({ bytes, start }: Weight, held?: string): number {
+  if (start === undefined || (held ?? start.id) !== start.id) return bytes;
+  return Math.min(bytes, bytes - start.savedBytes + (held === undefined ? start.bytes : 0));
+}

@@ -1,0 +1,36 @@
+// Tells a Gateway's owner, and `doctor`, which namespaces cost most. Shares are rounded, so that few edits change the status.
+import { compareText, formatMebibytes, type Graph, type Table } from "../../core/lib/index.ts";
+import type { NamespaceCost } from "../budgets/index.ts";
+import { isTrue } from "../conditions.ts";
+import { listed } from "../messages.ts";
+import type { DesiredCondition } from "../views.ts";
+
+const percentOf = ({ bytes, budget }: NamespaceCost): number => 10 * Math.floor((10 * bytes) / budget.bytes);
+
+function describe(cost: NamespaceCost): string {
+  const { size } = cost.excesses;
+  return `${cost.namespace} ${percentOf(cost)} %${size > 0 ? ` and ${size} route${size > 1 ? "s" : ""} past it` : ""}`;
+}
+
+/** Keyed by Gateway key, for the Gateways at which a namespace uses a tenth of its budget, or has a route that does not fit. */
+export const createCostlyNamespaces = (graph: Graph, costs: Table<NamespaceCost>): Table<DesiredCondition> =>
+  graph.map("costlyNamespaces", {
+    from: graph.index("costlyAccounts", costs, (cost) =>
+      percentOf(cost) + cost.excesses.size > 0 ? [cost.gateway] : [],
+    ),
+    compute: (accounts) => {
+      const all = [...accounts]
+        .flatMap((key) => costs.get(key) ?? [])
+        .toSorted(
+          (left, right) =>
+            right.excesses.size - left.excesses.size ||
+            percentOf(right) - percentOf(left) ||
+            compareText(left.namespace, right.namespace),
+        );
+      const [first] = all;
+      if (first === undefined) return undefined;
+      const reason = first.excesses.size > 0 ? "OverBudget" : "WithinBudget";
+      const budget = `${first.budget.isEnforced ? "" : "unenforced "}budget of ${formatMebibytes(first.budget.bytes)}`;
+      return isTrue("CostlyNamespaces", reason, `use of each namespace's ${budget}: ${listed(all.map(describe))}`);
+    },
+  });

@@ -1,0 +1,50 @@
+// Requests fail while Envoy has old endpoints. So changes of endpoints do not wait for the end of a long round, which
+// other teams' objects can cause: they are computed and published in its pauses.
+import type { ConfigurationKey } from "../../core/ir/index.ts";
+import type { Overtake } from "../../core/lib/index.ts";
+import type { Inbox } from "./inbox.ts";
+import type { Publisher } from "./publisher.ts";
+import type { Tables } from "./tables.ts";
+
+export type Overtaking = {
+  readonly onPause: (overtake: Overtake) => void;
+  /** Call it after each publication of a round. */
+  readonly published: () => void;
+};
+
+/** Endpoints wait for so many slices, within which most rounds end. */
+const patience = 5;
+
+export function createOvertaking(
+  inbox: Inbox,
+  { ir, xds }: Tables,
+  publisher: Publisher | undefined,
+  isPublished: (proxy: ConfigurationKey) => boolean,
+): Overtaking {
+  const [clusters, endpoints] = [ir.clusters.watch(), xds.endpoint.watch()];
+  /** The clusters that the round changes. Their endpoints may not suit the clusters that Envoy still has. */
+  const unsettled = new Set<string>();
+  /** Undefined during the first round, before which there is nothing to update. */
+  let pauses: number | undefined;
+  return {
+    onPause: (overtake) => {
+      const actions = pauses === undefined || ++pauses < patience ? [] : inbox.takeOvertaking();
+      if (actions.length === 0) return;
+      endpoints.take();
+      overtake(() => {
+        for (const action of actions) action();
+      });
+      for (const name of clusters.take()) unsettled.add(name);
+      for (const key of endpoints.take()) {
+        const resource = xds.endpoint.get(key);
+        if (resource && isPublished(resource.proxy) && !unsettled.has(resource.name))
+          publisher?.publish(resource.proxy, [{ type: "endpoint", name: resource.name, resource }]);
+      }
+    },
+    published: () => {
+      for (const changes of [clusters, endpoints]) changes.take();
+      unsettled.clear();
+      pauses = 0;
+    },
+  };
+}
