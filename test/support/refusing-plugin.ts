@@ -22,8 +22,12 @@ const starts = {
   calls: [...push(0, 0, 0, 0, 0, 0, 0, 0, 0, 512), call, 2, ...push(2), 0x46],
 };
 
-/** Answers 401 to requests with this header. */
-export function refusingPlugin(header: string, start: keyof typeof starts = "good"): Buffer {
+/** Answers 401 to requests with this header, or hangs at them. */
+export function refusingPlugin(
+  header: string,
+  start: keyof typeof starts = "good",
+  onHeader: "refuses" | "hangs" = "refuses",
+): Buffer {
   const imports = [
     "proxy_get_header_map_value",
     "proxy_send_local_response",
@@ -61,7 +65,7 @@ export function refusingPlugin(header: string, start: keyof typeof starts = "goo
       body(),
       body(...push(1024)),
       body(),
-      body(...isMissing, ifThen, i32, ...push(0), orElse, ...refuse, end),
+      body(...isMissing, ifThen, i32, ...push(0), orElse, ...(onHeader === "hangs" ? starts.loops : refuse), end),
       body(...starts[start]),
     ),
     ...section(11, [0, ...push(0), end, ...text(header)]),

@@ -187,6 +187,12 @@ describe("crashesIn()", () => {
     );
   }
 
+  it("takes an abort for a possible hang, also that of a first process", () => {
+    const hangs = (spec: object) => crashesOf([134, 139, 136], spec).map(({ mayBeHang }) => mayBeHang);
+    assert.deepEqual(hangs({ shareProcessNamespace: true }), [true, false, false]);
+    assert.deepEqual(hangs({}), [true, true, false]);
+  });
+
   it("finds the faults of Envoy in a pod's status, and no kills", () => {
     assert.deepEqual(
       crashesOf([139, 137, 0], { shareProcessNamespace: true }).map(({ proxy, atMs, message }) => ({

@@ -29,7 +29,8 @@ export function crashesIn(
     const signal = crashOf(Number(exitCode));
     if (signal === undefined) return [];
     const isFirstProcess = fieldOf(event.object["spec"], "shareProcessNamespace") !== true;
-    const how = isFirstProcess && failedAborts.includes(signal) ? `${signal} or SIGABRT` : signal;
+    const mayBeAbort = isFirstProcess && failedAborts.includes(signal);
+    const how = mayBeAbort ? `${signal} or SIGABRT` : signal;
     const { namespace, name, labels } = fieldsOf(event.object.metadata);
     const label = fieldOf(labels, "gateway.networking.k8s.io/gateway-name");
     const gateway = [...gateways()].find((key) => {
@@ -45,7 +46,7 @@ export function crashesIn(
       startedMs: Date.parse(textOf(startedAt)) || 0,
       runtime: runtimeIn(gateway, event.object["spec"]),
     };
-    return [{ proxy: configurationOf(gateway), atMs, message, pod }];
+    return [{ proxy: configurationOf(gateway), atMs, message, pod, mayBeHang: mayBeAbort || signal === "SIGABRT" }];
   });
 }
 

@@ -14,6 +14,8 @@ export type Crash = {
   readonly proxy: string;
   readonly atMs: number;
   readonly message: string;
+  /** Set if Envoy's watchdog may have ended it. A pod's status tells only the signal. */
+  readonly mayBeHang?: boolean;
   /** The pod that has crashed. Absent for an Envoy that our own process runs: on a node, or in standalone mode. */
   readonly pod?: {
     /** The Envoy's ID as a client of xDS. */

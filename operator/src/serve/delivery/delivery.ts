@@ -104,9 +104,14 @@ export function deliverFrom(
     const { proxy, node } = client;
     // If our process that runs this Envoy has restarted it after a crash, `lastCrash` in the metadata says so. We
     // ignore that from a Gateway's pod, whose owner could forge it.
-    const { atMs, message } = fieldsOf(node.metadata?.["lastCrash"]);
+    const { atMs, message, mayBeHang } = fieldsOf(node.metadata?.["lastCrash"]);
     if (atMs !== undefined && (options.cluster === undefined || configurationTraits(proxy).isInstalled))
-      trials.crashed({ proxy, atMs: Number(atMs), message: textOf(message).slice(0, 512) });
+      trials.crashed({
+        proxy,
+        atMs: Number(atMs),
+        message: textOf(message).slice(0, 512),
+        mayBeHang: mayBeHang === true,
+      });
     return serveEnvoy(client, parts, {
       clock,
       conversions,

@@ -26,6 +26,8 @@ export type EnvoyPod = {
   readonly runtime: Runtime | undefined;
   /** Reads the Envoy's counts of responses. Undefined if it does not answer. */
   readonly answers: () => Promise<Answers | undefined>;
+  /** Reads a path of the Envoy's statistics. Undefined if it does not answer. */
+  readonly statistics?: (path: string) => Promise<string | undefined>;
 };
 
 /** The pods of each configuration that has a module. */

@@ -114,18 +114,23 @@ export const endOfWait = ({ wanted, served: [latest] }: Life): number =>
   (latest?.sinceMs ?? 0) + (wanted.firstEnvoyMs ?? 0);
 
 /**
- * The revision to blame if this Envoy crashes at this time, if any. A wasm plugin is never blamed, since its failure
- * ends only its own VM.
+ * The revision to blame if this Envoy crashes at this time, if any. A wasm plugin is blamed only for a hang, since any
+ * other failure ends only its own VM.
  */
-export function suspectOf({ served: [latest, earlier] }: Life, envoy: string, atMs: number): Served | undefined {
+export function suspectOf(
+  { served: [latest, earlier] }: Life,
+  envoy: string,
+  atMs: number,
+  mayBeHang = false,
+): Served | undefined {
   const own = latest?.first?.includes(envoy) === false ? earlier : latest;
-  if (own === undefined || own.kind === "wasm" || atMs < own.sinceMs) return undefined;
+  if (own === undefined || (own.kind === "wasm" && !mayBeHang) || atMs < own.sinceMs) return undefined;
   return own.first !== undefined || atMs - (own.everywhereMs ?? own.sinceMs) < probationMs ? own : undefined;
 }
 
 /** The event that withdraws a revision which has failed in traffic. */
 export function blame(revision: Served, { reason, message: cause }: ModuleFailure): LifeEvent {
-  const message = `the build ${revision.sha256.slice(0, 12)} or its configuration is withdrawn until the next edit: ${cause}`;
+  const message = `the build ${(revision.file ?? revision.sha256).slice(0, 12)} or its configuration is withdrawn until the next edit: ${cause}`;
   return { kind: "failed", revision, failure: { reason, message } };
 }
 

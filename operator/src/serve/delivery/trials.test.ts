@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { create } from "@bufbuild/protobuf";
 import { NodeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { buildModule, type NativeModule } from "../../../../test/support/native-module.ts";
+import { refusingPlugin } from "../../../../test/support/refusing-plugin.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
@@ -33,7 +34,7 @@ describe("the trials of modules", function () {
   afterEach(() => Promise.all(opened.map((each) => each.close())));
 
   const tryModule: TryModule = async (candidate) => {
-    assert.ok("config" in candidate);
+    if (!("config" in candidate)) return undefined;
     const { config, overrides } = candidate;
     if (overrides) {
       const configs = overrides.map((each) => each.config);
@@ -116,6 +117,21 @@ describe("the trials of modules", function () {
     await crash(delivery, nowMs);
     await crash(delivery, nowMs + 1_000);
     assert.deepEqual([stateOf(delivery), stateOf(delivery, "1")], ["CrashedInTraffic one", "ready other"]);
+  });
+
+  it("withdraw a wasm plugin after a hang, but after no other crash", async () => {
+    const delivery = open();
+    await writeFile(join(folder, "plugin.wasm"), refusingPlugin("x-hang", "good", "hangs"));
+    const request = { kind: "wasm", use: "http", url: `file://${folder}/plugin.wasm`, requester: "X a/b" } as const;
+    for (const config of ["one", "two"]) {
+      delivery.want(new Map([["0", { ...wanted(config), request }]]));
+      await delivery.settled();
+    }
+    await crash(delivery);
+    assert.equal(stateOf(delivery), "ready two");
+    delivery.trials.crashed({ proxy: "a/gw", atMs: (nowMs += minuteMs), message: "SIGABRT", mayBeHang: true });
+    await delivery.settled();
+    assert.equal(stateOf(delivery), "CrashedInTraffic one");
   });
 
   describe("after the crash of a pod", () => {

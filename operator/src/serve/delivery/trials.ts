@@ -316,14 +316,16 @@ export class Trials {
     const [suspect] = [...this.#entries.values()]
       .flatMap((entry) => {
         const { proxies = [] } = entry.life.wanted;
-        const own = proxies.includes(proxy) ? suspectOf(entry.life, pod?.envoy ?? "", atMs) : undefined;
+        const own = proxies.includes(proxy)
+          ? suspectOf(entry.life, pod?.envoy ?? "", atMs, crash.mayBeHang)
+          : undefined;
         return own ? [{ ...own, entry, proxies, runtime: this.#runtimeOf(entry.life.wanted) }] : [];
       })
       .toSorted((left, right) => right.sinceMs - left.sinceMs);
     const counts = this.attribution.countsAgainst(crash, suspect);
     if (suspect === undefined) return;
     const { entry } = suspect;
-    const message = `an Envoy of ${proxy} crashed ${Math.ceil((atMs - suspect.sinceMs) / 1000)} s after it arrived: ${crash.message}`;
+    const message = `an Envoy of ${proxy} ${suspect.kind === "wasm" ? "hung, and was ended" : "crashed"} ${Math.ceil((atMs - suspect.sinceMs) / 1000)} s after it arrived: ${crash.message}`;
     if (counts) return this.#dispatch(entry, blame(suspect, { reason: "CrashedInTraffic", message }));
     const isChanged = pod !== undefined && pod.runtime === undefined && suspect.proxies.length > 1;
     if (!isChanged || suspect.first || entry.ignoredCrash?.sinceMs === suspect.sinceMs) return;

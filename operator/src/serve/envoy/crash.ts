@@ -10,11 +10,14 @@ const panicCode = 2;
 export const exitCodeOf = (code: number | null, signal: NodeJS.Signals | null): number =>
   signal === null ? (code ?? 0) : 128 + constants.signals[signal];
 
+/** Whether the watchdog has ended Envoy, by its log. */
+export const hasHung = (log = ""): boolean => log.includes("Watchdog AbortAction");
+
 /** How Envoy crashed, in the words of its log if it has some. Undefined if it ended in another way, or was killed. */
 export function crashOf(exitCode: number, log = ""): string | undefined {
   const how = exitCode === panicCode ? "exit code 2" : faults.find((each) => exitCodeOf(null, each) === exitCode);
   const [cause] = /^(?:panic|fatal error): .*|\bpanicked at .*\n.*|\bCaught [A-Z].*/m.exec(log) ?? [];
   const [, hook] = /#\d+: (envoy_dynamic_module_on_\w+)/.exec(log) ?? [];
-  const words = log.includes("Watchdog AbortAction") ? "a thread hung" : (cause ?? how);
+  const words = hasHung(log) ? "a thread hung" : (cause ?? how);
   return how && rejectionMessage([words, ...(hook ? ["in", hook] : [])].join(" "));
 }

@@ -3,7 +3,7 @@ import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { growingPause, type Logger, messageOf, pause } from "../../core/lib/index.ts";
 import { activeRequests, type AdminAddress, beginDrain, isReady } from "./admin.ts";
-import { crashOf, exitCodeOf } from "./crash.ts";
+import { crashOf, exitCodeOf, hasHung } from "./crash.ts";
 import { forwardLog, logFormatFlags } from "./envoy-log.ts";
 import type { Watchdog } from "./watchdog.ts";
 import { type HeldSocket, holdSocket } from "./held-socket.ts";
@@ -72,7 +72,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   let isServing = false;
   let restarts = 0;
   /** Envoy's last crash. The next Envoy reports it to the operator, which may withdraw a module. */
-  let lastCrash: { readonly atMs: number; readonly message: string } | undefined;
+  let lastCrash: { readonly atMs: number; readonly message: string; readonly mayBeHang: boolean } | undefined;
   const done = keepRunning();
 
   async function keepRunning(): Promise<void> {
@@ -119,7 +119,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     const readLog = running.stderr ? forwardLog(running.stderr, logger) : undefined;
     running.once("close", (code, signal) => {
       const message = crashOf(exitCodeOf(code, signal), readLog?.());
-      if (message !== undefined) lastCrash = { atMs: Date.now(), message };
+      if (message !== undefined) lastCrash = { atMs: Date.now(), message, mayBeHang: hasHung(readLog?.()) };
     });
     void announceReady(ended.signal);
     return await new Promise((resolve) => {
