@@ -135,7 +135,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"],
   },
   reconcile: {
-    folders: ["ir", "lib", "modules", "providers", "store", "gatewayapi", "xds"],
+    folders: ["ir", "lib", "modules", "providers", "store", "filters", "gatewayapi", "xds"],
     libraries: ["@gatewright/crd-types"],
   },
   writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },

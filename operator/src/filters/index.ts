@@ -17,6 +17,8 @@ export { externalAuth, respond, sessionPersistence } from "./list.ts";
 export * from "./lookup.ts";
 export * from "./routing.ts";
 export * from "./verdict.ts";
+export { scriptLimitsIn } from "./lua/limits.ts";
+export { type RunningScript, scriptsOfHost, scriptsOfListener, stopsFilter, stopsIn } from "./lua/stops.ts";
 export { sandboxed } from "./lua/sandbox.ts";
 export { parseScript, refusesClients, scriptWarnings } from "./lua/script.ts";
 export { restoredCookiesFilter } from "./oidc/request.ts";

@@ -187,6 +187,12 @@ export function filterSettingsIn(spec: MeshConfigSpec = {}): ClassSettings<Reado
 
 export const hasSettings = ({ filter }: RequestFilter): boolean => byName.get(filter)?.settingsIn !== undefined;
 
+/** A filter as it runs with the `settings` of a class. */
+export function withSettings<F extends RequestFilter>(filter: F, settings: Readonly<Record<string, unknown>>): F {
+  const config = byName.get(filter.filter)?.withSettings?.(filter.config, settings[filter.filter]) ?? filter.config;
+  return config === filter.config ? filter : { ...filter, config };
+}
+
 const others: OtherFilters = { traitsOf, headersOf, shortNameOf, buildFilter };
 
 export const remarkOn = (filter: RequestFilter, passage: Passage): FilterWarning | undefined =>

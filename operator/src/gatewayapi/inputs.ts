@@ -10,6 +10,7 @@ import {
   type Observation,
   parseConfigurationKey,
   type ProviderState,
+  type ScriptStop,
   type ProxyDeployment,
   type TrafficExtension,
 } from "../core/ir/index.ts";
@@ -81,6 +82,8 @@ export type Inputs = {
    * The session key, if it has changed since the start. Its entry `current` then replaces `sessionKey` of the settings.
    */
   readonly sessionKeys?: Table<Sensitive>;
+  /** The scripts that Envoys have stopped at a limit, by `scriptNameOf`. Only statuses read them. */
+  readonly stoppedScripts?: Table<readonly ScriptStop[]>;
   /** Keys of TrafficExtensions whose download has outlasted the time for which we hold back other changes. */
   readonly slowModules?: Table<true>;
   /** Keys of TrafficExtensions whose last change a connected Envoy has yet to apply. */

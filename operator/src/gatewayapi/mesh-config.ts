@@ -4,6 +4,7 @@ import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
 import { configurationBudgetProblems } from "./configuration-budget.ts";
 import { databaseProblems } from "./databases.ts";
+import { inFlightBudgetProblems } from "./in-flight-budget.ts";
 import type { Rejection } from "./inputs.ts";
 import { listed } from "./messages.ts";
 import { joinProblems, type Problem } from "./problem.ts";
@@ -164,6 +165,7 @@ const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
     field: `spec.${field}`,
     message,
   })),
+  ...inFlightBudgetProblems(mesh),
   ...databaseProblems(mesh),
   ...proxyProblems(mesh),
 ];

@@ -12,6 +12,7 @@ import {
   createBackendSecretUses,
   createClusterUses,
   createHttp3,
+  createInFlight,
   createListenerNeeds,
   createListeners,
   createUnclaimedGateways,
@@ -155,6 +156,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const clusterUses = createClusterUses(graph, routes.clusterUses, allListeners, (use) =>
     isDeniedCluster(use, backendLimits, clusters),
   );
+  const inFlight = createInFlight(graph, inputs, { ...routes, clusters, proxies, listeners, clusterUses });
   const { splitViews, routeTables } = createSplitTables(graph, proxies, listenerGroups, routes, inputs.settings);
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   return {
@@ -168,6 +170,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
       clusters,
       endpoints,
       clusterUses,
+      clusterBounds: inFlight.bounds,
     },
     // Statuses report what all steps have found.
     statuses: graph.deferrable(() =>
@@ -177,6 +180,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
         clusters,
         listeners: extended,
         http3: http3.views,
+        inFlight,
         splitViews,
       }),
     ),

@@ -123,7 +123,8 @@ function sharedPart(cluster: Cluster): Uint8Array {
   const { endpoints, protocol, ruleRetries, keepsSessions, hasSessions, isPerClient = false, keepaliveMs } = cluster;
   const key = `${endpoints.kind} ${protocol} ${ruleRetries !== undefined} ${keepsSessions} ${hasSessions} ${cluster.followsSession} ${cluster.followsPicker} ${cluster.mtls?.carries}`;
   const isPlain =
-    (cluster.traffic ?? cluster.credentials ?? cluster.servesTokens) === undefined && endpoints.kind !== "failover";
+    (cluster.traffic ?? cluster.credentials ?? cluster.servesTokens ?? cluster.countsRounds) === undefined &&
+    endpoints.kind !== "failover";
   const isShared = isPlain && !isPerClient && keepaliveMs === undefined;
   let part = isShared ? sharedParts.get(key) : undefined;
   if (part === undefined) {

@@ -12,6 +12,7 @@ import {
   useKey,
   virtualHostKeyOf,
   virtualHostName,
+  withBounds,
 } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { type BackendSettings, buildCluster, withSettings, withWriteTimeout } from "./cluster.ts";
@@ -117,10 +118,11 @@ export function createXdsTables(
   });
   const tunnels = createTunnels(graph, ir, socketFolder);
   function clusterFor(name: string, use: string): Encoded | undefined {
-    const encoded = clusters.get(name)?.encoded;
     const { proxy } = parseUseKey(use);
     const settings = backendSettings.get(gatewayOf(proxy));
-    const cluster = ir.clusters.get(name);
+    const [shared, bounds] = [ir.clusters.get(name), ir.clusterBounds?.get(use)];
+    const cluster = shared && bounds ? withBounds(shared, bounds) : shared;
+    const encoded = (cluster && bounds ? buildCluster(cluster, { hasSecret, caFile }) : clusters.get(name))?.encoded;
     if (encoded === undefined || cluster === undefined) return encoded;
     const own = tunnels.withTunnel(settings === undefined ? encoded : withSettings(encoded, cluster, settings), use);
     return configurationTraits(proxy).parentKind === "Service" ? own : withWriteTimeout(own, cluster);

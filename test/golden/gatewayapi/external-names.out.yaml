@@ -230,6 +230,11 @@ clusterUses:
     - team-a/gw|80/*
   team-a/gw team-a/outside|80:
     - team-a/gw|80/*
+clusterBounds:
+  team-a/gw XBackend:team-a/partner|0:
+    countsRounds: true
+  team-a/gw team-a/outside|80:
+    countsRounds: true
 statuses:
   Gateway team-a/gw:
     addresses:

@@ -33,7 +33,7 @@ type TrafficExtensionPolicy struct {
 // LuaLimits say when Envoy stops a script, as if it had raised an error.
 type LuaLimits struct {
 	// Instructions is the most that a script may run while it loads, for a request, and for a response. Default:
-	// `10000000`, which take a loop about 30 ms.
+	// `10000000`.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=100000

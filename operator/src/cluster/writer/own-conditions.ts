@@ -26,6 +26,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
   "RolloutStuck",
   "Scheduled",
   "SupportedVersion",
+  "WithinLimits",
 ]);
 
 /** Conditions that report a problem when True; all others do so when False. */

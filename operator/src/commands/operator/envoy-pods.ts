@@ -58,6 +58,8 @@ function envoyPodOf(envoy: string, { spec, status }: Pod): Known {
     envoy,
     isReady: status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") === true,
     spec,
+    statistics: async (path) =>
+      host === undefined || containerPort === undefined ? undefined : readStatistics(host, containerPort, path),
     answers: async () => {
       if (host === undefined || containerPort === undefined) return undefined;
       if (last === undefined || performance.now() - last.atMs > sharedMs)
@@ -68,18 +70,20 @@ function envoyPodOf(envoy: string, { spec, status }: Pod): Known {
 }
 
 /** Reads an Envoy's counts of responses from its statistics. */
-export function readAnswers(host: string, port: number): Promise<Answers | undefined> {
-  const { promise, resolve } = Promise.withResolvers<Answers | undefined>();
-  const path = "/stats/prometheus?filter=downstream_rq_.xx";
+export async function readAnswers(host: string, port: number): Promise<Answers | undefined> {
+  const text = await readStatistics(host, port, "/stats/prometheus?filter=downstream_rq_.xx");
+  return text === undefined ? undefined : parseAnswers(text);
+}
+
+function readStatistics(host: string, port: number, path: string): Promise<string | undefined> {
+  const { promise, resolve } = Promise.withResolvers<string | undefined>();
   const request = get({ host, port, path, agent: false, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
     let text = "";
     response.setEncoding("utf8").on("data", (piece: string) => {
       if ((text += piece).length > maxLength) request.destroy();
     });
     response.on("error", () => resolve(undefined));
-    response.on("close", () =>
-      resolve(response.complete && response.statusCode === 200 ? parseAnswers(text) : undefined),
-    );
+    response.on("close", () => resolve(response.complete && response.statusCode === 200 ? text : undefined));
   });
   request.on("error", () => resolve(undefined));
   return promise;

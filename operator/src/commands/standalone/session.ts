@@ -4,7 +4,7 @@ import { type AdsServer, createAdsServer, keyMethods } from "../../serve/ads/ind
 import { createDelivery } from "../../serve/delivery/index.ts";
 import { shortNameOf } from "../../filters/index.ts";
 import { type ListenerView, parentKey, type Settings } from "../../gatewayapi/index.ts";
-import { configurationOf } from "../../core/ir/index.ts";
+import { configurationOf, gatewayOf } from "../../core/ir/index.ts";
 import { createFileMemory, findOutbound, type Logger, userCacheFolder } from "../../core/lib/index.ts";
 import { ownArchitecture, userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
@@ -16,7 +16,7 @@ import { type Board, createBoard } from "./board.ts";
 import { createBoardFeed } from "./board-feed.ts";
 import type { Display } from "./display.ts";
 import { createFleet, type Fleet } from "./fleet.ts";
-import { type Outputs, tryModule, type Watchdog } from "../../serve/envoy/index.ts";
+import { askAdmin, type Outputs, tryModule, type Watchdog } from "../../serve/envoy/index.ts";
 import { inspectHost } from "./host.ts";
 import { keepModuleRecords } from "./module-records.ts";
 import type { Want } from "./placement.ts";
@@ -120,6 +120,10 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     publisher: ads,
     modules,
     providers,
+    readStatistics: (proxy, path) => {
+      const socketPath = fleet.members().get(gatewayOf(proxy))?.adminSocketPath;
+      return socketPath === undefined ? [] : [askAdmin({ socketPath }, "GET", path).then((answer) => answer?.body)];
+    },
   });
   reconciler.countMeshNodes({ kind: "none", message: "standalone mode has no mesh" });
   const board = createBoard(rowContext(reconciler, () => fleet, options.place));

@@ -70,7 +70,22 @@ export type Cluster = {
   readonly priorities?: readonly string[];
   /** Set for a member of failover clusters, which recognize the member's endpoints by this label. */
   readonly label?: string;
+  /** Set if the backend may lead back to the proxy. Envoy then ends a request that has come back several times. */
+  readonly countsRounds?: true;
 };
+
+/** What one proxy adds to a cluster. `maxInFlight` limits its requests, or its TCP connections. */
+export type ClusterBounds = Pick<Cluster, "countsRounds"> & { readonly maxInFlight?: number };
+
+/** A cluster with the bounds of one proxy. Its own circuit breakers stay if they are lower. */
+export function withBounds(cluster: Cluster, { maxInFlight, ...rest }: ClusterBounds): Cluster {
+  if (maxInFlight === undefined) return { ...cluster, ...rest };
+  const limits = { ...cluster.traffic?.limits };
+  const fields =
+    cluster.protocol === "tcp" ? (["maxConnections"] as const) : (["maxRequests", "maxPendingRequests"] as const);
+  for (const field of fields) limits[field] = Math.min(limits[field] ?? Infinity, maxInFlight);
+  return { ...cluster, ...rest, traffic: { ...cluster.traffic, limits } };
+}
 
 /** Is part of the name of each cluster whose server a filter names by URL. Only those can have a tunnel. */
 export const urlMark = "|url";

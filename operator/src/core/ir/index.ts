@@ -12,7 +12,7 @@ export { configText, sizeProblem } from "./config-text.ts";
 export type { CorsPolicy } from "./cors.ts";
 export type { Header, HeaderChange } from "./header-change.ts";
 export type { HttpConnectionManager, KeptSlashes } from "./http-connection-manager.ts";
-export type { Cluster, EndpointAddress, Endpoints, FailoverMember, UpstreamTls } from "./cluster.ts";
+export type { Cluster, ClusterBounds, EndpointAddress, Endpoints, FailoverMember, UpstreamTls } from "./cluster.ts";
 export {
   type ConfigurationKey,
   configurationKey,
@@ -139,6 +139,9 @@ export {
   type WasmCode,
 } from "./traffic-extension.ts";
 export {
+  defaultScriptLimits,
+  type ScriptLimits,
+  type ScriptStop,
   luaGlobals,
   luaModules,
   luaOsFunctions,
@@ -168,6 +171,7 @@ export {
   listsOfBackend,
   mapBackendFilters,
   mapBackends,
+  type ListMap,
   mapRouteFilters,
   mapRuleFilters,
   owners,
@@ -189,7 +193,7 @@ export {
   type Telemetry,
   type Tracing,
 } from "./telemetry.ts";
-export { statsNameOf } from "./cluster.ts";
+export { statsNameOf, withBounds } from "./cluster.ts";
 export { type BackendReceiver, isClosed, isGuardedLater, isStandIn } from "./route-action.ts";
 export type { FurtherContainer } from "./proxy.ts";
 export {

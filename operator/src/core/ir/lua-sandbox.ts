@@ -23,3 +23,15 @@ export const reservedStatePrefixes: readonly string[] = ["envoy.", "gatewright."
 /** The name of an object's script in errors, logs and statistics. No namespace has a `_`, so the kinds share no name. */
 export const scriptNameOf = ({ kind, namespace, name }: Origin): string =>
   `${kind === "HTTPFilter" ? "httpfilter_" : ""}${namespace}.${name}`;
+
+/** Envoy stops a user's script after so many instructions in one run, or if it holds so much memory in one thread. */
+export type ScriptLimits = { readonly instructions: number; readonly memoryBytes: number };
+
+export const defaultScriptLimits: ScriptLimits = { instructions: 10_000_000, memoryBytes: 64 * 2 ** 20 };
+
+/** An Envoy of the configuration `proxy` has stopped a script at one of its `limits`. */
+export type ScriptStop = {
+  readonly proxy: string;
+  readonly limit: "instructions" | "memory";
+  readonly limits: ScriptLimits;
+};

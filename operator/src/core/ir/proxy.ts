@@ -15,6 +15,8 @@ export type Proxy = {
   readonly className: string;
   /** The distinct ports of its valid listeners, sorted by number, TCP before UDP. */
   readonly ports: readonly ProxyPort[];
+  /** What each namespace may have in flight in each Envoy. */
+  readonly namespaceBudget?: { readonly requests?: number; readonly bufferedBytes?: number };
   /** Metadata for the Gateway's generated objects (`spec.infrastructure`). */
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 import type { Table } from "../lib/index.ts";
-import type { Cluster, Endpoints } from "./cluster.ts";
+import type { Cluster, ClusterBounds, Endpoints } from "./cluster.ts";
 import type { GatewayKey } from "./configuration.ts";
 import type { Listener } from "./listener.ts";
 import type { Proxy } from "./proxy.ts";
@@ -27,6 +27,8 @@ export type Ir = {
    * cluster.
    */
   readonly clusterUses: Table<ReadonlySet<string>>;
+  /** Keyed like `clusterUses`; only for the uses that have bounds. */
+  readonly clusterBounds?: Table<ClusterBounds>;
   /** Keyed by secret name. */
   readonly secrets: Table<TlsCertificate>;
   /**

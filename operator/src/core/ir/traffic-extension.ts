@@ -1,3 +1,4 @@
+import type { ScriptLimits } from "./lua-sandbox.ts";
 import type { Origin } from "./origin.ts";
 
 /** The entries of every HTTP filter chain in which TrafficExtensions run, in their order. */
@@ -25,7 +26,7 @@ export type TrafficExtension = {
 };
 
 export type ExtensionCode =
-  | { readonly kind: "lua"; readonly source: string }
+  | { readonly kind: "lua"; readonly source: string; readonly limits?: ScriptLimits }
   | WasmCode
   | NativeCode
   /** The first download has just started, and a new listener waits for it. */

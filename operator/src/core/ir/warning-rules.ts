@@ -25,6 +25,8 @@ export const warningRules = {
   "mesh-fails-open": "Pods reach a Service without its guard while their node's Envoy is down.",
   "plaintext-allowed":
     "A port with mTLS also takes plaintext, whose clients skip its filters and can claim any identity.",
+  "large-buffer": "A buffer is so large that only a few requests fit into the namespace's budget.",
+  "costly-compression": "A compressor runs with less effort than it asks for, which would hold up other routes.",
   "secret-shared": "A Secret of a Service's filter goes to the Gateway of a team that may only route to the Service.",
 
   // Rules and filters that miss their purpose

@@ -53,6 +53,9 @@ export const isBindFailure = (error: string): boolean => /cannot bind/i.test(err
 /** The name of the script that has failed to load, if that is the error. Our sandbox starts each such error with it. */
 export const failedScriptOf = (error: string): string | undefined => /^script load error: ([\w.-]+):/.exec(error)?.[1];
 
+/** Whether a script has reached one of its limits while it loaded: filters/lua/limits.lua */
+export const isScriptOverLimit = (error: string): boolean => error.includes("trafficExtensions.luaLimits");
+
 /** Whether Envoy could not open this file. */
 export const isAboutFile = (error: string, path: string): boolean => error.includes(`'${path}'`);
 

@@ -89,6 +89,7 @@ export {
   downloadError,
   errorOfListener,
   failedScriptOf,
+  isScriptOverLimit,
   isAboutFile,
   isBindFailure,
   isConfigRejection,

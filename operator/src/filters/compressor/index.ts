@@ -1,3 +1,4 @@
+import { fromBinary } from "@bufbuild/protobuf";
 import { ZstdSchema as ZstdCompressorSchema } from "@gatewright/crd-types/proto/envoy/extensions/compression/zstd/compressor/v3/zstd_pb";
 import {
   type Compressor,
@@ -5,6 +6,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/compressor/v3/compressor_pb";
 import { passes } from "../../core/replay/index.ts";
 import { checkEach, compressionLibraries, envoyFilter, noDictionary, type Prepared } from "../kit/index.ts";
+import { limitEffort } from "./effort.ts";
 import { restoringEtags } from "./etags.ts";
 import { form } from "./form.ts";
 
@@ -16,6 +18,7 @@ const maxZstdLevel = 9;
  * hold a stream back.
  */
 function prepareCompressor(config: Compressor): Partial<Prepared> {
+  limitEffort(config);
   const isZstd = config.compressorLibrary?.typedConfig?.typeUrl.endsWith(`/${ZstdCompressorSchema.typeName}`) === true;
   const common = config.responseDirectionConfig?.commonConfig;
   // A response of unknown length is made to claim the length 0 (`kit/unknown-length.ts`). The compressor skips it only
@@ -46,6 +49,8 @@ export const compressor = envoyFilter({
         );
     }),
   ],
+  opaqueWarningsOf: ({ value }) =>
+    limitEffort(fromBinary(CompressorSchema, value)).map((message) => ({ rule: "costly-compression", message })),
   nested: compressionLibraries("compressor"),
   form,
   replay: passes,

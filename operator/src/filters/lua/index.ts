@@ -4,11 +4,14 @@
 // depth.
 import type { LuaScript } from "@gatewright/crd-types/config/v1";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
+import { type ScriptLimits, scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { bufferSizeProblem, bytesOfSize, type Filter, fixedHeadersOf, typedForm } from "../kit/index.ts";
+import { scriptLimitsIn } from "./limits.ts";
 import { sandboxed } from "./sandbox.ts";
 import { fixedHeaderWarnings, parseScript, scriptWarnings } from "./script.ts";
+
+export type LimitedScript = LuaScript & { readonly limits?: ScriptLimits };
 
 const field = "inlineCode";
 
@@ -25,7 +28,7 @@ const traits = {
 /**
  * Runs a user's Lua script, under the same restrictions as an external processor.
  */
-export const lua: Filter<LuaScript> = {
+export const lua: Filter<LimitedScript, ScriptLimits | undefined> = {
   name: "lua",
   refusals: /^lua_response$/,
   traits,
@@ -55,6 +58,8 @@ export const lua: Filter<LuaScript> = {
     servers: ({ backendRefs = [] }) => backendRefs.map((ref, index) => ({ field: `backendRefs[${index}]`, ref })),
     config: (spec) => spec,
   }),
+  settingsIn: scriptLimitsIn,
+  withSettings: (config, limits) => (limits ? { ...config, limits } : config),
   build: (filter) => {
     const { config, origin, servers = [] } = filter;
     const names = serverNamesOf(config);
@@ -62,6 +67,7 @@ export const lua: Filter<LuaScript> = {
       name: origin ? scriptNameOf(origin) : "",
       clusters: Object.fromEntries(servers.map(({ cluster }, index) => [names[index] ?? "", cluster])),
       isGuard: true,
+      limits: config.limits,
       fixedHeaders: fixedHeadersOf(filter, config.allowPathChange),
     });
     const typedConfig = packAny(LuaSchema, { ...script, clearRouteCache: false });

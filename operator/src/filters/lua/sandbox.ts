@@ -1,20 +1,20 @@
 import type { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { luaModules, luaOsFunctions, plainLuaGlobals, reservedStatePrefixes } from "../../core/ir/index.ts";
+import {
+  defaultScriptLimits,
+  luaModules,
+  luaOsFunctions,
+  plainLuaGlobals,
+  reservedStatePrefixes,
+  type ScriptLimits,
+} from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { type FixedHeaders, luaFiles } from "../kit/index.ts";
+import { scriptVersionOf } from "./limits.ts";
 
 const each = (names: readonly string[]): string => `("${names.join(" ")}"):gmatch("%S+")`;
 
-/**
- * Lua that runs the user's `source` with globals of its own, which lead to no file, process or native code.
- *
- * On the first request, `seal` also restricts the methods of Envoy's Lua classes; Envoy registers those only after it
- * has loaded the script. `seal` limits calls to `clusters`, protects the filter state that selects routes and
- * addresses, and hides `__gc`, which runs a C++ destructor.
- *
- * An error at load time always starts with the script's name, by which the quarantine knows whom to leave out.
- */
-const sandbox = `
+/** Lua that gives a script globals of its own, which lead to no file, process or native code. */
+const globals = `
 local env, modules = {os = {}}, {}
 for key in ${each(plainLuaGlobals)} do env[key] = _G[key] end
 for key in ${each(luaOsFunctions)} do env.os[key] = os[key] end
@@ -23,13 +23,22 @@ env._G = env
 function env.getmetatable(value)
   if type(value) == "table" then return getmetatable(value) end
 end
-function env.load(text, label) return load(text, label, "t", env) end
-env.loadstring = env.load
 function env.require(module)
   return modules[module] or error("module " .. tostring(module) .. " is not available to extensions", 2)
 end
 local find, gmatch = string.find, string.gmatch
+`;
 
+/**
+ * Lua that runs the user's `source` with those globals, and within its limits.
+ *
+ * On the first request, `seal` also restricts the methods of Envoy's Lua classes; Envoy registers those only after it
+ * has loaded the script. `seal` limits calls to `clusters`, protects the filter state that selects routes and
+ * addresses, and hides `__gc`, which runs a C++ destructor.
+ *
+ * An error at load time always starts with the script's name, by which the quarantine knows whom to leave out.
+ */
+const sandbox = `
 local function calling(method)
   return method and function(handle, server, ...)
     if not clusters[server] then error("cluster " .. tostring(server) .. " is not in backendRefs", 2) end
@@ -55,6 +64,7 @@ local function seal()
       end
       methods.httpCall = calling(methods.httpCall)
       if find(class, "FilterState") then methods.set = checked(methods.set, checkState) end
+      meter(methods)
       if restrict then restrict(class, methods) end
       meta.__index = methods
     end
@@ -64,16 +74,25 @@ end
 local function confined(hook)
   return hook and function(handle)
     if not isSealed then seal() end
-    hook(handle)
+    local limit = limited(hook, handle)
+    if not limit then return end
+    handle:stats():counter("over_" .. limit):inc()
+    handle:stats():gauge("version_over_" .. limit):set(version)
+    stop(limit)
   end
 end
 local function loadScript()
-  local isLoaded, message = pcall(function() assert(env.load(source, "=" .. name))() end)
+  local onRequest, onResponse
+  local isLoaded, message = pcall(limited, function()
+    assert(env.load(source, "=" .. name))()
+    onRequest, onResponse = env.envoy_on_request, env.envoy_on_response
+  end)
+  if isLoaded and message then stop(message) end
   if not isLoaded then
     message = type(message) == "string" and message or "raised an error"
     error(find(message, name .. ":", 1, true) == 1 and message or name .. ": " .. message, 0)
   end
-  return confined(env.envoy_on_request), confined(env.envoy_on_response)
+  return confined(onRequest), confined(onResponse)
 end
 `;
 
@@ -82,7 +101,8 @@ const plainHooks = "envoy_on_request, envoy_on_response = loadScript()";
 /**
  * Lua that makes a guard's script fail closed. Envoy itself lets a request pass after an error, and treats a yield
  * outside of the script's own coroutines as an error. If the script `streams` the body, the request has gone on before
- * the error, so only its response can be withheld.
+ * the error, so only its response can be withheld. The first `envoy_on_request` stays in a worker in which the script
+ * fails to load, which Envoy notices only in its main thread.
  */
 const guardHooks = `
 local own, running = setmetatable({}, {__mode = "k"}), coroutine.running
@@ -93,6 +113,7 @@ end
 coroutine.yield = checked(coroutine.yield, function()
   if not own[running()] then error("attempt to yield from outside a coroutine", 3) end
 end)
+function envoy_on_request(handle) handle:respond({[":status"] = "500"}, "") end
 local onRequest, onResponse = loadScript()
 
 local function fails(hook, handle)
@@ -138,6 +159,7 @@ end
 `;
 
 const [json, isFixed] = [luaFiles("lua/json.lua"), luaFiles("kit/is-fixed.lua")];
+const limiting = luaFiles("lua/limits.lua", "lua/patterns.lua");
 
 type Confinement = {
   /** The script's name in logs and statistics. Scripts with the same name and text share their globals. */
@@ -148,21 +170,27 @@ type Confinement = {
   readonly isGuard: boolean;
   /** The headers that the script cannot change. Set if the request must keep its route. */
   readonly fixedHeaders?: FixedHeaders;
+  readonly limits: ScriptLimits | undefined;
 };
 
 export function sandboxed(source: string, confinement: Confinement) {
-  const { name, clusters, isGuard, fixedHeaders: fixed } = confinement;
+  const { name, clusters, isGuard, fixedHeaders: fixed, limits = defaultScriptLimits } = confinement;
   const script = [
     `local name = ${quote(name)}`,
     `local clusters = ${tableOf(Object.entries(clusters))}`,
     `local source = ${quote(source)}`,
-    sandbox,
+    `local maxInstructions, maxBytes = ${limits.instructions}, ${limits.memoryBytes}`,
+    `local version = ${scriptVersionOf(source, limits)}`,
+    globals,
+    // These two take the functions of `string` before the limits replace them.
     ...(source.includes("json") ? [json()] : []),
+    ...(fixed ? [isFixed()] : []),
+    limiting(),
+    sandbox,
     ...(fixed
       ? [
           `local fixed = ${tableOf(fixed.names.map((header) => [header, ""]))}`,
           `local prefixes = {${fixed.prefixes.map(quote).join(", ")}}`,
-          isFixed(),
           keepingRoute,
         ]
       : []),

@@ -106,6 +106,12 @@ const namespaceMark = "for-";
 export const forNamespace = (cluster: string, namespace: string): string =>
   withMark(cluster, namespaceMark + namespace);
 
+/** The namespace whose copy a cluster is, if it is one. */
+export const namespaceOfCopy = (cluster: string): string | undefined =>
+  parseClusterName(cluster)
+    .marks.find((mark) => mark.startsWith(namespaceMark))
+    ?.slice(namespaceMark.length);
+
 const tokensMark = "tokens";
 
 /** Names the variant of a cluster through which Envoy fetches the tokens for credentials. */

@@ -15,6 +15,7 @@ export {
   forTokens,
   isSameDestination,
   namespaceOfCluster,
+  namespaceOfCopy,
   isUnverified,
   overMtls,
   parseVariant,

@@ -5,6 +5,7 @@ import { isFalse, isTrue, repeats } from "../conditions.ts";
 import type { Inputs } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
+import { stopConditions } from "../script-stops.ts";
 import type { DesiredCondition } from "../views.ts";
 import { specWarnings } from "./validate.ts";
 import type { ExtensionPlan } from "./plans.ts";
@@ -49,6 +50,7 @@ export function extensionConditions(
     accepted,
     obstacle ? isFalse("Programmed", obstacle) : programmedAt(sites, states.flatMap(trialNotes), inputs),
     ...(spec.dynamicModule && states.length > 0 ? [compatibility(states)] : []),
+    ...stopConditions("TrafficExtension", object, effects[fallbackOf(spec)], inputs),
   ];
 }
 

@@ -4,7 +4,7 @@ import type { ConfigurationKey, ExtensionCode, NativeCode, TrafficExtension } fr
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ModuleState, ReadyModule, RouteSettings } from "../../modules/index.ts";
 import { keyOf } from "../../core/store/index.ts";
-import { bytesOfSize } from "../../filters/index.ts";
+import { bytesOfSize, scriptLimitsIn } from "../../filters/index.ts";
 import { createdAt } from "../created-at.ts";
 import { contentOf, type Inputs, quarantineKeyIn } from "../inputs.ts";
 import { isGuard } from "./phase.ts";
@@ -101,7 +101,8 @@ export function createRunning(
     state: ModuleState | undefined,
   ): ExtensionCode | undefined {
     if (plan.kind !== "valid" || rejectionOf(object, site.proxy, inputs) !== undefined) return undefined;
-    if (object.spec.lua !== undefined) return { kind: "lua", source: object.spec.lua.inlineCode };
+    const { settings: limits } = scriptLimitsIn({ trafficExtensions: site.policy.trafficExtensions ?? {} });
+    if (object.spec.lua) return { kind: "lua", source: object.spec.lua.inlineCode, ...(limits && { limits }) };
     const module = servingModule(state);
     return module && codeOf(module);
   }

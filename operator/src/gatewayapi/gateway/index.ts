@@ -35,3 +35,4 @@ export { indexDefaultGateways } from "./default-gateways.ts";
 export { type CertificateView, parseTlsSecret } from "./certificate.ts";
 export { createGuardRequirements } from "./guard-requirements.ts";
 export { createGuardedRoutes } from "./guarded-routes.ts";
+export { createInFlight, type InFlight } from "./in-flight.ts";

@@ -1,6 +1,6 @@
-import { filtersOfHost, gatewayOf, type VirtualHost } from "../../core/ir/index.ts";
+import { filtersOfHost, gatewayOf, type ListMap, mapRouteFilters, type VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
-import { filterSettingsIn, hasSettings } from "../../filters/index.ts";
+import { filterSettingsIn, hasSettings, withSettings } from "../../filters/index.ts";
 import type { ClassFilters } from "../views.ts";
 
 /**
@@ -11,5 +11,15 @@ export function withFilterSettings(host: VirtualHost, classFilters: Table<ClassF
   const filters = filtersOfHost(host).filter(hasSettings);
   if (filters.length === 0) return host;
   const settings = classFilters.get(gatewayOf(host.proxy))?.settings ?? filterSettingsIn().settings;
-  return { ...host, filterSettings: Object.fromEntries(filters.map(({ filter }) => [filter, settings[filter]])) };
+  const used = filters.flatMap(({ filter }) =>
+    settings[filter] === undefined ? [] : [[filter, settings[filter]] as const],
+  );
+  if (used.length === 0) return host;
+  const settle: ListMap = (list) => list.map((filter) => withSettings(filter, settings));
+  return {
+    ...host,
+    ...(host.filters && { filters: settle(host.filters) }),
+    routes: host.routes.map((route) => mapRouteFilters(route, settle)),
+    filterSettings: Object.fromEntries(used),
+  };
 }

@@ -33,6 +33,7 @@ import {
   withOpenRequests,
 } from "../filters/index.ts";
 import { databaseField } from "../databases.ts";
+import { stopConditions } from "../script-stops.ts";
 import { cutMessage, listed } from "../messages.ts";
 import { describeProblems, joinProblems, type Problem, warningOf } from "../problem.ts";
 import type { ClassView, DesiredCondition, DesiredStatus, FilterNeed, FilterView } from "../views.ts";
@@ -173,6 +174,7 @@ export function createFilterStatuses(
           ...routes.missingExceptedOf(filter),
           ...ofOrder,
           ...sources.warnings.ofFilter(filter),
+          ...(sources.inFlight?.warningsOf(`HTTPFilter ${key}`) ?? []),
           ...opaqueWarnings(view),
           ...formWarnings(filter.spec),
         ])
@@ -214,7 +216,11 @@ export function createFilterStatuses(
     // If the filter has ancestors, and none of them accepts it, its overall condition is that of the first ancestor.
     const [refused] = atGateways.includes(own) ? [] : atGateways;
     const bypassed = atGateways.filter(({ type, reason }) => type === "Programmed" && reason === captureFailed);
-    const ofFetches = [...keysConditions(view, inputs.providers), ...ofDatabases(key, view)];
+    const atRunTime = [
+      ...keysConditions(view, inputs.providers),
+      ...ofDatabases(key, view),
+      ...stopConditions("HTTPFilter", filter, "the request is answered 500", inputs),
+    ];
     const gaps = refused ? [] : gapsIn(own, filter);
     const notices = gaps.filter(({ isWarning }) => isWarning);
     const name = filterNameOf(filter.spec);
@@ -228,10 +234,10 @@ export function createFilterStatuses(
       generation,
       status: {
         ...(name !== undefined && { filter: name }),
-        conditions: observedAt(generation, [refused ?? withGaps(own, gaps), ...bypassed, ...ofFetches]),
+        conditions: observedAt(generation, [refused ?? withGaps(own, gaps), ...bypassed, ...atRunTime]),
         ...ancestorsStatus(filter, entries, inputs.settings, ofMesh),
       },
-      problems: problemsIn([...new Set([own, ...atGateways, ...(view.kind === "valid" ? ofFetches : [])])]),
+      problems: problemsIn([...new Set([own, ...atGateways, ...(view.kind === "valid" ? atRunTime : [])])]),
       ...(notices.length > 0 && { notices }),
     };
   }

@@ -1,7 +1,7 @@
 import { PolicyConditionAccepted } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { targetedBackend } from "../backend-objects.ts";
+import { describeBackend, targetedBackend } from "../backend-objects.ts";
 import type { Inputs } from "../inputs.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import { isFalse, problemsIn, verdict, withWarnings } from "../conditions.ts";
@@ -20,7 +20,7 @@ import type { StatusSources } from "./sources.ts";
 export function createServicePolicyStatuses(
   graph: Graph,
   inputs: Inputs,
-  { servicePolicies, backendLimits, failover, enrolments, enrolledPods, clusters }: StatusSources,
+  { servicePolicies, backendLimits, failover, enrolments, enrolledPods, clusters, inFlight }: StatusSources,
   { reaching, sending }: Ancestors,
 ): Table<DesiredStatus> {
   const mtlsOf = enrolments && enrolledPods && createMtlsCondition(graph, inputs, enrolments, enrolledPods);
@@ -34,6 +34,7 @@ export function createServicePolicyStatuses(
       const accepted = withWarnings(view.accepted, [
         ...(callerWarningsOf?.(policy) ?? []),
         ...(futileOf?.(policy.spec, view.services) ?? []),
+        ...view.services.flatMap((name) => inFlight?.warningsOf(describeBackend(name)) ?? []),
       ]);
       const resolved = policy.spec.failover === undefined ? [] : [resolvedRefs(failover?.problemsOf(key) ?? [])];
       const ofMtls = [mtlsOf?.(key) ?? []].flat();

@@ -4,7 +4,7 @@ import type { BackendReports } from "../backends/index.ts";
 import type { Budgets } from "../budgets/index.ts";
 import type { Extensions } from "../extensions/index.ts";
 import type { FilterTargets, RateLimitService, ServiceFilters } from "../filters/index.ts";
-import type { BackendLimits, Http3View, OverlapsOf } from "../gateway/index.ts";
+import type { BackendLimits, Http3View, InFlight, OverlapsOf } from "../gateway/index.ts";
 import type { MeshView, XMeshView } from "../mesh/index.ts";
 import type { EnrolledPods, Enrolments } from "../mtls/index.ts";
 import type { BackendTlsView, BackendTrafficPolicies, ServicePolicies } from "../policies/index.ts";
@@ -52,6 +52,7 @@ export type StatusSources = {
   readonly clientSettings?: Table<ClientSettings>;
   readonly servicePolicies: ServicePolicies;
   readonly clusters?: Table<Cluster>;
+  readonly inFlight?: InFlight;
   readonly failover?: Failover;
   readonly budgets?: Budgets;
   readonly guards?: RequiredGuards;

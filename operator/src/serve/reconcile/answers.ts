@@ -1,6 +1,13 @@
 import { parseQuarantineKey } from "../../gatewayapi/index.ts";
 import { type ConfigurationKey, useKey } from "../../core/ir/index.ts";
-import type { Answer, Clock, Graph, Logger, ResourceType } from "../../core/lib/index.ts";
+import {
+  type Answer,
+  type Clock,
+  type Graph,
+  isScriptOverLimit,
+  type Logger,
+  type ResourceType,
+} from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { createListenerAnswers } from "./listener-answers.ts";
 import type { Publisher } from "./publisher.ts";
@@ -75,6 +82,8 @@ export function createAnswers(
     return spec !== undefined && JSON.stringify(spec).includes(`"name":"${source.split("/").at(-1)}"`);
   }
 
+  const isOverLimit = (suspect: string) => isScriptOverLimit(rejected.objects.get(suspect)?.message ?? "");
+
   function publishedVersion(proxy: ConfigurationKey, type: ResourceType, name: string): string | undefined {
     return xds[type].get(useKey(proxy, name))?.version;
   }
@@ -112,6 +121,8 @@ export function createAnswers(
       rejections.ofOwn((name, { proxy, content }) => content === publishedVersion(proxy, "cluster", name)),
     forget: (changes) => {
       quarantine.forget(changes.map(({ kind, key }) => `${kind} ${key}`));
+      // A class may have raised the limits at which a script failed to load.
+      if (changes.some(({ kind }) => kind === "MeshConfig" || kind === "GatewayClass")) quarantine.release(isOverLimit);
       const values = changes.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap");
       if (values.length > 0) quarantine.release((suspect) => values.some(({ key }) => mayRead(suspect, key)));
     },

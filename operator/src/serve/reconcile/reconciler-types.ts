@@ -21,6 +21,7 @@ import type { Memory } from "./memory.ts";
 import type { Publisher } from "./publisher.ts";
 import type { SharedRejection } from "./rejections.ts";
 import type { Round } from "./round.ts";
+import type { ReadStatistics } from "./stopped-scripts.ts";
 
 export type ReconcilerOptions = {
   readonly logger: Logger;
@@ -37,6 +38,8 @@ export type ReconcilerOptions = {
   readonly modules?: ModuleStore & { readonly databases?: DatabaseStore };
   /** Fetches the keys of identity providers. Without it, providers get stand-in keys that verify no token. */
   readonly providers?: Omit<ProviderStore, "fetchKeys">;
+  /** Without it, no status says that Envoy has stopped a script. */
+  readonly readStatistics?: ReadStatistics;
   /** How long changes wait for each other during a burst. Default: 100. */
   readonly maxDelayMs?: number;
   /** For a fast start: rounds follow each other at once and compute no statuses, until `started` is called. */

@@ -15,6 +15,7 @@ import { followRunningExtensions } from "./running-extensions.ts";
 import { createSetters } from "./setters.ts";
 import { createModuleFeed } from "./slow-modules.ts";
 import { createSources } from "./sources.ts";
+import { createStopFeed } from "./stopped-scripts.ts";
 import { createTables } from "./tables.ts";
 import { createTime } from "./time.ts";
 import { createTransitions } from "./transitions.ts";
@@ -64,6 +65,8 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     databases &&
     translation.databaseOrders &&
     createFeed(supplyOfDatabases(databases, translation.databaseOrders), sources.databases, enqueue);
+  const stopFeed =
+    options.readStatistics && createStopFeed(ir, sources.stoppedScripts, options.readStatistics, { clock, enqueue });
   const removedTables = createRemovedTables(graph, ir, xds, {
     subscriptions: publisher?.tableSubscriptions,
     clock,
@@ -107,6 +110,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     if (removedTables.sync()) await settle();
     while (moveTime()) await settle();
     if (noteUnserved()) await settle();
+    stopFeed?.sync();
     noteRunning();
   }
 
@@ -192,7 +196,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     close: async () => {
       stopAnswers?.();
       stopFallbacks?.();
-      for (const feed of [moduleFeed, providerFeed, databaseFeed]) feed?.close();
+      for (const feed of [moduleFeed, providerFeed, databaseFeed, stopFeed]) feed?.close();
       transitions.close();
       enrolmentSteps.close();
       answers.close();

@@ -9,7 +9,7 @@ import {
   type Unavailability,
   type UnservedRule,
 } from "../../gatewayapi/index.ts";
-import type { NodeReport, ProviderState, TrafficExtension } from "../../core/ir/index.ts";
+import type { NodeReport, ProviderState, ScriptStop, TrafficExtension } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../../modules/index.ts";
 import { createStore, isStoredKind } from "../../core/store/index.ts";
@@ -42,6 +42,7 @@ export function createSources(graph: Graph) {
     proxyStates: graph.source<ProxyState>("proxyStates", deepEqual),
     providers: graph.source<ProviderState>("providerStates", deepEqual),
     databases: graph.source<DatabaseState>("databaseStates", deepEqual),
+    stoppedScripts: graph.source<readonly ScriptStop[]>("stoppedScripts", deepEqual),
     slowModules: graph.source<true>("slowModules"),
     unappliedExtensions: graph.source<true>("unappliedExtensions"),
     unavailable: graph.source<Unavailability>("unavailable", deepEqual),

@@ -26,7 +26,7 @@ export function buildHttpExtension(extension: TrafficExtension): NamedFilter {
 function buildWithoutSlot(name: string, extension: TrafficExtension): NamedFilter {
   const { code } = extension;
   if (code.kind === "wasm") return { name, typedConfig: packAny(WasmSchema, { config: buildPlugin(extension, code) }) };
-  if (code.kind === "lua") return { name, typedConfig: buildLua(extension, code.source) };
+  if (code.kind === "lua") return { name, typedConfig: buildLua(extension, code) };
   if (code.kind === "error") return { ...buildRespond({ status: 500 }), name };
   return {
     name,

@@ -1,14 +1,14 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { isGuardExtension, scriptNameOf, type TrafficExtension } from "../../core/ir/index.ts";
+import { type ExtensionCode, isGuardExtension, scriptNameOf, type TrafficExtension } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { sandboxed } from "../../filters/index.ts";
 
-export function buildLua(extension: TrafficExtension, source: string): Any {
+export function buildLua(extension: TrafficExtension, { source, limits }: ExtensionCode & { kind: "lua" }): Any {
   const { origin, callouts, ofService } = extension;
   const name = scriptNameOf(origin);
   const clusters = Object.fromEntries(callouts.map((cluster) => [cluster, cluster]));
-  const script = sandboxed(source, { name, clusters, isGuard: isGuardExtension(extension) });
+  const script = sandboxed(source, { name, clusters, limits, isGuard: isGuardExtension(extension) });
   // A Service's script may change the path and headers, but the request must stay with that Service.
   return packAny(LuaSchema, { ...script, ...(ofService && { clearRouteCache: false }) });
 }

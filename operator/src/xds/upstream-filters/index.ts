@@ -2,7 +2,7 @@
 import { UpstreamCodecSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/upstream_codec/v3/upstream_codec_pb";
 import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { buildTokenCheck, type NamedFilter } from "../../filters/index.ts";
+import { buildScript, buildTokenCheck, luaFiles, type NamedFilter } from "../../filters/index.ts";
 import { clientAddressFilter } from "../mesh/index.ts";
 import { credentialFilters } from "./credentials.ts";
 import { memberFilters } from "./members.ts";
@@ -10,6 +10,8 @@ import { sheddingFilters } from "./shedding.ts";
 
 export { skipsCredential } from "./credentials.ts";
 export { labelHeader, labelMetadata } from "./members.ts";
+
+const countRounds = luaFiles("kit/count-rounds.lua");
 
 const filtersOf = ({ shedding, credentials = [] }: Pick<FailoverMember, "shedding" | "credentials">) => [
   ...sheddingFilters(shedding),
@@ -22,12 +24,17 @@ export function upstreamFilters({
   credentials = [],
   servesTokens,
   mtls,
+  countsRounds,
 }: Cluster) {
   const own: readonly NamedFilter[] =
     endpoints.kind === "failover"
       ? memberFilters(endpoints.members, filtersOf)
       : [...filtersOf({ ...(shedding && { shedding }), credentials }), ...(servesTokens ? [buildTokenCheck()] : [])];
-  const filters = mtls?.carries === "requests" ? [...own, clientAddressFilter] : own;
+  const filters = [
+    ...(countsRounds ? [buildScript("count_rounds", countRounds)] : []),
+    ...own,
+    ...(mtls?.carries === "requests" ? [clientAddressFilter] : []),
+  ];
   return filters.length === 0 ? [] : chainOf(filters);
 }
 

@@ -117,6 +117,8 @@ export async function createPipeline(
     publisher: ads,
     modules,
     providers,
+    readStatistics: (proxy, path) =>
+      isLeader() ? pods.podsOf(proxy).flatMap(({ statistics }) => statistics?.(path) ?? []) : [],
   });
   meshKeys.follow(reconciler);
   return { pods, modules, savedKeys, providers, clusterDomain, nodeAuthorizer, meshKeys, ads, logs, reconciler };

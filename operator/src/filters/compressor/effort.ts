@@ -1,0 +1,31 @@
+// Compression runs in Envoy's workers, which all namespaces share. Settings that take a worker seconds for a megabyte, or
+// tens of MiB for a response, are lowered. A refusal would close routes that only lose a few percent this way.
+import { anyPack, anyUnpack } from "@bufbuild/protobuf/wkt";
+import { BrotliSchema } from "@gatewright/crd-types/proto/envoy/extensions/compression/brotli/compressor/v3/brotli_pb";
+import {
+  Zstd_Strategy,
+  ZstdSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/compression/zstd/compressor/v3/zstd_pb";
+import type { Compressor } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/compressor/v3/compressor_pb";
+
+const brotliLimits = [
+  ["quality", 9],
+  ["windowBits", 22],
+] as const;
+
+/** Lowers the costly settings of a compressor in place, and says what it has changed. */
+export function limitEffort({ compressorLibrary: library }: Compressor): readonly string[] {
+  if (library?.typedConfig === undefined) return [];
+  const [brotli, zstd] = [anyUnpack(library.typedConfig, BrotliSchema), anyUnpack(library.typedConfig, ZstdSchema)];
+  if (zstd !== undefined && zstd.strategy > Zstd_Strategy.LAZY2) {
+    library.typedConfig = anyPack(ZstdSchema, { ...zstd, strategy: Zstd_Strategy.LAZY2 });
+    return [lowered("strategy", "LAZY2")];
+  }
+  const exceeded = brotliLimits.filter(([field, most]) => (brotli?.[field] ?? 0) > most);
+  if (brotli !== undefined && exceeded.length > 0)
+    library.typedConfig = anyPack(BrotliSchema, { ...brotli, ...Object.fromEntries(exceeded) });
+  return exceeded.map(([field, most]) => lowered(field, most));
+}
+
+const lowered = (field: string, most: number | string): string =>
+  `Envoy compresses with ${field} ${most}, since more would hold up the requests of other routes; set it to at most ${most}`;

@@ -1,0 +1,23 @@
+import { hash } from "node:crypto";
+import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
+import { defaultScriptLimits, type ScriptLimits } from "../../core/ir/index.ts";
+import { bytesOfSize, type ClassSettings } from "../kit/index.ts";
+
+/** The limits that a class sets for scripts. Undefined if it sets none. */
+export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): ClassSettings<ScriptLimits | undefined> {
+  const stated = trafficExtensions?.luaLimits;
+  if (stated === undefined) return { settings: undefined, problems: [] };
+  const { instructions = defaultScriptLimits.instructions, memory = defaultScriptLimits.memoryBytes } = stated;
+  const memoryBytes = Math.floor(bytesOfSize(memory));
+  if (memoryBytes >= 2 ** 20 && memoryBytes <= 2 ** 30)
+    return { settings: { instructions, memoryBytes }, problems: [] };
+  const message = `${memory} is not a size from 1Mi to 1Gi; the default applies`;
+  return {
+    settings: { ...defaultScriptLimits, instructions },
+    problems: [{ field: "trafficExtensions.luaLimits.memory", message }],
+  };
+}
+
+/** A number above 0 that changes with a script's text and limits. Envoy reports it when it stops the script. */
+export const scriptVersionOf = (source: string, { instructions, memoryBytes }: ScriptLimits): number =>
+  1 + hash("sha256", `${instructions} ${memoryBytes} ${source}`, "buffer").readUIntBE(0, 3);

@@ -1,0 +1,173 @@
+// Bounds what each namespace has in flight: docs/reference/budgets.md
+//
+// Envoy counts requests only by cluster, and bytes not at all. So a namespace's budget is divided among its clusters,
+// whose circuit breakers cost a request nothing, and a request counts as the largest buffer that it can fill.
+import {
+  type Cluster,
+  type ClusterBounds,
+  filtersOfBackend,
+  filtersOfRule,
+  gatewayOf,
+  type Ir,
+  keyOfOrigin,
+  parseUseKey,
+  type Route,
+  useKey,
+} from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { traitsOf } from "../../filters/index.ts";
+import { namespaceOfCopy } from "../backends/index.ts";
+import type { Inputs } from "../inputs.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import { createLoopFinder, type LoopSources } from "./loops.ts";
+
+export type InFlight = {
+  /** By `useKey`. */
+  readonly bounds: Table<ClusterBounds>;
+  /** What the large buffers of an HTTPFilter or a backend cost it. The argument is as in `Service shop/cart`. */
+  readonly warningsOf: (owner: string) => readonly Problem[];
+};
+
+const mebibyte = 2 ** 20;
+/** What any request can take: the default window of an HTTP/2 stream. */
+const usualBytes = mebibyte / 2;
+/** Without a budget, buffers beyond `bytes` get a warning if they can exceed `budget`. */
+const advised = { bytes: 8 * mebibyte, budget: 512 * mebibyte };
+const maxLoopingConnections = 1_000;
+
+type RequestBuffer = { readonly owner: string; readonly bytes: number };
+
+/** What one proxy's use of a cluster needs. */
+type Demand = {
+  /** The `useKey` of the namespace that pays. */
+  readonly account: string;
+  readonly isCounted: boolean;
+  /** The buffers that are larger than usual. */
+  readonly buffers: readonly RequestBuffer[];
+  readonly loop?: ClusterBounds;
+};
+
+export function createInFlight(
+  graph: Graph,
+  inputs: Inputs,
+  ir: LoopSources & Pick<Ir, "virtualHosts" | "clusterUses">,
+): InFlight {
+  const budgets = graph.map("inFlightBudgets", { from: ir.proxies, compute: (proxy) => proxy.namespaceBudget });
+  const budgetAt = (use: string) => budgets.get(gatewayOf(parseUseKey(use).proxy)) ?? {};
+  const mayLoop = createLoopFinder(inputs, ir);
+
+  // The keys have all that matters, so a further host for the same backend changes no demand.
+  const ruleBuffers = graph.index("ruleBuffers", ir.virtualHosts, ({ proxy, routes }) =>
+    routes
+      .flatMap(forwardsOf)
+      .flatMap(({ cluster, buffers }) =>
+        buffers.map(({ owner, bytes }) => [useKey(proxy, cluster), owner, bytes].join("\n")),
+      ),
+  );
+  const ruleBuffersAt = graph.index("ruleBuffersAt", ruleBuffers, (_, key) => key.split("\n", 1));
+  /** The servers that filters call have no share, since they may work for all namespaces. */
+  const isBackend = (name: string, hosts: ReadonlySet<string>) =>
+    hosts.values().some((key) =>
+      ir.virtualHosts
+        .get(key)
+        ?.routes.flatMap(forwardsOf)
+        .some(({ cluster }) => cluster === name),
+    );
+
+  const demands = graph.map("inFlightDemands", {
+    from: ir.clusterUses,
+    compute: (users, use): Demand | undefined => {
+      const { proxy, name } = parseUseKey(use);
+      const cluster = ir.clusters.get(name);
+      if (cluster === undefined || cluster.protocol === "udp") return undefined;
+      const isTcp = cluster.protocol === "tcp";
+      const ofRules = [...(ruleBuffersAt.get(use) ?? [])].toSorted().map((key) => {
+        const [, owner = "", bytes] = key.split("\n");
+        return { owner, bytes: Number(bytes) };
+      });
+      const connects = cluster.endpoints.kind === "eds" || cluster.endpoints.kind === "dns";
+      const buffers = connects ? [bufferOf(cluster), ...ofRules].filter(isLarge) : [];
+      const isCounted = connects && budgetAt(use).requests !== undefined && (isTcp || isBackend(name, users));
+      const loops = mayLoop(gatewayOf(proxy), cluster, users);
+      if (!isCounted && !loops && buffers.length === 0) return undefined;
+      const account = useKey(proxy, namespaceOfCopy(name) ?? cluster.origin.namespace);
+      return {
+        account,
+        isCounted,
+        buffers,
+        ...(loops && { loop: isTcp ? { maxInFlight: maxLoopingConnections } : { countsRounds: true } }),
+      };
+    },
+  });
+
+  /** Into how many shares each namespace's budget is divided. Rounding keeps a new backend from changing all others. */
+  const sharesOf = (name: string, takes: (demand: Demand) => boolean) =>
+    graph.map(`${name}Shares`, {
+      from: graph.index(`${name}Takers`, demands, (demand) => (takes(demand) ? [demand.account] : [])),
+      compute: ({ size }) => (size <= 8 ? size : 2 ** Math.ceil(Math.log2(size))),
+    });
+  const requestShares = sharesOf("request", ({ isCounted }) => isCounted);
+  const bufferShares = sharesOf("buffer", ({ buffers }) => buffers.length > 0);
+
+  const fitting = (budget: number, { account, buffers }: Demand) =>
+    atLeastOne(budget / (bufferShares.get(account) ?? 1) / largestOf(buffers));
+
+  const bounds = graph.map("clusterBounds", {
+    from: demands,
+    compute: (demand, use): ClusterBounds | undefined => {
+      const { requests = Infinity, bufferedBytes = Infinity } = budgetAt(use);
+      const share = demand.isCounted ? atLeastOne(requests / (requestShares.get(demand.account) ?? 1)) : Infinity;
+      const maxInFlight = Math.min(share, fitting(bufferedBytes, demand), demand.loop?.maxInFlight ?? Infinity);
+      return maxInFlight < 2 ** 32 ? { ...demand.loop, maxInFlight } : demand.loop;
+    },
+  });
+
+  function warningAt(use: string): readonly string[] {
+    const { proxy, name } = parseUseKey(use);
+    const [demand, cluster, { bufferedBytes }] = [demands.get(use), ir.clusters.get(name), budgetAt(use)];
+    if (demand === undefined || cluster === undefined) return [];
+    const [bytes, budget] = [largestOf(demand.buffers), bufferedBytes ?? advised.budget];
+    const most = fitting(budget, demand);
+    const field = cluster.protocol === "tcp" ? "maxConnections" : "maxRequests";
+    if ((cluster.traffic?.limits?.[field] ?? Infinity) <= most || (!bufferedBytes && bytes <= advised.bytes)) return [];
+    const cost = `at ${proxy}, each request to ${bufferOf(cluster).owner} can buffer ${formatSize(bytes)}`;
+    const effect = bufferedBytes
+      ? "further ones are answered 503"
+      : "the class sets no budget, so further ones can overload Envoy for all namespaces";
+    const cure = `use a smaller buffer, set circuitBreaker.${field} in a ServicePolicy, or change spec.namespaceBudget.bufferedBytes of the class`;
+    return [`${cost}, so ${most} at a time fit into a namespace's budget of ${formatSize(budget)}; ${effect}; ${cure}`];
+  }
+
+  const usesOf = graph.index("usesOfBuffer", demands, ({ buffers }) => buffers.map(({ owner }) => owner));
+  const warningsOf = (owner: string) =>
+    [...new Set([...(usesOf.get(owner) ?? [])].flatMap(warningAt))]
+      .toSorted()
+      .map((message) => warningOf("large-buffer", message));
+  return { bounds, warningsOf };
+}
+
+const isLarge = ({ bytes }: RequestBuffer): boolean => bytes > usualBytes;
+const largestOf = (buffers: readonly RequestBuffer[]): number => Math.max(0, ...buffers.map(({ bytes }) => bytes));
+const atLeastOne = (count: number): number => Math.max(1, Math.floor(count));
+const formatSize = (bytes: number): string => `${Number((bytes / mebibyte).toFixed(1))} MiB`;
+
+const bufferOf = ({ origin, traffic: { buffers } = {} }: Cluster): RequestBuffer => ({
+  owner: `${origin.kind} ${keyOfOrigin(origin)}`,
+  bytes: Math.max(buffers?.connectionBytes ?? 0, buffers?.http2?.initialStreamWindowSize ?? 0),
+});
+
+/** The clusters that get a route's requests, each with the large buffers of the filters on the way. */
+function forwardsOf(route: Route): readonly { readonly cluster: string; readonly buffers: readonly RequestBuffer[] }[] {
+  if (route.action.kind !== "forward") return [];
+  const { backends, mirrors } = route.action;
+  const ofBackends = backends.flatMap(({ cluster, members = [], upgradeClusters = [], filters }) => {
+    const buffers = [...filtersOfRule(route), ...filtersOfBackend(filters)]
+      .map((filter) => ({
+        owner: filter.origin ? `HTTPFilter ${keyOfOrigin(filter.origin)}` : "",
+        bytes: traitsOf(filter).bufferBytes ?? 0,
+      }))
+      .filter(isLarge);
+    return [cluster, ...members, ...upgradeClusters].map((each) => ({ cluster: each, buffers }));
+  });
+  return [...ofBackends, ...mirrors.map(({ cluster }) => ({ cluster, buffers: [] }))];
+}

@@ -1,0 +1,46 @@
+// Finds the backends that may lead back to their own Gateway. Only their requests pay for counting rounds. Such a backend
+// is no mistake by itself: a rule may rewrite the host, and pass the Gateway a second time.
+import { type Cluster, type Ir, keyOfOrigin, membersOf } from "../../core/ir/index.ts";
+import type { Inputs } from "../inputs.ts";
+
+export type LoopSources = Pick<Ir, "proxies" | "clusters" | "endpoints" | "listeners">;
+
+export function createLoopFinder(
+  { store, placements }: Inputs,
+  { proxies, clusters, endpoints, listeners }: LoopSources,
+) {
+  /** Where a cluster leads, unless that is to the pods of an application. */
+  function destinationsOf(
+    cluster: Cluster | undefined,
+  ): readonly { readonly address: string; readonly port: number; readonly isEnvoy?: true }[] {
+    if (cluster === undefined) return [];
+    const { name, origin, endpoints: stated } = cluster;
+    if (stated.kind === "dns") return [{ address: stated.hostname, port: stated.port }];
+    if (stated.kind !== "eds")
+      return (stated.kind === "attempts" ? stated.clusters : membersOf(cluster)).flatMap((each) =>
+        destinationsOf(clusters.get(each)),
+      );
+    const service = origin.kind === "Service" ? store.objects.Service.get(keyOfOrigin(origin)) : undefined;
+    const labels = Object.keys(service?.spec?.selector ?? {});
+    const isEnvoy = labels.includes("gateway.networking.k8s.io/gateway-name");
+    const addresses = isEnvoy || labels.length === 0 ? (endpoints.get(name)?.addresses ?? []) : [];
+    return isEnvoy ? addresses.map((each) => ({ ...each, isEnvoy })) : addresses;
+  }
+
+  /** `users` are the keys of the hosts or listeners that use the cluster. */
+  return function mayLoop(gateway: string, cluster: Cluster, users: ReadonlySet<string>): boolean {
+    const destinations = destinationsOf(cluster);
+    const placement = destinations.length > 0 ? placements.get(gateway) : undefined;
+    if (placement === undefined) return false;
+    const at = (ports: readonly { readonly port: number }[] = []) =>
+      destinations.filter((each) =>
+        ports.some(({ port }) => each.port === port || each.port === placement.bind(port).port),
+      );
+    // A name or an address may be that of a load balancer before the Gateway, so the port decides.
+    if (cluster.protocol !== "tcp") return at(proxies.get(gateway)?.ports).length > 0;
+    // Connections carry no count, and can only be limited. So they must lead to the very listener that they come from.
+    return at([...users].flatMap((key) => listeners.get(key) ?? [])).some(
+      ({ address, isEnvoy }) => isEnvoy ?? placement.addresses.some(({ value }) => value === address),
+    );
+  };
+}

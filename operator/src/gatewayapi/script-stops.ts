@@ -1,0 +1,27 @@
+import { type Origin, scriptNameOf, type ScriptStop } from "../core/ir/index.ts";
+import { isFalse } from "./conditions.ts";
+import type { Inputs } from "./inputs.ts";
+import { listed } from "./messages.ts";
+import type { DesiredCondition } from "./views.ts";
+
+type Scripted = {
+  readonly metadata: Partial<Pick<Origin, "namespace" | "name">>;
+  readonly spec: { readonly lua?: unknown };
+};
+
+const describeStop = ({ proxy, limit, limits }: ScriptStop): string =>
+  `an Envoy of ${proxy} has stopped the script at ${limit === "memory" ? `${limits.memoryBytes / 2 ** 20} MiB of memory` : `${limits.instructions} instructions`}`;
+
+/** The condition of an object whose script Envoy has stopped since its last edit. `effect` is that on the request. */
+export function stopConditions(
+  kind: string,
+  { metadata: { namespace = "", name = "" }, spec }: Scripted,
+  effect: string,
+  { stoppedScripts }: Inputs,
+): readonly DesiredCondition[] {
+  const stops = spec.lua === undefined ? undefined : stoppedScripts?.get(scriptNameOf({ kind, namespace, name }));
+  if (stops === undefined) return [];
+  const cure = "mend the script, or raise spec.trafficExtensions.luaLimits in the MeshConfig of the class";
+  const message = `${listed(stops.map(describeStop), "; ")}; when that happens, ${effect}; ${cure}`;
+  return [isFalse("WithinLimits", { reason: "LimitExceeded", field: "spec.lua.inlineCode", message })];
+}

@@ -1,0 +1,80 @@
+// Asks the Envoys that run users' scripts which of them they have stopped at a limit. Only statuses read the result.
+import type { Ir, ScriptStop } from "../../core/ir/index.ts";
+import { type Clock, compareText, deepEqual, pause, type Source, type Table } from "../../core/lib/index.ts";
+import { type RunningScript, scriptsOfHost, scriptsOfListener, stopsFilter, stopsIn } from "../../filters/index.ts";
+import type { Feed } from "./feeds.ts";
+
+/** Reads a path with statistics from each Envoy of a configuration. Undefined for one that does not answer. */
+export type ReadStatistics = (proxy: string, path: string) => readonly Promise<string | undefined>[];
+
+const intervalMs = 5_000;
+const path = `/stats/prometheus?usedonly&filter=${stopsFilter}`;
+
+export function createStopFeed(
+  ir: Ir,
+  stopped: Source<readonly ScriptStop[]>,
+  read: ReadStatistics,
+  { clock, enqueue }: { readonly clock: Clock; readonly enqueue: (action: () => void) => void },
+): Feed {
+  const places = [follow(ir.virtualHosts, scriptsOfHost), follow(ir.listeners, scriptsOfListener)];
+  const closed = new AbortController();
+  let isPolling = false;
+  let known: ReturnType<typeof stopsIn> = [];
+
+  /** Earlier lines count too, since Envoy forgets the statistics of a route table that it replaces. */
+  async function stopsAt(proxy: string, scripts: readonly RunningScript[]) {
+    const earlier = known.flatMap(({ stop, line }) => (stop.proxy === proxy ? [line] : []));
+    const lines = [...earlier, ...(await Promise.all(read(proxy, path)))].join("\n").split("\n");
+    return [...new Map(scripts.map((script) => [script.name, script])).values()].flatMap((script) =>
+      stopsIn(lines, script),
+    );
+  }
+
+  async function poll(): Promise<void> {
+    isPolling = true;
+    while (known.length > 0 || places.some(({ scripts }) => scripts.size > 0)) {
+      await pause(intervalMs, closed.signal, clock);
+      if (closed.signal.aborted) return;
+      const all = places.flatMap(({ scripts }) => [...scripts.values()].flat());
+      const byProxy = [...Map.groupBy(all, ({ proxy }) => proxy)].toSorted(([left], [right]) =>
+        compareText(left, right),
+      );
+      const found = (await Promise.all(byProxy.map((each) => stopsAt(...each)))).flat();
+      if (deepEqual(found, known)) continue;
+      known = found;
+      const byName = Map.groupBy(found, ({ name }) => name);
+      enqueue(() => {
+        for (const name of new Set([...stopped.keys(), ...byName.keys()]))
+          stopped.set(
+            name,
+            byName.get(name)?.map(({ stop }) => stop),
+          );
+      });
+    }
+    isPolling = false;
+  }
+
+  return {
+    sync: () => {
+      for (const { update } of places) update();
+      if (!isPolling) void poll();
+      return new Set();
+    },
+    close: () => closed.abort(),
+  };
+}
+
+/** Keeps the scripts of those entries of a table that have some. */
+function follow<Value>(table: Table<Value>, scriptsOf: (value: Value) => readonly RunningScript[]) {
+  const changes = table.watch();
+  const scripts = new Map<string, readonly RunningScript[]>();
+  function update(): void {
+    for (const key of changes.take()) {
+      const value = table.get(key);
+      const own = value === undefined ? [] : scriptsOf(value);
+      if (own.length > 0) scripts.set(key, own);
+      else scripts.delete(key);
+    }
+  }
+  return { scripts, update };
+}
