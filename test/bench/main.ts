@@ -20,6 +20,8 @@ import { listenerSets } from "./listener-sets.ts";
 import { benchModules } from "./modules.ts";
 import { benchMesh } from "./mesh.ts";
 import { benchMtls } from "./mtls.ts";
+import { compareWithPeer } from "./neighbours/beside-peer.ts";
+import { runDrill } from "./neighbours/drill.ts";
 import { writePages } from "./pages.ts";
 import { runProperty } from "./property.ts";
 import { publicBenchmark } from "./public/index.ts";
@@ -48,6 +50,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- pages\`: measures nothing; writes the tables of docs/performance and the README's figures from the published results.
 \`npm run bench -- dashboard [routes]\`: how soon the dashboard opens, searches, explains and shows an edit.
 \`npm run bench -- modules [proxies [MiB]]\`: how soon a changed dynamic module serves, and what that costs.
+\`npm run bench -- drill [pattern]\`: what one team's costly objects do to a neighbour, in a lab. \`neighbours [pattern]\`: beside Envoy Gateway.
 \`npm run bench -- mesh\`: latency, CPU and memory of the mesh on one node (needs root).
 \`npm run bench -- mtls [--instructions]\`: what mTLS adds to a request there.
 
@@ -89,6 +92,8 @@ if (verb === "requests") {
 if (verb === "unused") process.exit(await benchUnused(verbArgs[0]));
 if (verb === "dashboard") process.exit(await benchDashboard(...verbArgs.map(Number)));
 if (verb === "modules") process.exit(await benchModules(verbArgs.map(Number)));
+if (verb === "drill") process.exit(await runDrill(new RegExp(verbArgs[0] ?? "")));
+if (verb === "neighbours") process.exit(await compareWithPeer(new RegExp(verbArgs[0] ?? "")));
 if (verb === "mesh") process.exit(await benchMesh());
 if (verb === "mtls") process.exit(await benchMtls(verbArgs));
 if (verb === "property") process.exit(await runProperty(verbArgs));

@@ -364,7 +364,7 @@ async function signalProcesses(pod: string, signal: NodeJS.Signals): Promise<voi
 }
 
 /** Every container knows the name of its pod. */
-async function processesOf(pod: string): Promise<readonly number[]> {
+export async function processesOf(pod: string): Promise<readonly number[]> {
   const found: number[] = [];
   for (const name of await readdir("/proc")) {
     if (!/^\d+$/.test(name)) continue;
