@@ -10,13 +10,15 @@ type NamespaceBudget struct {
 	// +optional
 	Configuration *resource.Quantity `json:"configuration,omitempty"`
 
-	// Requests is how many requests the namespace's routes may have in flight. Default: no limit.
+	// Requests is how many requests and TCP connections the namespace's backends may have in flight. Each backend gets
+	// an equal share, past which it answers 503. Default: no limit.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	Requests *int32 `json:"requests,omitempty"`
 
-	// BufferedBytes is how much Envoy may buffer for those requests together. Default: no limit.
+	// BufferedBytes is how much Envoy may buffer for the backends whose requests have buffers of more than `512Ki`: at
+	// least `1Mi`. Each of them gets an equal share, past which it answers 503. Default: no limit.
 	//
 	// +optional
 	BufferedBytes *resource.Quantity `json:"bufferedBytes,omitempty"`
