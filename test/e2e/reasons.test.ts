@@ -113,6 +113,10 @@ describe("the reasons why the gateway ends a request", function () {
     "cdn-loop": () => ask("cdn", "/", { headers: { "cdn-loop": "ours" } }),
     "processor-failed": () => ask("processor"),
     "injected-fault": () => ask("fault"),
+    "plugin-crashed": async () => {
+      await eventually({ ...site.at("app"), port: site.pluginPort }, "/", ({ status }) => status === 200);
+      return ask("app", "/", { headers: { "x-crash": "1" } }, { port: site.pluginPort });
+    },
     "script-failed": () => ask("forward"),
     "answered-by-filter": () => ask("script"),
     "no-endpoint": () => ask("empty"),

@@ -22,11 +22,11 @@ const starts = {
   calls: [...push(0, 0, 0, 0, 0, 0, 0, 0, 0, 512), call, 2, ...push(2), 0x46],
 };
 
-/** Answers 401 to requests with this header, or hangs at them. */
+/** Answers 401 to requests with this header, or hangs or crashes at them. */
 export function refusingPlugin(
   header: string,
   start: keyof typeof starts = "good",
-  onHeader: "refuses" | "hangs" = "refuses",
+  onHeader: "refuses" | "hangs" | "crashes" = "refuses",
 ): Buffer {
   const imports = [
     "proxy_get_header_map_value",
@@ -65,7 +65,7 @@ export function refusingPlugin(
       body(),
       body(...push(1024)),
       body(),
-      body(...isMissing, ifThen, i32, ...push(0), orElse, ...(onHeader === "hangs" ? starts.loops : refuse), end),
+      body(...isMissing, ifThen, i32, ...push(0), orElse, ...{ refuses: refuse, hangs: starts.loops, crashes: starts.traps }[onHeader], end),
       body(...starts[start]),
     ),
     ...section(11, [0, ...push(0), end, ...text(header)]),

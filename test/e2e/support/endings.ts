@@ -1,16 +1,18 @@
 // A Gateway with a host for each way in which a request can end.
 import { once } from "node:events";
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { readLogLine } from "../../../operator/src/inspect/explain/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { asYaml, httpFilter, routeTo, toService } from "../../support/backend-objects.ts";
 import { makeCertificate } from "../../support/certificates.ts";
+import { extension } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
 import { manifest } from "../../support/manifest.ts";
 import { startOidcProvider } from "../../support/oidc-provider.ts";
+import { refusingPlugin } from "../../support/refusing-plugin.ts";
 import { filterRef, secret, servicePolicy } from "./backend-gateway.ts";
 import { allowingClass } from "./filters.ts";
 import { joinDocuments, service } from "./manifests.ts";
@@ -107,6 +109,7 @@ const settings = {
     ordering: "AsWritten",
     alsoAllowed: ["csrf", "cdn_loop", "fault", "custom_response"].map((name) => `envoy.filters.http.${name}`),
   },
+  modules: { enabled: true },
   trafficExtensions: { luaNamespaces: ["team-a"] },
   rateLimitService: ref("down"),
   telemetry: { accessLog: {}, failureDetails: true },
@@ -150,6 +153,11 @@ const objects = [
   ...Object.entries(rules).map(([name, rule]) => routeTo(name, ref("app"), rule)),
 ];
 
+async function crashingPlugin(path: string, number: number): Promise<string> {
+  await writeFile(path, refusingPlugin("x-crash", "good", "crashes"));
+  return extension("crashing", { match: [{ ports: [{ number }] }], wasm: { url: `file://${path}` } });
+}
+
 /** Serves the hosts `NAME.example.com`, with the dashboard, and logs to `logFile`. */
 export async function startEndings(logFile: string) {
   const [port, tlsPort, adminPort, closed] = await Promise.all([freePort(), freePort(), freePort(), freePort()]);
@@ -157,7 +165,9 @@ export async function startEndings(logFile: string) {
     startMoodyBackend(),
     startOidcProvider(["http://login.example.com"], ["/"]),
   ]);
+  const pluginPort = await freePort();
   const listeners = [
+    { name: "plugin", port: pluginPort, protocol: "HTTP" },
     { name: "web", port, protocol: "HTTP" },
     ...["app", "down"].map((name) => ({ name, port: tlsPort, hostname: `${name}.example.com`, ...https })),
   ];
@@ -170,6 +180,7 @@ export async function startEndings(logFile: string) {
     ...["app", "busy", "shed", "secure"].map((name) => service(name, [backend])),
     ...["team-a", "gatewright-system"].map((namespace) => service("down", [{ port: closed }], namespace)),
     service("empty", []),
+    await crashingPlugin(`${logFile}.wasm`, pluginPort),
     asYaml([
       manifest(api, "Gateway", "gw", { spec: { gatewayClassName: "gatewright", listeners } }),
       ...objects,
@@ -193,8 +204,12 @@ export async function startEndings(logFile: string) {
     port,
     tlsPort,
     adminPort,
+    pluginPort,
     at,
-    ready: () => eventually(at("app"), "/", ({ status }) => status === 200, { withinMs: 60_000 }),
+    ready: () =>
+      eventually(at("app"), "/", ({ status }) => status === 200, { withinMs: 60_000 }).catch((cause: unknown) => {
+        throw new Error(product.output(), { cause });
+      }),
     /** Waits for a line of the log that has this request ID, or these details. */
     lineOf: (mark: string) =>
       until(`a line with ${mark}`, async () =>

@@ -5,10 +5,12 @@ import { type Problem, warningOf } from "../problem.ts";
 /** Warns of each route or rule that an access log names, but that does not exist. */
 export function unknownLoggedRoutes({ metadata, spec }: MeshConfig, { objects }: Store): readonly Problem[] {
   const { only, exceptRoutes = [] } = spec?.telemetry?.accessLog ?? {};
-  function lackOf({ name, namespace = metadata.namespace, sectionName }: LoggedRoute): string | undefined {
+  function lackOf({ kind, name, namespace = metadata.namespace, sectionName }: LoggedRoute): string | undefined {
     const key = `${namespace}/${name}`;
-    const routes = [objects.HTTPRoute.get(key), objects.GRPCRoute.get(key)].filter((route) => route !== undefined);
-    if (routes.length === 0) return `there is no route ${key}`;
+    const routes = (kind ? [kind] : (["HTTPRoute", "GRPCRoute"] as const)).flatMap(
+      (each) => objects[each].get(key) ?? [],
+    );
+    if (routes.length === 0) return `there is no ${kind ?? "route"} ${key}`;
     const rules = routes.flatMap((route) => route.spec.rules?.map((rule, index) => rule.name ?? String(index)) ?? []);
     return sectionName === undefined || rules.includes(sectionName) ? undefined : `${key} has no rule ${sectionName}`;
   }

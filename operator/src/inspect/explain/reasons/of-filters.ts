@@ -43,7 +43,7 @@ export const ofFilters = {
   login: {
     text: "the client has no session, or is logging in or out",
     field: "`oidc`",
-    cure: "Log in with a browser. If that fails, Envoy's log has the cause.",
+    cure: "Log in with a browser, and send a refused form again. If that fails, Envoy's log has the cause.",
     page: "oidc.md#when-a-login-fails",
     symptom: "302 or 401",
     details: ["oauth."],
@@ -130,6 +130,15 @@ export const ofFilters = {
     symptom: "the status that the filter states",
     details: ["fault_filter_abort"],
     flags: ["FI"],
+  },
+  "plugin-crashed": {
+    text: "a wasm plugin has crashed",
+    field: "`wasm.failStrategy` of the TrafficExtension",
+    cure: "Correct the plugin; Envoy's log has its error.",
+    page: "modules.md",
+    symptom: "503",
+    details: ["wasm_fail_stream"],
+    cuts: true,
   },
   "script-failed": {
     text: "a filter's script has failed, or cannot reach its server",
