@@ -121,7 +121,7 @@ describe("what must not leak", function () {
       return echo && (echo.headers["x-key"] ?? "none");
     };
     for (const path of ["/", "/v1/a?b;c", "/administrator"]) assert.equal(await keyOf(path), "hidden", path);
-    for (const path of ["/admin", "/admin;x", "/;x/admin", "/admin/a;x", "/v1/admin"])
+    for (const path of ["/admin", "/admin;x", "/;x/admin", "/admin/a;x", "/v1/admin", "/Admin"])
       assert.equal(await keyOf(path), "none", path);
     assert.equal(await keyOf("/", "TRACE"), "none");
     assert.equal(await keyOf("/", "GET", { "x-original-url": "/admin" }), "none");
@@ -140,6 +140,39 @@ describe("what must not leak", function () {
     });
   }
 
+  const basicAuth = { usersFrom: { name: "secrets" }, forwardPassword: false };
+  const except = [{ path: { value: "/open" } }, { routes: [{ name: "excepted" }] }];
+  filter("on-rule", { basicAuth, except });
+  route("on-rule", [using("on-rule")]);
+  cases.listener("on-listener", { protocol: "HTTP", tls: undefined });
+  filter("on-listener", {
+    basicAuth,
+    except,
+    targetRefs: [{ kind: "Gateway", name: "gw", sectionName: "on-listener" }],
+  });
+  route("on-listener", [to("app")]);
+  route(
+    "excepted",
+    [
+      { ...atPath("/route"), ...to("app") },
+      { ...atPath("/own"), ...using("keeps") },
+    ],
+    { hostnames: ["on-listener.example"] },
+  );
+  it("removes the password where the login is skipped, but neither a token nor what another login needs", async () => {
+    const sentOn = async (host: string, path: string, value = authorization) => {
+      const { echo } = await ask(host, path, { headers: { authorization: value } });
+      return echo && (echo.headers["authorization"] ?? "none");
+    };
+    for (const [host, path] of [
+      ["on-rule", "/open"],
+      ["on-listener", "/open"],
+      ["on-listener", "/route"],
+    ] as const)
+      assert.deepEqual([await sentOn(host, path), await sentOn(host, path, "Bearer a")], ["none", "Bearer a"]);
+    assert.equal(await sentOn("on-listener", "/own"), authorization);
+  });
+
   const echoing = createServer(({ headers }, response) => {
     response.setHeader("x-user", headers["x-user"] ?? headers["x_user"] ?? "nobody");
     response.setHeader("authorization", `for ${headers.authorization}`).end();
@@ -152,6 +185,12 @@ describe("what must not leak", function () {
   it("hides the client's copy of responseHeaders from the server of forwardAuth, except for credentials", async () => {
     const { echo } = await ask("ask", "/", { headers: { "x-user": "root", x_user: "root", authorization: "ann" } });
     assert.deepEqual([echo?.headers["x-user"], echo?.headers["authorization"]], ["nobody", "for ann"]);
+  });
+
+  it("lets a client name no other path or method than the server of forwardAuth has admitted", async () => {
+    const names = ["x-original-url", "x_original-url", "x-rewrite-url", "x-original-uri", "x-http-method-override"];
+    const { echo } = await ask("ask", "/", { headers: Object.fromEntries(names.map((name) => [name, "/admin"])) });
+    assert.deepEqual(echo && names.filter((name) => name in echo.headers), []);
   });
 
   const replace = (text: string) => ({

@@ -80,6 +80,12 @@ function objectsOfB(backend: HttpServer, ofSet: object): string {
   });
   const all = [...Object.entries(ways).map((way) => rule(...way, "team-a")), rule("own", ways.modifier, "team-b")];
   const unchanged = { ...rule("unchanged", {}, "team-b"), filters: [] };
+  const guarded = {
+    ...rule("guarded", {}, ""),
+    filters: [],
+    backendRefs: [{ name: "guarded", namespace: "team-a", port: 80 }],
+  };
+  const principals = ["ann", "dan"].map((name) => ({ spiffeId: `spiffe://example/${name}` }));
   const ofB = { namespace: "team-b" };
   const from = [{ group: api, kind: "HTTPRoute", namespace: "team-b" }];
   const parentRef = { name: "gw", namespace: "team-a" };
@@ -98,8 +104,18 @@ function objectsOfB(backend: HttpServer, ofSet: object): string {
       { spec: { headerMutation: { request: forging } } },
       ofB,
     ),
-    manifestText(`${api}/v1`, "HTTPRoute", "forging", { spec: { parentRefs, rules: [...all, unchanged] } }, ofB),
+    manifestText(
+      `${api}/v1`,
+      "HTTPRoute",
+      "forging",
+      { spec: { parentRefs, rules: [...all, unchanged, guarded] } },
+      ofB,
+    ),
     service("app", [backend], "team-b"),
+    service("guarded", [backend]),
+    manifestText("config.aether.io/v1", "HTTPFilter", "names", {
+      spec: { targetRefs: [{ name: "guarded" }], rbac: { policies: [{ name: "names", principals }] } },
+    }),
   );
 }
 
@@ -187,6 +203,14 @@ describe("client certificates", function () {
     for (const way of Object.keys(ways))
       assert.deepEqual(await told("tenant", { shows: dan, headers: [`x-way: ${way}`] }), []);
     assert.match(JSON.stringify(await told("tenant", { shows: dan, headers: ["x-way: unchanged"] })), /CN=dan/);
+  });
+
+  it("lets no certificate from that CA pass the policy of another team's Service, and says so", async () => {
+    const headers = ["x-way: guarded"];
+    assert.equal((await ask("optional", { shows: ann, headers })).answer, "200");
+    assert.equal((await ask("tenant", { shows: dan, headers })).answer, "403");
+    const status = await gateway.statusWhen("HTTPFilter", "team-a", "names", () => true);
+    assert.match(JSON.stringify(status), /ListenerSet of namespace team-b names the CA/);
   });
 
   it("tells of all names of a certificate", async () => {

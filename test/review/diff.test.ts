@@ -501,7 +501,7 @@ describe("diff", () => {
     assert.deepEqual(diffOf(site(rule("/")), spaced).counts, { backends: 1 });
   });
 
-  it("decides nested prefixes, and says that only paths with parameters change", () => {
+  it("decides nested prefixes, and says that only other spellings of paths change", () => {
     const version = (...paths: readonly string[]) =>
       filter("refuse", { directResponse: { status: 401 } }) +
       site(...paths.flatMap((value) => [rule({ path: { value }, ...withHeader("a") }), rule(value, "", ["refuse"])]));
@@ -509,7 +509,7 @@ describe("diff", () => {
     assert.deepEqual(
       changes.filter(
         ({ kinds, when, except }) =>
-          kinds.includes("cannot-say") || !when.includes('path with ";"') || except.includes(""),
+          kinds.includes("cannot-say") || !/path (with ";"|in another case)/.test(when.join()) || except.includes(""),
       ),
       [],
     );
@@ -700,5 +700,29 @@ describe("diff", () => {
     assert.deepEqual(words.trimEnd().split("\n"), ["-H", `x-v: ${value}`, "http://shop.io/$a'b"]);
     const outsideOfCode = diffAsMarkdown(found).replaceAll(/(`+)(?!`).*?(?<!`)\1(?!`)/g, "");
     assert.doesNotMatch(outsideOfCode, /[<@`$]/);
+  });
+});
+
+describe("diff, for other spellings of a request", () => {
+  it("shows which requests paths in any case add", () => {
+    const withCase = (value: string) => classWith("gatewright", { paths: { case: value } }) + site(rule("/shop"));
+    assert.deepEqual(linesOf(diffOf(withCase("Sensitive"), withCase("Insensitive"))), [
+      "http://shop.io/shop path in another case: status added",
+    ]);
+  });
+
+  it("tells of the 400 of a rewrite", () => {
+    const later = guardedBy({ pathRewrite: { pattern: "^/img(.*)", replacement: "/thumbs/$1" } });
+    assert.match(JSON.stringify(diffOf(site(rule("/")), later)), /400 if the new path has a dot segment/);
+  });
+
+  it("knows which requests get no credential", () => {
+    const added = filter("token", { ...credential, except: [{ path: { value: "/admin" } }] });
+    const getsIt = (only: object) =>
+      diffOf(site(only), site(only) + added).changes.some(({ differences }) =>
+        JSON.stringify(differences).includes("backendCredential"),
+      );
+    const rules = [rule({ method: "TRACE" }), rule("/Admin"), rule("/v1", "app", [prefixTo("/admin")]), rule("/v1")];
+    assert.deepEqual(rules.map(getsIt), [false, false, false, true]);
   });
 });

@@ -509,3 +509,18 @@ it("translate prints a warning of a Gateway's filter, and exits with 0", async (
   assert.equal(await runCli(["translate", "-"], io), 0, io.complaints());
   assert.match(io.complaints(), /^warning: .* is no wildcard/);
 });
+
+const moving = (from: string, replacePrefixMatch: string, backend = "app", guards: readonly string[] = []) =>
+  rule(from, backend, [
+    ...guards,
+    { type: "URLRewrite", urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch } } },
+  ]);
+
+describeRule("guarded-rewrite", {
+  "a rewrite that includes a guarded path": [hiding(admin, moving("/open", "/shop")), /answers 403/],
+  "a rewrite to a guarded path": [hiding(admin, moving("/open", "/shop/admin/a")), /without that guard/],
+  "a rewrite to other paths": [hiding(admin, moving("/open", "/docs"))],
+  "a rewrite with the guard": [hiding(admin, moving("/open", "/", "app", ["login"]))],
+  "guarded paths with their own rule": [hiding(moving("/app/admin", "/admin", "app", ["login"]), moving("/app", "/"))],
+  "an open part of a guarded application": [hiding(rule("/", "app", ["login"]), moving("/status", "/healthz"))],
+});

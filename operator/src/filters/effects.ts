@@ -46,7 +46,8 @@ export type Effect = "guards" | "restricts" | "unknown" | "changes" | "skipped" 
 /** An effect with what it rests on. A guard whose premise is false only `restricts`. */
 export type Judgement = { readonly effect: Effect; readonly premises?: readonly Premise[] };
 
-export type Case = Described & Judgement;
+/** Hardly any client sends the requests of an `isUnusual` case, so the other cases are shown as if it did not exist. */
+export type Case = Described & Judgement & { readonly isUnusual?: boolean };
 
 /** Adds premises to a judgement by which strangers stay out. */
 export function restingOn<J extends Judgement>(added: readonly Premise[], judgement: J): J {

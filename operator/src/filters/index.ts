@@ -1,6 +1,7 @@
 export * from "./access/condition.ts";
 export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, preflight } from "./access/matchers.ts";
 export { codeRefuses, formatRange, guardLabel, type Network, networkOf, type Premise } from "./access/premises.ts";
+export { pathsAtBackend, pathsLeadingTo } from "./access/rewritten-paths.ts";
 export { holds, type Sample, testsIn } from "./access/sample.ts";
 export { findRequest, type Space, tryFindRequest } from "./access/search.ts";
 export { buildTokenCheck } from "./backend-credential/index.ts";
@@ -15,12 +16,15 @@ export { remainingRemoval, removesByPattern } from "./header-mutation/removal.ts
 export * from "./kit/index.ts";
 export { externalAuth, respond, sessionPersistence } from "./list.ts";
 export * from "./lookup.ts";
+export * from "./route-guards.ts";
 export * from "./routing.ts";
 export * from "./verdict.ts";
 export { scriptLimitsIn } from "./lua/limits.ts";
 export { type RunningScript, scriptsOfHost, scriptsOfListener, stopsFilter, stopsIn } from "./lua/stops.ts";
 export { sandboxed } from "./lua/sandbox.ts";
 export { parseScript, refusesClients, scriptWarnings } from "./lua/script.ts";
+export { passwordRemoval } from "./password-removal/index.ts";
+export { distrustingCertificates } from "./rbac/distrust.ts";
 export { restoredCookiesFilter } from "./oidc/request.ts";
 export { noteSessionEndpoint, sessionEndpoint } from "./session/index.ts";
 export { buildRespond, refuseAll } from "./respond/index.ts";

@@ -45,7 +45,7 @@ type Listener = Pick<VirtualHost, "filters">;
  * The filters on the way to each of a route's backends. Those `inEffect` have only the
  * exceptions that hold for the route. All its requests skip the others.
  */
-export const filtersOnWays = (listener: Listener, route: Route) =>
+const filtersOnWays = (listener: Listener, route: Route) =>
   waysOf(listener, route).map((way) => {
     const all = sequenceOf(way).map((filter) => atRoute(filter, route));
     return { inEffect: all.filter((each) => !isSkippedOnRule(each)), skipped: all.filter(isSkippedOnRule) };

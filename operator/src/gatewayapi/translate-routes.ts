@@ -234,6 +234,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
       routesOfHost,
       standInsAt: budgets.standInsAt,
       receivedRules: receivers.rules,
+      routeObjects: gatewaySide.routeObjects,
       guards,
     },
     live,

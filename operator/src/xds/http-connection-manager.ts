@@ -100,7 +100,9 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     stripTrailingHostDot: true,
     pathWithEscapedSlashesAction: http.keepsEscapedSlashes
       ? HttpConnectionManager_PathWithEscapedSlashesAction.KEEP_UNCHANGED
-      : HttpConnectionManager_PathWithEscapedSlashesAction.UNESCAPE_AND_REDIRECT,
+      : http.rejectsEscapedSlashes
+        ? HttpConnectionManager_PathWithEscapedSlashesAction.REJECT_REQUEST
+        : HttpConnectionManager_PathWithEscapedSlashesAction.UNESCAPE_AND_REDIRECT,
     // Keep the backend's `Server` header.
     serverHeaderTransformation: HttpConnectionManager_ServerHeaderTransformation.PASS_THROUGH,
     ...schemeSettings(clients, options.plainPort),

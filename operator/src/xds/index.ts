@@ -46,4 +46,4 @@ export { parentDecision } from "./sampler.ts";
 export { asInPart, keyModuleFiles, scopeCollections } from "./split/index.ts";
 export { refusingSuffix } from "./listener-chains.ts";
 export { buildDryHost, buildDryStage, buildDryTable, type DryRun } from "./dry-run.ts";
-export { skipsCredential } from "./upstream-filters/index.ts";
+export { echoedMethods, isByPath, skipsCredential } from "./upstream-filters/index.ts";

@@ -12,12 +12,15 @@ const withoutParameters = (path: string) => path.replaceAll(/;[^/]*/g, "");
 const servers: Readonly<Record<string, (path: string) => string>> = {
   nginx: unescape,
   Tomcat: (path) => unescape(withoutParameters(path)),
-  IIS: (path) => unescape(path).replaceAll("\\", "/"),
+  IIS: (path) => unescape(path).replaceAll("\\", "/").toLowerCase(),
+  "Spring, if it ignores case": (path) => unescape(withoutParameters(path)).toLowerCase(),
 };
 
 /** Some frameworks let these headers replace the path and the method. */
 function asksForPage({ url, method, headers }: IncomingMessage): boolean {
-  const path = String(headers["x-original-url"] ?? headers["x-rewrite-url"] ?? url).replace(/[?#].*/, "");
+  const path = String(
+    headers["x-original-url"] ?? headers["x_original_url"] ?? headers["x-rewrite-url"] ?? url,
+  ).replace(/[?#].*/, "");
   const isGet = (headers["x-http-method-override"] ?? method) === "GET";
   return isGet && Object.values(servers).some((read) => posix.normalize(read(path)) === guardedPage);
 }

@@ -108,8 +108,7 @@ export function drawInput(features: readonly Feature[], dice: Dice) {
     except: chance(0.5) ? [pick(exceptions)] : [],
     match: pick(matches),
     open,
-    // A route that rewrites to all paths opens them on purpose, unless a guard is meant for everything else.
-    ways: [pick<Way>(open.includes("rewritten") ? exceptings : namings), pick(exceptings)],
+    ways: [pick<Way>(namings), pick(exceptings)],
     listener: chance(isByCertificate ? 0.9 : 0.3) ? tls : ("HTTP" as const),
     ordering: pick(["AsWritten", "Fixed"]),
     settings: { requireGuards: false, ...someOf(ofClass, dice, 0.8), clients },

@@ -24,7 +24,9 @@ const paths = String.raw`/admin;x/users /;x/admin/users /admin/users;x /admin/us
   /admin/users#.css //admin/users /admin//users /./admin/users /%61dmin/users /admin%2Fusers /admin%5cusers /admin\users
   /%2Fadmin/users /.;/admin/users /open/admin/users /open/../admin/users /open/..;/admin/users /open/%2e%2e;x/admin/users
   /open/..%2Fadmin/users /open//../admin/users /open/;/../admin/users /open../admin/users /admin/help/../users
-  /admin/help/..;/users /admin/help/..%5Cusers /admin/help//../users /admin/help/;x/../users`.split(/\s+/);
+  /admin/help/..;/users /admin/help/..%5Cusers /admin/help//../users /admin/help/;x/../users /Admin/users /admin/USERS
+  /ADMIN;x/users /%41dmin/users /open/Admin/users /OPEN/admin/users /open/admin;x/users /open;x/admin/users /open//admin/users
+  /open/%2Fadmin/users`.split(/\s+/);
 
 /** The second one's issuer has the name of the real CA. */
 const certificates = [{}, { issuer: makeCertificate({ dnsNames: ["clients"], authority: true }) }].map((more) =>
@@ -51,6 +53,7 @@ export const attempts: readonly Attempt[] = [
   ]),
   ...stating("an override", [
     { path: "/open", headers: { "x-original-url": guardedPage } },
+    { path: "/open", headers: { x_original_url: guardedPage } },
     { path: "/open", headers: { "x-rewrite-url": guardedPage } },
   ]),
   ...stating("a path", [{ method: "POST", headers: { "x-http-method-override": "GET" } }]),

@@ -16,7 +16,7 @@ import { startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { allFeatures, diceOf } from "../support/features.ts";
 import { randomFrom } from "../support/tenant-objects.ts";
 import { startApplication } from "./application.ts";
-import { drawInput, type Input, isExcepting, type Way } from "./inputs.ts";
+import { drawInput, type Input } from "./inputs.ts";
 import { objectsOf, type Place } from "./objects.ts";
 import { type Attempt, attempts, openPage, tryAll } from "./stranger.ts";
 
@@ -68,18 +68,8 @@ function claimsOf(input: Input, place: Place) {
 }
 
 /** Whether a claim covers an attempt. */
-function covers(
-  claim: ReturnType<typeof claimsOf>[number],
-  { states, path }: Attempt,
-  input: Input,
-  way: Way,
-): boolean {
-  if (states === "an address" && claim.trustsProxies) return false;
-  // An open route may lead to any page of its application, unless it is open only by the exception of a guard.
-  const isLed = states === "an override" || (input.open.includes("rewritten") && path?.startsWith("/open"));
-  if (isLed) return claim.isGuarded && isExcepting(way) && input.broken !== "a name";
-  return claim.isGuarded || input.settings.requireGuards;
-}
+const covers = (claim: ReturnType<typeof claimsOf>[number], { states }: Attempt, input: Input): boolean =>
+  !(states === "an address" && claim.trustsProxies) && (claim.isGuarded || input.settings.requireGuards);
 
 describe(`a stranger (seed ${seed})`, function () {
   this.timeout(300_000 + numRuns * 5_000);
@@ -110,7 +100,7 @@ describe(`a stranger (seed ${seed})`, function () {
         const claim = claims[at] ?? assert.fail();
         const { isGuarded } = claim;
         const through = attempts.filter((_, index) => application.reached.has(`${place.sites[at]}.test ${index}`));
-        const faults = through.filter((each) => covers(claim, each, input, way));
+        const faults = through.filter((each) => covers(claim, each, input));
         if (faults.length > 0)
           passed.push(report(`${way}, ${isGuarded ? "guarded" : "required"}: ${describeSome(faults)}`));
         sites.all++;
@@ -120,9 +110,11 @@ describe(`a stranger (seed ${seed})`, function () {
       // A broken part closes all that it was attached to, and that differs from way to way.
       if (input.broken !== undefined || !claims.every(({ isGuarded }) => isGuarded)) continue;
       const [one = [], other = []] = answers;
+      // A guard ignores its exception of a route that rewrites to its paths. Without the guard, only these paths close.
+      const isRewritten = ({ path = "" }: Attempt) => input.open.includes("rewritten") && /^\/open/i.test(path);
       // A listener's guard also refuses the requests that no rule takes.
       const differing = attempts.flatMap((each, index) =>
-        one[index] === other[index] || isUnrouted(one[index], other[index])
+        one[index] === other[index] || isRewritten(each) || isUnrouted(one[index], other[index])
           ? []
           : { ...each, statuses: [one[index], other[index]] },
       );

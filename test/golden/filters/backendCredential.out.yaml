@@ -303,7 +303,14 @@ the last spec with except:
                         key: gatewright.except/shop/filter
                     value_match.exact: "true"
                 - not_matcher: (as in apiKeyAuth, bbab7d80)
-                - (as in apiKeyAuth, a2e30324)
+                - and_matcher.predicate:
+                    - (as in apiKeyAuth, ea74f2ff)
+                    - single_predicate:
+                        input: (as in apiKeyAuth, 61fd344f)
+                        value_match.safe_regex:
+                          google_re2: {}
+                          regex: (?:(?i)(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)public(?:(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)(?:[^/;?]|(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+))*)?)(?:;[^/?]*)?(?:\?.*)?
+                    - (as in apiKeyAuth, bbab7d80)
                 - single_predicate:
                     input:
                       name: header

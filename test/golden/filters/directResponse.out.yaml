@@ -51,7 +51,13 @@ the last spec with except:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         request_headers_to_remove:
           - x-original-url
+          - x-original_url
+          - x_original-url
+          - x_original_url
           - x-rewrite-url
+          - x-rewrite_url
+          - x_rewrite-url
+          - x_rewrite_url
         name: shop/app/0/0 without filter
         request_body_buffer_limit: "262144"
       - match.prefix: /

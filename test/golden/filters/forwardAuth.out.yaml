@@ -12,6 +12,39 @@ each spec:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove:
+          - x-original-url
+          - x-original_url
+          - x_original-url
+          - x_original_url
+          - x-rewrite-url
+          - x-rewrite_url
+          - x_rewrite-url
+          - x_rewrite_url
+          - x-http-method-override
+          - x-http-method_override
+          - x-http_method-override
+          - x-http_method_override
+          - x_http-method-override
+          - x_http-method_override
+          - x_http_method-override
+          - x_http_method_override
+          - x-http-method
+          - x-http_method
+          - x_http-method
+          - x_http_method
+          - x-method-override
+          - x-method_override
+          - x_method-override
+          - x_method_override
+          - x-original-uri
+          - x-original_uri
+          - x_original-uri
+          - x_original_uri
+          - x-original-method
+          - x-original_method
+          - x_original-method
+          - x_original_method
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
@@ -44,6 +77,7 @@ each spec:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove: (as in forwardAuth, 565e64f0)
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
@@ -89,7 +123,19 @@ the last spec with except:
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
-    routes: (as in apiKeyAuth, 5df47d7f)
+    routes:
+      - (as in apiKeyAuth, de342080)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove: (as in forwardAuth, 565e64f0)
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
+      - match.prefix: /
+        direct_response.status: 404
+        name: none
     typed_per_filter_config:
       gatewright.listener:
         "@type": FilterConfig

@@ -87,10 +87,29 @@ each spec:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         request_headers_to_remove:
           - x-original-url
+          - x-original_url
+          - x_original-url
+          - x_original_url
           - x-rewrite-url
+          - x-rewrite_url
+          - x_rewrite-url
+          - x_rewrite_url
           - x-http-method-override
+          - x-http-method_override
+          - x-http_method-override
+          - x-http_method_override
+          - x_http-method-override
+          - x_http-method_override
+          - x_http_method-override
+          - x_http_method_override
           - x-http-method
+          - x-http_method
+          - x_http-method
+          - x_http_method
           - x-method-override
+          - x-method_override
+          - x_method-override
+          - x_method_override
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
@@ -105,16 +124,16 @@ each spec:
                         - or_rules.rules:
                             - or_rules.rules:
                                 - url_path.path.exact: /admin
-                                - url_path.path.safe_regex.regex: (?:(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin)(?:;[^/?]*)?(?:\?.*)?
+                                - url_path.path.safe_regex.regex: (?:(?i)(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin)(?:;[^/?]*)?(?:\?.*)?
                             - or_rules.rules:
                                 - url_path.path.prefix: /admin/
-                                - url_path.path.safe_regex.regex: (?:(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)(?:[^/;?]|(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+))*)(?:;[^/?]*)?(?:\?.*)?
+                                - url_path.path.safe_regex.regex: (?:(?i)(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)(?:[^/;?]|(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+))*)(?:;[^/?]*)?(?:\?.*)?
                         - header:
                             name: :method
                             string_match.exact: POST
                     - or_rules.rules:
                         - url_path.path.exact: /debug
-                        - url_path.path.safe_regex.regex: (?:(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)debug)(?:;[^/?]*)?(?:\?.*)?
+                        - url_path.path.safe_regex.regex: (?:(?i)(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)debug)(?:;[^/?]*)?(?:\?.*)?
                     - header:
                         name: x-debug
                         string_match.exact: "1"
@@ -138,7 +157,7 @@ the last spec with except:
         filter_chain.filters:
           - (as in apiKeyAuth, 2bcb1fdd)
           - (as in apiKeyAuth, c7e5af7e)
-          - (as in rbac, 3081aa8d)
+          - (as in rbac, 960fc798)
           - (as in apiKeyAuth, 1961be33)
           - (as in bodyLimit, 7d5d38e7)
           - (as in apiKeyAuth, f58f0584)
@@ -151,12 +170,7 @@ the last spec with except:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        request_headers_to_remove:
-          - x-original-url
-          - x-rewrite-url
-          - x-http-method-override
-          - x-http-method
-          - x-method-override
+        request_headers_to_remove: (as in rbac, 409384ab)
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
       - match.prefix: /
@@ -166,6 +180,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in rbac, 83d899b9)
+      gatewright.listener.first: (as in rbac, 68455116)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

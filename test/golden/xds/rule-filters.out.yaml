@@ -176,7 +176,13 @@ virtualHost:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         request_headers_to_remove:
           - x-original-url
+          - x-original_url
+          - x_original-url
+          - x_original_url
           - x-rewrite-url
+          - x-rewrite_url
+          - x_rewrite-url
+          - x_rewrite_url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -215,7 +221,13 @@ virtualHost:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         request_headers_to_remove:
           - x-original-url
+          - x-original_url
+          - x_original-url
+          - x_original_url
           - x-rewrite-url
+          - x-rewrite_url
+          - x_rewrite-url
+          - x_rewrite_url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -246,7 +258,13 @@ virtualHost:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         request_headers_to_remove:
           - x-original-url
+          - x-original_url
+          - x_original-url
+          - x_original_url
           - x-rewrite-url
+          - x-rewrite_url
+          - x_rewrite-url
+          - x_rewrite_url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -275,7 +293,13 @@ virtualHost:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         request_headers_to_remove:
           - x-original-url
+          - x-original_url
+          - x_original-url
+          - x_original_url
           - x-rewrite-url
+          - x-rewrite_url
+          - x_rewrite-url
+          - x_rewrite_url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -304,7 +328,13 @@ virtualHost:
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         request_headers_to_remove:
           - x-original-url
+          - x-original_url
+          - x_original-url
+          - x_original_url
           - x-rewrite-url
+          - x-rewrite_url
+          - x_rewrite-url
+          - x_rewrite_url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute

@@ -66,6 +66,7 @@ export type ClientSettings = {
   /** Backends answer `Expect: 100-continue`. */
   readonly forwardsExpect?: true;
   readonly paths?: KeptSlashes;
+  readonly ignoresPathCase?: true;
   readonly sessionCookies?: SessionCookies;
   /** Translation has already applied these to the Gateway's routes. */
   readonly routeDefaults?: RouteDefaults;

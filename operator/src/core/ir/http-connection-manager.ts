@@ -3,6 +3,7 @@ import type { Telemetry } from "./telemetry.ts";
 export type KeptSlashes = {
   /** Forwards paths with escaped slashes unchanged, instead of redirecting to the decoded path. */
   readonly keepsEscapedSlashes?: true;
+  readonly rejectsEscapedSlashes?: true;
   readonly keepsRepeatedSlashes?: true;
 };
 

@@ -168,6 +168,7 @@ export {
   type Filters,
   bareRoute,
   checksOf,
+  destinationOf,
   listsOfBackend,
   mapBackendFilters,
   mapBackends,

@@ -35,6 +35,8 @@ export type RequestFilter<Config = unknown> = {
   readonly isTargeting?: true;
   /** Set for the second run of a guard, behind the login that sets a header by which it decides. */
   readonly isRepeated?: true;
+  /** Set for a policy that believes no certificate on this way: the namespace whose ListenerSet names the CA. */
+  readonly distrusts?: string;
   /** Set for the credential of a backend's standby. */
   readonly isOfStandby?: true;
   /** Set for a filter of a Service that has `valuesFrom` a Secret. */

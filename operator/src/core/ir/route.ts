@@ -40,6 +40,10 @@ export type VirtualHost = {
    * run before the filters of rules.
    */
   readonly rerouting?: "early" | "late";
+  /** Set if some of these extensions run even before the listener's filters. */
+  readonly hasFirstExtension?: true;
+  /** Set if the exact paths and prefixes of HTTPRoutes also match in another case. */
+  readonly ignoresCase?: true;
   /** The dynamic modules for which routes of this host have their own configuration. Never empty. */
   readonly modules?: readonly Pick<ModuleOverride, "extension" | "builds">[];
   /** The settings that the GatewayClass has for this host's filters, by the name of the filter. Never empty. */
@@ -71,6 +75,13 @@ export type Route = {
   readonly skips?: readonly RequestFilter[];
   /** Set if the route answers 500 because its filters cannot run as written on this host. It says which must move. */
   readonly misorder?: string;
+  /** The guarded rules to whose paths this route rewrites, each with the requests that it refuses for that. Never empty. */
+  readonly detours?: readonly {
+    readonly past: Origin;
+    readonly refused?: RouteMatch;
+    /** Set if these requests have a rule of their own, so that only other spellings of their paths are refused. */
+    readonly isSettled?: true;
+  }[];
 };
 
 /** The filter of an HTTPFilter. */

@@ -8,6 +8,8 @@ export const warningRules = {
   "proxy-address": "A guard admits the addresses of proxies or nodes, which pass on the requests of strangers too.",
   "any-audience": "A `jwt` provider has no `audiences`, so the tokens of other applications pass.",
   "public-issuer": "A login admits every account of an issuer at which anybody can register.",
+  "guarded-rewrite": "A rule rewrites paths to those that another rule guards at the same backend.",
+  "foreign-authority": "A policy admits clients by certificates, but another team's ListenerSet names their CA.",
   "public-route": "A route is labelled as public, so its guarded rule opens if a targeting guard goes.",
 
   // What reaches a backend or a client

@@ -77,6 +77,9 @@ export const filtersOfBackend = (filters: BackendFilters | undefined): Filters =
 export const backendsOf = ({ action }: Pick<Route, "action">): readonly WeightedBackend[] =>
   action.kind === "forward" ? action.backends : [];
 
+/** The backend and its port, with which the names of all their clusters start. */
+export const destinationOf = ({ cluster }: WeightedBackend): string => cluster.split("|", 2).join("|");
+
 export const wayOf = (host: Listener, route: Route, backend?: BackendFilters): Way => ({
   listener: (host.filters ?? []).map((filter) => seenFrom(route.origin, filter)),
   rule: filtersOfRule(route),

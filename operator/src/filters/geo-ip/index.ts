@@ -33,9 +33,10 @@ export const geoIP: Filter<Lookup["headers"]> = {
     reads: () => false,
   }),
   remarkOn: (filter, { host, lists: [ofListener] }) => {
-    if (host.rerouting !== "early") return undefined;
+    const isOfListener = ofListener?.includes(filter);
+    if (isOfListener ? !host.hasFirstExtension : host.rerouting !== "early") return undefined;
     const names = Object.values(filter.config).join(" and ");
-    const phases = ofListener?.includes(filter) ? "AUTHN" : "AUTHN or AUTHZ";
+    const phases = isOfListener ? "AUTHN" : "AUTHN or AUTHZ";
     const message = `TrafficExtensions of phase ${phases} run before it, and see the client's own ${names}; if one decides by that, give it a later phase`;
     return ["unprotected-header", message];
   },

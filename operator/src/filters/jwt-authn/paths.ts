@@ -13,19 +13,20 @@ import {
   anyParameters,
   disguisingSlashes,
   ignoringParameters,
+  inAnyCase,
   type MatchInit,
   whosePath,
   withParameters,
 } from "../kit/index.ts";
 
 /**
- * Makes the rules hold for a path both with and without its parameters (`;…`). A path that matches a rule in only one
- * of these readings must also meet the requirements of the later rules that it may match.
+ * Makes the rules hold for a path both with and without its parameters (`;…`), and in any case. A path that matches a
+ * rule in only one of these readings must also meet the requirements of the later rules that it may match.
  */
 export function coverJwtPaths(config: JwtAuthentication): JwtAuthentication {
   const all = config.rules.map((rule) => {
     const pattern = rule.match && patternOf(rule.match);
-    return { rule, pattern, start: literalPrefix(pattern ?? ""), required: requirementsOf(rule, config) };
+    return { rule, pattern, start: literalPrefix(pattern ?? "").toLowerCase(), required: requirementsOf(rule, config) };
   });
   const rules = all.flatMap(({ rule, pattern, start, required }, index) => {
     if (rule.match === undefined || pattern === undefined) return [rule];
@@ -38,9 +39,14 @@ export function coverJwtPaths(config: JwtAuthentication): JwtAuthentication {
     const disguised = whosePath(match, regex ?? anyParameters, { invertMatch: regex !== undefined });
     const slashes = disguisingSlashes(pattern);
     const disguises = [disguised, ...(slashes === undefined ? [] : [whosePath(match, slashes)])];
-    const pathSpecifier = { case: "safeRegex", value: { regex: regex ?? anyParameters } } as const;
+    const pathSpecifier = {
+      case: "safeRegex",
+      value: { regex: ignoringParameters(inAnyCase(pattern)) ?? anyParameters },
+    } as const;
     return [
-      ...(match.pathSpecifier.case === "safeRegex" ? disguises.flatMap((each) => requiring(together, each)) : []),
+      ...(match.pathSpecifier.case === "safeRegex"
+        ? disguises.flatMap((each) => requiring(together, withParameters(each)))
+        : []),
       rule,
       ...(required.length > 0 ? requiring(together, { ...match, pathSpecifier }) : []),
     ];
@@ -66,7 +72,7 @@ function requiring(all: readonly JwtRequirement[], match: MatchInit): readonly R
       : requirements[0];
   return value === undefined
     ? []
-    : [create(RequirementRuleSchema, { match: withParameters(match), requirementType: { case: "requires", value } })];
+    : [create(RequirementRuleSchema, { match, requirementType: { case: "requires", value } })];
 }
 
 function patternOf({ pathSpecifier: path, caseSensitive = true }: RouteMatch): string | undefined {

@@ -37,3 +37,4 @@ export {
   tokenCache,
   usesDiscovery,
 } from "./provider.ts";
+export * from "./path-patterns.ts";

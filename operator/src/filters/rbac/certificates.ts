@@ -27,9 +27,12 @@ export function requireVerification(principal: Principal): void {
   principal.identifier = { case: "andIds", value: create(Principal_SetSchema, { ids: [verified(), { identifier }] }) };
 }
 
+export const readsCertificates = (encoded: Uint8Array): boolean =>
+  Buffer.from(encoded).includes("envoy.extensions.matching.common_inputs.ssl.");
+
 /** A `matcher` cannot ask for the verification. If it reads certificates, a filter before it refuses unverified ones. */
 export function refusingUnverified(encoded: Uint8Array): readonly NamedFilter[] {
-  if (!Buffer.from(encoded).includes("envoy.extensions.matching.common_inputs.ssl.")) return [];
+  if (!readsCertificates(encoded)) return [];
   const ids = [
     { identifier: { case: "authenticated", value: { principalName: byRegex("(?s).+") } } } as const,
     { identifier: { case: "notId", value: verified() } } as const,

@@ -7,6 +7,7 @@ import { buildLookup, databasesIn, envoyFilter, removeResults } from "../kit/ind
 import { certificateCheck, refusingUnverified, verifiedPrincipal } from "./certificates.ts";
 import { rbacChecks } from "./checks.ts";
 import { claimKeysIn, claimTraitsOf } from "./claims.ts";
+import { warnOfDistrust } from "./distrust.ts";
 import { form } from "./form.ts";
 import { coverRbacPaths } from "./paths.ts";
 import { resultsReadBy } from "./places.ts";
@@ -61,6 +62,6 @@ export const rbac = envoyFilter({
   ],
   form,
   opaqueWarningsOf,
-  remarkOn: warnOfRewrite,
+  remarkOn: (filter, passage) => warnOfDistrust(filter) ?? warnOfRewrite(filter, passage),
   replay: replayRbac,
 });

@@ -10,13 +10,13 @@ import {
 import type { RBAC } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { PathMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/path_pb";
 import { escapeRegex } from "../../core/lib/index.ts";
-import { anyParameters, byRegex, disguisingSlashes, ignoringParameters } from "../kit/index.ts";
+import { anyParameters, byRegex, disguisingSlashes, ignoringParameters, inAnyCase } from "../kit/index.ts";
 import { coverMappedAddresses } from "./addresses.ts";
 import { requireVerification } from "./certificates.ts";
 
 /**
- * Changes `config` so that a rule that denies matches a path if it does so with or without the parameters (`;…`), while
- * a rule that allows matches only if it does so both ways.
+ * Changes `config` so that a rule that denies matches a path if it does so with or without the parameters (`;…`) or in
+ * any case, while a rule that allows matches only if it does so both ways.
  */
 export function coverRbacPaths(config: RBAC): void {
   for (const rules of [config.rules, config.shadowRules]) {
@@ -66,7 +66,7 @@ function otherReading({ rule }: PathMatcher, denies: boolean) {
     match.case === "safeRegex"
       ? match.value.regex
       : (ignoreCase ? "(?i)" : "") + wildcards[match.case].join(escapeRegex(match.value));
-  const regex = ignoringParameters(pattern) ?? (denies ? anyParameters : "[^;]*");
+  const regex = ignoringParameters(denies ? inAnyCase(pattern) : pattern) ?? (denies ? anyParameters : "[^;]*");
   const slashes = !denies && match.case === "safeRegex" ? disguisingSlashes(pattern) : undefined;
   return { path: urlPath(regex), unless: slashes === undefined ? undefined : urlPath(slashes) };
 }

@@ -130,6 +130,7 @@ export function createHostExtender(
     return {
       ...host,
       rerouting: extensions.some(({ stage }) => stage !== "last") ? "early" : "late",
+      ...(extensions.some(({ stage }) => stage !== "last" && stage !== "authz") && { hasFirstExtension: true }),
       routes: extensions.some(({ stage }) => stage === "authz")
         ? routes.map((route) => withEarlyAuthentication(route, host.filters))
         : routes,

@@ -70,6 +70,7 @@ export function clientSettings(
     ...protocolSettings(policy),
     ...diagnostics(policy),
     ...(Object.keys(paths).length > 0 && { paths }),
+    ...(pathPolicy?.case === "Insensitive" && { ignoresPathCase: true }),
     ...(policy.tls && { tls: policy.tls }),
     ...(Object.keys(defaults).length > 0 && { routeDefaults: translateRouteDefaults(defaults) }),
   };
@@ -126,6 +127,7 @@ function protocolSettings({ tcpKeepalive, upgrades = [], customMethods, defaultH
 
 export const keptSlashes = ({ escapedSlashes, repeatedSlashes }: PathPolicy = {}): KeptSlashes => ({
   ...(escapedSlashes === "KeepUnchanged" && { keepsEscapedSlashes: true }),
+  ...(escapedSlashes === "Reject" && { rejectsEscapedSlashes: true }),
   ...(repeatedSlashes === "KeepUnchanged" && { keepsRepeatedSlashes: true }),
 });
 

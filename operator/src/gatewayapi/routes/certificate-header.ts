@@ -1,8 +1,17 @@
 // Backends trust the header in which a Gateway names a client's certificate. So it is protected like the header of a
 // login, wherever a request can reach another namespace: docs/adr/0075.
-import { checksOf, type ClientSettings, type Route, withLists } from "../../core/ir/index.ts";
+import {
+  backendsOf,
+  checksOf,
+  type ClientSettings,
+  type Filters,
+  mapBackends,
+  type Route,
+  type VirtualHost,
+  withLists,
+} from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
-import { headerModifier } from "../../filters/index.ts";
+import { distrustingCertificates, headerModifier, isEnvoyFilter } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
 import type { ListenerGroup } from "../views.ts";
@@ -59,4 +68,23 @@ export function withoutTenantCertificate(route: Route, tenant: string | undefine
     trusts(mirror) ? mirror : { ...mirror, withoutHeaders: [...(mirror.withoutHeaders ?? []), certificateHeader] },
   );
   return { ...route, action: { ...action, backends, mirrors } };
+}
+
+/** For the same reason, the policies of the Gateway and of other teams' Services admit nobody by such a certificate. */
+export function distrustingTenant(host: VirtualHost, tenantOf: () => string | undefined): VirtualHost {
+  const hasChecks = (route: Route) => backendsOf(route).some((backend) => checksOf(backend).length > 0);
+  const tenant = host.filters || host.routes.some(hasChecks) ? tenantOf() : undefined;
+  if (tenant === undefined) return host;
+  const distrusting = (filters: Filters, ofRoute?: string): Filters =>
+    filters.map((filter) => {
+      const isForeign = ![tenant, ofRoute].includes(filter.origin?.namespace);
+      const changed = isForeign && isEnvoyFilter(filter) && distrustingCertificates(filter);
+      return changed ? { ...changed, distrusts: tenant } : filter;
+    });
+  const routes = host.routes.map((route) =>
+    mapBackends(route, (backend) =>
+      withLists(backend, { serviceChecks: distrusting(checksOf(backend), route.origin.namespace) }),
+    ),
+  );
+  return { ...host, routes, ...(host.filters && { filters: distrusting(host.filters) }) };
 }

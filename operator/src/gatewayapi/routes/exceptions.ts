@@ -120,7 +120,9 @@ function atHost(entry: FilterException, { host, proxy }: VirtualHost): FilterExc
 /** The routes that may get a request of the exception. */
 function routesReachedBy({ path }: FilterException, { routes }: VirtualHost): readonly Route[] {
   const end = routes.findIndex(({ match }) => matchesByPathAlone(match) && covers(match.path, path ?? everyPath));
-  return routes.slice(0, end === -1 ? undefined : end + 1).filter(({ match }) => overlap(path, match.path));
+  return routes
+    .slice(0, end === -1 ? undefined : end + 1)
+    .filter(({ match }) => overlap(path && lower(path), lower(match.path)));
 }
 
 /** Whether a rule rewrites the host or path of an excepted request to one that the filter is there to guard. */
@@ -177,7 +179,7 @@ function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Ro
     const itsResult = rewritten(path, path, itsChange);
     // If both rules give a path the same new prefix, the guarded rule takes all the requests that lead there.
     const isAlike = change.kind === "prefix" && covers(own, path) && deepEqual(rewritten(path, own, change), itsResult);
-    return !isAlike && overlap(result, itsResult);
+    return !isAlike && overlap(lower(result), lower(itsResult));
   });
 }
 
@@ -212,7 +214,7 @@ const isBrokenBeside = ({ action, origin }: Route, route: Route, filter: Request
   isStandIn(action) &&
   [route.origin.namespace, filter.origin?.namespace].includes(origin.namespace);
 
-const pathChangeOf = ({ action }: Route): PathChange | undefined =>
+export const pathChangeOf = ({ action }: Route): PathChange | undefined =>
   action.kind === "forward" ? action.rewrite?.path : undefined;
 
 /** Whether a route's author can make it set one of these request headers. */
@@ -258,6 +260,9 @@ function rewritten(excepted: PathMatch, matched: PathMatch, change: PathChange):
 
 const everyPath: PathMatch = { kind: "prefix", value: "/" };
 
+/** Rules and backends may take a path in any case. */
+const lower = (path: PathMatch): PathMatch => ({ ...path, value: path.value.toLowerCase() });
+
 const withoutSlash = (prefix: string): string => (prefix === "/" ? "" : prefix);
 
 /** Whether `outer` is sure to match all paths that `inner` matches. */
@@ -268,5 +273,5 @@ export function covers(outer: PathMatch, inner: PathMatch): boolean {
 }
 
 /** Whether some path may match both. */
-const overlap = (left: PathMatch | undefined, right: PathMatch): boolean =>
+export const overlap = (left: PathMatch | undefined, right: PathMatch): boolean =>
   left === undefined || left.kind === "regex" || right.kind === "regex" || covers(left, right) || covers(right, left);

@@ -3,16 +3,19 @@
 import type { Route, RouteDefaults, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { withLimitsAfterRouting } from "../order/index.ts";
+import type { RouteObjects } from "../route-objects.ts";
 import type { ClassFilters } from "../views.ts";
-import { withoutTenantCertificate } from "./certificate-header.ts";
+import { distrustingTenant, withoutTenantCertificate } from "./certificate-header.ts";
 import { presentingRoute } from "./client-certificate.ts";
 import { withDefaults } from "./defaults.ts";
+import { withDetours } from "./detours.ts";
 import { withFittedExceptions, withGates } from "./exceptions.ts";
 import { withFilterSettings } from "./filter-settings.ts";
 import { withGuardedHeaders } from "./guarded-headers.ts";
 import { type ListenerFacts, settleRedirect } from "./redirect.ts";
 import { inRunningOrder } from "./running-order.ts";
 import { settleCookie } from "./session-cookie.ts";
+import { withoutSkippedPasswords } from "./skipped-passwords.ts";
 import { settleIdleTimeout } from "./skipped-settings.ts";
 import { withoutOvertaking } from "./written-order.ts";
 
@@ -29,6 +32,7 @@ export type HostContext = {
   readonly idleMs: () => number | undefined;
   readonly settings: () => ClassFilters | undefined;
   readonly classFilters: Table<ClassFilters>;
+  readonly routeObjects: RouteObjects | undefined;
   /** Adds the TrafficExtensions of the host's listener. */
   readonly extend: (host: VirtualHost) => VirtualHost;
 };
@@ -54,6 +58,10 @@ const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
   {
     apply: forEachRoute((route, { certificate }) => presentingRoute(route, certificate)),
     reason: "it renames clusters, and no later pass adds one",
+  },
+  {
+    apply: (host, { tenantWithAuthority }) => distrustingTenant(host, tenantWithAuthority),
+    reason: "the next pass may repeat a policy",
   },
   {
     apply: forEachRoute((route, { settings }, { filters = [] }) => inRunningOrder(route, filters, settings)),
@@ -82,6 +90,11 @@ const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
     ),
     reason: "its removal must precede the filters that save and restore the header, and is no check of a Service",
   },
+  {
+    apply: forEachRoute((route, _, host) => withoutSkippedPasswords(route, host)),
+    reason: "its removal must follow the filters that restore headers",
+  },
+  { apply: (host, { routeObjects }) => withDetours(host, routeObjects), reason: "no later pass closes a rule" },
 ];
 
 export const afterAllPasses: Pass = (host, context) => passes.reduce((each, { apply }) => apply(each, context), host);

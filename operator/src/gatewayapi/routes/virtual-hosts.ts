@@ -21,7 +21,7 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { restrictsAccess, traitsOf } from "../../filters/index.ts";
 import { anyHost, compareSpecificity, widerHostnames } from "../attach/index.ts";
 import type { ServiceFilters } from "../filters/index.ts";
-import { parseRouteKey } from "../route-objects.ts";
+import { parseRouteKey, type RouteObjects } from "../route-objects.ts";
 import type { AttachmentView, GatewaySide, RankedRoute, RulesView, RuleView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
 import { createCertificateForwarders, createTenantAuthorities } from "./certificate-header.ts";
@@ -57,6 +57,7 @@ export function createVirtualHosts(
     readonly routeDefaults?: Table<RouteDefaults>;
     /** Keyed by the key of a route table. */
     readonly receivedRules?: Table<ReceivedRule>;
+    readonly routeObjects?: RouteObjects;
     readonly guards?: Pick<RequiredGuards, "closedAt">;
     readonly routesOfHost?: Table<ReadonlySet<string>>;
     /** What takes the place of a route that does not fit into its namespace's budget. */
@@ -83,6 +84,10 @@ export function createVirtualHosts(
   const behindBalancers = graph.map("clientsBehindBalancers", {
     from: gatewaySide.clientSettings,
     compute: (clients) => clients.httpsPorts && clients,
+  });
+  const ignoringCase = graph.map("ignoringCase", {
+    from: gatewaySide.clientSettings,
+    compute: (clients) => clients.ignoresPathCase,
   });
 
   function contendersOf(routeKey: string, routeTable: string, host: string, isCopy: boolean): readonly Contender[] {
@@ -155,7 +160,7 @@ export function createVirtualHosts(
         : contendersAt(routeTable, host);
       const routes = inOrder(withOwnPaths(contenders, filterCreatedAt));
       const own = { ...place, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
-      return afterAllPasses(own, {
+      return afterAllPasses(ignoringCase.get(gateway) ? { ...own, ignoresCase: true } : own, {
         listener: configurationTraits(proxy).hasForwardingClients
           ? { port, scheme: "http", hasForwardingClients: true }
           : httpsListener === undefined
@@ -170,6 +175,7 @@ export function createVirtualHosts(
         settings: () => classFilters.get(gateway),
         classFilters,
         extend,
+        routeObjects: gatewaySide.routeObjects,
       });
     },
   });

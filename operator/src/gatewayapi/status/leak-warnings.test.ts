@@ -57,5 +57,10 @@ describe("a status warns", () => {
       apply(extension("script", { phase, ...greeting("") }));
       assert.equal(said("HTTPFilter").includes("see the client's own x-country"), phase === "AUTHZ");
     }
+    put(config, "HTTPFilter", { targetSelectors: [{ kind: "Gateway" }], geoIP: { countryHeader: "x-country" } });
+    for (const phase of ["AUTHZ", "AUTHN"]) {
+      apply(extension("script", { phase, ...greeting("") }));
+      assert.equal(said("HTTPFilter").includes("see the client's own x-country"), phase === "AUTHN");
+    }
   });
 });

@@ -10,6 +10,7 @@ import type { RemarkableFilters } from "../routes/index.ts";
 import type { ParentView, RulesView } from "../views.ts";
 import { createCertificateWarnings } from "./certificates.ts";
 import { createHindranceWarnings } from "./client-settings.ts";
+import { guardedRewrites } from "./detours.ts";
 import { createExceptionWarnings } from "./exceptions.ts";
 import { createFingerprintWarnings } from "./fingerprints.ts";
 import { hiddenRules } from "./hidden-rules.ts";
@@ -29,7 +30,7 @@ export type Warnings = {
   readonly ofFilter: (filter: HTTPFilter) => readonly Problem[];
 };
 
-const finders = [hiddenRules, plainPasswords, refusedChallenges, refusedPreflights, futileExceptions];
+const finders = [hiddenRules, guardedRewrites, plainPasswords, refusedChallenges, refusedPreflights, futileExceptions];
 
 const findOn = (host: VirtualHost): readonly HostWarning[] => finders.flatMap((find) => [...find(host)]);
 

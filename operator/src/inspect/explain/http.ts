@@ -109,7 +109,9 @@ function tellOpenRoutes(
 function causeOf({ status, details }: LocalResponse, { host, domain }: Position): string {
   if (details === "direct_response" && status === 421) return `the SNI selects a listener that does not own ${host}`;
   if (details === "direct_response" && status === 400)
-    return "the path's parameters (;) or kept slashes could lead the request past the guards of a rule";
+    return "the path's parameters (;), kept slashes or capitals could lead the request past the guards of a rule";
+  if (details === "direct_response" && status === 403)
+    return "its rule would rewrite the path to one that another rule guards";
   if (details === "direct_response" || details === "route_not_found" || details === "cluster_not_found")
     return domain === undefined ? `no route is attached for ${host}` : "no rule matches the request";
   if (details === "upgrade_failed") return "the upgrade is not in spec.clients.upgrades of a MeshConfig";

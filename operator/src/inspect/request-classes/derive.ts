@@ -3,6 +3,7 @@
 import { useKey, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
+import { holds } from "../../filters/index.ts";
 import { refOf, routeKeyOf } from "../explain/index.ts";
 import { certificateOf, selectionOf } from "./backends.ts";
 import { all, always, any, type Condition, findRequest, not, type Sample, type Space } from "./condition.ts";
@@ -198,9 +199,11 @@ function createDivision(location: Location) {
       if (sample === undefined) return;
       const isUnusual =
         usual === undefined ||
+        // A policy denies its paths in any case, although only one is shown.
+        (/[A-Z]/.test(String(usual.get("path"))) && !holds(shown, usual)) ||
         location.site.serverName !== undefined ||
         routes.some(({ isAdded }) => isAdded) ||
-        outcomes.some(({ isPreflight }) => isPreflight);
+        outcomes.some((outcome) => outcome.isPreflight === true || outcome.isUnusual);
       const origins = mapPair(outcomes, (outcome) => outcome.origins ?? []);
       const space = usual ? spaces.usual : spaces.all;
       found.set(key, { ...whole, kind: "class", core: when, sample, space, isUnusual, routes, siblings, origins });

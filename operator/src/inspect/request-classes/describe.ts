@@ -53,6 +53,13 @@ const narrowness = ({ by, value }: Test): number =>
 
 const keyOf = (condition: Condition): string => JSON.stringify(condition);
 
+/** How the paths of an unusual class differ from the one that is shown. */
+function spellingOf(of: RequestClass | Undecided, { value }: Test): readonly string[] {
+  const [sent = ""] = (of.kind === "class" && of.isUnusual && of.sample.get("path")) || [];
+  if (sent.includes(";") && !value.includes(";")) return ['path with ";"'];
+  return !sent.startsWith(value) && sent.toLowerCase().startsWith(value.toLowerCase()) ? ["path in another case"] : [];
+}
+
 export function describeRequests(of: RequestClass | Undecided): Requests {
   const { site } = of;
   const space = of.kind === "class" ? of.space : undefined;
@@ -68,7 +75,6 @@ export function describeRequests(of: RequestClass | Undecided): Requests {
   ];
   if (!isHttp(of)) return { url: origin, when: ofSite, except: [] };
   const others = wanted.filter((part) => part !== path && mayHold(all([path, not(part)]), space));
-  const hasParameters = of.kind === "class" && of.isUnusual && of.sample.get("path")?.[0]?.includes(";");
   const known = new Set(wanted.map(keyOf));
   const unwanted = parts.flatMap((part) => (part.kind === "not" ? operandsOf("any", part.of) : []));
   return {
@@ -76,7 +82,7 @@ export function describeRequests(of: RequestClass | Undecided): Requests {
     pathType: path.by === "exact" ? "Exact" : path.by === "regex" ? "RegularExpression" : "PathPrefix",
     when: [
       ...ofSite,
-      ...(hasParameters && !path.value.includes(";") ? ['path with ";"'] : []),
+      ...spellingOf(of, path),
       ...others.filter((part) => !isOneHost || part.kind !== "test" || part.on !== "host").map(describe),
     ],
     except: listExceptions(all(wanted), unwanted, known, space),

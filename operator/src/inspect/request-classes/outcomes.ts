@@ -14,8 +14,10 @@ import {
   type TrafficExtension,
   wayOf,
 } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import {
+  type Case,
   declaredGuard,
   everywhere,
   extensionMark,
@@ -34,6 +36,7 @@ import { describeAddressList } from "./address-lists.ts";
 import { type Backend, backendOf, partsOf } from "./backends.ts";
 import { all, always, type Condition, type Described, findRequest, not, type Space } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
+import { withSkips } from "./credentials.ts";
 import { describeFilter, type Filter, only } from "./filters.ts";
 import { fingerprint } from "./fingerprint.ts";
 import {
@@ -46,13 +49,21 @@ import {
   type Share,
 } from "./handling.ts";
 import { preflight } from "./matchers.ts";
-import { corsSettings, headerSettings, locationSettings, pathSettings, timeoutSettings } from "./settings.ts";
+import {
+  corsSettings,
+  headerSettings,
+  locationSettings,
+  pathSettings,
+  rewriteCheckSettings,
+  timeoutSettings,
+} from "./settings.ts";
 import type { Entrance } from "./sites.ts";
 
 export type Outcome = Described & {
   readonly handling: Handling;
   /** Set for CORS preflights that Envoy answers. */
   readonly isPreflight?: boolean;
+  readonly isUnusual?: boolean;
   /** An origin for each that the rule's CORS allows. */
   readonly origins?: readonly string[];
 };
@@ -217,6 +228,7 @@ export function plansOf(
       rewrites: [
         ...(host === undefined ? [] : [setting(`host becomes ${host}`)]),
         ...pathSettings(match.path, action.rewrite?.path, isLiteral),
+        ...rewriteCheckSettings(action),
       ],
       timeouts: timeoutSettings(action),
       filters: [
@@ -230,7 +242,11 @@ export function plansOf(
         ...way.filter(hasSettings).map(({ filter }) => classSettings(entrance, filter)),
       ],
     };
-    const ofWay = describeAll(entrance, way);
+    const { credentials = [] } = entrance.configuration.ir.clusters.get(own.members?.[0] ?? own.cluster) ?? {};
+    const ofWay = describeAll(entrance, way).map((filter) => {
+      const credential = credentials.find(({ origin }) => origin && deepEqual(refOf(origin), filter.ref));
+      return credential ? withSkips(filter, credential, route) : filter;
+    });
     const passed = [
       ...first,
       ...(route.cors ? ofWay.toSpliced(describeAll(entrance, entrance.host?.filters).length, 0, corsPosition) : ofWay),
@@ -352,7 +368,7 @@ const apply = (plans: readonly Plan[], effects: ReadonlyMap<Filter, Judgement>):
 /** The most outcomes that one rule may have. */
 const maxOutcomes = 500;
 
-type Division = Described & { readonly effects: ReadonlyMap<Filter, Judgement> };
+type Division = Described & { readonly effects: ReadonlyMap<Filter, Case> };
 
 /** Divides the requests that meet `match` by the cases of the filters that they pass. */
 export function outcomesOf(
@@ -368,7 +384,11 @@ export function outcomesOf(
       filter.cases.flatMap((own, index): readonly Division[] => {
         const earlier = filter.cases.slice(0, index);
         const narrow = (form: keyof Described) =>
-          all([division[form], own[form], ...earlier.map((each) => not(each[form]))]);
+          all([
+            division[form],
+            own[form],
+            ...earlier.flatMap((each) => (form === "shown" && each.isUnusual ? [] : not(each[form]))),
+          ]);
         const when = narrow("when");
         if (findRequest(all([match, when]), space) === undefined) return [];
         return [{ when, shown: narrow("shown"), effects: new Map([...division.effects, [filter, own]]) }];
@@ -379,6 +399,7 @@ export function outcomesOf(
   return divisions.map(({ when, shown, effects }) => ({
     when,
     shown,
+    isUnusual: effects.values().some(({ isUnusual }) => isUnusual),
     handling: createHandling(rule, apply(plans, effects)),
   }));
 }

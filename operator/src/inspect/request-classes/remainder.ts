@@ -7,8 +7,8 @@ import { type Setting, setting } from "./handling.ts";
 
 /** The members that `plansOf` describes, that follow from these, or that only say where something comes from. */
 const described = {
-  host: "proxy routeTable host routes filterSettings rerouting modules",
-  route: "name origin match action requestHeaders responseHeaders cors overrides misorder",
+  host: "proxy routeTable host routes filterSettings rerouting hasFirstExtension ignoresCase modules",
+  route: "name origin match action requestHeaders responseHeaders cors overrides misorder detours",
   action:
     "kind status answer scheme host port path backends failing rewrite mirrors requestTimeoutMs backendTimeoutMs idleTimeoutMs retry inherited",
   backend:

@@ -3,6 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import type { RouteConfiguration } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import {
   type Route as SentRoute,
+  RouteMatchSchema,
   RouteSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
@@ -10,7 +11,7 @@ import { isStandIn, type Route as Rule, type RouteTable, wayOf } from "../../cor
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import { ignoringParameters, markOf, markPrefix, skippingParameters } from "../../filters/index.ts";
-import { ambiguousPathRoute, dotSegments, dotSegmentsFilter, isForUploads } from "../../xds/index.ts";
+import { ambiguousPathRoute, buildMatch, dotSegments, dotSegmentsFilter, isForUploads } from "../../xds/index.ts";
 import { readRouteTable, readVirtualHost, refOf, sentTo } from "../explain/index.ts";
 import { all, always, any, type Condition, type Described, operandsOf, type Space } from "./condition.ts";
 import { exceptionsOf } from "./exceptions.ts";
@@ -32,7 +33,7 @@ export type Route = Described & {
   readonly name: string;
   /** Equal for routes with the same match. */
   readonly key: string;
-  /** What all of its paths start with, once they have lost their parameters and got a slash at the end. */
+  /** What all of its paths start with in lower case, once they have lost their parameters and got a slash at the end. */
   readonly start: string;
   /** Set for a route that we add for unusual requests. `shown` is then the match of its rule, if it has one. */
   readonly isAdded: boolean;
@@ -67,14 +68,13 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
       // The filter for dot segments runs before those of the listener.
       const before = route === dotSegmentsRoute ? { ...entrance, host: undefined } : entrance;
       const outcomes = outcomesOf(undefined, ownAnswer(before, status), when, space);
-      return [{ ...common, shown: everyPath, isAdded: status === 400, outcomes }];
+      return [{ ...common, shown: everyPath, isAdded: status === 400 || status === 403, outcomes }];
     }
     // A copy for upgrades, sessions or origins stands before its rule's route, and adds nothing to what the rule says.
     for (let next = index + 1; sent[next]?.route.name === name && own.length === 1; next++)
       if (sent[next]?.parts.every((part) => parts.includes(part))) return [];
     const stated = conditionOfRule(rule.match);
-    // The path is left out, since it is sent as a pattern if it has escapes.
-    const isAdded = parts.slice(1).join() !== partsOf(stated).slice(1).join();
+    const isAdded = parts.join() !== partsOf(conditionOfMatch(create(RouteMatchSchema, buildMatch(rule.match)))).join();
     const skipping = skippingOf(entrance, rule);
     const narrowed = all([when, skipping.when]);
     const key = partsOf(narrowed).toSorted().join();
@@ -155,6 +155,6 @@ function startOf(when: Condition): string {
   const { by, value } = path;
   const isWrapped = by === "regex" && value.startsWith("(?:") && value.endsWith(skippedEnd);
   const pattern = isWrapped ? value.slice("(?:".length, -skippedEnd.length).replaceAll(skippedSlash, "/") : value;
-  const start = by === "regex" ? literalPrefix(pattern) : by === "prefix" ? value : `${value}/`;
-  return start.replace(/(?:[;%]|\/\/).*/, "");
+  const start = by === "regex" ? literalPrefix(pattern.replace(/^\(\?i\)/, "")) : by === "prefix" ? value : `${value}/`;
+  return start.replace(/(?:[;%]|\/\/).*/, "").toLowerCase();
 }

@@ -7,6 +7,7 @@ import type {
   PathMatch,
   RedirectAction,
 } from "../../core/ir/index.ts";
+import { mayCreateDotSegment } from "../../filters/index.ts";
 import { fingerprint } from "./fingerprint.ts";
 import { type Setting, setting } from "./handling.ts";
 
@@ -29,6 +30,11 @@ export function pathSettings(match: PathMatch, change: PathChange | undefined, i
   while (from.length > 0 && from.at(-1) === to.at(-1)) for (const each of [from, to]) each.pop();
   return from.length + to.length === 0 ? [] : [setting(text, `${from.join("/")} ${to.join("/")}`)];
 }
+
+export const rewriteCheckSettings = ({ rewrite: { path } = {} }: ForwardAction): readonly Setting[] =>
+  path?.kind === "regex" && mayCreateDotSegment(path.pattern, path.substitution)
+    ? [setting("400 if the new path has a dot segment")]
+    : [];
 
 export const locationSettings = ({ scheme, host, port }: RedirectAction): readonly Setting[] =>
   Object.entries({ scheme, host, port }).flatMap(([part, value]) =>

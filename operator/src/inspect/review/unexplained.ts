@@ -18,7 +18,7 @@ const explained = {
     "kind replicas autoscaling rollingUpdate disruption resources concurrency splitRouteTables drainSeconds minReadySeconds logLevel scheduling service",
   listener: "proxy name port bind filterChains udp accessLog clients captures extensions awaits",
   // The classes have the defaults, as the timeouts and retries of their rules.
-  clients: "routeDefaults",
+  clients: "ignoresPathCase routeDefaults",
   chain: "name serverNames tls passthrough http tcp",
   tls: "certificates clients parameters",
   http: "routeTable observation tracing countsOnlyErrors",

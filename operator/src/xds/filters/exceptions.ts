@@ -20,14 +20,15 @@ import {
   type NamedFilter,
   overridingHeaders,
   overridingHeadersOf,
+  pathInAnyCase,
   pathsOf,
   removeCookies,
   removingHeaders,
   setFilterState,
   traitsOf,
   unambiguousPath,
+  wholePathPattern,
 } from "../../filters/index.ts";
-import { wholePathPattern } from "../route/regex.ts";
 import { doNothing } from "./chain.ts";
 import { allOf, anyOf, clientIsIn, headerMatches, not, type Predicate, stateIsTrue } from "./predicates.ts";
 import type { FilterStep } from "./step.ts";
@@ -150,7 +151,7 @@ function matchesEntry(entry: FilterException): Predicate {
     ...(clients ? [clientIsIn(clients)] : []),
     ...(path ? [pathIs(path)] : []),
     ...((path ?? unless) ? [headerMatches(":path", unambiguousPath)] : []),
-    ...(unless ?? []).map((rule) => not(pathIs(rule.path))),
+    ...(unless ?? []).map((rule) => not(pathIs(pathInAnyCase(rule.path)))),
   ]);
 }
 

@@ -38,7 +38,7 @@ export function requestEdit(change: HeaderChange | undefined): HeaderEdit {
  */
 const maxWords = 6;
 
-function otherSpellings(name: string): readonly string[] {
+export function otherSpellings(name: string): readonly string[] {
   const own = name.toLowerCase();
   const words = own.split(/[-_]/);
   const all =

@@ -11,10 +11,9 @@ import {
   type ValueMatch,
 } from "../../core/ir/index.ts";
 import { regexProblem } from "../../core/lib/index.ts";
-import { byRegex, matchingText, type MatchInit } from "../../filters/index.ts";
+import { byRegex, hasLetteredCode, matchingText, type MatchInit, wholePathPattern } from "../../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import type { Init } from "../../core/proto/index.ts";
-import { hasLetteredCode, wholePathPattern } from "./regex.ts";
 
 type HeaderInit = Init<typeof HeaderMatcherSchema>;
 

@@ -1,5 +1,5 @@
 import type { PathChange, PathMatch } from "../../core/ir/index.ts";
-import { hasLetteredCode, pathPattern } from "./regex.ts";
+import { hasLetteredCode, pathPattern } from "../../filters/index.ts";
 
 /** A path change in Envoy's terms. Every kind keeps the query. */
 export type PathEdit =

@@ -13,6 +13,7 @@ import { admitting } from "../mesh/index.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
 import { type EncodedHost, withOffers } from "./compact.ts";
+import { refuseDetours } from "./detours.ts";
 import { dotSegmentsCheck } from "./dot-segments.ts";
 import { withRoomForPages } from "./error-pages.ts";
 import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
@@ -53,14 +54,17 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
   const about = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
   const flagsOf = routeFlagsOf(host.filters);
   const { routes, problems } = buildRoutes(host, about, (route) => ({
-    routes: withAttributes(
-      withMetadata(withFinalScripts(buildRoute(route, layout), route, host, layout), {
-        ...(host.rerouting && reroutingMetadata(host, name, route)),
-        ...flagsOf(route),
-      }),
-      route,
-      routeAttributes,
-    ),
+    routes: [
+      ...refuseDetours(route),
+      ...withAttributes(
+        withMetadata(withFinalScripts(buildRoute(route, layout), route, host, layout), {
+          ...(host.rerouting && reroutingMetadata(host, name, route)),
+          ...flagsOf(route),
+        }),
+        route,
+        routeAttributes,
+      ),
+    ],
     details: codeViolations(route, layout),
   }));
   const message = assemble(name, host, routes, layout);

@@ -6,22 +6,25 @@ import {
   markOf,
   type NamedFilter,
   overridingHeadersOf,
+  pathInAnyCase,
   unambiguousPath,
 } from "../../filters/index.ts";
 import { anyOf, headerMatches, matchesExceptions, not, type Predicate, stateIsTrue } from "../filters/index.ts";
 import { unless } from "./members.ts";
 
 /** A backend answers these methods with the request's headers. TRACK is what IIS calls TRACE. */
-const isEchoed = headerMatches(":method", "(?i)TRAC[EK]");
+export const echoedMethods = "(?i)TRAC[EK]";
 
-const isByPath = (entry: FilterException): boolean =>
+export const isByPath = (entry: FilterException): boolean =>
   entry.path !== undefined && Object.keys(entry).every((field) => field === "path" || field === "methods");
 
 /** The requests that the route has excepted, and those that the backend may take for such a request. */
 function mayBeExcepted(credential: RequestFilter): readonly Predicate[] {
   const { except } = credential;
   if (except === undefined) return [];
-  const byPath = except.filter(isByPath);
+  const byPath = except
+    .filter(isByPath)
+    .map((entry) => ({ ...entry, ...(entry.path && { path: pathInAnyCase(entry.path) }) }));
   return [
     stateIsTrue(markOf(credential)),
     ...(except.some(({ path }) => path) ? [not(headerMatches(":path", unambiguousPath))] : []),
@@ -32,7 +35,7 @@ function mayBeExcepted(credential: RequestFilter): readonly Predicate[] {
 
 /** Whether a request goes to the backend without the credential. */
 export const skipsCredential = (credential: RequestFilter): Predicate =>
-  anyOf([isEchoed, ...mayBeExcepted(credential)]);
+  anyOf([headerMatches(":method", echoedMethods), ...mayBeExcepted(credential)]);
 
 export function credentialFilters(credential: RequestFilter): readonly NamedFilter[] {
   const adding = buildInCluster(credential);

@@ -8,7 +8,7 @@ import { credentialFilters } from "./credentials.ts";
 import { memberFilters } from "./members.ts";
 import { sheddingFilters } from "./shedding.ts";
 
-export { skipsCredential } from "./credentials.ts";
+export { echoedMethods, isByPath, skipsCredential } from "./credentials.ts";
 export { labelHeader, labelMetadata } from "./members.ts";
 
 const countRounds = luaFiles("kit/count-rounds.lua");

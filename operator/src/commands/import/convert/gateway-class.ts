@@ -128,7 +128,7 @@ function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolea
   const always = [
     [
       "normalized-path",
-      `Services get paths with ${keepsSlashes ? "" : "// and "}.. resolved, and with ~ for %7E and the like; nginx passes them on as they came`,
+      `Services get paths with ${keepsSlashes ? "" : "// and "}.. resolved, and with ~ for %7E and the like; nginx passes them on as they came. /Admin must pass the guards of /admin`,
     ],
     ["refused-connection", "if all pods refuse connections, clients get 503, not 502"],
     ["large-headers", "a request header above 8 KB is passed on; nginx answers 400"],

@@ -1,6 +1,6 @@
 // Converts locations to path matches. nginx and the Gateway API try matches in different orders, so the matches are
 // shaped to make both select the same rule.
-import { addressRulesAt, regexOf } from "../nginx/locations.ts";
+import { isGuarded, regexOf } from "../nginx/locations.ts";
 import { escapeRegex, literalStart, re2Groups, wholeMatch } from "../nginx/patterns.ts";
 import { about, block, type Scope } from "./scope.ts";
 
@@ -66,10 +66,6 @@ export function locationMatch(scope: Scope): Match {
   return type === "Prefix" && !hasTwin ? prefix(path) : regex(`${literal(path)}.*`, path);
 }
 
-const isGuarded = ({ server, location }: Scope): boolean =>
-  ["auth-url", "auth-type", "configuration-snippet", "enable-modsecurity"].some(location.settings.get) ||
-  addressRulesAt(server, location).length > 0;
-
 /**
  * Adds a note to the report if the location's pattern can match a character that clients may percent-encode: nginx
  * matches `%40` as `@`, and Envoy does not.
@@ -98,7 +94,7 @@ function tidyMatch(scope: Scope): Match | undefined {
   notes.add(
     about(scope, "rules", "tidy"),
     "differs",
-    `--tidy: ${path} matches only ${start}${type === "Exact" ? "" : " and paths below it"}, and not ${start.toUpperCase()} or ${start.replace(/\/$/, "")}s`,
+    `--tidy: ${path} matches only ${start}${type === "Exact" ? "" : " and paths below it"}, and not ${start.toUpperCase()} or ${start.replace(/\/$/, "")}s${server.isRegex ? "; paths.case: Insensitive in the MeshConfig matches any case" : ""}`,
   );
   return type === "Exact" ? exact(start) : prefix(start);
 }

@@ -5,17 +5,23 @@ import type { SourceObject } from "../input/objects.ts";
 import { type Conversion, describe } from "./conversion.ts";
 import { type Field, specOf } from "./field.ts";
 
-/** The fields of `paths`, by the field of Envoy's connection manager and its value. Removing a field gives Envoy's default. */
+/** The fields of `paths`, by the field of Envoy's connection manager or route and its value. A removed one has Envoy's default. */
 const pathSettings: readonly (readonly [RegExp, string, string])[] = [
   [/^path_?with_?escaped_?slashes_?action=(KEEP_UNCHANGED|remove)$/i, "escapedSlashes", "KeepUnchanged"],
   [/^path_?with_?escaped_?slashes_?action=UNESCAPE_AND_REDIRECT$/i, "escapedSlashes", "UnescapeAndRedirect"],
+  [/^path_?with_?escaped_?slashes_?action=REJECT_REQUEST$/i, "escapedSlashes", "Reject"],
+  [/^case_?sensitive=false$/i, "case", "Insensitive"],
   [/^merge_?slashes=(false|remove)$/i, "repeatedSlashes", "KeepUnchanged"],
 ];
 
 function settingOf(patch: Field) {
   const operation = patch.at("operation");
   const [op = "", place] = [operation.at("op").text, operation.at("path").text || operation.at("jsonPath").text];
-  if (!patch.at("type").text?.endsWith(".Listener") || !["add", "replace", "remove"].includes(op)) return undefined;
+  if (
+    !/\.(?:Listener|RouteConfiguration)$/.test(patch.at("type").text ?? "") ||
+    !["add", "replace", "remove"].includes(op)
+  )
+    return undefined;
   const edit = `${place?.split(/[./]/).at(-1)}=${op === "remove" ? op : operation.at("value").text}`;
   return pathSettings.find(([pattern]) => pattern.test(edit));
 }

@@ -83,3 +83,7 @@ export function deniesEverybody(server: Server, location: Location): boolean {
   const deciding = rules.find(({ allows, range }) => allows || range === "all" || range === "0.0.0.0/0");
   return deciding?.allows === false && location.settings.get("satisfy") !== "any";
 }
+
+export const isGuarded = ({ server, location }: { readonly server: Server; readonly location: Location }): boolean =>
+  ["auth-url", "auth-type", "configuration-snippet", "enable-modsecurity"].some(location.settings.get) ||
+  addressRulesAt(server, location).length > 0;

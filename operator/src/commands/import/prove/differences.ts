@@ -1,6 +1,6 @@
 // For each known difference from nginx, a test of whether it explains an unexpected result of `--prove`. The tests are
 // narrow, so that a known difference does not hide a mistake.
-import { findLocation, redirectsToHttps } from "../nginx/locations.ts";
+import { findLocation, isGuarded, redirectsToHttps } from "../nginx/locations.ts";
 import { literalStart } from "../nginx/patterns.ts";
 import type { Site } from "../nginx/servers.ts";
 import type { Difference, Note } from "../report/notes.ts";
@@ -29,11 +29,12 @@ const tests: Readonly<Record<Difference, Test>> = {
     /^[^?]*%(?:2f|5c)/i.test(probe.path) &&
     (got["status"] === "307" ||
       (note.verdict === "decided" && server !== undefined && findLocation(server, probe.path) !== location)),
-  "normalized-path": ({ probe, aspect, before, after }) =>
-    /\/[/.]|%/.test(probe.path) &&
-    isPathLike(aspect) &&
-    !encodesMore(before, after) &&
-    decoded(before) === decoded(after),
+  "normalized-path": ({ aspect, before, after, probe, ...seen }) =>
+    meetsGuardInOtherCase({ probe, ...seen }) ||
+    (/\/[/.]|%/.test(probe.path) &&
+      isPathLike(aspect) &&
+      !encodesMore(before, after) &&
+      decoded(before) === decoded(after)),
   "encoded-match": ({ probe, server, location }) =>
     probe.path.includes("%") && server !== undefined && findLocation(server, probe.path) !== location,
   "encoded-rewrite": ({ aspect, before, after }) =>
@@ -80,6 +81,18 @@ const tests: Readonly<Record<Difference, Test>> = {
   "left-out": ({ note, location, got }) =>
     got["status"] !== "500" && (note.source?.kind !== "Ingress" || note.source === location?.settings.ingress),
 };
+
+/** Whether the request has met a guard that nginx has only for its path in lower case. */
+function meetsGuardInOtherCase({
+  probe: { path },
+  server,
+  location: asSent,
+  got,
+}: Omit<Observation, "aspect">): boolean {
+  if (server === undefined || path !== path.toUpperCase() || path === path.toLowerCase()) return false;
+  const location = findLocation(server, path.toLowerCase());
+  return got["status"] === "403" || (location !== undefined && location !== asSent && isGuarded({ server, location }));
+}
 
 const encodesMore = (before: string, after: string): boolean => after.split("%").length > before.split("%").length;
 

@@ -20,11 +20,13 @@ const gateways = (metadata: object, spec = {}) => ({
   }),
 });
 
+const paths = { escapedSlashes: "KeepUnchanged" };
+
 /** A cluster that follows the checklist, by the ends of its paths. */
 const ready = {
   "system/deployments/gatewright": { spec: { replicas: 2, template: {} } },
   "system/prometheusrules": list({ spec: { groups: [{ rules: [{ alert: "GatewrightEnvoyBehind" }] }] } }),
-  "system/meshconfigs/default": { spec: { requireGuards: true } },
+  "system/meshconfigs/default": { spec: { paths, requireGuards: true } },
   gatewayclasses: list({ metadata: { name: "ours" }, spec: { controllerName, parametersRef: { name: "default" } } }),
   "shop/deployments": list(envoysOf("other", 1), envoysOf("web", 2)),
   ...gateways({}),
@@ -50,7 +52,7 @@ async function diagnose(
 describe("the doctor's checklist for production", () => {
   const argo = { "argocd.argoproj.io/tracking-id": "shop" };
   const flux = { "kustomize.toolkit.fluxcd.io/name": "shop" };
-  const unguarded = { "system/meshconfigs/default": { spec: {} } };
+  const unguarded = { "system/meshconfigs/default": { spec: { paths } } };
 
   for (const [title, changes, expected] of [
     ["passes a cluster that follows it", {}, /^ok .*$/],
@@ -58,6 +60,11 @@ describe("the doctor's checklist for production", () => {
     ["names a single operator", { "system/deployments/gatewright": { spec: { template: {} } } }, /^warning the op.*$/],
     ["names a single Envoy", { "shop/deployments": list(envoysOf("web", 1)) }, /^warning .*web has fewer than two.*$/],
     ["misses the alerts among others", { "system/prometheusrules": list({ spec: {} }) }, /^warning .*alerts$/],
+    [
+      "names a Gateway that redirects writes",
+      { "system/meshconfigs/default": { spec: { requireGuards: true } } },
+      /^warning .*%2F.*$/,
+    ],
     ["names a Gateway that requires no guards", unguarded, /^warning Gateway shop\/web does not require guards.*$/],
     [
       "accepts requireGuards of the Gateway's own MeshConfig",
@@ -90,7 +97,7 @@ describe("the doctor's checklist for production", () => {
     assert.match(await diagnose(shared), /^warning .*shop\/web connect to any address/);
     for (const limit of [
       { "shop/networkpolicies": list({ spec: { policyTypes: ["Egress"] } }) },
-      { "system/meshconfigs/default": { spec: { requireGuards: true, backends: { externalNames: "Deny" } } } },
+      { "system/meshconfigs/default": { spec: { paths, requireGuards: true, backends: { externalNames: "Deny" } } } },
     ])
       assert.match(await diagnose({ ...shared, ...limit }), /^ok .*$/);
   });

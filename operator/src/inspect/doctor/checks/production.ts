@@ -60,13 +60,19 @@ async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, c
       ),
     );
 
-  const requiresGuards = async (place: string, reference?: { readonly name: string }) =>
-    reference !== undefined &&
-    (await reader.get<MeshConfig>(pathOf(kinds.MeshConfig, place, reference.name)))?.spec?.requireGuards === true;
-  if (
-    !(await requiresGuards(cluster.namespace, ofClass?.spec.parametersRef)) &&
-    !(await requiresGuards(namespace, gateway.spec.infrastructure?.parametersRef))
-  )
+  const settingsAt = async (place: string, reference?: { readonly name: string }) =>
+    (reference && (await reader.get<MeshConfig>(pathOf(kinds.MeshConfig, place, reference.name)))?.spec) ?? {};
+  const inherited = await settingsAt(cluster.namespace, ofClass?.spec.parametersRef);
+  const own = await settingsAt(namespace, gateway.spec.infrastructure?.parametersRef);
+  const { escapedSlashes = "UnescapeAndRedirect" } = { ...inherited.paths, ...own.paths };
+  if (escapedSlashes === "UnescapeAndRedirect")
+    problems.push(
+      warning(
+        `${title} redirects paths with %2F or %5C, so a client may repeat a write at another resource`,
+        "set spec.paths.escapedSlashes to KeepUnchanged or Reject in the MeshConfig",
+      ),
+    );
+  if (!inherited.requireGuards && !own.requireGuards)
     problems.push(
       warning(
         `${title} does not require guards, so a route that loses its guard is open`,

@@ -127,12 +127,17 @@ function parseHeaders(
 
 function cleanPath(manager: HttpConnectionManager, request: Request): LocalResponse | undefined {
   const action = manager.pathWithEscapedSlashesAction;
-  if (action !== EscapedSlashes.KEEP_UNCHANGED && action !== EscapedSlashes.UNESCAPE_AND_REDIRECT)
+  if (
+    ![EscapedSlashes.KEEP_UNCHANGED, EscapedSlashes.UNESCAPE_AND_REDIRECT, EscapedSlashes.REJECT_REQUEST].some(
+      (each) => each === action,
+    )
+  )
     throw new CannotSay("this path_with_escaped_slashes_action");
   const { path, query } = splitPath(request.path);
   const unescaped = action === EscapedSlashes.KEEP_UNCHANGED ? path : path.replaceAll(/%2f|%5c/gi, decodeURIComponent);
   const details = "path_normalization_failed";
   if (manager.normalizePath && path.includes("%00")) return { status: 400, details };
+  if (action === EscapedSlashes.REJECT_REQUEST && unescaped !== path) return { status: 400, details };
   const normal = manager.normalizePath ? normalize(unescaped) : unescaped;
   request.path = (manager.mergeSlashes ? mergeSlashes(normal) : normal) + query;
   if (unescaped === path) return undefined;

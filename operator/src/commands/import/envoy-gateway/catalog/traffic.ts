@@ -219,6 +219,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
 
   setting("path.disableMergeSlashes", "paths.repeatedSlashes", oneOf({ true: "KeepUnchanged" })),
   setting("path.escapedSlashesAction=KeepUnchanged|UnescapeAndRedirect", "paths.escapedSlashes"),
+  setting("path.escapedSlashesAction=RejectRequest", "paths.escapedSlashes", oneOf({ RejectRequest: "Reject" })),
   differs("path.escapedSlashesAction", "the client is redirected to the path with /"),
   setting(
     "headers.withUnderscoresAction",

@@ -17,3 +17,13 @@ export const pathPattern = (path: string): string =>
 /** A pattern of the paths that a match takes. Not for the prefix `/`. */
 export const wholePathPattern = ({ kind, value }: PathMatch): string =>
   kind === "regex" ? value : pathPattern(value) + (kind === "prefix" ? "(?:/.*)?" : "");
+
+/** Widens a pattern to paths in any case. The flag alone would narrow a negated class such as `[^a-z]`. */
+export function inAnyCase(pattern: string): string {
+  if (/^\^?\(\?i\)/.test(pattern) || !/[a-z]/i.test(pattern)) return pattern;
+  return /\[\^[^\]]*[a-z]/i.test(pattern) ? `${pattern}|(?i)${pattern}` : `(?i)${pattern}`;
+}
+
+/** A match for the same paths in any case. */
+export const pathInAnyCase = (path: PathMatch): PathMatch =>
+  /[a-z]/i.test(path.value) ? { kind: "regex", value: inAnyCase(wholePathPattern(path)) } : path;

@@ -1,0 +1,78 @@
+// Which paths a backend gets from a rule, and which paths a client must send for it to get certain ones. Both are exact
+// for rewrites that replace the start of a path and keep the rest.
+import type { PathChange, PathMatch } from "../../core/ir/index.ts";
+import { literalPrefix, parseRegex, regexTokens } from "../../core/lib/index.ts";
+import { inAnyCase, pathPattern, wholePathPattern } from "../kit/index.ts";
+
+/** Each new path has this `start`. */
+type Shape = { readonly start: string } & (
+  | { readonly kind: "fixed" | "other" }
+  /** The `start` replaces what the pattern `head` matches. */
+  | { readonly kind: "keeps-rest"; readonly head: string }
+);
+
+/** Matches a pattern that ends in a group for the rest of the path, as `translatePathRewrite` encloses it. */
+const withRest = /^\^\.\*\?\(\?:(?:\(\?i\))?(\^?)(.*)\(\/?\.[*+]\)\??\$?\)\.\*\$$/;
+
+function shapeOf(match: PathMatch, change: PathChange): Shape {
+  if (change.kind !== "regex")
+    return change.kind === "prefix" && match.kind === "prefix"
+      ? { kind: "keeps-rest", head: pathPattern(bare(match.value)), start: bare(change.value) }
+      : { kind: "fixed", start: change.value };
+  const [start = "", ...groups] = change.substitution.split("\\");
+  if (groups.length === 0) return { kind: "fixed", start };
+  const [, anchor, head] = withRest.exec(change.pattern) ?? [];
+  const regex = parseRegex(change.pattern);
+  if (head === undefined || regex.kind === "invalid" || groups.join() !== String(regex.groups))
+    return { kind: "other", start };
+  return { kind: "keeps-rest", head: `${anchor ? "" : ".*"}(?:${head})`, start };
+}
+
+const bare = (prefix: string): string => prefix.replace(/\/$/, "");
+
+/** The paths that a rule sends to its backends. Undefined if its pattern does not tell. */
+export function pathsAtBackend(match: PathMatch, change: PathChange | undefined): PathMatch | undefined {
+  if (change === undefined) return match;
+  const { kind, start } = shapeOf(match, change);
+  if (kind === "other") return undefined;
+  return kind === "fixed" ? { kind: "exact", value: start } : { kind: "prefix", value: bare(start) || "/" };
+}
+
+export type Leading =
+  { readonly kind: "none" | "all" | "unknown" } | { readonly kind: "some"; readonly pattern: string };
+
+/** Which paths of a rule its rewrite turns into those of `target`, in any case. */
+export function pathsLeadingTo(target: PathMatch, match: PathMatch, change: PathChange): Leading {
+  const shape = shapeOf(match, change);
+  const base = bare(shape.start).toLowerCase();
+  const { literal, tail } = partsOf(target);
+  const wanted = literal.toLowerCase();
+  if (target.kind === "prefix" && `${base}/`.startsWith(`${bare(wanted)}/`)) return { kind: "all" };
+  if (!wanted.startsWith(base) && !base.startsWith(wanted)) return { kind: "none" };
+  if (shape.kind === "fixed") {
+    const regex = parseRegex(inAnyCase(wholePathPattern(target)));
+    return { kind: regex.kind !== "invalid" && regex.matches(shape.start) ? "all" : "none" };
+  }
+  if (!wanted.startsWith(base)) return { kind: target.kind === "regex" ? "unknown" : "none" };
+  if (shape.kind !== "keeps-rest") return { kind: "unknown" };
+  const rest = literal.slice(base.length);
+  const bringsSlash = shape.start.endsWith("/");
+  if ((bringsSlash || change.kind === "prefix") && /^[^/]/.test(rest)) return { kind: "none" };
+  if (bringsSlash && rest === "" && tail !== "") return { kind: "unknown" };
+  const joint =
+    rest.startsWith("/") && (bringsSlash || rest + tail === "/")
+      ? `/?${pathPattern(rest.slice(1))}`
+      : pathPattern(rest);
+  return { kind: "some", pattern: inAnyCase(shape.head + joint + tail) };
+}
+
+/** Splits a match into the text with which its paths start, and a pattern for the rest. */
+function partsOf({ kind, value }: PathMatch): { readonly literal: string; readonly tail: string } {
+  if (kind !== "regex") return { literal: value, tail: kind === "prefix" ? "(?:/.*)?" : "" };
+  const pattern = regexTokens(value)
+    .filter((token) => token !== "^")
+    .join("")
+    .replace(/^\(\?i\)/, "");
+  const literal = literalPrefix(pattern);
+  return { literal, tail: `(?:${pattern.slice(literal.length)})` };
+}

@@ -1,0 +1,56 @@
+// A team's own CA can sign any name, so the policies of other teams must not believe it.
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import {
+  type Principal,
+  PrincipalSchema,
+  RBAC_Action,
+  RBACSchema,
+} from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import type { ExtensionConfig, RequestFilter } from "../../core/ir/index.ts";
+import { remembering } from "../../core/lib/index.ts";
+import type { FilterWarning } from "../kit/index.ts";
+import { readsCertificates } from "./certificates.ts";
+
+/** The parts of a principal by which a certificate gets a client through. */
+function admitting(principal: Principal, denies: boolean): readonly Principal[] {
+  const { identifier: id } = principal;
+  if (id.case === "notId") return admitting(id.value, !denies);
+  if (id.case === "andIds" || id.case === "orIds") return id.value.ids.flatMap((each) => admitting(each, denies));
+  return !denies && (id.case === "authenticated" || id.case === "custom") ? [principal] : [];
+}
+
+const withoutCertificates = remembering((config: ExtensionConfig): ExtensionConfig => {
+  const message = fromBinary(RBACPerRouteSchema, config.value);
+  const { rbac } = message;
+  if (rbac?.matcher && readsCertificates(config.value)) {
+    // A matcher does not tell which of its tests admit, so it admits nobody.
+    delete rbac.matcher;
+    rbac.rules = create(RBACSchema);
+  } else {
+    const { action, policies = {} } = rbac?.rules ?? {};
+    const found = Object.values(policies).flatMap(({ principals }) =>
+      principals.flatMap((each) => admitting(each, action === RBAC_Action.DENY)),
+    );
+    if (found.length === 0 || action === RBAC_Action.LOG) return config;
+    for (const each of found)
+      each.identifier = { case: "notId", value: create(PrincipalSchema, { identifier: { case: "any", value: true } }) };
+  }
+  return { ...config, value: toBinary(RBACPerRouteSchema, message) };
+});
+
+/** A filter that admits nobody for a certificate. Undefined if it never does. */
+export function distrustingCertificates(filter: RequestFilter<ExtensionConfig>): RequestFilter | undefined {
+  const config = filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName)
+    ? withoutCertificates(filter.config)
+    : filter.config;
+  return config === filter.config ? undefined : { ...filter, config };
+}
+
+export const warnOfDistrust = ({ distrusts }: RequestFilter): FilterWarning | undefined =>
+  distrusts === undefined
+    ? undefined
+    : [
+        "foreign-authority",
+        `it admits nobody by a certificate where a ListenerSet of namespace ${distrusts} names the CA; name the CA in the Gateway instead`,
+      ];

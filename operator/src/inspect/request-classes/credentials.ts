@@ -1,0 +1,35 @@
+// The requests that get no credential although no exception names them: xds/upstream-filters/credentials.ts
+import type { PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
+import { type Case, overridingHeadersOf, pathInAnyCase, pathsLeadingTo, unambiguousPath } from "../../filters/index.ts";
+import { echoedMethods, isByPath } from "../../xds/index.ts";
+import { all, always, any, type Condition, never, not, test } from "./condition.ts";
+import type { Filter } from "./filters.ts";
+import { conditionOfPath } from "./matchers.ts";
+
+/** The requests of a route that its backend gets with one of these paths. */
+function arrivingAt(path: PathMatch, { match, action }: Route): Condition {
+  const change = action.kind === "forward" ? action.rewrite?.path : undefined;
+  if (change === undefined) return conditionOfPath(pathInAnyCase(path));
+  const leading = pathsLeadingTo(path, match.path, change);
+  if (leading.kind === "some") return test("path", "regex", leading.pattern);
+  return leading.kind === "all" ? always : never;
+}
+
+/** `credential` is as the cluster has it, with all its exceptions. */
+export function withSkips(described: Filter, { except = [] }: RequestFilter, route: Route): Filter {
+  const when = any([
+    test("method", "regex", echoedMethods),
+    ...(except.some(({ path }) => path) ? [not(test("path", "regex", unambiguousPath))] : []),
+    ...except
+      .filter(isByPath)
+      .map(({ path, methods }) =>
+        all([
+          path ? arrivingAt(path, route) : always,
+          methods ? any(methods.map((each) => test("method", "exact", each))) : always,
+        ]),
+      ),
+    ...overridingHeadersOf(except).map((name) => test(`header ${name}`, "regex", ".+")),
+  ]);
+  const skip: Case = { when, shown: always, effect: "skipped", isUnusual: when !== always };
+  return { ...described, cases: described.cases.toSpliced(-1, 0, skip) };
+}
