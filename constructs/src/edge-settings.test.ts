@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ExternalProcessorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";
-import { Chart, Testing } from "cdk8s";
+import { Chart, Duration, Testing } from "cdk8s";
 import * as gw from "./index.ts";
 
 describe("constructs for edge settings", () => {
@@ -39,6 +39,18 @@ describe("constructs for edge settings", () => {
       healthCheck: { timeout: "2s" },
     });
     assert.throws(() => policy("1m"), /must be at most 5s/);
+  });
+
+  it("takes durations for pings and the age of connections, and rejects checks of a cluster IP", () => {
+    const [time, routeTo] = [Duration.seconds(10), "ClusterIP"] as const;
+    const policy = (more: Omit<gw.ServicePolicyOptions, "targets">) =>
+      specOf((chart) => new gw.ServicePolicy(chart, "p", { targets, routeTo, ...more }));
+    assert.partialDeepStrictEqual(policy({ http2: { pingInterval: time }, maxConnectionAge: time }), {
+      routeTo,
+      http2: { pingInterval: "10s" },
+      maxConnectionAge: "10s",
+    });
+    assert.throws(() => policy({ healthCheck: {} }), /Envoy does not see the pods/);
   });
 
   it("writes mtls for a Service and a ServiceImport, and rejects callers for an import alone", () => {

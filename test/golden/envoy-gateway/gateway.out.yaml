@@ -36,6 +36,8 @@ manifests:
     spec:
       clients:
         headersWithUnderscores: Reject
+        tls:
+          sessionResumption: Disabled
         trustedProxies:
           hops: 1
         bufferSize: 64Ki

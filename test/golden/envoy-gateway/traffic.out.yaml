@@ -281,7 +281,7 @@ manifests:
       targetRefs:
         - name: home
       loadBalancing:
-        algorithm: RingHash
+        algorithm: Maglev
         hashBy:
           - type: ClientAddress
       healthCheck:
@@ -330,7 +330,7 @@ notes:
   - "BackendTrafficPolicy all compressor[].brotli: differs, the library's default settings apply"
   - "BackendTrafficPolicy all retry.numRetries: same, routeDefaults of the Gateway"
   - "BackendTrafficPolicy all retry.retryOn.triggers[]: differs, failed connections are always retried, and resets only for safe methods"
-  - "BackendTrafficPolicy all loadBalancer.type: differs, loadBalancing.algorithm; keys move to other pods once"
+  - "BackendTrafficPolicy all loadBalancer.type: differs, loadBalancing.algorithm; keys may move to other pods once"
   - "BackendTrafficPolicy all loadBalancer.consistentHash: differs, loadBalancing.hashBy; Envoy sends no Set-Cookie; use sessionPersistence"
   - "BackendTrafficPolicy all healthCheck.active.type: differs, healthCheck; unhealthy endpoints get no requests, even if all are unhealthy"
   - "BackendTrafficPolicy all healthCheck.active.timeout: differs, healthCheck; it is at most 5s"

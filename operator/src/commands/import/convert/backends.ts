@@ -1,6 +1,6 @@
 // References to Services, and the policies for connections to them.
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
-import { fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
+import { fieldsOf, listOf, parseDurationMs, textOf } from "../../../core/lib/index.ts";
 import { dig, keyOf } from "../input/objects.ts";
 import type { Backend } from "../nginx/ingress.ts";
 import { findLocation, statementsAt } from "../nginx/locations.ts";
@@ -87,7 +87,30 @@ export function addBackendPolicies(scope: Scope, backend: Backend): void {
   const connectSeconds = parseCount(get("proxy-connect-timeout"));
   if (connectSeconds && connectSeconds !== 5)
     addPolicy(scope, backend, { connectTimeout: formatSeconds(connectSeconds) });
-  addBalancing(scope, backend);
+  addMaxAge(scope, backend);
+  if (!addClusterIp(scope, backend)) addBalancing(scope, backend);
+}
+
+function addMaxAge(scope: Scope, backend: Backend): void {
+  const [topic, { config, configMap: source }] = ["upstream-keepalive-time", scope.controller];
+  const stated = config.get(topic)?.trim().replace(/^\d+$/, "$&s");
+  if (stated === undefined) return;
+  const seconds = Math.ceil((parseDurationMs(stated) ?? 0) / 1000);
+  if (seconds > 0 && seconds <= 86_400) addPolicy(scope, backend, { maxConnectionAge: formatSeconds(seconds) });
+  else scope.notes.add({ source, topic }, "differs", "it is not imported: maxConnectionAge takes a time up to 24h");
+}
+
+/** Converts `service-upstream`, unless another Ingress balances among the pods. Returns whether the cluster IP is used. */
+function addClusterIp(scope: Scope, backend: Backend): boolean {
+  const earlier = fieldsOf(scope.output.specOf("ServicePolicy", policyTarget(scope, backend).metadata));
+  const { isOn, get } = scope.location.settings;
+  const isWanted = isOn("service-upstream");
+  const isUsed = "routeTo" in earlier || (isWanted && !("loadBalancing" in earlier));
+  if (isUsed) addPolicy(scope, backend, { routeTo: "ClusterIP" });
+  const lost = isUsed ? ["upstream-hash-by", "load-balance"].filter(get) : isWanted ? ["service-upstream"] : [];
+  const why = `it is left out: Envoy connects to the ${isUsed ? "cluster IP" : "pods"} of Service ${keyOf(backend)} for all its Ingresses`;
+  for (const topic of lost) scope.notes.add(about(scope, topic), "differs", why);
+  return isUsed;
 }
 
 function addTls(scope: Scope, backend: Backend): void {
@@ -135,7 +158,7 @@ function addBalancing(scope: Scope, backend: Backend): void {
   const stated = get("upstream-hash-by");
   const keys = [...(stated ?? "").matchAll(/\$\{?(\w+)/g)].map(([, variable = ""]) => hashKey(variable));
   if (keys.length > 0 && keys.every((key) => key !== undefined))
-    addPolicy(scope, backend, { loadBalancing: { algorithm: "RingHash", hashBy: keys } });
+    addPolicy(scope, backend, { loadBalancing: { algorithm: "Maglev", hashBy: keys } });
   else if (stated !== undefined)
     scope.notes.confirm(about(scope, "upstream-hash-by"), `Envoy cannot hash by ${stated}, so requests go to any pod`);
   else if (get("load-balance") === "round_robin")

@@ -3,7 +3,7 @@ import type { ClientPolicy, MeshConfigSpec } from "@gatewright/crd-types/config/
 import { defaultExtensionFilters } from "../../../filters/index.ts";
 import { type Controller, isOn, trustedRanges } from "../nginx/controller.ts";
 import { usualIdleSeconds } from "../nginx/settings.ts";
-import { parseCount } from "../nginx/values.ts";
+import { parseCount, parseFlag } from "../nginx/values.ts";
 import { accessLogOf } from "./access-log.ts";
 import { databasesOf } from "./geoip.ts";
 import { loadBalancerOf } from "./load-balancer.ts";
@@ -82,6 +82,12 @@ function sessionCookiesOf({ servers }: Conversion): ClientPolicy {
   return (sameSite ?? secure) ? { sessionCookies: { ...(secure && { secure }), ...(sameSite && { sameSite }) } } : {};
 }
 
+/** By default, ingress-nginx has a cache of sessions, and no tickets. */
+const resumptionOf = (controller: Controller): ClientPolicy["tls"] =>
+  parseFlag(controller.config.get("ssl-session-cache")) === false && !isOn(controller, "ssl-session-tickets")
+    ? { sessionResumption: "Disabled" }
+    : {};
+
 function clientsOf(controller: Controller): ClientPolicy {
   const { config } = controller;
   const addresses = trustedRanges(controller).slice(0, maxTrustedRanges);
@@ -90,7 +96,11 @@ function clientsOf(controller: Controller): ClientPolicy {
   );
   const [minVersion, maxVersion] = [versions[0], versions.at(-1)];
   const ciphers = minVersion === "1.3" ? [] : ciphersOf(config.get("ssl-ciphers"));
-  const tls = { ...(minVersion && maxVersion && { minVersion, maxVersion }), ...(ciphers.length > 0 && { ciphers }) };
+  const tls = {
+    ...(minVersion && maxVersion && { minVersion, maxVersion }),
+    ...(ciphers.length > 0 && { ciphers }),
+    ...resumptionOf(controller),
+  };
   const keepAlive = parseCount(config.get("keep-alive"));
   return {
     streamIdleTimeout: formatSeconds(usualIdleSeconds(controller)),

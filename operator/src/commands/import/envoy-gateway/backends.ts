@@ -94,6 +94,8 @@ function asExisting({ notes, verdicts }: Conversion, backend: SourceObject, serv
     });
   if (verdicts.isClosed(backend)) return undefined;
   const h2c = h2cOf(backend);
+  const alpn = specOf(backend).at("tls.alpnProtocols");
+  if (alpn.isSet) notes.confirm(alpn.subject, `it is left out: set protocol in a ServicePolicy for ${name}`);
   if (h2c) notes.confirm(h2c.subject, `it is left out: give the port of ${name} the appProtocol kubernetes.io/h2c`);
   return service;
 }
@@ -138,12 +140,21 @@ function serviceFor(conversion: Conversion, backend: SourceObject): Service | un
   ];
   if (!objects.every((object) => addObject(conversion, backend, object))) return undefined;
   const service = { name, namespace: backend.namespace, port: first?.port, host };
-  if (skips && !conversion.servicePolicies.has(keyOf(service))) {
-    conversion.needs.push(["unverifiedTLS", "Allow"]);
-    const unverifiedTLS = { hostname: spec.at("tls.sni").text ?? host };
-    conversion.servicePolicies.set(keyOf(service), { source: backend, spec: { unverifiedTLS } });
-  }
+  addTlsSettings(conversion, backend, service);
   return service;
+}
+
+/** Adds what a Backend's `tls` says to the ServicePolicy of its Service. */
+function addTlsSettings({ servicePolicies, needs }: Conversion, backend: SourceObject, service: Service): void {
+  const tls = specOf(backend).at("tls");
+  const offers = tls.at("alpnProtocols").texts;
+  const spec = {
+    ...(tls.at("insecureSkipVerify").isTrue && { unverifiedTLS: { hostname: tls.at("sni").text ?? service.host } }),
+    ...(offers.includes("h2") && { protocol: offers.includes("http/1.1") ? "Auto" : "HTTP2" }),
+  };
+  if (Object.keys(spec).length === 0 || servicePolicies.has(keyOf(service))) return;
+  if (spec.unverifiedTLS) needs.push(["unverifiedTLS", "Allow"]);
+  servicePolicies.set(keyOf(service), { source: backend, spec });
 }
 
 /** The Service to which a reference to a Backend leads, or why there is none. */
@@ -198,20 +209,38 @@ function mayConfigure(
 ): boolean {
   const namespace = namespaceOf(key);
   const isChosen = ({ source, listeners }: Route) =>
-    source.namespace === namespace && listeners.some((listener) => policies.above(listener) === policy);
+    source.namespace === namespace &&
+    (policy.kind === "EnvoyProxy" || listeners.some((listener) => policies.above(listener) === policy));
   if (policy.namespace === namespace || routes.some(isChosen)) return true;
   const why = `its settings for Service ${key} are left out, since they would apply to all users of that Service`;
   const choices = { accept: "leave them out", apply: `write a ServicePolicy into the namespace ${namespace}` };
   return notes.ask({ source: policy, topic: `backends/${namespace}` }, why, choices) === "apply";
 }
 
+/** With the cluster IP, Envoy has no pods to choose from or to check. */
+function toClusterIp({ verdicts }: Conversion, chain: readonly SourceObject[], spec: Fields): Fields {
+  const { loadBalancing: _balancing, healthCheck: _check, outlierDetection: _outliers, ...rest } = spec;
+  for (const field of chain.map(specOf).flatMap((each) => [each.at("loadBalancer"), each.at("healthCheck")]))
+    if (field.isSet) verdicts.refuse(field, "Envoy sees no pods of a Service with routingType: Service");
+  return { ...rest, routeTo: "ClusterIP" };
+}
+
 /** Gives the Services of routes the settings of their BackendTrafficPolicies. A Service has one for all its routes. */
-export function addServicePolicies(conversion: Conversion, routes: readonly Route[], policies: Policies): void {
+export function addServicePolicies(
+  conversion: Conversion,
+  routes: readonly Route[],
+  policies: Policies,
+  routingOfGateways: ReadonlyMap<SourceObject, Field | undefined>,
+): void {
   const { notes, verdicts, output, servicePolicies } = conversion;
   const uses = routes.flatMap((route) =>
     route.rules.flatMap((rule) => {
       const chain = policies.chain(route, rule, route.listeners[0]);
       const spec = fieldsOf(chain.map((policy): unknown => verdicts.settingsOf(policy)).reduce(merged, {}));
+      const routing = [
+        ...route.listeners.map(({ gateway }) => routingOfGateways.get(gateway)),
+        ...chain.map((policy) => specOf(policy).at("routingType")),
+      ].findLast((each) => each?.isSet);
       return rule.at("backendRefs").items.flatMap((ref) => {
         const stated = {
           namespace: ref.at("namespace").text ?? route.source.namespace,
@@ -219,7 +248,10 @@ export function addServicePolicies(conversion: Conversion, routes: readonly Rout
         };
         const service = isOfEnvoyGateway(ref) ? resolveBackend(conversion, ref) : stated;
         const isService = typeof service !== "string" && /^(Service|Backend)$/.test(ref.at("kind").text ?? "Service");
-        return isService ? { key: keyOf(service), route, source: chain.at(-1), spec } : [];
+        if (!isService) return [];
+        const use = { key: keyOf(service), route, source: chain.at(-1), spec };
+        if (routing?.text !== "Service" || isOfEnvoyGateway(ref)) return use;
+        return { ...use, source: use.source ?? routing.source, spec: toClusterIp(conversion, chain, spec) };
       });
     }),
   );

@@ -93,6 +93,10 @@ export function merged(base: unknown, patch: unknown): unknown {
   return Object.fromEntries([...names].map((name) => [name, merged(base[name], patch[name])]));
 }
 
+/** An object that has only this value, at this path. */
+export const nested = (names: readonly string[], value: unknown): unknown =>
+  names.reduceRight((inner: unknown, name) => ({ [name]: inner }), value);
+
 /** A copy without the fields that are undefined. */
 export const compact = (value: object): Fields => JSON.parse(JSON.stringify(value));
 

@@ -3,7 +3,7 @@ import { deepEqual, type Fields, fieldOf, fieldsOf } from "../../../core/lib/ind
 import { configGroup, manifest } from "../convert/output.ts";
 import { dig, keyOf, type SourceObject } from "../input/objects.ts";
 import { addObject, closedFilter, describe, metadataFor, newName, withoutRejected } from "./conversion.ts";
-import { merged, specOf } from "./field.ts";
+import { type Field, merged, specOf } from "./field.ts";
 import { importedClass } from "./gateway-class.ts";
 import { tlsOf } from "./listener-tls.ts";
 import { convertPatches, patchPoliciesOf } from "./patches.ts";
@@ -19,6 +19,7 @@ const defaults = {
   clients: { headersWithUnderscores: "Reject" },
   proxy: { drainSeconds: 60 },
 };
+const tlsDefaults = { clients: { tls: { sessionResumption: "Disabled" } } };
 
 /** The members of Envoy Gateway's default access log, on which dashboards may rely. */
 const defaultLog = {
@@ -132,8 +133,13 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
   return { ...result, clients };
 }
 
-/** Writes the successors of a Gateway and its ListenerSets. */
-export function addGateway(placing: Placing, gateway: SourceObject, client: Policies, backend: Policies): void {
+/** Writes the successors of a Gateway and its ListenerSets. Returns the `routingType` of its EnvoyProxies. */
+export function addGateway(
+  placing: Placing,
+  gateway: SourceObject,
+  client: Policies,
+  backend: Policies,
+): Field | undefined {
   const { notes, verdicts, options, output } = placing;
   const spec = specOf(gateway);
   const name = newName(placing, gateway.name);
@@ -142,6 +148,7 @@ export function addGateway(placing: Placing, gateway: SourceObject, client: Poli
   const patches = patchPoliciesOf(placing, gateway);
   const parts: readonly unknown[] = [
     defaults,
+    listeners.some(({ field }) => field.at("tls.certificateRefs").isSet) ? tlsDefaults : {},
     routeSettingsOf(placing, gateway, backend),
     clientSettingsOf(placing, listeners, client),
     proxySettingsOf(placing, gateway, proxies),
@@ -198,4 +205,5 @@ export function addGateway(placing: Placing, gateway: SourceObject, client: Poli
   );
   for (const source of [gateway, ...proxies, ...patches].filter(verdicts.isClosed))
     attachToListeners(placing, closedFilter(specOf(source)), listeners);
+  return proxies.map((proxy) => specOf(proxy).at("routingType")).findLast(({ isSet }) => isSet);
 }

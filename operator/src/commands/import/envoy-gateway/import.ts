@@ -105,14 +105,14 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   checkRouteLogins(placing, security, [backend, extensions]);
   checkEarlyHeaders(placing, client, [security, backend, extensions]);
   // Gateways come first, since their settings can close a policy.
-  for (const gateway of gateways) addGateway(placing, gateway, client, backend);
+  const routing = new Map(gateways.map((gateway) => [gateway, addGateway(placing, gateway, client, backend)]));
   for (const policies of [security, backend, client, extensions]) placeFilters(placing, policies);
   noteStackedPolicies(placing, [security, backend]);
   for (const route of routes) if (route.isCopied) copyRoute(conversion, route);
   for (const route of routes) noteHeaderCommands(conversion, route.rules);
   noteTrustBundles(conversion);
   noteConfigurationFiles(conversion);
-  addServicePolicies(conversion, routes, backend);
+  addServicePolicies(conversion, routes, backend, routing);
   placing.writer.write();
 
   for (const source of objects.filter((each) => groupIn(each) === envoyGatewayGroup))

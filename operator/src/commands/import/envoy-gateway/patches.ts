@@ -1,17 +1,19 @@
 // An EnvoyPatchPolicy edits Envoy's configuration. Only the patches for which a MeshConfig has a setting are converted.
 import { mayPatchGuard } from "../../../cluster/source/index.ts";
-import type { Fields } from "../../../core/lib/index.ts";
+import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
 import type { SourceObject } from "../input/objects.ts";
 import { type Conversion, describe } from "./conversion.ts";
-import { type Field, specOf } from "./field.ts";
+import { type Field, merged, nested, specOf } from "./field.ts";
 
-/** The fields of `paths`, by the field of Envoy's connection manager or route and its value. A removed one has Envoy's default. */
-const pathSettings: readonly (readonly [RegExp, string, string])[] = [
-  [/^path_?with_?escaped_?slashes_?action=(KEEP_UNCHANGED|remove)$/i, "escapedSlashes", "KeepUnchanged"],
-  [/^path_?with_?escaped_?slashes_?action=UNESCAPE_AND_REDIRECT$/i, "escapedSlashes", "UnescapeAndRedirect"],
-  [/^path_?with_?escaped_?slashes_?action=REJECT_REQUEST$/i, "escapedSlashes", "Reject"],
-  [/^case_?sensitive=false$/i, "case", "Insensitive"],
-  [/^merge_?slashes=(false|remove)$/i, "repeatedSlashes", "KeepUnchanged"],
+/** The fields of a MeshConfig, by the field of Envoy's connection manager or route and its value. A removed one has Envoy's default. */
+const patchSettings: readonly (readonly [RegExp, string, string | true])[] = [
+  [/^path_?with_?escaped_?slashes_?action=(KEEP_UNCHANGED|remove)$/i, "paths.escapedSlashes", "KeepUnchanged"],
+  [/^path_?with_?escaped_?slashes_?action=UNESCAPE_AND_REDIRECT$/i, "paths.escapedSlashes", "UnescapeAndRedirect"],
+  [/^path_?with_?escaped_?slashes_?action=REJECT_REQUEST$/i, "paths.escapedSlashes", "Reject"],
+  [/^case_?sensitive=false$/i, "paths.case", "Insensitive"],
+  [/^merge_?slashes=(false|remove)$/i, "paths.repeatedSlashes", "KeepUnchanged"],
+  [/^strip_?any_?host_?port=true$/i, "clients.stripHostPort", true],
+  [/^proxy_?100_?continue=true$/i, "clients.expectContinue", "Backend"],
 ];
 
 function settingOf(patch: Field) {
@@ -23,7 +25,7 @@ function settingOf(patch: Field) {
   )
     return undefined;
   const edit = `${place?.split(/[./]/).at(-1)}=${op === "remove" ? op : operation.at("value").text}`;
-  return pathSettings.find(([pattern]) => pattern.test(edit));
+  return patchSettings.find(([pattern]) => pattern.test(edit));
 }
 
 export const patchPoliciesOf = ({ all }: Conversion, gateway: SourceObject): readonly SourceObject[] =>
@@ -39,11 +41,11 @@ export function convertPatches({ verdicts, notes }: Conversion, policy: SourceOb
   const patches = specOf(policy).at("jsonPatches");
   const settings = patches.items.map(settingOf).filter((each) => each !== undefined);
   for (const [, name, value] of settings)
-    notes.add(patches.subject, "differs", `paths.${name}: ${value}, for all listeners of ${describe(gateway)}`);
+    notes.add(patches.subject, "differs", `${name}: ${value}, for all listeners of ${describe(gateway)}`);
   const others = patches.items.filter((patch) => settingOf(patch) === undefined).map(({ value }) => value);
   const why = "Gatewright does not patch Envoy's configuration: write an HTTPFilter or a setting in its place";
   if (mayPatchGuard(settings.length > 0 ? others : patches.value))
     verdicts.refuse(patches, `it may be a guard of ${describe(gateway)}, and ${why}`);
   else if (others.length > 0 || settings.length === 0) notes.confirm(patches.subject, `it is left out: ${why}`);
-  return settings.length === 0 ? {} : { paths: Object.fromEntries(settings.map(([, name, value]) => [name, value])) };
+  return fieldsOf(settings.map(([, name, value]) => nested(name.split("."), value)).reduce(merged, {}));
 }

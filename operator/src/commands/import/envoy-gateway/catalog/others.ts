@@ -67,10 +67,21 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
     `${workload}.{container.{image,imageRepository},pod.imagePullSecrets.*}`,
     "the image is the one that Gatewright is tested with",
   ),
-  differs(`${workload}.{container,pod}.securityContext.*`, "the pods meet the Pod Security level restricted"),
+  differs(
+    `${workload}.{container,pod}.securityContext.*`,
+    "the pods meet the Pod Security level restricted; proxy.patches of the class's MeshConfig can change that",
+  ),
   leftOut(
-    `${workload}.{container.{env,volumeMounts}.*,pod.volumes.*,initContainers.*,patch.*,strategy.type} ${kubernetes}.{envoyServiceAccount.*,useListenerPortAsContainerPort}`,
-    "set the like in proxy of the class's MeshConfig",
+    `${workload}.{container.volumeMounts.*,pod.volumes.*,initContainers.*} ${kubernetes}.envoyServiceAccount.*`,
+    "it gives the pods rights, so set the like in proxy of the class's MeshConfig",
+  ),
+  leftOut(
+    `${workload}.container.env.*`,
+    "set plain values in proxy.env, and others by proxy.patches of the class's MeshConfig",
+  ),
+  leftOut(
+    `${kubernetes}.useListenerPortAsContainerPort`,
+    "Envoy always binds the port of the listener; for the ports of nodes, set proxy.network",
   ),
   setting(`${kubernetes}.envoyHpa.{minReplicas,maxReplicas,behavior.*}`, "proxy.autoscaling."),
   setting(
@@ -81,13 +92,19 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   ),
   setting(`${kubernetes}.envoyPDB.maxUnavailable`, "proxy.disruption."),
   differs(`${kubernetes}.envoyPDB.minAvailable`, "one Envoy may be unavailable at a time"),
-  leftOut(`${kubernetes}.{envoyHpa,envoyPDB}.patch.*`, "add it to proxy.patches of the class's MeshConfig"),
+  leftOut(
+    `${workload}.{patch.*,strategy.type} ${kubernetes}.{envoyHpa,envoyPDB}.patch.*`,
+    "adapt it to the new objects in proxy.patches of the class's MeshConfig, which applies to all its Gateways",
+  ),
   setting(
     `${service}.{type,allocateLoadBalancerNodePorts,externalTrafficPolicy,loadBalancerClass,{annotations,labels,loadBalancerSourceRanges}.*}`,
     "proxy.service.",
   ),
   leftOut(`${service}.loadBalancerIP`, "the old load balancer has this address; name one in the Gateway's addresses"),
-  refused(`${service}.patch.*`, "the patch may keep the load balancer private: set the like in proxy.service"),
+  refused(
+    `${service}.patch.*`,
+    "the patch may keep the load balancer private: set the like in proxy.service, or in proxy.patches of the class's MeshConfig",
+  ),
   setting(
     "ipFamily",
     "proxy.service",
@@ -121,10 +138,9 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
     "Envoys serve metrics for Prometheus, with other names of clusters",
   ),
   same(`backendTLS.clientCertificateRef.${reference}`, "tls.backend of the Gateway"),
-  leftOut(
-    "backendTLS.{minVersion,maxVersion,{alpnProtocols,ciphers,ecdhCurves,fingerprints,signatureAlgorithms}.*}",
-    "Envoy uses TLS 1.2 or 1.3 with its default ciphers",
-  ),
+  leftOut("backendTLS.{minVersion,maxVersion,ciphers.*}", "set it in the options of each BackendTLSPolicy"),
+  leftOut("backendTLS.alpnProtocols.*", "set protocol in the ServicePolicy of each backend"),
+  leftOut("backendTLS.{ecdhCurves,fingerprints,signatureAlgorithms}.*", "Gatewright's default applies"),
   refused(
     "preserveRouteOrder",
     "rules have the Gateway API's precedence, so a request may reach a rule with other guards",
@@ -132,9 +148,10 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   refused("filterOrder.*", "the filters keep their order, so a guard may see other headers"),
   leftOut("bootstrap.* extraArgs.*", "Gatewright writes Envoy's bootstrap and arguments itself"),
   leftOut("mergeGateways", "each Gateway has its own Envoys and address; ListenerSets can share a Gateway"),
-  leftOut("geoIP.* dynamicModules.* wasmModules.*", "name the URLs of the files in the class's MeshConfig"),
+  leftOut("geoIP.*", "name the URLs of the databases in the class's MeshConfig"),
+  leftOut("dynamicModules.* wasmModules.*", "name the URL of each module in a TrafficExtension"),
   noEffect("routingType=Endpoint lua.* luaValidation mergeBackends.*", "it concerns only Envoy Gateway itself"),
-  leftOut("routingType", "Envoy connects to the pods, not to the address of the Service"),
+  differs("routingType=Service", "routeTo: ClusterIP, for the Services of the routes in the input"),
 ]);
 
 export const httpRouteFilter = createCatalog(/^/, [
@@ -175,9 +192,11 @@ export const backend = createCatalog(/^/, [
     "a BackendTLSPolicy",
   ),
   same("tls.insecureSkipVerify", "unverifiedTLS of a ServicePolicy"),
-  leftOut("tls.clientCertificateRef.*", "name the certificate in tls.backend of the Gateway, for all its backends"),
   leftOut(
-    "tls.{minVersion,maxVersion,{alpnProtocols,ciphers,ecdhCurves,fingerprints,signatureAlgorithms}.*}",
-    "Envoy uses TLS 1.2 or 1.3 with its default ciphers",
+    "tls.clientCertificateRef.*",
+    "name the certificate in tls.backend of the Gateway, for all its backends, or write an XBackend",
   ),
+  leftOut("tls.{minVersion,maxVersion,ciphers.*}", "set it in the options of the BackendTLSPolicy"),
+  differs("tls.alpnProtocols.*", "protocol of a ServicePolicy; only h2 and http/1.1 count"),
+  leftOut("tls.{ecdhCurves,fingerprints,signatureAlgorithms}.*", "Gatewright's default applies"),
 ]);

@@ -1,6 +1,6 @@
 // The rows of the tables that give each field of Envoy Gateway's kinds a verdict.
 import { type Fields, fieldsOf, isFields } from "../../../../core/lib/index.ts";
-import { type Field, merged } from "../field.ts";
+import { type Field, merged, nested } from "../field.ts";
 
 export type Ruling = {
   /**
@@ -105,7 +105,7 @@ export function settingsOf({ judge }: Catalog, spec: Field): Fields {
     if (ruling?.to === undefined) return [];
     const value = ruling.convert ? ruling.convert(field) : field.value;
     const names = ruling.to.split(".").map((name) => name || String(field.path.at(-1)));
-    return value === undefined ? [] : [names.reduceRight((inner: unknown, name) => ({ [name]: inner }), value)];
+    return value === undefined ? [] : [nested(names, value)];
   });
   return fieldsOf(parts.reduce(merged, {}));
 }

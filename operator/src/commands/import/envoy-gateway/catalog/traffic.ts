@@ -3,6 +3,11 @@ import type { Field } from "../field.ts";
 import { createCatalog, differs, leftOut, noEffect, oneOf, refused, same, setting, targetRulings } from "./rulings.ts";
 import { reference } from "./security.ts";
 
+const pings = (keepalive: Field): unknown =>
+  parseDurationMs(keepalive.at("interval").text ?? "")
+    ? { pingInterval: keepalive.at("interval").text, pingTimeout: keepalive.at("timeout").text }
+    : undefined;
+
 const http2 = (parent: string) => [
   setting("http2.initialStreamWindowSize", `${parent}http2.streamWindowSize`),
   setting("http2.initialConnectionWindowSize", `${parent}http2.connectionWindowSize`),
@@ -11,7 +16,8 @@ const http2 = (parent: string) => [
   setting("tcpKeepalive.idleTime", `${parent}tcpKeepalive`),
   differs("tcpKeepalive()", "Envoy always sends probes, after 3 minutes of silence"),
   differs("tcpKeepalive.{interval,probes}", "Envoy sends up to nine probes, 30 s apart"),
-  differs("http2.{connectionKeepalive.*,onInvalidMessage} connection.socketBufferLimit", "Envoy's default applies"),
+  setting("http2.connectionKeepalive.*", `${parent}http2`, pings, "only interval and timeout count"),
+  differs("http2.onInvalidMessage connection.socketBufferLimit", "Envoy's default applies"),
   leftOut("http1.enableTrailers", "trailers of HTTP/1.1 are dropped"),
 ];
 
@@ -106,13 +112,16 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
 
   setting("timeout.tcp.connectTimeout", "connectTimeout"),
   differs("timeout.http.connectionIdleTimeout", "backends.idleTimeout of the class applies, by default 900ms"),
-  leftOut("timeout.http.{maxConnectionDuration,maxStreamDuration}", "Gatewright has no such limit"),
-  setting("loadBalancer.type=LeastRequest|RoundRobin|Random", "loadBalancing.algorithm"),
+  setting("timeout.http.maxConnectionDuration", "maxConnectionAge", ({ text = "" }) =>
+    parseDurationMs(text) === 0 ? undefined : text,
+  ),
+  leftOut("timeout.http.maxStreamDuration", "timeouts.request of a rule limits the time from the end of the request"),
+  setting("loadBalancer.type=LeastRequest|RoundRobin|Random|BackendUtilization", "loadBalancing.algorithm"),
   setting(
     "loadBalancer.type=ConsistentHash",
     "loadBalancing.algorithm",
-    () => "RingHash",
-    "keys move to other pods once",
+    () => "Maglev",
+    "keys may move to other pods once",
   ),
   setting(
     "loadBalancer.consistentHash.*",
@@ -121,14 +130,15 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     "Envoy sends no Set-Cookie; use sessionPersistence",
   ),
   setting("loadBalancer.slowStart.window", "loadBalancing.slowStart."),
-  leftOut(
-    "loadBalancer.{type,backendUtilization.*,dynamicModule.*,endpointOverride.*}",
-    "the less busy of two pods gets the request",
+  differs(
+    "loadBalancer.backendUtilization.*",
+    "only the reports in responses count, with fixed periods, and clients get Endpoint-Load-Metrics too",
   ),
+  leftOut("loadBalancer.{type,dynamicModule.*,endpointOverride.*}", "the less busy of two pods gets the request"),
   leftOut("loadBalancer.zoneAware.*", "set trafficDistribution in the Service"),
   setting("circuitBreaker.{maxConnections,maxPendingRequests}", "circuitBreaker."),
   setting("circuitBreaker.maxParallelRequests", "circuitBreaker.maxRequests"),
-  differs("circuitBreaker.maxParallelRetries", "Gatewright's retry budget applies"),
+  differs("circuitBreaker.maxParallelRetries", "retries have no such limit; an XBackendTrafficPolicy sets a budget"),
   leftOut("circuitBreaker.retryBudget.*", "write an XBackendTrafficPolicy"),
   leftOut("circuitBreaker.{maxRequestsPerConnection,perEndpoint.*}", "Gatewright has no such limit"),
   setting(`${active}.type=HTTP|TCP`, "healthCheck", () => ({}), noPanic),
@@ -172,10 +182,9 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   setting("proxyProtocol.version", "proxyProtocol"),
   ...http2(""),
   leftOut("http1.preserveHeaderCase", "set clients.headerCase for the Gateway"),
-  leftOut("useClientProtocol http3.*", "the appProtocol of the Service's port decides"),
+  leftOut("useClientProtocol http3.*", "the appProtocol of the Service's port decides, or protocol in a ServicePolicy"),
   differs("dns.* connection.preconnect.*", "Envoy's default applies"),
-  noEffect("routingType=Endpoint", "it is the default"),
-  leftOut("routingType", "Envoy connects to the pods, not to the address of the Service"),
+  same("routingType=Endpoint|Service", "routeTo"),
   leftOut("telemetry.*", "the MeshConfig has the telemetry of all routes"),
 ]);
 
@@ -198,7 +207,11 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
   setting("clientIPDetection.customHeader.failClosed", "clients.trustedProxies.requireHeader"),
   noEffect("clientIPDetection.directSourceIP.*", "it is the default"),
   same("enableProxyProtocol proxyProtocol.optional", "clients.proxyProtocol"),
-  leftOut("proxyProtocol.forwardProtoConfig.*", "X-Forwarded-Proto has the scheme of the listener"),
+  setting("proxyProtocol.forwardProtoConfig.httpsDestinationPorts.*", "clients.httpsPorts"),
+  differs(
+    "proxyProtocol.forwardProtoConfig.httpDestinationPorts.*",
+    "all other ports have the scheme of their listener",
+  ),
 
   same("tls.{minVersion,maxVersion,alpnProtocols[]}", "options of the listener"),
   differs("tls.ciphers[]", "an option of the listener, with the ciphers that Gatewright offers"),
@@ -211,11 +224,17 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
   refused(`${validation}.mode=RequireAny`, "a client's certificate is always verified by a CA"),
   refused(
     `${validation}.{subjectAltNames,certificateHashes,spkiHashes}.*`,
-    "only the CA is checked: use a CA for just these clients",
+    "only the CA is checked: use a CA for just these clients, or an rbac for their names",
   ),
   refused(`${validation}.crl.*`, "put the lists into the entry ca.crl beside ca.crt, and then ignore this field"),
-  leftOut("tls.{ecdhCurves,signatureAlgorithms,fingerprints}.*", "Envoy's default applies"),
-  differs("tls.session.*", "sessions are resumed unless the port asks for client certificates"),
+  setting("tls.fingerprints.*", "clients.tlsFingerprints", () => true),
+  leftOut("tls.{ecdhCurves,signatureAlgorithms}.*", "Envoy's default applies"),
+  setting(
+    "tls.session.resumption.{stateless,stateful}.*",
+    "clients.tls.sessionResumption",
+    () => "Enabled",
+    "both tickets and IDs resume sessions, unless the port verifies client certificates",
+  ),
 
   setting("path.disableMergeSlashes", "paths.repeatedSlashes", oneOf({ true: "KeepUnchanged" })),
   setting("path.escapedSlashesAction=KeepUnchanged|UnescapeAndRedirect", "paths.escapedSlashes"),
@@ -252,7 +271,8 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
     "header_mutation; the refusals of the Gateway's guards lack it",
   ),
   leftOut(`{${early},${late}}.{mutations,removeOnMatch}.*`, "write a headerMutation"),
-  differs("headers.{enableEnvoyHeaders,host.*}", "Gatewright's default applies"),
+  differs("headers.host.*", "a dot at the end of the host is always removed"),
+  differs("headers.enableEnvoyHeaders", "Gatewright's default applies"),
   differs(
     "headers.{disableRateLimitHeaders,disableRetryAfterHeader}",
     "each rate limit decides whether responses get X-RateLimit-* and Retry-After",
@@ -286,10 +306,8 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
     "connection.{connectionLimit.{maxConnectionDurationJitter,closeDelay},maxAcceptPerSocketEvent}",
     "Gatewright's default applies",
   ),
-  leftOut(
-    "connection.connectionLimit.{value,maxRequestsPerConnection,maxStreamDuration}",
-    "an Envoy only limits its connections to 50,000",
-  ),
+  setting("connection.connectionLimit.value", "clients.maxConnections"),
+  leftOut("connection.connectionLimit.{maxRequestsPerConnection,maxStreamDuration}", "Gatewright has no such limit"),
   same("healthCheck.path", "health_check"),
   same("grpc.enableWeb", "grpc_web"),
   differs("scheme", "over HTTP/2, :scheme describes the connection to the backend"),

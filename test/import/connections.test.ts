@@ -1,0 +1,62 @@
+import assert from "node:assert/strict";
+import { importObjects } from "../../operator/src/commands/import/import.ts";
+import { manifest } from "../support/manifest.ts";
+import { importDocuments } from "./support/envoy-gateway.ts";
+import { objectsOf, toYaml } from "./support/ingresses.ts";
+import { parseObjects, usualOptions } from "./support/workspace.ts";
+
+type Settings = Readonly<Record<string, string>>;
+
+/** Imports an Ingress for each set of annotations. All have the same Service. */
+function imported(config: Settings, ...all: readonly Settings[]) {
+  const ingresses = all.map((annotations, index) => ({ host: `host${index}.example`, annotations }));
+  const { files, notes } = importObjects(parseObjects(toYaml(objectsOf({ config, ingresses }))), usualOptions);
+  return {
+    text: [...files.values()].join(),
+    notes: notes.map(({ topic, message }) => `${topic}: ${message}`).join("\n"),
+  };
+}
+
+describe("import of nginx's settings for connections", function () {
+  this.timeout(60_000);
+  const [toService, hashing] = [{ "service-upstream": "true" }, { "upstream-hash-by": "$request_uri" }];
+
+  it("gives a Service the cluster IP or Maglev, whichever comes first, and names the other", () => {
+    const [first, second] = [imported({}, toService, hashing), imported({}, hashing, toService)];
+    assert.deepEqual(
+      [first, second].map(({ text }) => text.match(/ClusterIP|Maglev/g)?.join()),
+      ["ClusterIP", "Maglev"],
+    );
+    assert.match(first.notes, /upstream-hash-by: it is left out/);
+    assert.match(second.notes, /service-upstream: it is left out/);
+  });
+
+  it("converts the age of connections, if it is in range", () => {
+    assert.match(imported({ "upstream-keepalive-time": "45" }, {}).text, /maxConnectionAge: 45s/);
+    assert.match(imported({ "upstream-keepalive-time": "2d" }, {}).notes, /keepalive-time: it is not imported/);
+  });
+
+  it("turns resumption off only if nginx has neither its cache nor tickets", () => {
+    const off = { "ssl-session-cache": "false" };
+    assert.match(imported(off, {}).text, /sessionResumption: Disabled/);
+    assert.doesNotMatch(imported({ ...off, "ssl-session-tickets": "true" }, {}).text, /sessionResumption/);
+  });
+});
+
+it("imports Envoy Gateway's patches for the port in Host and for Expect", function () {
+  this.timeout(60_000);
+  const group = "gateway.networking.k8s.io";
+  const jsonPatches = ["strip_any_host_port", "proxy_100_continue"].map((field) => ({
+    type: "type.googleapis.com/envoy.config.listener.v3.Listener",
+    operation: { op: "add", path: `/default_filter_chain/filters/0/typed_config/${field}`, value: true },
+  }));
+  const { files } = importDocuments([
+    manifest(`${group}/v1`, "Gateway", "web", {
+      spec: { gatewayClassName: "eg", listeners: [{ name: "http", port: 80, protocol: "HTTP" }] },
+    }),
+    manifest("gateway.envoyproxy.io/v1alpha1", "EnvoyPatchPolicy", "own", {
+      spec: { targetRef: { group, kind: "Gateway", name: "web" }, jsonPatches },
+    }),
+  ]);
+  assert.match([...files.values()].join(), /stripHostPort: true,?\s+expectContinue: Backend/);
+});
