@@ -53,7 +53,7 @@ export function recallGateway(inputs: Remembering, gateway: Gateway) {
 export function recallReference(inputs: Remembering, className: string): GatewayClass["spec"]["parametersRef"] {
   const { metadata: { name = "", namespace = "" } = {}, spec = {} } =
     recall(inputs, "GatewayClass", className)?.config ?? {};
-  if (Object.keys(spec).length === 0) return undefined;
+  if (name === "" || Object.keys(spec).length === 0) return undefined;
   return { group: storedKinds.MeshConfig.group, kind: "MeshConfig", name, namespace };
 }
 

@@ -34,8 +34,8 @@ export function affectedConditions({ targetedBy = [] }: Pick<RulesView, "targete
  * Returns a function that lets a route's condition say when Envoys of its Gateway are behind. It names no Envoy, since
  * each would rewrite the statuses of all such routes.
  */
-export function createLagNotes(graph: Graph, states: Table<ProxyState>, kind: string) {
-  const lagging = graph.map(`laggingGatewaysOf${kind}`, {
+export function createLagNotes(graph: Graph, states: Table<ProxyState>) {
+  const lagging = graph.map("laggingGateways", {
     from: states,
     compute: ({ behind }, key) => (behind && configurationTraits(key).parentKind === "Gateway" ? true : undefined),
   });

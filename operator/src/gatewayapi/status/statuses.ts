@@ -161,7 +161,7 @@ function createRouteStatuses(
 ): Table<DesiredStatus> {
   const { controllerName } = inputs.settings;
   const objects: Table<StoredKinds[RouteKindName]> = inputs.store.objects[kind];
-  const withLag = createLagNotes(graph, inputs.proxyStates, kind);
+  const withLag = createLagNotes(graph, inputs.proxyStates);
   return deriveStatuses(graph, kind, {
     from: objects,
     compute: (route, key) => {
