@@ -70,8 +70,9 @@ const asking = [
 });
 
 const url = "oci://registry.invalid/module";
-const extensions = [{ wasm: { url } }, { dynamicModule: { url, filterName: "a" } }].map((spec) =>
-  manifest("extensions.istio.io/v1alpha1", "TrafficExtension", "code", { spec }, { namespace: rootNamespace }),
+const extensions = [{ wasm: { url } }, { dynamicModule: { url, sha256: "a".repeat(64), filterName: "a" } }].map(
+  (spec) =>
+    manifest("extensions.istio.io/v1alpha1", "TrafficExtension", "code", { spec }, { namespace: rootNamespace }),
 );
 
 const opaque = {

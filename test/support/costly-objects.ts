@@ -1,11 +1,11 @@
 // Objects of a team that shares a Gateway, for the tests of what they cost.
 import { mock } from "node:test";
 import { RE2JS } from "re2js";
-import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
+import { createTranslation, type Translation } from "../../operator/src/gatewayapi/index.ts";
 import { checkExtension, createXdsTables, resourceTypes, type XdsTables } from "../../operator/src/xds/index.ts";
 import { manifest } from "./manifest.ts";
 import { openCaseWith } from "./translation-case.ts";
-import { controllerName, type Manifest, rootNamespace } from "./translation.ts";
+import { controllerName, type Manifest, rootNamespace, type World } from "./translation.ts";
 
 const [api, group] = ["gateway.networking.k8s.io/v1", "config.aether.io"];
 
@@ -54,7 +54,7 @@ export function routeOf(
 }
 
 /** Translates objects with the real checks of filters, and builds Envoy's resources. */
-export const openPipeline = (documents: readonly unknown[]) =>
+export const openPipeline = (documents: readonly unknown[]): World<Translation & { readonly xds: XdsTables }> =>
   openCaseWith(documents, (graph, inputs) => {
     const translation = createTranslation(graph, { ...inputs, checkExtension });
     return { ...translation, xds: createXdsTables(graph, translation.ir) };

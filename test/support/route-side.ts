@@ -102,7 +102,11 @@ export function createRouteFixture() {
   const backendTls = createBackendTls(graph, store, createAuthorities(graph, { store }, []), policyTargetsIn(store));
   const classFilters = graph.source<ClassFilters>("classFilters");
   const readBackend = createBackendReader(graph, store, { ...backendTls, settingsFor: () => undefined });
-  const { guards: _, ...side } = createRouteSide(graph, inputs, {
+  const {
+    guards: _,
+    budgets: _budgets,
+    ...side
+  } = createRouteSide(graph, inputs, {
     classes,
     classFilters,
     gateways,

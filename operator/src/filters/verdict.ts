@@ -12,7 +12,7 @@ import {
   waysOf,
   type WeightedBackend,
 } from "../core/ir/index.ts";
-import { deepEqual, parseRegex } from "../core/lib/index.ts";
+import { deepEqual, parseRegex, remembering } from "../core/lib/index.ts";
 import { holdsFor } from "./access/coverage.ts";
 import { everyPath, preflight } from "./access/matchers.ts";
 import { formatRange, isWide, type Premise } from "./access/premises.ts";
@@ -77,13 +77,15 @@ function takesAnyPath({ kind, value }: PathMatch): boolean {
 }
 
 /** The parts of a request by which a filter's own policies decide who gets through. */
-export function partsDecidingAt(filter: RequestFilter): readonly ("path" | "method")[] {
-  const { cases } = effectsOf(filter, circumstancesOf(undefined, {}));
+export const partsDecidingAt = (filter: RequestFilter): readonly ("path" | "method")[] =>
+  partsDecidingIn(effectsOf({ ...filter, except: [] }, circumstancesOf(undefined, {})));
+
+const partsDecidingIn = remembering(({ cases }: ReturnType<typeof effectsOf>) => {
   const tests = cases.flatMap(({ shown }) => (shown === preflight ? [] : testsIn(shown)));
   return (["path", "method"] as const).filter((part) =>
     tests.some((each) => each.on === part && !deepEqual(each, everyPath)),
   );
-}
+});
 
 /** The place at which a rule is served. */
 export type Place = Listener & {
