@@ -19,7 +19,7 @@ import { traitsOf } from "../../filters/index.ts";
 import { namespaceOfCopy } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { type Problem, warningOf } from "../problem.ts";
-import { createLoopFinder, type LoopSources } from "./loops.ts";
+import { createLoopFinder } from "./loops.ts";
 
 export type InFlight = {
   /** By `useKey`. */
@@ -50,11 +50,15 @@ type Demand = {
 export function createInFlight(
   graph: Graph,
   inputs: Inputs,
-  ir: LoopSources & Pick<Ir, "virtualHosts" | "clusterUses">,
+  ir: Pick<Ir, "proxies" | "listeners" | "clusters" | "endpoints" | "virtualHosts" | "clusterUses">,
 ): InFlight {
-  const budgets = graph.map("inFlightBudgets", { from: ir.proxies, compute: (proxy) => proxy.namespaceBudget });
-  const budgetAt = (use: string) => budgets.get(gatewayOf(parseUseKey(use).proxy)) ?? {};
-  const mayLoop = createLoopFinder(inputs, ir);
+  // Other edits of a Gateway must not reach its clusters.
+  const proxies = graph.map("inFlightSettings", {
+    from: ir.proxies,
+    compute: ({ ports, namespaceBudget }) => ({ ports, namespaceBudget }),
+  });
+  const budgetAt = (use: string) => proxies.get(gatewayOf(parseUseKey(use).proxy))?.namespaceBudget ?? {};
+  const mayLoop = createLoopFinder(inputs, { ...ir, proxies });
 
   // The keys have all that matters, so a further host for the same backend changes no demand.
   const ruleBuffers = graph.index("ruleBuffers", ir.virtualHosts, ({ proxy, routes }) =>

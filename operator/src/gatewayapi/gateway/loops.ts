@@ -1,9 +1,12 @@
 // Finds the backends that may lead back to their own Gateway. Only their requests pay for counting rounds. Such a backend
 // is no mistake by itself: a rule may rewrite the host, and pass the Gateway a second time.
-import { type Cluster, type Ir, keyOfOrigin, membersOf } from "../../core/ir/index.ts";
+import { type Cluster, type Ir, keyOfOrigin, membersOf, type Proxy } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 
-export type LoopSources = Pick<Ir, "proxies" | "clusters" | "endpoints" | "listeners">;
+export type LoopSources = Pick<Ir, "clusters" | "endpoints" | "listeners"> & {
+  readonly proxies: Table<Pick<Proxy, "ports">>;
+};
 
 export function createLoopFinder(
   { store, placements }: Inputs,
