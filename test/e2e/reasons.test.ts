@@ -94,6 +94,7 @@ describe("the reasons why the gateway ends a request", function () {
     "no-rule": () => ask("nowhere"),
     misdirected: () => ask("down", "/", {}, { port: site.tlsPort, tls: { ...trust, serverName: "app.example.com" } }),
     "ambiguous-request": () => ask("parts", "/shop/admin;.css"),
+    "guarded-rewrite": () => ask("parts", "/api/admin"),
     "invalid-rule": () => ask("broken"),
     "invalid-backend": () => askUntil('" 500 ', "half"),
     "answered-by-rule": () => ask("stated"),
@@ -117,6 +118,7 @@ describe("the reasons why the gateway ends a request", function () {
       await eventually({ ...site.at("app"), port: site.pluginPort }, "/", ({ status }) => status === 200);
       return ask("app", "/", { headers: { "x-crash": "1" } }, { port: site.pluginPort });
     },
+    "routing-loop": () => ask("loop").then(() => site.lineOf("508 - lua_response")),
     "script-failed": () => ask("forward"),
     "answered-by-filter": () => ask("script"),
     "no-endpoint": () => ask("empty"),

@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { readLogLine } from "../../../operator/src/inspect/explain/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { asYaml, httpFilter, routeTo, toService } from "../../support/backend-objects.ts";
 import { makeCertificate } from "../../support/certificates.ts";
@@ -138,7 +137,7 @@ const objects = [
       validation: { hostname: "a.example.com", caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] },
     },
   }),
-  ...["app", "busy", "shed", "secure", "down", "empty"].map((name) => routeTo(name, ref(name))),
+  ...["app", "busy", "shed", "secure", "down", "empty", "loop"].map((name) => routeTo(name, ref(name))),
   manifest(api, "HTTPRoute", "parts", {
     spec: {
       parentRefs: [{ name: "gw" }],
@@ -180,6 +179,7 @@ export async function startEndings(logFile: string) {
     ...["app", "busy", "shed", "secure"].map((name) => service(name, [backend])),
     ...["team-a", "gatewright-system"].map((namespace) => service("down", [{ port: closed }], namespace)),
     service("empty", []),
+    service("loop", [{ port }]),
     await crashingPlugin(`${logFile}.wasm`, pluginPort),
     asYaml([
       manifest(api, "Gateway", "gw", { spec: { gatewayClassName: "gatewright", listeners } }),
@@ -213,7 +213,7 @@ export async function startEndings(logFile: string) {
     /** Waits for a line of the log that has this request ID, or these details. */
     lineOf: (mark: string) =>
       until(`a line with ${mark}`, async () =>
-        (await lines()).findLast((line) => line.includes(`"${mark}"`) || readLogLine(line).details === mark),
+        (await lines()).findLast((line) => line.includes(`"${mark}"`) || line.includes(` ${mark} `)),
       ),
     close: async () => {
       backend.close();

@@ -30,7 +30,7 @@ export const ofBackends = {
   },
   "circuit-open": {
     text: "the backend has reached its limit of requests",
-    field: "`circuitBreaker` of the ServicePolicy",
+    field: "`circuitBreaker` of the ServicePolicy, or the class's `namespaceBudget`",
     cure: "Add pods, or raise the limit.",
     page: "service-policy.md#circuit-breakers",
     symptom: "503 `reset reason: overflow`",
