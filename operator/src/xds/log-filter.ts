@@ -39,7 +39,7 @@ const combining =
   (filters: Filter[]): Filter =>
     (filters.length === 1 ? filters[0] : undefined) ?? { filterSpecifier: { case: how, value: { filters } } };
 
-export const allOf = combining("andFilter");
+export const allOf: (filters: Filter[]) => Filter = combining("andFilter");
 const anyOf = combining("orFilter");
 
 /** Without `flags`, any flag matches. */
@@ -55,7 +55,7 @@ const failedCall = allOf([
 ]);
 
 /** Matches the responses that began well, and that a timeout or the backend then ended. The cheap test comes first. */
-export const cutResponse = allOf([
+export const cutResponse: Filter = allOf([
   byFlags("UT", "UMSDR", "SI", "UC", "UR", "LR", "UPE", "OM"),
   byExpression("response.code >= 200 && response.code < 400 && !('grpc-status' in response.headers)"),
 ]);
