@@ -167,7 +167,7 @@ describe("a route of another implementation", () => {
     const foreign = { ...own, spec: { ...(own["spec"] as object), parentRefs: [{ name: "other" }] } };
     const { computations, resources } = await cost([put(foreign)]);
     await close();
-    assert.deepEqual({ computations, resources }, { computations: 3, resources: 0 });
+    assert.deepEqual({ computations, resources }, { computations: 2, resources: 0 });
   });
 });
 
