@@ -151,6 +151,8 @@ export class OperatorRoles extends Chart {
       { verbs: ["create", "get", "update"], resources: [ApiResource.LEASES] },
       // Creates the settings of a new installation.
       { verbs: ["create"], resources: resourcesOf(["MeshConfig"]) },
+      // Beside many HTTPFilters, a write to this one shows that their watch is current.
+      { verbs: ["create", "patch"], resources: [resource(kinds.HTTPFilter.group, "httpfilters", "gatewright-marker")] },
       // Renews the CA that the operator and proxies trust. The other verbs are granted above.
       { verbs: ["update"], resources: [ApiResource.SECRETS] },
       // Tries a module in a pod before Envoys get it, and reads why it has failed.

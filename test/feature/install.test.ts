@@ -120,6 +120,7 @@ describe("the installer", () => {
       [
         ...grants(["create", "get", "update"], "coordination.k8s.io/leases"),
         ...grants(["create", "delete"], "/pods"),
+        ...grants(["create", "patch"], "config.aether.io/httpfilters"),
         "config.aether.io/meshconfigs create",
         "/pods/log get",
         "/secrets update",

@@ -1,12 +1,13 @@
-// A watch never says that it is up to date, and the API server sends a bookmark only once a minute. Only a list without
-// a resourceVersion is certain to show all that was stored before it. So we compare such a list with what we know.
-import type { Clock } from "../../core/lib/index.ts";
+// A watch never says that it is up to date, and Kubernetes promises no bookmarks. Only a list without a resourceVersion
+// shows all that was stored before it. So we compare such a list with what we know.
+import { type Clock, pause } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
-import { createListing, createPageSize } from "./listing.ts";
+import { createListing, createPageSize, type Page } from "./listing.ts";
+import type { Mark } from "./marker.ts";
 import { keyOfRaw } from "./raw-object.ts";
 import { type Failure, failureKindOf } from "./read-failure.ts";
-import { isOlder } from "./versions.ts";
+import { isOlder, latePausesMs } from "./versions.ts";
 
 /** A part of a kind: all objects of a namespace, or one object. */
 export type Scope = { readonly namespace: string; readonly name?: string };
@@ -16,6 +17,10 @@ export type CatchUpOptions = {
   readonly scopes?: readonly Scope[] | undefined;
   /** If there are too many objects to compare, it suffices that the watch has reached this resourceVersion. */
   readonly enough?: string | undefined;
+  /** A resourceVersion of another kind in the same etcd. A list that is older proves nothing. */
+  readonly notBefore?: string | undefined;
+  /** The same of a kind that may have an etcd of its own. A list that stays older counts after a few seconds. */
+  readonly likelyNotBefore?: string | undefined;
 };
 
 /** The list and watch that is to catch up. */
@@ -24,12 +29,18 @@ export type Follower = {
   readonly known: ReadonlyMap<string, string>;
   /** The resourceVersion up to which everything was reported. Undefined while a list is needed. */
   readonly position: () => string | undefined;
+  /** The newest resourceVersion of any list or event. */
+  readonly newest: () => string | undefined;
+  readonly onListed: (version: string) => void;
+  /** Writes to the kind's marker, if it has one. */
+  readonly mark: () => Promise<Mark | undefined>;
+  readonly sendsBookmarks: () => boolean;
   readonly listMetadata: (scope: Scope | undefined, limit: number) => Promise<ApiResponse>;
-  /** Opens a second watch from the position. The server ends it after this time, and sends a bookmark 2 s before. */
+  /** Opens a second watch from the position. The server ends it after this time, and may send a bookmark 2 s before. */
   readonly watchBeside: (seconds: number, signal: AbortSignal) => Promise<void>;
   /** Starts a new list, unless one is being read. */
   readonly listAgain: () => void;
-  /** Called if the server's resourceVersion is older than the position. */
+  /** Called if the server's resourceVersion stays older than the newest one. */
   readonly onRewind: () => void;
   readonly clock: Clock;
   readonly closed: AbortSignal;
@@ -42,22 +53,28 @@ export type CatchUp = {
   readonly notify: (failure?: Failure) => void;
 };
 
-/** Up to this number of objects, one list of all costs no more than a list for each scope. */
+/** Up to this number of objects, one list of all costs no more than a list for each scope, or a write. */
 export const fewObjects = 100;
 const maxScopes = 20;
 /** With more objects, we wait for a bookmark instead. That takes a second or two, but costs the same for any number. */
 const maxCompared = 500;
 /** How long a watch that works may take to bring what the list has shown. */
 const headStartMs = 50;
+/** How long it may take to bring a write to the marker. */
+const markMs = 500;
 /**
  * The times of the second watch. Our list makes the cache of its API server ask etcd for its progress, so the first
  * bookmark usually suffices. If the watch reaches another API server, that one hears from etcd only every few seconds.
  */
-const besideSeconds = [3, 8];
+const besideSeconds = [3, 5];
+
+type Listed = { readonly kind: "listed"; readonly page: Page; readonly version: string };
 
 export function createCatchUp(follower: Follower): CatchUp {
   const { known, position, clock, closed } = follower;
   const waiters = new Set<(failure?: Failure) => void>();
+  /** Whether the last list stayed older than `likelyNotBefore`, so that waiting for the next one would be in vain. */
+  let isApart = false;
 
   /** Waits until a condition holds, an attempt fails, or the action that `start` begins is over. */
   function until(isDone: () => boolean, start?: (over: () => void) => () => void): Promise<Failure | undefined> {
@@ -86,6 +103,8 @@ export function createCatchUp(follower: Follower): CatchUp {
     return [...known.keys()].filter((key) => key.startsWith(prefix));
   }
 
+  const countIn = (scope: Scope | undefined) => (scope === undefined ? known.size : keysIn(scope).length);
+
   /** Returns a function that tells whether each object is known as it is listed, or in a later version. */
   function compare(listed: ReadonlyMap<string, string>, version: string, scope: Scope | undefined): () => boolean {
     let differing = [...listed.keys(), ...keysIn(scope)];
@@ -97,17 +116,61 @@ export function createCatchUp(follower: Follower): CatchUp {
     };
   }
 
-  async function confirm(scope: Scope | undefined, enough: string | undefined): Promise<Failure | undefined> {
+  /** Resolves with false if lists must decide. */
+  async function confirmByMark(): Promise<boolean> {
     const before = position();
-    const isMany = (scope === undefined ? known.size : keysIn(scope).length) > maxCompared;
-    if (isMany && isOlder(before, enough) === false) return undefined;
-    const response = await follower.listMetadata(scope, isMany ? 1 : maxCompared);
+    const mark = before === undefined ? undefined : await follower.mark();
+    if (mark === undefined || isOlder(before, mark.version) !== true) return false;
+    const hasArrived = () => position() !== undefined && isOlder(known.get(mark.key), mark.version) === false;
+    await until(hasArrived, (over) => clock.after(markMs, over));
+    return hasArrived();
+  }
+
+  async function list(scope: Scope | undefined, limit: number): Promise<Listed | Failure> {
+    const response = await follower.listMetadata(scope, limit);
     if (!isSuccess(response)) return { kind: failureKindOf(response), message: apiFailure(response) };
     const listing = createListing(createPageSize(), false);
     const page = listing.read(response);
     const version = listing.resourceVersion();
     if (page === undefined || version === undefined) return { kind: "refused", message: "the response is not a list" };
-    if (isOlder(version, before)) follower.onRewind();
+    return { kind: "listed", page, version };
+  }
+
+  /** Repeats a list while it is older than what we had seen before. */
+  async function listCurrent(
+    scope: Scope | undefined,
+    limit: number,
+    wanted: CatchUpOptions,
+  ): Promise<Listed | Failure> {
+    const own = follower.newest();
+    for (let attempt = 0; ; attempt++) {
+      const listed = await list(scope, limit);
+      if (listed.kind !== "listed") return listed;
+      const isBehind = (floor: string | undefined) => isOlder(listed.version, floor);
+      const pauseMs = latePausesMs[attempt];
+      if (
+        pauseMs !== undefined &&
+        [own, wanted.notBefore, isApart ? undefined : wanted.likelyNotBefore].some(isBehind)
+      ) {
+        await pause(pauseMs, closed, clock);
+        continue;
+      }
+      // A list of all objects may have followed the restore meanwhile.
+      if (isBehind(own) && !isOlder(follower.newest(), own)) follower.onRewind();
+      if (isBehind(own) || isBehind(wanted.notBefore))
+        return { kind: "refused", message: "the API server's list is older than changes that it has sent" };
+      isApart = isBehind(wanted.likelyNotBefore) ?? isApart;
+      return listed;
+    }
+  }
+
+  async function confirm(scope: Scope | undefined, wanted: CatchUpOptions): Promise<Failure | undefined> {
+    const isMany = countIn(scope) > maxCompared;
+    if (isMany && isOlder(position(), wanted.enough) === false) return undefined;
+    const current = await listCurrent(scope, isMany ? 1 : maxCompared, wanted);
+    if (current.kind !== "listed") return current;
+    const { page, version } = current;
+    follower.onListed(version);
     const hasPassed = () => isOlder(position(), version) === false;
     const listed = new Map(page.objects.map((object) => [keyOfRaw(object), object.metadata.resourceVersion]));
     // The comparison is stronger than the position: it also fails if etcd was restored, and we have not noticed yet.
@@ -123,7 +186,9 @@ export function createCatchUp(follower: Follower): CatchUp {
       if (position() === undefined) follower.listAgain();
       const failure = await until(isListed);
       if (failure !== undefined) return failure;
-      if (seconds !== undefined) await until(() => isDone() || hasPassed(), beside(seconds));
+      // A comparison needs only events, but the position of an idle kind needs a bookmark.
+      if (seconds === undefined || (isDone === hasPassed && !follower.sendsBookmarks())) break;
+      await until(() => isDone() || hasPassed(), beside(seconds));
     }
     if (closed.aborted || isDone()) return undefined;
     // This list starts after the one that we compare with, so it is at least as new.
@@ -132,10 +197,14 @@ export function createCatchUp(follower: Follower): CatchUp {
   }
 
   return {
-    run: async ({ scopes, enough } = {}) => {
+    run: async (wanted = {}) => {
+      const { scopes } = wanted;
       const isWhole = scopes === undefined || known.size <= fewObjects || scopes.length > maxScopes;
+      const parts = isWhole ? [undefined] : scopes;
+      const compared = parts.reduce((sum, scope) => sum + countIn(scope), 0);
+      if (compared > fewObjects && wanted.enough === undefined && (await confirmByMark())) return undefined;
       try {
-        const failures = await Promise.all((isWhole ? [undefined] : scopes).map((scope) => confirm(scope, enough)));
+        const failures = await Promise.all(parts.map((scope) => confirm(scope, wanted)));
         return failures.find((failure) => failure !== undefined);
       } catch (error) {
         if (!(error instanceof ApiUnreachableError)) throw error;

@@ -1,6 +1,7 @@
 import type { Clock, Logger } from "../../core/lib/index.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { CatchUp } from "./catch-up.ts";
+import type { Marker } from "./marker.ts";
 import type { RawObject } from "./raw-object.ts";
 import type { ReadFailure } from "./read-failure.ts";
 
@@ -33,10 +34,12 @@ export type ListWatchOptions = {
   readonly onState?: () => void;
   /** Called when `catchUp` finds that the API server has gone back to an earlier state. */
   readonly onRewind?: () => void;
+  /** With it, `catchUp` costs the same for any number of objects. */
+  readonly marker?: Marker | undefined;
   readonly clock?: Clock;
   /** A source of random numbers in [0, 1). */
   readonly random?: () => number;
-  /** A watch that receives nothing for this time is given up. Default: a little more than a watch lasts. */
+  /** A watch that receives nothing for this time is given up. Default: about a minute. */
   readonly silenceMs?: number;
 };
 
@@ -45,6 +48,8 @@ export type ListWatchState = {
   readonly isListed: boolean;
   /** The resourceVersion of the last complete list. */
   readonly listedVersion?: string;
+  /** The newest resourceVersion that any list or event has had. Only a restore of etcd lowers it. */
+  readonly newestVersion?: string | undefined;
   /** Set while the watch cannot continue, and a new list is not complete yet. */
   readonly isListingAgain?: true;
   readonly objects: number;

@@ -117,18 +117,34 @@ describe("createListWatch()", () => {
 
   it("continues from the last bookmark after a watch has ended on time", async () => {
     const time = { nowMs: 0 };
-    const { watch, objects } = follow({ clock: { ...hasty, now: () => time.nowMs }, random: () => 0 });
+    const { watch, objects } = follow({ clock: { ...hasty, now: () => time.nowMs } });
     await until(() => server.watches() === 1);
     server.compact();
     server.bookmark();
     await until(() => watch.state().lastSign !== undefined);
-    time.nowMs = 40_000;
+    time.nowMs = 48_000;
     server.cut("end");
     await until(() => server.watches() === 1);
     server.put(plural, thing("one"));
     await until(() => same(objects));
     assert.equal(lists().length, 1);
   });
+
+  for (const how of ["end", "reset"] as const)
+    it(`asks for a shorter watch after a proxy has cut one (${how})`, async () => {
+      const time = { nowMs: 0 };
+      const { watch } = follow({ clock: { ...hasty, now: () => time.nowMs } });
+      await until(() => server.watches() === 1);
+      server.bookmark();
+      await until(() => watch.state().lastSign !== undefined);
+      time.nowMs = 35_000;
+      server.cut(how);
+      await until(() => server.watches() === 1);
+      assert.deepEqual(
+        watches().map(({ query }) => query.get("timeoutSeconds")),
+        ["48", "26"],
+      );
+    });
 
   it("lists again if a watch still sends long after its time", async () => {
     const time = { nowMs: 0 };

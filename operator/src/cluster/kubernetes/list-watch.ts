@@ -7,16 +7,18 @@ import { setImmediate } from "node:timers/promises";
 import { createBackoff, systemClock } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import type { ApiRequest, ApiResponse } from "./api-server.ts";
-import { createCatchUp, type Scope } from "./catch-up.ts";
+import { createCatchUp, fewObjects, type Scope } from "./catch-up.ts";
 import type { ListWatch, ListWatchOptions, ObjectEvent } from "./list-watch-types.ts";
 import { createListing, createPageSize, type Listing } from "./listing.ts";
+import { createMarking } from "./marker.ts";
 import { answered, Interruption, type Outcome, outcomeOf } from "./outcome.ts";
 import { keyOfRaw, type RawObject } from "./raw-object.ts";
 import { createReadFailures, failureKindOf, quiet } from "./read-failure.ts";
 import { pathIn } from "./resource-path.ts";
 import { stayAlive } from "./stay.ts";
-import { isOlder } from "./versions.ts";
+import { isOlder, latePausesMs, newestOf } from "./versions.ts";
 import { parseWatchEvent, type WatchEvent } from "./watch-event.ts";
+import { bookmarkSeconds, createWatchTimes } from "./watch-times.ts";
 
 export type { ListWatch, ListWatchOptions, ListWatchState, ObjectEvent } from "./list-watch-types.ts";
 
@@ -27,8 +29,6 @@ const listTimeoutMs = 60_000;
 /** A watch that ends within this time without any event counts as a failure. */
 const shortMs = 5_000;
 const catchUpTimeoutMs = 10_000;
-/** A watch lasts up to 10 s longer, at random. Its end is its only sign of life, so we notice a silent one within a minute. */
-const watchSeconds = 40;
 /** How long after its time a watch may still send or end. */
 const overtimeMs = 5_000;
 /**
@@ -62,16 +62,23 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   /** The longer pauses for failures that last until somebody fixes them, such as missing permissions. */
   const patience = createBackoff({ firstMs: 500, maxMs: 30_000, random });
   const failures = createReadFailures(name, options.isOptional ? quiet(logger) : logger, () => options.onState?.());
+  const times = createWatchTimes(now);
+  const mark = createMarking(api, options.marker, now);
   let path = options.path;
   /** The list that is being read. It is kept when a page fails, so that only this page is repeated. */
   let listing: Listing | undefined;
   /** The resourceVersion from which to watch; undefined: read the list first. */
   let position: string | undefined;
-  /** The position before the list that is being read. */
-  let former: string | undefined;
+  /** The newest resourceVersion of any list or event. A later list must not be older. */
+  let newest: string | undefined;
+  /** Consecutive lists that were older. */
+  let lateLists = 0;
+  /** Whether a second watch can expect a bookmark. Kubernetes promises none. */
+  let sendsBookmarks = true;
   /** The position that a second watch has reached, whose events the first one must not repeat. */
   let ahead: string | undefined;
   let listedVersion: string | undefined;
+  let lastLineMs = Number.NEGATIVE_INFINITY;
   let lastPageMs = Number.NEGATIVE_INFINITY;
   /** Consecutive lists that could not be completed. */
   let brokenLists = 0;
@@ -90,10 +97,15 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     clock,
     closed: closing.signal,
     position: () => position,
+    newest: () => newest,
+    onListed: see,
     listMetadata,
+    mark: () => mark(path),
+    sendsBookmarks: () => sendsBookmarks,
     watchBeside,
     listAgain: () => (position === undefined ? wake?.() : startOver()),
     onRewind: () => {
+      lateLists = latePausesMs.length;
       forget();
       startOver();
       options.onRewind?.();
@@ -122,6 +134,8 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       listing = createListing(pageSize, brokenLists > 1);
     }
     const { query, read, seen, resourceVersion } = listing;
+    /** What the first page must not be older than. */
+    let floor = resourceVersion() === undefined ? newest : undefined;
     const nextPage = () => api.request({ ...requestOf(query(), signal, "List"), parse, timeoutMs: listTimeoutMs });
     for (let response: ApiResponse | undefined = await nextPage(); response !== undefined; ) {
       signal.throwIfAborted();
@@ -131,8 +145,16 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       failures.settled();
       pageFailures = 0;
       lastPageMs = now();
-      if (isOlder(resourceVersion(), former)) forget();
-      former = undefined;
+      if (isOlder(resourceVersion(), floor)) {
+        // Also if the next list is new enough: a restored etcd may have overtaken us by then.
+        forget();
+        const pauseMs = latePausesMs[lateLists++];
+        if (pauseMs !== undefined) return { kind: "late", pauseMs };
+        logger.info({}, `${name}: the API server has gone back to an earlier state, listing again`);
+        newest = undefined;
+      }
+      [floor, lateLists] = [undefined, 0];
+      see(resourceVersion());
       // Request the next page now, so that the server prepares it while we process this one. A failure of that request
       // is thrown only after this page is finished.
       const next = page.isLast ? undefined : nextPage();
@@ -160,35 +182,45 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
 
   async function watch(from: string, signal: AbortSignal): Promise<Outcome> {
     watches++;
-    // Random, so that not all watches end at once.
-    const seconds = watchSeconds + Math.round(10 * random());
+    const seconds = times.nextSeconds(known.size <= fewObjects);
+    let hadBookmark = false;
     const endMs = now() + seconds * 1_000;
     const onLine = (line: string) => {
       if (signal.aborted) return;
       if (now() > endMs + overtimeMs) throw new Interruption({ kind: "untimely" });
-      take(parseWatchEvent(line, parse), ahead);
+      lastLineMs = now();
+      const event = parseWatchEvent(line, parse);
+      hadBookmark ||= event.kind === "bookmark" && event.resourceVersion !== position;
+      take(event, ahead);
     };
     const response = await api.stream(watchRequest(from, seconds, signal), onLine, failures.settled);
     if (!isSuccess(response)) return answered(response);
-    return { kind: now() < endMs - 1_000 || now() > endMs + overtimeMs ? "untimely" : "ended" };
+    if (now() < endMs - 1_000 || now() > endMs + overtimeMs) return { kind: "untimely" };
+    times.ended(hadBookmark);
+    return { kind: "ended" };
   }
 
   /** The first watch goes on meanwhile, because only its end tells whether the server's history is still the same. */
   async function watchBeside(seconds: number, signal: AbortSignal): Promise<void> {
     const listsBefore = lists;
+    let hadBookmark = false;
     const onLine = (line: string) => {
       if (signal.aborted || position === undefined || lists !== listsBefore) throw new Interruption({ kind: "ended" });
-      take(parseWatchEvent(line, parse), position);
+      const event = parseWatchEvent(line, parse);
+      hadBookmark ||= event.kind === "bookmark";
+      take(event, position);
       ahead = position;
     };
     if (position === undefined) return;
     const outcome = await api.stream(watchRequest(position, seconds, signal), onLine).then(answered, outcomeOf);
+    if (outcome.kind === "answer") sendsBookmarks = hadBookmark;
     if (outcome.kind === "failed" && !signal.aborted) startOver();
   }
 
   function watchRequest(resourceVersion: string, timeoutSeconds: number, signal: AbortSignal): ApiRequest {
     const query = { watch: true, allowWatchBookmarks: true, resourceVersion, timeoutSeconds };
-    return { ...requestOf(query, signal, ""), timeoutMs: options.silenceMs ?? timeoutSeconds * 1_000 + overtimeMs };
+    const { silenceMs = Math.min(timeoutSeconds, bookmarkSeconds) * 1_000 + overtimeMs } = options;
+    return { ...requestOf(query, signal, ""), timeoutMs: silenceMs };
   }
 
   function listMetadata(scope: Scope | undefined, limit: number): Promise<ApiResponse> {
@@ -208,7 +240,9 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     lastSign = Date.now();
     sawSign = true;
     const version = event.kind === "bookmark" ? event.resourceVersion : event.object.metadata.resourceVersion;
+    sendsBookmarks ||= event.kind === "bookmark";
     if (isOlder(reached, version) === false) return;
+    see(version);
     if (event.kind !== "bookmark")
       tell(event.kind === "present" ? presence(event.object) : absence(keyOfRaw(event.object)), "watch");
     // The consumer may have asked for a new list.
@@ -216,12 +250,13 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     catchUp.notify();
   }
 
+  function see(version: string | undefined): void {
+    newest = newestOf([newest, version]);
+  }
+
   /** After a restore of etcd, a resourceVersion may stand for other content, so the next list reports every object. */
   function forget(): void {
-    if (position !== undefined || former !== undefined)
-      logger.info({}, `${name}: the API server has gone back to an earlier state, listing again`);
     for (const key of known.keys()) known.set(key, "");
-    [position, former] = [undefined, undefined];
   }
 
   function presence(object: RawObject): readonly ObjectEvent[] {
@@ -244,7 +279,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     } catch (error) {
       // The callback may have processed part of the events, so everything is reported again, deletions included.
       for (const { key } of events) known.set(key, "");
-      for (const key of known.keys()) known.set(key, "");
+      forget();
       throw new Interruption({ kind: "failed", error });
     }
   }
@@ -258,9 +293,13 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       patience.reset();
       deferrals = 0;
     }
+    if (outcome.kind === "untimely" || outcome.kind === "unreachable") noteCut(tookMs);
     switch (outcome.kind) {
       case "listed":
         return concludeList();
+      case "late":
+        restart();
+        return outcome.pauseMs;
       case "ended":
         return pauseAfter(tookMs);
       case "untimely":
@@ -282,6 +321,13 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
         failures.note("failed", String(outcome.error));
         return patience.next();
     }
+  }
+
+  function noteCut(ageMs: number): void {
+    if (position === undefined) return times.excuse();
+    const limitMs = times.cut(ageMs, Math.min(ageMs, now() - lastLineMs));
+    if (limitMs !== undefined)
+      logger.info({}, `${name}: watches break after ${Math.round(limitMs / 1_000)} s, so they now end earlier`);
   }
 
   /**
@@ -326,7 +372,6 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   }
 
   function restart(): void {
-    former = position ?? former;
     [listing, position, ahead] = [undefined, undefined, undefined];
     pageFailures = 0;
   }
@@ -368,6 +413,8 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       return {
         isListed: listedVersion !== undefined,
         ...(listedVersion !== undefined && { listedVersion, ...(position === undefined && { isListingAgain: true }) }),
+        // Without lists, we would not learn of a restore.
+        newestVersion: trouble?.kind === "forbidden" || trouble?.kind === "missing" ? undefined : newest,
         objects: known.size,
         lists,
         watches,

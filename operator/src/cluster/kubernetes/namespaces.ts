@@ -5,6 +5,7 @@ import { createListWatch, type ListWatch, type ListWatchOptions, type ListWatchS
 import type { RawObject } from "./raw-object.ts";
 import type { Failure } from "./read-failure.ts";
 import { pathIn } from "./resource-path.ts";
+import { newestOf } from "./versions.ts";
 
 export type NamespacedWatchOptions = ListWatchOptions & {
   /** Set if a namespace counts as watched even if this kind may not be read there. */
@@ -90,11 +91,12 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
 
   function open(kind: Kind, namespace: string): void {
     if (kind.watches.has(namespace)) return;
-    const { path, name } = kind.options;
+    const { path, name, marker } = kind.options;
     const watch = createListWatch({
       ...kind.options,
       path: pathIn(namespace, path),
       name: `${name} in namespace ${namespace}`,
+      marker: marker?.metadata.namespace === namespace ? marker : undefined,
       // Until the namespace is watched, failures are logged at level debug, because `review` warns once for all kinds.
       logger: {
         child: (fields) => logger.child(fields),
@@ -176,6 +178,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     return {
       isListed: kind.isListed,
       ...([chosen, ...states].some((state) => state.isListingAgain) && { isListingAgain: true }),
+      newestVersion: newestOf(states.map(({ newestVersion }) => newestVersion)),
       objects: sum("objects"),
       lists: sum("lists"),
       watches: sum("watches"),
@@ -184,11 +187,11 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
   }
 
   /** A namespace that has taken our rights away must not hold up the others. We cannot read its routes either. */
-  async function catchUp({ watches }: Kind, { scopes }: CatchUpOptions = {}): Promise<Failure | undefined> {
+  async function catchUp({ watches }: Kind, wanted: CatchUpOptions = {}): Promise<Failure | undefined> {
     const failures = [...watches].map(async ([namespace, watch]) => {
-      const within = scopes?.filter((scope) => scope.namespace === namespace);
+      const within = wanted.scopes?.filter((scope) => scope.namespace === namespace);
       if (!has(namespace) || within?.length === 0) return undefined;
-      const failure = await watch.catchUp({ scopes: within });
+      const failure = await watch.catchUp({ ...wanted, scopes: within });
       return failure?.kind === "forbidden" && namespace !== own ? undefined : failure;
     });
     return (await Promise.all(failures)).find((failure) => failure !== undefined);

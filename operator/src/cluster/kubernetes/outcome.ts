@@ -3,6 +3,8 @@ import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
 /** How an attempt to list or to watch has ended. */
 export type Outcome =
   | { readonly kind: "listed" }
+  /** The list is older than what we have seen, and is to be repeated. */
+  | { readonly kind: "late"; readonly pauseMs: number }
   /** The server has ended the watch on time. */
   | { readonly kind: "ended" }
   /** The watch has ended early, or has outlasted its time. */

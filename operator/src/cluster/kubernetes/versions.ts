@@ -9,3 +9,13 @@ export function isOlder(version: string | undefined, other: string | undefined):
 
 const isRevision = (version: string | undefined): version is string =>
   version !== undefined && /^[1-9]\d*$/.test(version);
+
+/** The newest of the versions that are known. */
+export const newestOf = (versions: readonly (string | undefined)[]): string | undefined =>
+  versions.reduce((newest, each) => (newest === undefined || isOlder(newest, each) ? each : newest), undefined);
+
+/**
+ * The pauses after which a list is repeated if it is older than what we have seen, about 5 s in all. Several API servers
+ * on one SQL database can answer a second late. If a list is still too old after these, etcd has been restored.
+ */
+export const latePausesMs: readonly number[] = [50, 150, 300, 500, 500, 1_000, 1_000, 1_500];

@@ -8,15 +8,18 @@ import { type Clock, createBackoff, pause } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import {
   coversServices,
+  isCustom,
   isSameInEffect,
   orderedKinds,
   policyKinds,
   type Risk,
   riskOf,
   routeKinds,
+  selectedLabelsOf,
   selectsServices,
   type Stored,
 } from "./protection.ts";
+import { hasSameReach } from "./reach.ts";
 
 /** A change that waits, and the version that it replaces. */
 export type Held = { readonly change: Change; readonly before: Stored | undefined };
@@ -59,7 +62,7 @@ type Entry = {
   readonly name: string;
   readonly serial: number;
   readonly risk: Risk | undefined;
-  /** The resourceVersion, if it can be compared with those of other kinds: all custom resources share one etcd. */
+  /** The resourceVersion, if it can be compared with those of other kinds. */
   readonly version: string | undefined;
   /** The version at which the change began. Undefined if it may include earlier writes. */
   readonly since: string | undefined;
@@ -89,6 +92,11 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   const { onChanges, clock, random } = options;
   const latest = new Map<StoredKind, Map<string, Stored>>([...orderedKinds].map((kind) => [kind, new Map()]));
   const serviceSelectors = new Set<string>();
+  /** The names of the labels that guards have selected. They stay, since a deleted guard may still be in force. */
+  const selectedLabels = new Set<string>();
+  const isSelected = (label: string) => selectedLabels.has(label);
+  /** While a change waits, the guards that it will be served with are not all known. */
+  const mayBeSelected = (label: string) => queue.length > 0 || isSelected(label);
   const rounds = new Map<Risk, Round>();
   const closing = new AbortController();
   const drains = new Map<() => void, number>();
@@ -115,15 +123,18 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
     const name = `${kind} ${key}`;
     const before = noteLatest(change);
     if (selectsServices(object)) serviceSelectors.add(name);
+    for (const label of selectedLabelsOf(object)) selectedLabels.add(label);
     const last = lastOf.get(name);
-    if (isSameInEffect(before, object)) {
+    // Between the versions that two lists show, a route may have been closed while its guards were replaced.
+    if (isSameInEffect(before, object) || (isSingle && hasSameReach(before, object, mayBeSelected))) {
       if (last !== undefined) last.change = change;
       return last !== undefined;
     }
-    const found = kind === "Service" && serviceSelectors.size === 0 ? undefined : riskOf(kind, before, object);
+    const found =
+      kind === "Service" && serviceSelectors.size === 0 ? undefined : riskOf(kind, before, object, isSelected);
     const risk = found === "opens" && !hasBegun ? undefined : found;
     if (risk === undefined && last === undefined && (object !== undefined || queue.length === 0)) return false;
-    const version = kind === "Service" || kind === "Namespace" ? undefined : object?.metadata.resourceVersion;
+    const version = isCustom(kind) ? object?.metadata.resourceVersion : undefined;
     const since = isSingle ? version : undefined;
     const entry: Entry = { change, before, name, serial: ++serial, risk, version, since, rounds: 0 };
     queue.push(entry);

@@ -3,15 +3,25 @@ import {
   type ApiServer,
   ApiUnreachableError,
   type CatchUpOptions,
-  isOlder,
   isSuccess,
   type ListWatch,
+  type Marker,
+  newestOf,
   resourcePath,
   type Scope,
 } from "../../kubernetes/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
 import type { ChangeOrderOptions, Held } from "./change-order.ts";
-import { admittingKinds, guardKinds, parentKinds, policyKinds, routeKinds, scopesFor } from "./protection.ts";
+import {
+  admittingKinds,
+  guardKinds,
+  isCustom,
+  orderedKinds,
+  parentKinds,
+  policyKinds,
+  routeKinds,
+  scopesFor,
+} from "./protection.ts";
 
 export type ConfirmationOptions = {
   readonly api: ApiServer;
@@ -32,6 +42,23 @@ export type Confirmation = {
 const guardingKinds = [...policyKinds, ...parentKinds];
 
 const firstKinds = guardingKinds.filter((kind) => kind !== "EnvoyFilter");
+
+const customKinds = [...orderedKinds].filter(isCustom);
+
+/** The HTTPFilter to which an operator writes in place of listing many others. It has no targets. */
+export const filterMarkerIn = (namespace: string): Marker => ({
+  apiVersion: `${kinds.HTTPFilter.group}/${kinds.HTTPFilter.version}`,
+  kind: "HTTPFilter",
+  metadata: {
+    namespace,
+    name: "gatewright-marker",
+    annotations: {
+      "kubernetes.io/description":
+        "Has no effect. Gatewright writes to it to learn that it has seen all other HTTPFilters.",
+    },
+  },
+  spec: { idleTimeout: "5m" },
+});
 
 type Wanted = (kind: StoredKind) => CatchUpOptions;
 
@@ -65,8 +92,16 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
     }
   }
 
+  const newestIn = (some: readonly StoredKind[]) => newestOf(some.map((kind) => watchOf(kind)?.state().newestVersion));
+
   async function step(some: readonly StoredKind[], wanted: Wanted): Promise<string | undefined> {
-    const failures = await Promise.all(some.map((kind) => catchUp(kind, wanted(kind))));
+    // A list that is late must not count. It has to be as new as the changes, and as the lists of the earlier steps.
+    const [ofCustom, ofAll] = [newestIn(customKinds), newestIn([...orderedKinds])];
+    const floorOf = (kind: StoredKind) => ({
+      notBefore: isCustom(kind) ? ofCustom : undefined,
+      likelyNotBefore: ofAll,
+    });
+    const failures = await Promise.all(some.map((kind) => catchUp(kind, { ...wanted(kind), ...floorOf(kind) })));
     await dataRead(some);
     return failures.find((failure) => failure !== undefined);
   }
@@ -90,9 +125,7 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
   /** The newest resourceVersion at which one of these kinds was listed. Undefined if we do not know it. */
   function lastListed(some: readonly StoredKind[]): string | undefined {
     const versions = some.flatMap((kind) => watchOf(kind)?.state() ?? []).map(({ listedVersion }) => listedVersion);
-    return versions.includes(undefined)
-      ? undefined
-      : versions.reduce((newest, each) => (isOlder(each, newest) ? newest : each), undefined);
+    return versions.includes(undefined) ? undefined : newestOf(versions);
   }
 
   return {

@@ -25,7 +25,7 @@ import {
 } from "../../../core/store/index.ts";
 import { createChangeOrder } from "./change-order.ts";
 import { createClosedAtStart } from "./closed-at-start.ts";
-import { createConfirmation } from "./confirmation.ts";
+import { createConfirmation, filterMarkerIn } from "./confirmation.ts";
 import { createFreshness, type Freshness } from "./freshness.ts";
 import { createNamespaceGate } from "./namespace-gate.ts";
 import { routeKinds } from "./protection.ts";
@@ -44,6 +44,8 @@ export type KubernetesSourceOptions = {
   readonly served: ServedKinds;
   /** The namespaces to watch. By default, all are watched. */
   readonly namespaces?: Namespaces;
+  /** The namespace in which the source may write to an HTTPFilter of its own. By default, it only reads. */
+  readonly markerNamespace?: string;
   readonly logger: Logger;
   /** Gets the changes in an order in which no route is without a guard that the cluster has for it. */
   readonly onChanges: (changes: readonly Change[]) => void;
@@ -168,6 +170,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
       path: resourcePath(at),
       name: kind,
       selectors: selectorsOf(kind),
+      ...(kind === "HTTPFilter" && options.markerNamespace && { marker: filterMarkerIn(options.markerNamespace) }),
       parse: parseSkippingManagedFields,
       onEvents: (events, origin) =>
         deliver(

@@ -27,16 +27,27 @@ export const orderedKinds: ReadonlySet<StoredKind> = new Set([
   "Service",
 ]);
 
+/** All custom resources share one etcd, so their resourceVersions can be compared. A built-in kind may have its own. */
+export const isCustom = (kind: StoredKind): boolean => kind !== "Service" && kind !== "Namespace";
+
 /**
  * `opens`: the change may let new requests through, so the guards that were stored before it must be known. `uncovers`:
  * it may take a guard from a route, so the routes that were deleted before it must be known as well.
  */
 export type Risk = "opens" | "uncovers";
 
-export function riskOf(kind: StoredKind, before: Stored | undefined, after: Stored | undefined): Risk | undefined {
+/** Whether a guard may select objects by the label of this name. */
+export type LabelTest = (name: string) => boolean;
+
+export function riskOf(
+  kind: StoredKind,
+  before: Stored | undefined,
+  after: Stored | undefined,
+  isSelected: LabelTest,
+): Risk | undefined {
   if (before !== undefined && (after !== undefined || policyKinds.includes(kind))) {
-    const kept = new Set(after === undefined ? [] : coverOf(after));
-    if (coverOf(before).some((part) => !kept.has(part))) return "uncovers";
+    const kept = new Set(after === undefined ? [] : coverOf(after, isSelected));
+    if (coverOf(before, isSelected).some((part) => !kept.has(part))) return "uncovers";
   }
   // A new namespace has no routes yet.
   if (after === undefined || (kind === "Namespace" && before === undefined)) return undefined;
@@ -53,7 +64,7 @@ export const isSameInEffect = (before: Stored | undefined, after: Stored | undef
   deepEqual(specOf(before), specOf(after));
 
 /** What an object protects, in parts. An edit that keeps all parts protects at least the same requests. */
-function coverOf(object: Stored): readonly string[] {
+function coverOf(object: Stored, isSelected: LabelTest): readonly string[] {
   const spec = specOf(object);
   const labels = Object.entries(object.metadata.labels ?? {});
   const targets = [...listOf(spec["targetRefs"]), ...listOf(spec["targetSelectors"])];
@@ -74,7 +85,8 @@ function coverOf(object: Stored): readonly string[] {
         const { name, filters: own } = fieldsOf(listener);
         return own === undefined ? [] : [[name, own]];
       });
-      return texts([...labels, ...filters, ...[spec["tls"] ?? [], spec["infrastructure"] ?? []].flat()]);
+      const selected = labels.filter(([name]) => isSelected(name));
+      return texts([...selected, ...filters, ...[spec["tls"] ?? [], spec["infrastructure"] ?? []].flat()]);
     }
     case "Service":
       return texts([...labels, spec["selector"] ?? {}]);
@@ -82,6 +94,13 @@ function coverOf(object: Stored): readonly string[] {
       return [];
   }
 }
+
+/** The names of the labels by which an HTTPFilter selects its targets. */
+export const selectedLabelsOf = (object: Stored | undefined): readonly string[] =>
+  ((object?.kind === "HTTPFilter" && object.spec.targetSelectors) || []).flatMap(
+    ({ matchLabels = {}, matchExpressions = [] }) =>
+      Object.keys(matchLabels).concat(matchExpressions.map(({ key }) => key)),
+  );
 
 /** Whether a guard may choose Services by their labels, or by those of their pods. */
 export const selectsServices = (object: Stored | undefined): boolean =>

@@ -62,6 +62,7 @@ export function createInput(
   const source: KubernetesSource = createKubernetesSource({
     api,
     served: discovery,
+    markerNamespace: replica.namespace,
     namespaces,
     logger: options.logger,
     onChanges: (changes) => {
