@@ -3,7 +3,7 @@ import { type ComponentName, componentNames, isComponentName } from "./component
 import { type Channel, isOlderGatewayApi, type OlderGatewayApi, olderGatewayApi } from "./gateway-api.ts";
 import { messageOf } from "./lab-error.ts";
 import type { UpOptions } from "./lab.ts";
-import { isOlderKubernetes, olderKubernetes } from "./older-kubernetes.ts";
+import { isOtherKubernetes, otherKubernetes } from "./other-kubernetes.ts";
 
 export type LabCommand =
   | { readonly kind: "up"; readonly options: UpOptions }
@@ -153,8 +153,8 @@ function parseUp(args: string[]): LabCommand | string {
   const grace = values["max-grace"];
   if (grace !== undefined && !/^\d+$/.test(grace)) return "--max-grace needs a number of seconds";
   const { kubernetes } = values;
-  if (kubernetes !== undefined && !isOlderKubernetes(kubernetes))
-    return `--kubernetes needs one of ${Object.keys(olderKubernetes).join(", ")}`;
+  if (kubernetes !== undefined && !isOtherKubernetes(kubernetes))
+    return `--kubernetes needs one of ${otherKubernetes.join(", ")}`;
   return {
     kind: "up",
     options: {

@@ -1,7 +1,7 @@
 // The processes of the lab, and how each is started.
 import path from "node:path";
 import { addresses } from "./addresses.ts";
-import type { OlderKubernetes } from "./older-kubernetes.ts";
+import type { OtherKubernetes } from "./other-kubernetes.ts";
 import { pkiFiles } from "./pki.ts";
 import type { LabPrograms } from "./programs.ts";
 
@@ -43,7 +43,7 @@ export type ComponentSettings = {
   readonly programs: LabPrograms;
   /** Whether the API server has ClusterTrustBundles. */
   readonly clusterTrustBundle: boolean;
-  readonly kubernetes?: OlderKubernetes;
+  readonly kubernetes?: OtherKubernetes;
   /** Caps the grace period of pods. Default: no cap. */
   readonly maxGraceSeconds?: number;
 };

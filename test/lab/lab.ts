@@ -32,7 +32,8 @@ import {
   proxyRulesExist,
   startInit,
 } from "./network.ts";
-import { fetchKubernetes, type OlderKubernetes } from "./older-kubernetes.ts";
+import { nextKubernetes } from "./next-kubernetes.ts";
+import { fetchKubernetes, type OtherKubernetes } from "./other-kubernetes.ts";
 import { makePki } from "./pki.ts";
 import { formatProblems, preflight } from "./preflight.ts";
 import { hasEndedWithin, isAlive, type ProcessIdentity, signalProcess } from "./process-identity.ts";
@@ -47,8 +48,8 @@ export type LabOptions = {
 };
 
 export type UpOptions = {
-  /** An older release, which has no ClusterTrustBundles. Ignored for a running lab. */
-  readonly kubernetes?: OlderKubernetes;
+  /** Another release. Older ones have no ClusterTrustBundles. Ignored for a running lab. */
+  readonly kubernetes?: OtherKubernetes;
   /** Whether the API server has ClusterTrustBundles. A running lab is switched. Default: unchanged, and enabled in a new lab. */
   readonly clusterTrustBundle?: boolean;
   /** Caps the grace period of pods. Default: no cap. Ignored for a running lab. */
@@ -240,7 +241,7 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
       startedMs: Date.now(),
       programs,
       ...(kubernetes !== undefined && { kubernetes }),
-      clusterTrustBundle: options.clusterTrustBundle ?? kubernetes === undefined,
+      clusterTrustBundle: options.clusterTrustBundle ?? (kubernetes === undefined || kubernetes === nextKubernetes),
       ...(options.maxGraceSeconds !== undefined && { maxGraceSeconds: options.maxGraceSeconds }),
       components: {},
     });

@@ -25,15 +25,19 @@ const go126 = { GOTOOLCHAIN: "go1.26.8", GOWORK: "off" };
 
 // Without these a server says that it is v0.0.0, and kubectl refuses to compare versions.
 export const kubernetesVersion = { gitVersion: "v1.37.3", gitMajor: "1", gitMinor: "37" };
-const versionFlags = ["k8s.io/component-base/version", "k8s.io/client-go/pkg/version"].flatMap((module) =>
-  Object.entries(kubernetesVersion).map(([name, value]) => `-X ${module}.${name}=${value}`),
-);
+
+export function kubernetesFlags(version: typeof kubernetesVersion): readonly string[] {
+  const settings = ["k8s.io/component-base/version", "k8s.io/client-go/pkg/version"].flatMap((module) =>
+    Object.entries(version).map(([name, value]) => `-X ${module}.${name}=${value}`),
+  );
+  return [`-ldflags=-s -w ${settings.join(" ")}`];
+}
 
 const kubernetes = <Name extends string>(name: Name, coldMinutes: number) => ({
   name,
   module: folder("kubernetes"),
   package: `k8s.io/kubernetes/cmd/${name}`,
-  flags: [`-ldflags=-s -w ${versionFlags.join(" ")}`],
+  flags: kubernetesFlags(kubernetesVersion),
   environment: go126,
   coldMinutes,
 });
@@ -47,12 +51,17 @@ const meshEcho = <Name extends string>(name: Name) => ({
   coldMinutes: 1,
 });
 
-/** The programs of `lab up`. kube-apiserver is first, because the others reuse its compiled packages. */
-export const labPrograms = [
+/** kube-apiserver is first, because the others reuse its compiled packages. */
+export const kubernetesServers = [
   kubernetes("kube-apiserver", 11),
   kubernetes("kube-controller-manager", 4),
   kubernetes("kube-scheduler", 1),
   kubernetes("kube-proxy", 1),
+] as const;
+
+/** The programs of `lab up`. */
+export const labPrograms = [
+  ...kubernetesServers,
   kubernetes("kubectl", 1),
   { ...kubernetes("kubectl-server", 1), package: "./kubectl-server", own: true },
   {

@@ -1,6 +1,6 @@
 import { readFile, rename, writeFile } from "node:fs/promises";
 import type { ComponentName } from "./components.ts";
-import type { OlderKubernetes } from "./older-kubernetes.ts";
+import type { OtherKubernetes } from "./other-kubernetes.ts";
 import type { ProcessIdentity } from "./process-identity.ts";
 import type { LabPrograms } from "./programs.ts";
 
@@ -11,7 +11,7 @@ export type LabState = {
   readonly startedMs: number;
   readonly programs: LabPrograms;
   readonly clusterTrustBundle: boolean;
-  readonly kubernetes?: OlderKubernetes;
+  readonly kubernetes?: OtherKubernetes;
   readonly maxGraceSeconds?: number;
   readonly components: Readonly<Partial<Record<ComponentName, ProcessIdentity>>>;
 };

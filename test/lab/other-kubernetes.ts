@@ -1,25 +1,29 @@
-// Older releases of Kubernetes, as conda-forge builds them. Compiling each would take a quarter of an hour.
+// Other releases of Kubernetes. Older ones come from conda-forge, since compiling each would take a quarter of an hour.
 import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { withLock } from "../../codegen/src/run/lock.ts";
 import { defaultCacheFolder } from "./build.ts";
 import { LabError, messageOf } from "./lab-error.ts";
-import type { LabPrograms } from "./programs.ts";
+import { buildNextKubernetes, nextKubernetes } from "./next-kubernetes.ts";
+import { kubernetesServers, type LabPrograms } from "./programs.ts";
 import { mustRun } from "./run-command.ts";
 
 /** The version of conda-forge's package `kubernetes-server` for each release. */
-export const olderKubernetes = { "1.30": "1.30.3", "1.31": "1.31.4", "1.32": "1.32.3" } as const;
+const olderKubernetes = { "1.30": "1.30.3", "1.31": "1.31.4", "1.32": "1.32.3" } as const;
 
-export type OlderKubernetes = keyof typeof olderKubernetes;
+export type OtherKubernetes = keyof typeof olderKubernetes | typeof nextKubernetes;
 
-export const isOlderKubernetes = (text: string): text is OlderKubernetes => Object.hasOwn(olderKubernetes, text);
+export const otherKubernetes = [...Object.keys(olderKubernetes), nextKubernetes];
+
+export const isOtherKubernetes = (text: string): text is OtherKubernetes => otherKubernetes.includes(text);
 
 /** The servers of a release, which are downloaded unless they have been before. */
 export async function fetchKubernetes(
-  release: OlderKubernetes,
+  release: OtherKubernetes,
   report: (line: string) => void,
 ): Promise<Partial<LabPrograms>> {
+  if (release === nextKubernetes) return await buildNextKubernetes(report);
   const version = olderKubernetes[release];
   const folder = path.join(defaultCacheFolder(), "kubernetes-server", version);
   await mkdir(path.dirname(folder), { recursive: true });
@@ -35,6 +39,5 @@ export async function fetchKubernetes(
     });
     await rename(unfinished, folder);
   });
-  const servers = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
-  return Object.fromEntries(servers.map((name) => [name, path.join(folder, "bin", name)]));
+  return Object.fromEntries(kubernetesServers.map(({ name }) => [name, path.join(folder, "bin", name)]));
 }
