@@ -8,7 +8,7 @@ import { bareHosts, startBareEnvoy } from "./bare-envoy.ts";
 import { cores, pinProcesses } from "./cores.ts";
 import { editsPerSecond, leadMs, measureStallUs, spaced } from "./edits.ts";
 import { hostsOf } from "./objects.ts";
-import { fixedRate } from "./scenarios.ts";
+import { sharedCoreRate } from "./scenarios.ts";
 import type { Rig } from "./steady.ts";
 
 const tableName = "edited";
@@ -33,7 +33,7 @@ export async function measureBareEdits(
   started.defer(() => pinProcesses([process.pid], cores.all));
 
   const measure = async (change?: () => Promise<unknown>) => {
-    const job = { ...fixedRate, protocol: "http1", hosts, turnMs: lengthMs, cores: cores.worker } as const;
+    const job = { ...sharedCoreRate, protocol: "http1", hosts, turnMs: lengthMs, cores: cores.worker } as const;
     const [[{ requests, errors, p99Us }]] = await Promise.all([
       generator.send([{ pid, port: ports.http1 }], job),
       pause(leadMs).then(change),

@@ -5,12 +5,12 @@ import { askUntil, isOk } from "../cluster/asking.ts";
 import { hostOf, route, routeName, secret, secureHost, versionHeader } from "../cluster/objects.ts";
 import { pause } from "../cluster/program.ts";
 import type { Session } from "../cluster/session.ts";
-import { cores, pinProcesses } from "./cores.ts";
+import { cores, measureWorkerCore, pinProcesses } from "./cores.ts";
 import { editsPerSecond, leadMs, measureStallUs, spaced } from "./edits.ts";
-import type { Job } from "./generator.ts";
+import { type Job, sendTypical } from "./generator.ts";
 import { hostsOf, retriedRoute } from "./objects.ts";
 import { podCount, startPods } from "./pods.ts";
-import { type ChurnName, fixedRate } from "./scenarios.ts";
+import { type ChurnName, sharedCoreRate } from "./scenarios.ts";
 import { serve } from "./serve.ts";
 import type { Rig } from "./steady.ts";
 
@@ -70,11 +70,21 @@ async function measureWhile(
   await session.quiet(400);
   const before = await interruptedRequests(session);
   const target = { pid: proxy.pid, port: proxy.ports[job.protocol] };
+  const load = { ...sharedCoreRate, turnMs: lengthMs, cores: cores.worker, ...job };
+  const coreShares = await measureWorkerCore();
   const [[{ requests, errors, p50Us, p99Us, p999Us }]] = await Promise.all([
-    generator.send([target], { ...fixedRate, turnMs: lengthMs, cores: cores.worker, ...job }),
+    change === undefined ? sendTypical(generator, target, load) : generator.send([target], load),
     pause(leadMs).then(change),
   ]);
-  record(name, { requests, errors, p50Us, p99Us, p999Us, interrupted: (await interruptedRequests(session)) - before });
+  record(name, {
+    requests,
+    errors,
+    p50Us,
+    p99Us,
+    p999Us,
+    ...(await coreShares()),
+    interrupted: (await interruptedRequests(session)) - before,
+  });
 }
 
 /** Requests that were on a connection when the backend closed it. */

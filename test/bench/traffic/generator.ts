@@ -86,6 +86,17 @@ export async function buildGenerator(report: (line: string) => void): Promise<Lo
   };
 }
 
+/**
+ * Sends a job three times, and returns the run with the median p99, or one with errors. Control plane and API server
+ * collect their garbage some time after a start, when they seem idle already. One such burst would decide a single p99.
+ */
+export async function sendTypical(generator: LoadGenerator, target: Target, job: Job): Promise<readonly [LoadResult]> {
+  const runs: LoadResult[] = [];
+  while (runs.length < 3) runs.push(...(await generator.send([target], job)));
+  const median = runs.toSorted((one, other) => one.p99Us - other.p99Us)[1] as LoadResult;
+  return [runs.find(({ errors }) => errors > 0) ?? median];
+}
+
 /** Failed requests are cheap, so a cost that includes them would be wrong. */
 export function requireSuccess(what: string, results: readonly LoadResult[]): void {
   for (const { errors, lastError } of results)

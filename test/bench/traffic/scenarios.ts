@@ -53,3 +53,9 @@ export const manyUsers = 300;
 
 /** The load under which latency is measured. */
 export const fixedRate = { rate: 2_000, connections: 32, turns: 1 } as const;
+
+/**
+ * The load while client, pods and Envoy's worker share a core. A request takes them almost 0.4 ms, so at the rate above, a
+ * slow moment of the machine fills the core, and the figure is the length of a queue.
+ */
+export const sharedCoreRate = { ...fixedRate, rate: 1_000 } as const;

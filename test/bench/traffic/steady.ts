@@ -3,7 +3,7 @@ import { hostOf, secureHost } from "../cluster/objects.ts";
 import type { Figures } from "../cluster/workload.ts";
 import type { Proxy } from "./bare-envoy.ts";
 import { cores } from "./cores.ts";
-import { type Job, type LoadGenerator, requireSuccess } from "./generator.ts";
+import { type Job, type LoadGenerator, requireSuccess, sendTypical } from "./generator.ts";
 import { hostsOf } from "./objects.ts";
 import { type ChurnName, fixedRate, type SteadyName } from "./scenarios.ts";
 
@@ -40,7 +40,7 @@ export async function measureSteady(rig: Rig, name: SteadyName, options: Partial
   const [bare, own] = await generator.send([target(reference), target(proxy)], { ...job, turns, turnMs });
   requireSuccess(name, [bare, own]);
   const paced = rig.timed.includes(name)
-    ? await generator.send([target(proxy)], { ...job, ...fixedRate, turnMs: 0.75 * lengthMs })
+    ? await sendTypical(generator, target(proxy), { ...job, ...fixedRate, turnMs: 0.75 * lengthMs })
     : [];
   requireSuccess(name, paced);
   const [latency] = paced.map(({ p50Us, p99Us, p999Us }) => ({ p50Us, p99Us, p999Us }));
