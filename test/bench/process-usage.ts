@@ -11,6 +11,10 @@ export async function cpuMs(pid: number): Promise<number> {
   return nanoseconds / 1e6;
 }
 
+/** The bytes that a process has read from all its sockets and files. */
+export const readBytes = async (pid: number): Promise<number> =>
+  Number(/^rchar: (\d+)/m.exec(await readFile(`/proc/${pid}/io`, "utf8"))?.[1]);
+
 export type Memory = { readonly residentMiB: number; readonly peakMiB: number };
 
 export async function memory(pid: number): Promise<Memory> {

@@ -45,6 +45,8 @@ export async function startApiBed(folder: string, report: (line: string) => void
       programs.etcd,
       `--data-dir=${data}`,
       "--unsafe-no-fsync",
+      // As kubeadm sets it.
+      "--watch-progress-notify-interval=5s",
       "--log-level=warn",
       "--quota-backend-bytes=4294967296",
     ],
@@ -116,6 +118,11 @@ function parseRequests(metrics: unknown): ReadonlyMap<string, number> {
   }
   return counts;
 }
+
+const reads = /^(LIST|GET) \w*(routes|gateways|filters|policies|extensions|meshconfigs)$/;
+
+export const readsIn = (requests: ReadonlyMap<string, number>): number =>
+  [...requests].reduce((sum, [key, count]) => (reads.test(key) ? sum + count : sum), 0);
 
 const writes = /^(POST|PUT|PATCH|APPLY|DELETE) /;
 

@@ -11,6 +11,8 @@ export const costFigures = (cost: Cost): Figures => ({
   apiServerCpuMs: cost.apiServerCpuMs,
   etcdCpuMs: cost.etcdCpuMs,
   bytes: cost.bytes,
+  sideReadBytes: cost.sideReadBytes,
+  reads: cost.reads,
   routeStatusWrites: cost.routeStatusWrites,
   gatewayStatusWrites: gatewayWrites(cost),
   ...(cost.computations !== undefined && { computations: cost.computations }),

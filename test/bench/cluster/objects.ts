@@ -92,6 +92,8 @@ export const routeName = (index: number): string => `r${index}`;
 export type RouteOptions = {
   readonly version?: string;
   readonly backend?: string;
+  /** In place of `backend`. */
+  readonly backendRefs?: readonly object[];
   /** A rule before the usual one, so that its place can change. */
   readonly extraFirst?: boolean;
   /** An extension filter for the rule. */
@@ -113,7 +115,7 @@ export function route(name: string, options: RouteOptions = {}): KubernetesObjec
     { type: "ResponseHeaderModifier", responseHeaderModifier: { set } },
     ...(extension === undefined ? [] : [{ type: "ExtensionRef", extensionRef: extension }]),
   ];
-  const backendRefs = [{ name: backend, port: 80 }];
+  const { backendRefs = [{ name: backend, port: 80 }] } = options;
   const rule = { matches: [{ path: { type: "PathPrefix", value: "/" } }], filters, backendRefs };
   const extra = { matches: [{ path: { type: "PathPrefix", value: "/extra" } }], filters, backendRefs };
   const rules = options.extraFirst === undefined ? [rule] : options.extraFirst ? [extra, rule] : [rule, extra];

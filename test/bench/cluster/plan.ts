@@ -5,7 +5,7 @@ import type { SideName } from "./sides/side.ts";
 export type Plan = {
   /** Names of workloads; W1 and W11 run before and after the others. */
   readonly workloads: readonly string[];
-  /** How many changes are measured one after the other; of W12, how many seconds. */
+  /** How many changes are measured one after the other; of W12, how many cycles of the watches. */
   readonly changes: (workload: string) => number;
   /** The estimated duration. Only the proportions matter. */
   readonly seconds: number;
@@ -16,6 +16,7 @@ export type PlanOptions = {
   readonly workloads?: readonly string[];
   /** The maximum number of changes of each kind. */
   readonly mostChanges: number;
+  readonly isSmoke?: boolean;
 };
 
 /** The route count for workloads that run at only one count. */
@@ -24,10 +25,17 @@ const allAt = 1_000;
 const mostCreated = 5_000;
 
 /** Workloads with a fixed number of changes. */
-const own: Readonly<Record<string, number>> = { W3: 50, W6: 10, W12: 5 };
+const own: Readonly<Record<string, number>> = { W3: 50, W6: 10 };
 
-export function planOf(side: SideName, routes: number, round: number, { workloads, mostChanges }: PlanOptions): Plan {
-  const changes = (workload: string) => Math.min(mostChanges, own[workload] ?? probesOf(side, routes));
+export function planOf(
+  side: SideName,
+  routes: number,
+  round: number,
+  { workloads, mostChanges, isSmoke }: PlanOptions,
+): Plan {
+  const cycles = round === 1 && routes === allAt && side !== "ours-split" && !isSmoke ? 1 : 0;
+  const changes = (workload: string) =>
+    Math.min(mostChanges, workload === "W12" ? cycles : (own[workload] ?? probesOf(side, routes)));
   return {
     workloads: workloads ?? usual(side, routes, round),
     changes,
@@ -46,10 +54,10 @@ function usual(side: SideName, routes: number, round: number): readonly string[]
   const always = round === 1 && isCreated(side, routes) ? ["W1", "W2", "W4"] : ["W2", "W4"];
   if (routes === allAt && round > 1) return side === "null" ? [] : ["W10"];
   if (side === "null") return routes > mostCreated ? [...always, "W10"] : always;
-  if (routes === allAt) return [...always, "W3", "W5", "W6", "W7", "W15", "W8-checked", "W12", "W10", "W11"];
+  if (routes === allAt) return [...always, "W3", "W5", "W16", "W6", "W7", "W15", "W8-checked", "W12", "W10", "W11"];
   // Other routes would hide what the hosts with a login cost.
-  if (routes === 1) return [...always, "W14", "W12", "W10"];
-  return routes > mostCreated ? [...always, "W12", "W10"] : always;
+  if (routes === 1) return [...always, "W16", "W14", "W12", "W10", ...(side === "ours" && round === 1 ? ["W17"] : [])];
+  return routes > mostCreated ? [...always, "W16", "W12", "W10"] : always;
 }
 
 function probesOf(side: SideName, routes: number): number {
@@ -67,5 +75,5 @@ function secondsOf(side: SideName, routes: number, round: number): number {
     "envoy-gateway-qps-500": 0.01,
     traefik: 0.013,
   };
-  return 30 + routes * perRoute[side] + (routes === allAt && round === 1 ? 90 : 0);
+  return 30 + routes * perRoute[side] + (routes === allAt && round === 1 ? 430 : 0);
 }

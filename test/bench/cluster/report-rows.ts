@@ -51,6 +51,7 @@ export const groups: readonly Group[] = [
     title: "A changed route",
     rows: [...seen("W2 changed route"), ...costs("W2 changed route")],
   },
+  { title: "An edit of weights", rows: [...seen("W16"), ...costs("W16")] },
   {
     title: "A changed endpoint",
     rows: [...seen("W4"), ...costs("W4"), wrong("W4", "responses other than 200")],

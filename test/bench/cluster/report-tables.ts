@@ -22,6 +22,7 @@ const median = (source: FigureSource, [, workload, figure, , routes]: Shown, sid
 
 const newRoute: Shown = ["new route: latency", "W2 new route", "p50Ms", ms, many];
 const newRouteCpu: Shown = ["new route: CPU", "W2 new route", "sideCpuMs", ms, many];
+const weights = (routes: number): Shown => ["edit of weights, back to back: latency", "W16", "p50Ms", ms, routes];
 const endpoint: Shown = ["changed endpoint: latency", "W4", "p50Ms", ms, many];
 const memory: Shown = ["peak memory", "W12", "sidePeakMiB", mebibytes, many];
 const errors: Shown = ["failed requests during changes", "W3", "wrong", count, few];
@@ -31,6 +32,8 @@ const figures: readonly Shown[] = [
   newRouteCpu,
   ["new route: bytes", "W2 new route", "bytes", bytes, many],
   ["changed route: latency", "W2 changed route", "p50Ms", ms, 10 * many],
+  weights(1),
+  weights(few),
   endpoint,
   ["changed endpoint: CPU", "W4", "sideCpuMs", ms, many],
   ["cold start", "W10", "coldStartMs", ms, many],
@@ -75,7 +78,14 @@ export function formatBetter(source: FigureSource, peer: SideName = "envoy-gatew
 }
 
 /** The most that a figure may be: `times` that of a side, `plus` an amount. It is a figure of `side`, by default ours. */
-type Limit = { readonly side?: SideName; readonly of?: SideName; readonly times?: number; readonly plus?: number };
+type Limit = {
+  readonly side?: SideName;
+  readonly of?: SideName;
+  /** The workload of the other side, if it is not the same. */
+  readonly workload?: string;
+  readonly times?: number;
+  readonly plus?: number;
+};
 
 const withSplitTables = (routes: number): Shown => [
   "new route with split tables: latency",
@@ -87,8 +97,14 @@ const withSplitTables = (routes: number): Shown => [
 
 const targets: readonly (readonly [Shown, Limit])[] = [
   [["peak memory of a cold start", "W10", "coldPeakMiB", mebibytes, many], { plus: 250 }],
-  [newRouteCpu, { of: "null", times: 3 }],
-  [newRoute, { of: "null", plus: 20 }],
+  // The floor knows no weights. To it, all edits of a route are alike.
+  [["edit of weights: CPU", "W16", "sideCpuMs", ms, many], { of: "null", workload: "W2 changed route", times: 3 }],
+  [weights(many), { of: "null", workload: "W2 changed route", plus: 20 }],
+  [weights(1), { of: "envoy-gateway", times: 1 }],
+  [weights(few), { of: "envoy-gateway", times: 1 }],
+  [["edit of weights: reads from the API server", "W16", "reads", count, few], { plus: 0 }],
+  [["new route beside 2,000 HTTPFilters ÷ beside none: latency", "W17", "p50Ratio", count, 1], { plus: 2 }],
+  [["… bytes from the API server", "W17", "sideReadBytes", bytes, 1], { plus: 50_000 }],
   [withSplitTables(many), { side: "ours-split", of: "null", times: 0.25 }],
   [withSplitTables(10 * many), { side: "ours-split", of: "null", times: 0.05 }],
   [endpoint, { plus: 15 }],
@@ -100,9 +116,10 @@ const targets: readonly (readonly [Shown, Limit])[] = [
 ];
 
 export function formatTargets(source: FigureSource): string {
-  const lines = targets.flatMap(([shown, { side = "ours", of, times, plus = 0 }]) => {
-    const [title, , , format, routes] = shown;
-    const [value, base] = [median(source, shown, side), of === undefined ? 0 : median(source, shown, of)];
+  const lines = targets.flatMap(([shown, { side = "ours", of, workload = shown[1], times, plus = 0 }]) => {
+    const [title, , figure, format, routes] = shown;
+    const value = median(source, shown, side);
+    const base = of === undefined ? 0 : source.at({ workload, figure }, of, routes)?.median;
     if (value === undefined || base === undefined)
       return [[title, routes.toLocaleString("en"), "", "not measured", ""]];
     const [limit, measured] =

@@ -57,7 +57,12 @@ describe("the report", () => {
   });
 
   it("compares a target with the side that it names", () => {
-    assert.match(formatTargets(source), /\| 3 × floor \| 3\.33 × \| \*\*no\*\* \|/);
+    const cell = (side: SideName, workload: string, sideCpuMs: number) => ({
+      ...measured(side, 1, 10_000, 0),
+      outcomes: [{ workload, figures: { sideCpuMs } }],
+    });
+    const edits = createFigureSource([resultsOf([cell("ours", "W16", 5), cell("null", "W2 changed route", 1.5)])]);
+    assert.match(formatTargets(edits), /\| 3 × floor \| 3\.33 × \| \*\*no\*\* \|/);
   });
 
   it("has the slopes of the soak with their noise", () => {

@@ -1,8 +1,8 @@
 // One implementation in a cluster of its own, with its Envoy and two backends, and what is measured of them.
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { makeCertificate } from "../../support/certificates.ts";
-import { cpuMs, memory, type Memory } from "../process-usage.ts";
-import { type ApiBed, startApiBed, writesBetween } from "./api-bed.ts";
+import { cpuMs, memory, type Memory, readBytes } from "../process-usage.ts";
+import { type ApiBed, readsIn, startApiBed, writesBetween } from "./api-bed.ts";
 import { type ClusterWriter, createWriter } from "./cluster-writer.ts";
 import { type Envoy, startEnvoy } from "./envoy.ts";
 import {
@@ -30,6 +30,7 @@ type Counters = {
   readonly apiServerCpuMs: number;
   readonly etcdCpuMs: number;
   readonly bytes: number;
+  readonly sideReadBytes: number;
   readonly requests: ReadonlyMap<string, number>;
   readonly statusWrites: number;
   readonly own: OwnCounters | undefined;
@@ -44,6 +45,10 @@ export type Cost = {
   readonly etcdCpuMs: number;
   /** Bytes that Envoy received from the control plane. */
   readonly bytes: number;
+  /** All that the control plane has read, which is an upper bound of its bytes from the API server. */
+  readonly sideReadBytes: number;
+  /** Lists and gets of routes, Gateways and their policies. */
+  readonly reads: number;
   /** Writes that the API server took, by verb and resource; the benchmark's own are among them. */
   readonly writes: Readonly<Record<string, number>>;
   /** Writes of routes that left the spec unchanged. */
@@ -125,6 +130,7 @@ async function openInto(
   const usage = async () => ({
     atMs: performance.now(),
     sideCpuMs: program === undefined ? 0 : await cpuMs(program.pid),
+    sideReadBytes: program === undefined ? 0 : await readBytes(program.pid),
     envoyCpuMs: envoy === undefined ? 0 : await cpuMs(envoy.program.pid),
     apiServerCpuMs: await cpuMs(bed.apiServer.pid),
     etcdCpuMs: await cpuMs(bed.etcd.pid),
@@ -223,6 +229,8 @@ function costBetween(before: Counters, after: Counters, doneMs: number): Cost {
     apiServerCpuMs: after.apiServerCpuMs - before.apiServerCpuMs,
     etcdCpuMs: after.etcdCpuMs - before.etcdCpuMs,
     bytes: after.bytes - before.bytes,
+    sideReadBytes: after.sideReadBytes - before.sideReadBytes,
+    reads: readsIn(after.requests) - readsIn(before.requests),
     writes: Object.fromEntries(writesBetween(before.requests, after.requests)),
     routeStatusWrites: after.statusWrites - before.statusWrites,
     ...(after.own !== undefined &&

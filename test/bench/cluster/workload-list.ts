@@ -6,12 +6,14 @@ import { filterEdit } from "./filter-edit.ts";
 import { fleet } from "./fleet.ts";
 import { idle } from "./idle.ts";
 import { behindGatewayLogin, besideLogins } from "./logins.ts";
+import { besideFilters } from "./many-filters.ts";
 import { poison } from "./poison.ts";
 import { probeChange, probeEndpoints, probeNew } from "./probes.ts";
 import { restart } from "./restart.ts";
 import { rotation } from "./rotation.ts";
 import { soak } from "./soak.ts";
 import { changeUnderLoad } from "./under-load.ts";
+import { weights } from "./weights.ts";
 
 const withStatuses: Workload["whyNot"] = ({ side }) =>
   side.writesStatuses ? undefined : "the floor knows one kind of route";
@@ -43,6 +45,7 @@ export const workloads: readonly Workload[] = [
     title: "churn of routes, with new ones in between",
     run: async ({ session, routes, record }) => record("W5", await churn(session, routes, 10, 10)),
   },
+  weights,
   rotation,
   filterEdit,
   besideLogins,
@@ -61,4 +64,6 @@ export const workloads: readonly Workload[] = [
     title: "restart, cold start",
     run: async ({ session, routes, record }) => record("W10", await restart(session, routes)),
   },
+  // Last, because its filters would raise the peak of memory in other workloads.
+  besideFilters,
 ];
