@@ -22,9 +22,21 @@ type Exchange = {
 
 export type Watch = Exchange & { readonly plural: string; readonly end: () => void };
 
+/** What Kubernetes leaves open, and what is found in front of API servers. */
+export type Manner = {
+  readonly sendsBookmarks: boolean;
+  /** Every other list shows the state of this time ago, as with several API servers on one SQL database. */
+  readonly listsAreLateMs: number;
+  /** A proxy resets a watch that has sent nothing for this time. */
+  readonly cutsIdleWatchesMs: number | undefined;
+};
+
 export class SimulatedApiServer {
   readonly host: Host = { name: "apiserver", address: "198.18.0.1" };
   readonly watches = new Set<Watch>();
+  manner: Manner = { sendsBookmarks: true, listsAreLateMs: 0, cutsIdleWatchesMs: undefined };
+  /** Called when the proxy resets a watch that has never sent anything. */
+  onIdleCut: (client: Host, plural: string) => void = () => undefined;
   /** Until when new watches of a client and a kind are reset. */
   readonly #brokenUntilMs = new Map<string, number>();
   #downUntilMs = 0;
@@ -53,6 +65,23 @@ export class SimulatedApiServer {
     this.#brokenUntilMs.set(`${client.name} ${plural}`, now() + durationMs);
     reset();
     end();
+  }
+
+  /** Replaces a CRD by one without a field. Stored objects lose it, with no new version and no event, and watches end. */
+  prune({ plural, group }: { readonly plural: string; readonly group: string }, field: string): void {
+    if (!this.isUp) return;
+    const objects = this.#storage.all(plural);
+    for (const [key, object] of objects) {
+      const { [field]: _, ...spec } = Object(object["spec"]);
+      objects.set(key, { ...object, spec });
+    }
+    this.#storage.patch("customresourcedefinitions", `${plural}.${group}`, { spec: { without: field } });
+    for (const watch of this.watches) if (watch.plural === plural) this.breakWatch(watch, 0);
+  }
+
+  #listedRevision(): number {
+    const lateMs = Math.random() < 0.5 ? this.manner.listsAreLateMs : 0;
+    return this.#storage.revisionAt(Math.max(0, now() - lateMs)) ?? this.#storage.revision;
   }
 
   clientFor = (client: Host): ApiServer => ({
@@ -112,7 +141,7 @@ export class SimulatedApiServer {
     up.send(() => {
       if (isOver) return;
       if (!this.isUp) return exchange.reset();
-      if (stream === undefined) return exchange.finish(answer(this.#storage, sent));
+      if (stream === undefined) return exchange.finish(answer(this.#storage, sent, this.#listedRevision()));
       if (now() < (this.#brokenUntilMs.get(`${client.name} ${selectionOf(sent).plural}`) ?? 0)) return exchange.reset();
       toClient(() => stream.onOpen?.());
       watch = on(this.host, () => this.#watch(sent, exchange));
@@ -130,15 +159,28 @@ export class SimulatedApiServer {
       exchange.finish({ status: 200, body: undefined });
       return undefined;
     }
+    const { sendsBookmarks, cutsIdleWatchesMs } = this.manner;
+    let hasSent = false;
+    const cut = () => {
+      if (!hasSent) this.onIdleCut(exchange.client, plural);
+      exchange.reset();
+      watch.end();
+    };
+    const idle = cutsIdleWatchesMs === undefined ? undefined : after(cutsIdleWatchesMs, cut);
+    const send: Exchange["line"] = (type, object) => {
+      hasSent = true;
+      idle?.refresh();
+      exchange.line(type, object);
+    };
     const tell = ({ revision, plural: written, before, after: object }: Write) => {
       if (written !== plural || revision <= from) return;
-      if (includes(object)) exchange.line(includes(before) ? "MODIFIED" : "ADDED", object);
+      if (includes(object)) send(includes(before) ? "MODIFIED" : "ADDED", object);
       else if (includes(before))
-        exchange.line("DELETED", { ...before, metadata: { ...before.metadata, resourceVersion: String(revision) } });
+        send("DELETED", { ...before, metadata: { ...before.metadata, resourceVersion: String(revision) } });
     };
     const bookmark = () => {
       const { revision } = this.#storage;
-      if (revision >= from) exchange.line("BOOKMARK", { metadata: { resourceVersion: String(revision) } });
+      if (sendsBookmarks && revision > from) send("BOOKMARK", { metadata: { resourceVersion: String(revision) } });
     };
     const lifeMs = 1_000 * Number(timeoutSeconds);
     const minutes = Array.from({ length: Math.floor(lifeMs / 60_000) }, (_, at) => (at + 1) * 60_000);
@@ -153,7 +195,7 @@ export class SimulatedApiServer {
       ...exchange,
       plural,
       end: () => {
-        for (const timer of timers) timer.close();
+        for (const timer of [...timers, idle]) timer?.close();
         this.#storage.listeners.delete(tell);
         this.watches.delete(watch);
       },

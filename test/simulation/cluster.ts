@@ -9,7 +9,7 @@ import { healthOf } from "../../operator/src/core/telemetry/health.ts";
 import { SimulatedApiServer } from "./api-server.ts";
 import { SimulatedEnvoy } from "./envoy.ts";
 import { Network } from "./network.ts";
-import { controllerName, gatewayKey, installation, systemNamespace } from "./objects.ts";
+import { controllerName, type Entry, gatewayKey, installation, systemNamespace } from "./objects.ts";
 import { readCertificate, type Replica } from "./ports.ts";
 import { type Given, keyOf, Storage, type Stored } from "./storage.ts";
 import { after, type Host, now, on, pass } from "./time.ts";
@@ -20,6 +20,8 @@ export type Observer = {
   readonly onHosts: (envoy: Host, hosts: readonly VirtualHost[]) => void;
   /** The operator has logged an error, or has ended. */
   readonly onBug: (message: string) => void;
+  /** Gets what a replica logs at the levels info and warn. */
+  readonly onLog?: (replica: Host, message: string) => void;
   readonly showsLogs: boolean;
 };
 
@@ -41,13 +43,13 @@ export class Cluster {
     this.#observer = observer;
   }
 
-  async start(): Promise<void> {
-    for (const [plural, object] of installation()) this.storage.put(plural, object);
+  async start(extra: readonly Entry[] = []): Promise<void> {
+    for (const [plural, object] of [...installation(), ...extra]) this.storage.put(plural, object);
     this.replicas.push(this.startReplica(), this.startReplica());
-    await pass(3_000);
+    await pass(5_000);
     this.#runControllers();
     this.envoys.push(this.startEnvoy(), this.startEnvoy());
-    await pass(7_000);
+    await pass(5_000);
   }
 
   choose = (): Replica | undefined => this.#ready[Math.floor(Math.random() * this.#ready.length)];
@@ -103,14 +105,18 @@ export class Cluster {
     startedMs: now(),
   });
 
-  #loggerOf({ name }: Host): Logger {
-    const { note, onBug, showsLogs } = this.#observer;
+  #loggerOf(replica: Host): Logger {
+    const { note, onBug, onLog, showsLogs } = this.#observer;
     const line = (fields: object, message: string) =>
-      `${name}: ${message} ${JSON.stringify(fields, (_, value) => (value instanceof Error ? value.stack : value))}`;
-    const show = (fields: object, message: string) => note(line(fields, message));
+      `${replica.name}: ${message} ${JSON.stringify(fields, (_, value) => (value instanceof Error ? value.stack : value))}`;
+    const show = (fields: object, message: string) => {
+      if (showsLogs) note(line(fields, message));
+      onLog?.(replica, message);
+    };
     const logger: Logger = {
       ...silentLogger,
-      ...(showsLogs && { info: show, warn: show }),
+      info: show,
+      warn: show,
       error: (fields, message) => (message.includes("bug") ? onBug : note)(line(fields, message)),
       child: () => logger,
     };
@@ -123,7 +129,9 @@ export class Cluster {
     if (!this.api.isUp) return;
     const { storage } = this;
     this.#ready = this.replicas.filter((each) => !each.isDead && each.checks && healthOf(each.checks).healthy);
-    const deployment = storage.all("deployments").get(workload) ?? assert.fail("the Gateway has no Deployment");
+    const deployment = storage.all("deployments").get(workload);
+    const service = storage.all("services").get(workload);
+    if (!deployment || !service) return this.#observer.onBug("the Gateway has lost its Deployment or its Service");
     const { template } = Object(deployment["spec"]);
     const pods = [
       ...this.replicas
@@ -154,7 +162,6 @@ export class Cluster {
       ...deployment,
       status: { observedGeneration: deployment.metadata.generation, ...counts },
     });
-    const service = storage.all("services").get(workload) ?? assert.fail("the Gateway has no Service");
     storage.put("services", { ...service, status: { loadBalancer: { ingress: [{ ip: "198.19.128.1" }] } } });
   }
 

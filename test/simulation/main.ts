@@ -36,12 +36,13 @@ const [{ planOf }, { runPlan }] = await Promise.all([import("./plan.ts"), import
 
 /** Leaves out each step without which the run still fails in the same way. */
 async function shortestHistory(seed: number, kind: string): Promise<readonly string[]> {
-  let { steps } = planOf(seed);
+  const plan = planOf(seed);
+  let { steps } = plan;
   for (const each of steps.toReversed()) {
     const fewer = steps.filter((other) => other !== each);
-    if ((await runPlan({ seed, steps: fewer })).failure?.kind === kind) steps = fewer;
+    if ((await runPlan({ ...plan, steps: fewer })).failure?.kind === kind) steps = fewer;
   }
-  return (await runPlan({ seed, steps }, values.logs)).history;
+  return (await runPlan({ ...plan, steps }, values.logs)).history;
 }
 
 /** Shortening takes a run for each step, so only the first failures get a history. */

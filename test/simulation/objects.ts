@@ -22,17 +22,26 @@ function entry(kind: keyof typeof kinds, key: string, content: object = {}, labe
 const listener = { allowedRoutes: { namespaces: { from: "All" } } };
 const tls = { mode: "Terminate", certificateRefs: [{ group: "", kind: "Secret", name: "web" }] };
 const gatewayGroup = "gateway.networking.k8s.io";
+const settings = { group: "config.aether.io", kind: "MeshConfig", name: "settings" };
+const rbac = { action: "ALLOW", policies: [{ name: guardMark, principals: [{ cidr: "192.0.2.0/24" }] }] };
+const ports = [{ name: "http", port: 80, protocol: "TCP" }];
 
 export const installation = (): readonly Entry[] => [
   ...[systemNamespace, "edge", "shop"].map((name) => entry("Namespace", name)),
   ...Object.values(kinds)
-    .filter(({ group }) => group === gatewayGroup || group === "config.aether.io")
+    .filter(({ group }) => [gatewayGroup, settings.group, kinds.TrafficExtension.group].includes(group))
     .map(({ plural, group }): Entry => ["customresourcedefinitions", { metadata: { name: `${plural}.${group}` } }]),
-  entry("GatewayClass", "gatewright", { spec: { controllerName } }),
+  // Both change what Envoys are sent, so a replica that has lost one differs from the others.
+  entry("MeshConfig", `${systemNamespace}/settings`, { spec: { telemetry: { accessLog: { format: "%PROTOCOL%" } } } }),
+  entry("MeshConfig", "edge/settings", { spec: { routeDefaults: { http: { timeouts: { request: "20s" } } } } }),
+  entry("GatewayClass", "gatewright", {
+    spec: { controllerName, parametersRef: { ...settings, namespace: systemNamespace } },
+  }),
   ...certificates(3_600),
   entry("Gateway", gatewayKey, {
     spec: {
       gatewayClassName: "gatewright",
+      infrastructure: { parametersRef: settings },
       listeners: [
         { name: "http", protocol: "HTTP", port: 80, ...listener },
         { name: "https", protocol: "HTTPS", port: 443, hostname: "secure.example", tls, ...listener },
@@ -48,7 +57,39 @@ export const installation = (): readonly Entry[] => [
     },
   }),
   route("secure"),
+  entry("HTTPFilter", "shop/named", { spec: { rbac } }),
+  entry("Service", "edge/shared", { spec: { ports } }),
+  entry("ReferenceGrant", "edge/shop", {
+    spec: {
+      from: [{ group: gatewayGroup, kind: "HTTPRoute", namespace: "shop" }],
+      to: [{ group: "", kind: "Service" }],
+    },
+  }),
+  route("referring", undefined, {
+    filters: [{ type: "ExtensionRef", extensionRef: { group: settings.group, kind: "HTTPFilter", name: "named" } }],
+    backendRefs: [{ ...backend("shared"), namespace: "edge" }],
+  }),
 ];
+
+/** What only some runs have, since it costs CPU. With many objects of a kind, its watch catches up in other ways. */
+export const extras = {
+  nothing: () => [],
+  "many namespaces": () => Array.from({ length: 500 }, (_, at) => entry("Namespace", `other-${at}`)),
+  "many filters": () =>
+    Array.from({ length: 100 }, (_, at) => entry("HTTPFilter", `shop/other-${at}`, { spec: { idleTimeout: "1m" } })),
+  "a script as a guard": () => [
+    entry("TrafficExtension", `shop/${guardMark}`, {
+      spec: {
+        ...attachments["the Service's name"]("scripted"),
+        atGateways: true,
+        phase: "AUTHZ",
+        lua: { inlineCode: 'function envoy_on_request(h) h:respond({[":status"] = "401"}, "") end' },
+      },
+    }),
+    service("scripted"),
+    route("scripted"),
+  ],
+} satisfies Record<string, () => readonly Entry[]>;
 
 const made = new Map<number, Certificate>();
 
@@ -70,7 +111,7 @@ export function certificates(seconds: number): readonly Entry[] {
 }
 
 export const service = (app: string, labels?: Record<string, string>): Entry =>
-  entry("Service", `shop/${app}`, { spec: { ports: [{ name: "http", port: 80, protocol: "TCP" }] } }, labels);
+  entry("Service", `shop/${app}`, { spec: { ports } }, labels);
 
 export const endpoints = (app: string, pod: number): Entry =>
   entry(
@@ -86,7 +127,9 @@ export const endpoints = (app: string, pod: number): Entry =>
 
 export const hostOf = (app: string): string => `${app}.example`;
 
-export const route = (app: string, labels?: Record<string, string>): Entry =>
+export const backend = (name: string, weight = 1) => ({ group: "", kind: "Service", name, port: 80, weight });
+
+export const route = (app: string, labels?: Record<string, string>, rule: object = {}): Entry =>
   entry(
     "HTTPRoute",
     `shop/${app}`,
@@ -97,7 +140,8 @@ export const route = (app: string, labels?: Record<string, string>): Entry =>
         rules: [
           {
             matches: [{ path: { type: "PathPrefix", value: "/" } }],
-            backendRefs: [{ group: "", kind: "Service", name: app, port: 80, weight: 1 }],
+            backendRefs: [backend(app)],
+            ...rule,
           },
         ],
       },
@@ -108,20 +152,17 @@ export const route = (app: string, labels?: Record<string, string>): Entry =>
 /** The ways in which a guard finds an app. */
 export const attachments = {
   "the route's name": (app: string) => ({ targetRefs: [{ group: gatewayGroup, kind: "HTTPRoute", name: app }] }),
-  "the route's label": (app: string) => ({ targetSelectors: [{ kind: "HTTPRoute", matchLabels: { app } }] }),
+  "the route's label": (app: string, label: string) => ({
+    targetSelectors: [{ kind: "HTTPRoute", matchLabels: { [label]: app } }],
+  }),
   "the Service's name": (app: string) => ({ targetRefs: [{ group: "", kind: "Service", name: app }] }),
   "the Service's label": (app: string) => ({ targetSelectors: [{ kind: "Service", matchLabels: { app } }] }),
 };
 
 export type Attachment = keyof typeof attachments;
 
-export const guard = (name: string, app: string, by: Attachment): Entry =>
-  entry("HTTPFilter", `shop/${name}`, {
-    spec: {
-      ...attachments[by](app),
-      rbac: { action: "ALLOW", policies: [{ name: guardMark, principals: [{ cidr: "192.0.2.0/24" }] }] },
-    },
-  });
+export const guard = (name: string, app: string, by: Attachment, label = "app"): Entry =>
+  entry("HTTPFilter", `shop/${name}`, { spec: { ...attachments[by](app, label), rbac } });
 
 /** Stands for the writes of other programs, which only raise the revision. */
 export const noise = (count: number): Entry => ["jobs", { metadata: { name: "other" }, count }];

@@ -65,6 +65,7 @@ const served = [
   kinds.ReferenceGrant,
   kinds.Secret,
   kinds.Service,
+  kinds.TrafficExtension,
 ];
 const absent = new Set(
   Object.values(kinds)
@@ -81,7 +82,8 @@ const discovery = {
   })),
 };
 
-export function answer(storage: Storage, request: ApiRequest): ApiResponse {
+/** A list shows the revision `listed`. */
+export function answer(storage: Storage, request: ApiRequest, listed: number): ApiResponse {
   const { method, path } = request;
   if (path === "/version") return ok({ gitVersion: "v1.37.3" });
   if (path === "/api" || path === "/apis") return ok(discovery);
@@ -90,7 +92,7 @@ export function answer(storage: Storage, request: ApiRequest): ApiResponse {
   const notFound = failure(404, "NotFound", `${path} not found`);
   if (plural === "" || absent.has(plural)) return notFound;
   if (method === "POST") return create(storage, selection, request.body as Given);
-  if (name === undefined) return list(storage, selection, request);
+  if (name === undefined) return list(storage, selection, request, listed);
   const key = keyOf({ namespace, name });
   const current = storage.all(plural).get(key);
   if (current === undefined)
@@ -101,8 +103,13 @@ export function answer(storage: Storage, request: ApiRequest): ApiResponse {
   return method === "GET" || method === "DELETE" ? ok(current) : update(storage, selection, request, current);
 }
 
-function list(storage: Storage, { plural, includes }: Selection, { query = {} }: ApiRequest): ApiResponse {
-  const [revision = storage.revision, from = 0] = query["continue"]?.toString().split(" ").map(Number) ?? [];
+function list(
+  storage: Storage,
+  { plural, includes }: Selection,
+  { query = {} }: ApiRequest,
+  listed: number,
+): ApiResponse {
+  const [revision = listed, from = 0] = query["continue"]?.toString().split(" ").map(Number) ?? [];
   if (Math.max(revision, Number(query["resourceVersion"] ?? 0)) > storage.revision)
     return failure(504, "Timeout", "Too large resource version");
   const objects = [...storage.allAt(plural, revision)].toSorted(([a], [b]) => (a < b ? -1 : 1));

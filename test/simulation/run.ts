@@ -6,13 +6,13 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { Cluster } from "./cluster.ts";
 import type { SimulatedEnvoy } from "./envoy.ts";
-import { gatewayKey, guardMark, hostOf } from "./objects.ts";
+import { extras, gatewayKey, guardMark, hostOf } from "./objects.ts";
 import { type Edit, type Fault, isFault, type Plan } from "./plan.ts";
 import { edit, inject, openApp } from "./steps.ts";
 import { after, type Host, now, pass, restartTime } from "./time.ts";
 
 export type Failure = {
-  readonly kind: "open" | "stale" | "unreported" | "misreported" | "bug";
+  readonly kind: "open" | "stale" | "unreported" | "misreported" | "forgotten" | "fussy" | "bug";
   readonly message: string;
 };
 
@@ -25,7 +25,7 @@ export type Outcome = {
 
 const minuteMs = 60_000;
 
-export async function runPlan({ seed, steps }: Plan, showsLogs = false): Promise<Outcome> {
+export async function runPlan({ seed, setting, steps }: Plan, showsLogs = false): Promise<Outcome> {
   restartTime();
   Math.random = randomFrom(seed);
   const history: string[] = [];
@@ -42,6 +42,9 @@ export async function runPlan({ seed, steps }: Plan, showsLogs = false): Promise
     note,
     showsLogs,
     onBug: (message) => fail("bug", message),
+    onLog: (replica, message) => {
+      if (/gone back to an earlier state|may miss changes/.test(message)) fuss(replica, `logs "${message}"`);
+    },
     onHosts: (envoy, hosts) => {
       const open = hosts.find(isOpen);
       if (open !== undefined) fail("open", `${envoy.name} serves ${open.domains.join()} without its guard`);
@@ -52,6 +55,20 @@ export async function runPlan({ seed, steps }: Plan, showsLogs = false): Promise
   const isCalm = (host: Host) => now() - (troubledUntilMs.get(host) ?? host.startedMs ?? 0) > minuteMs && !host.isDead;
   const statusNames = ({ host }: SimulatedEnvoy) =>
     new RegExp(`${host.name}\\b`).test(JSON.stringify(storage.all("gateways").get(gatewayKey)?.["status"]));
+
+  /** A weak API server is no fault, so a replica that has met nothing else must take it calmly. */
+  function fuss(replica: Host, what: string): void {
+    if (!troubledUntilMs.has(replica) && !troubledUntilMs.has(api.host))
+      fail("fussy", `without a fault, ${replica.name} ${what}`);
+  }
+  const cutBefore = new Set<Host>();
+  api.manner = setting;
+  api.onIdleCut = (replica, plural) => {
+    // A replica has only one watch of this kind.
+    if (plural !== "namespaces") return;
+    if (cutBefore.has(replica)) fuss(replica, "lets the proxy cut its watches again");
+    cutBefore.add(replica);
+  };
 
   /** For each Envoy, since when it has lacked the hosts of stored routes. */
   const lacking = new Map<SimulatedEnvoy, ReadonlyMap<string, number>>();
@@ -90,7 +107,8 @@ export async function runPlan({ seed, steps }: Plan, showsLogs = false): Promise
       troubledUntilMs.set(host, Math.max(troubledUntilMs.get(host) ?? 0, now() + 1_000 * seconds));
   }
 
-  await cluster.start();
+  note(JSON.stringify(setting));
+  await cluster.start(extras[setting.extra]());
   checkReports();
   const firstRevision = storage.revision;
   for (const { afterMs, step } of steps) {
@@ -102,10 +120,10 @@ export async function runPlan({ seed, steps }: Plan, showsLogs = false): Promise
 
   const [had, named] = [envoys.map((envoy) => new Set(envoy.resources())), envoys.filter(statusNames)];
   const fresh = cluster.startReplica();
-  await pass(1_000);
+  await pass(1_000 + 4 * setting.listsAreLateMs);
   const model = cluster.startEnvoy(() => fresh);
   await pass(1_000);
-  if (!model.isReady()) fail("bug", "a new operator serves nothing");
+  if (!model.isReady()) fail("forgotten", "a new operator serves nothing");
   for (const [at, resources] of had.entries()) {
     const others = [...resources.symmetricDifference(new Set(model.resources()))];
     if (others.length > 0)

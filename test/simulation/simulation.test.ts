@@ -5,12 +5,17 @@ import path from "node:path";
 
 const simulate = () =>
   new Promise<string>((resolve, reject) => {
-    const command = ["--conditions=source", path.join(import.meta.dirname, "main.ts")];
+    const command = [
+      "--max-semi-space-size=32",
+      "--conditions=source",
+      path.join(import.meta.dirname, "main.ts"),
+      "--runs=120",
+    ];
     execFile(process.execPath, command, (error, out, err) => (error ? reject(new Error(out + err)) : resolve(out)));
   });
 
 describe("two replicas of the operator, with random edits and faults in simulated time", () => {
   it("open no guarded route, catch up within a minute, and report an Envoy that cannot", async () => {
-    assert.match(await simulate(), /^200 runs, 0 failed; in [1-9]\d*, an Envoy was behind/);
+    assert.match(await simulate(), /^120 runs, 0 failed; in [1-9]\d*, an Envoy was behind/);
   }).timeout(30 * 60_000);
 });

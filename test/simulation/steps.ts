@@ -1,8 +1,11 @@
 // Carries out the steps of a plan.
+import { kinds } from "@gatewright/crd-types";
 import type { SimulatedApiServer } from "./api-server.ts";
 import type { Cluster } from "./cluster.ts";
-import { certificates, endpoints, type Entry, guard, noise, route, service } from "./objects.ts";
+import { backend, certificates, endpoints, type Entry, gatewayKey, guard, noise, route, service } from "./objects.ts";
 import type { Edit, Fault } from "./plan.ts";
+import type { Replica } from "./ports.ts";
+import { deleteOrRecreate, misspellOrCorrect, references } from "./references.ts";
 import { keyOf, type Storage } from "./storage.ts";
 import { after, type Host, now } from "./time.ts";
 
@@ -14,10 +17,46 @@ export function edit(storage: Storage, step: Edit): void {
   const put = (...entries: readonly Entry[]) => entries.forEach(([plural, object]) => storage.put(plural, object));
   const remove = ([plural, { metadata }]: Entry) => storage.delete(plural, keyOf(metadata));
   const has = ([plural, { metadata }]: Entry) => storage.all(plural).has(keyOf(metadata));
+  const toggle = (entry: Entry) => (has(entry) ? remove(entry) : put(entry));
   const guardsOf = (app: string) =>
     [...storage.all("httpfilters").keys()].filter((key) => key.startsWith(`shop/${app}-`));
   const removeAll = (keys: readonly string[]) => keys.forEach((key) => storage.delete("httpfilters", key));
+  const stored = (app: string) => storage.all("httproutes").get(`shop/${app}`);
+  const ruleOf = (app: string) => Object(stored(app)?.["spec"]).rules?.[0];
+  const weightOf = (app: string): number | undefined => ruleOf(app)?.backendRefs[0].weight;
+  const labelsOf = (app: string) => stored(app)?.metadata.labels;
+  const newName = (app: string) => `${app}-${storage.revision}`;
   switch (step.kind) {
+    // With the weight 0, a route forwards nothing, and needs no guard.
+    case "park an app, or guard and start it": {
+      const { app, by } = step;
+      if (weightOf(app) === 0) return put(guard(newName(app), app, by), route(app, labelsOf(app)));
+      put(service(app, { app }), endpoints(app, 1), route(app, { app }, { backendRefs: [backend(app, 0)] }));
+      return removeAll(guardsOf(app));
+    }
+    case "change a weight and a timeout": {
+      const { app } = step;
+      const weight = weightOf(app);
+      if (!weight) return;
+      return put(
+        route(app, labelsOf(app), { backendRefs: [backend(app, weight + 1)], timeouts: { request: `${weight}s` } }),
+      );
+    }
+    case "move a route to the guard of another label": {
+      const { app } = step;
+      if (!has(route(app))) return;
+      const [before, label] = [guardsOf(app), newName(app)];
+      put(guard(label, app, "the route's label", label), route(app, { app, [label]: app }, ruleOf(app)));
+      return removeAll(before);
+    }
+    case "relabel the Gateway":
+      return storage.patch("gateways", gatewayKey, { metadata: { labels: { chart: newName("web") } } });
+    case "delete or recreate":
+      return deleteOrRecreate(storage, references[step.what]);
+    case "misspell or correct":
+      return misspellOrCorrect(storage, references[step.what]);
+    case "break the listener's certificate":
+      return storage.patch("secrets", "edge/web", { data: { "tls.crt": btoa("broken") } });
     case "create or delete a guarded app": {
       const { app, by } = step;
       if (!has(route(app)))
@@ -29,7 +68,7 @@ export function edit(storage: Storage, step: Edit): void {
     case "replace a guard": {
       const before = guardsOf(step.app);
       if (!has(route(step.app))) return;
-      put(guard(`${step.app}-${storage.revision}`, step.app, step.by));
+      put(guard(newName(step.app), step.app, step.by));
       return removeAll(before);
     }
     case "create or delete an open app": {
@@ -37,10 +76,8 @@ export function edit(storage: Storage, step: Edit): void {
       if (has(route(openApp))) return remove(route(openApp));
       return put(service(openApp, labels), endpoints(openApp, 1), route(openApp, labels));
     }
-    case "add or remove the open app's guard": {
-      const late = guard(`${openApp}-guard`, openApp, step.by);
-      return has(late) ? remove(late) : put(late);
-    }
+    case "add or remove the open app's guard":
+      return toggle(guard(`${openApp}-guard`, openApp, step.by));
     case "move a pod":
       return put(endpoints(step.app, step.pod));
     case "store certificates that expire":
@@ -59,12 +96,21 @@ export function inject(cluster: Cluster, step: Fault, firstRevision: number): Tr
   const replica = replicas["replica" in step ? step.replica : 0] as Host;
   const envoy = envoys["envoy" in step ? step.envoy : 0]?.host as Host;
   const hit = (...hosts: readonly Host[]) => ({ hosts, seconds });
+  const replace = (some: readonly Replica[]) => {
+    const living = some.filter(({ isDead }) => !isDead);
+    for (const each of living) {
+      each.isDead = true;
+      after(durationMs, () => (replicas[replicas.indexOf(each)] = cluster.startReplica()));
+    }
+    return hit(...living);
+  };
   switch (step.kind) {
     case "delay watches":
     case "silence watches":
     case "break watches":
       disturbWatches(api, replica, step, durationMs);
-      return hit(replica);
+      // It takes a little more than a minute to miss a bookmark.
+      return { hosts: [replica], seconds: step.kind === "silence watches" ? 10 : seconds };
     case "restart the API server":
       api.stop(durationMs);
       return hit(api.host);
@@ -81,13 +127,13 @@ export function inject(cluster: Cluster, step: Fault, firstRevision: number): Tr
     case "pause a replica":
       replica.pausedUntilMs = Math.max(replica.pausedUntilMs ?? 0, now() + durationMs);
       return hit(replica);
-    case "kill the leader": {
-      const leader = cluster.leader();
-      if (leader === undefined || leader.isDead) return hit();
-      leader.isDead = true;
-      after(durationMs, () => (replicas[replicas.indexOf(leader)] = cluster.startReplica()));
-      return hit(leader);
-    }
+    case "kill the leader":
+      return replace(replicas.filter((each) => each === cluster.leader()));
+    case "replace all replicas":
+      return replace(replicas);
+    case "let a CRD prune a field":
+      api.prune(kinds.TrafficExtension, "atGateways");
+      return hit(api.host);
     case "replace an Envoy":
       envoy.isDead = true;
       envoys[step.envoy] = cluster.startEnvoy();
@@ -109,8 +155,7 @@ function disturbWatches(
 }
 
 function restore(storage: Storage, step: Fault & { kind: "restore etcd" }, firstRevision: number): void {
-  const saved = storage.log.findLast(({ atMs }) => atMs < now() - 1_000 * step.backSeconds);
-  storage.restore(Math.max(firstRevision, saved?.revision ?? 0));
+  storage.restore(Math.max(firstRevision, storage.revisionAt(now() - 1_000 * step.backSeconds) ?? 0));
   // With these, the revision overtakes the one that the replicas know.
   for (let count = 0; count < step.writes; count++) storage.put(...noise(storage.revision));
 }

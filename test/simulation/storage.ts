@@ -1,5 +1,5 @@
 // What etcd does for the API server: objects with one rising revision, a log of all writes, and a restore.
-import type { JsonObject } from "../../operator/src/cluster/kubernetes/testing/merge-patch.ts";
+import { applyMergePatch, type JsonObject } from "../../operator/src/cluster/kubernetes/testing/merge-patch.ts";
 import { deepEqual } from "../../operator/src/core/lib/index.ts";
 import { now } from "./time.ts";
 
@@ -49,6 +49,8 @@ export class Storage {
     return objects;
   }
 
+  revisionAt = (timeMs: number): number | undefined => this.log.findLast(({ atMs }) => atMs <= timeMs)?.revision;
+
   since = (revision: number): Write[] =>
     this.log.slice(this.log.findLastIndex((each) => each.revision <= revision) + 1);
 
@@ -67,6 +69,12 @@ export class Storage {
     const after = { ...object, metadata: { ...metadata, resourceVersion: String(this.revision + 1) } };
     this.#write(plural, key, after);
     return after;
+  }
+
+  /** Does nothing if the object is missing. */
+  patch(plural: string, key: string, patch: JsonObject): void {
+    const object = this.all(plural).get(key);
+    if (object !== undefined) this.put(plural, applyMergePatch(object, patch) as Given);
   }
 
   delete(plural: string, key: string): void {
