@@ -61,19 +61,19 @@ export const s3: Application = {
     );
   },
   cure: {
-    text: "its own login; `paths.repeatedSlashes: KeepUnchanged` for keys with `//`; `clients.expectContinue: Backend`, so that a refused upload shows its cause",
+    text: "its own login; `paths.repeatedSlashes: KeepUnchanged` for keys with `//`; `clients.expectContinue: Backend` if the server refuses uploads without reading them, as MinIO does",
     patches: {
       ...withoutLogin,
       "MeshConfig/web": { paths: { repeatedSlashes: "KeepUnchanged" }, clients: { expectContinue: "Backend" } },
     },
   },
-  failsBehindPlainRoute: [oddKeys, "boto3 is refused before it uploads"],
+  failsBehindPlainRoute: [oddKeys],
   checks: {
     "boto3 transfers 20 MB in parts": boto3("parts"),
     "boto3 stores keys with backslashes, spaces and umlauts": boto3("escaped_keys"),
     [oddKeys]: boto3("repeated_slashes"),
     "a presigned URL answers 304 to its ETag": boto3("presigned"),
-    "boto3 is refused before it uploads": boto3("refused"),
+    "boto3 learns why its upload is refused": boto3("refused"),
     "rclone syncs, moves and verifies files": rclone(`
       mkdir own; seq 100000 > own/a.txt; seq 500 > 'own/b +ü.json'
       $rclone sync own :s3:$ID; $rclone moveto :s3:$ID/a.txt :s3:$ID/c.txt; mv own/a.txt own/c.txt

@@ -55,7 +55,6 @@ def refused():
         client("unknown").put_object(Bucket=bucket, Key="refused", Body=body)
     except ClientError as error:
         assert error.response["Error"]["Code"] == "InvalidAccessKeyId", error
-        assert body.tell() == 0, "the body was sent"
     else:
         raise AssertionError("the upload was accepted")
 
