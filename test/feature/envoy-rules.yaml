@@ -60,7 +60,14 @@ spec:
   targetRefs: [{ group: "", kind: Service, name: app }]
   bufferSize: 65536
   protocol: HTTP2
-  http2: { streamWindowSize: 65536, connectionWindowSize: 65536, maxConcurrentStreams: 10, pingInterval: 9s, pingTimeout: 9s }
+  http2:
+    {
+      streamWindowSize: 65536,
+      connectionWindowSize: 65536,
+      maxConcurrentStreams: 10,
+      pingInterval: 9s,
+      pingTimeout: 9s,
+    }
   maxConnectionAge: 60s
   circuitBreaker: { maxConnections: 10, maxPendingRequests: 10 }
   healthCheck:

@@ -98,11 +98,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     mergeSlashes: !http.keepsRepeatedSlashes,
     // "app.example.com." is the same host (RFC 3986, 3.2.2).
     stripTrailingHostDot: true,
-    pathWithEscapedSlashesAction: http.keepsEscapedSlashes
-      ? HttpConnectionManager_PathWithEscapedSlashesAction.KEEP_UNCHANGED
-      : http.rejectsEscapedSlashes
-        ? HttpConnectionManager_PathWithEscapedSlashesAction.REJECT_REQUEST
-        : HttpConnectionManager_PathWithEscapedSlashesAction.UNESCAPE_AND_REDIRECT,
+    pathWithEscapedSlashesAction: escapedSlashesAction(http),
     // Keep the backend's `Server` header.
     serverHeaderTransformation: HttpConnectionManager_ServerHeaderTransformation.PASS_THROUGH,
     ...schemeSettings(clients, options.plainPort),
@@ -165,3 +161,9 @@ const optionalUpgrades = ["TLS/", "HTTP/", "h2"].map((value) => ({
 
 const { ALLOW, DROP_HEADER, REJECT_REQUEST } = HttpProtocolOptions_HeadersWithUnderscoresAction;
 const underscoreActions = { allow: ALLOW, drop: DROP_HEADER, reject: REJECT_REQUEST };
+
+function escapedSlashesAction({ keepsEscapedSlashes, rejectsEscapedSlashes }: HttpConnectionManager) {
+  const actions = HttpConnectionManager_PathWithEscapedSlashesAction;
+  if (keepsEscapedSlashes) return actions.KEEP_UNCHANGED;
+  return rejectsEscapedSlashes ? actions.REJECT_REQUEST : actions.UNESCAPE_AND_REDIRECT;
+}

@@ -8,7 +8,9 @@ const { PORT, ORIGIN, LOGIN } = process.env;
 
 function serve() {
   const server = createServer((_, response) => response.end()).listen(PORT, "127.0.0.1");
-  new Server(server).on("connection", (socket) => socket.on("echo", (data, answer) => setTimeout(answer, 15_000, data)));
+  new Server(server).on("connection", (socket) =>
+    socket.on("echo", (data, answer) => setTimeout(() => answer(data), 15_000)),
+  );
 }
 
 async function check(transports) {

@@ -217,7 +217,8 @@ export async function startEndings(logFile: string) {
       ),
     close: async () => {
       backend.close();
-      await Promise.all([product.close(), provider.close()]);
+      provider.close();
+      await product.close();
     },
   };
 }
