@@ -13,6 +13,7 @@ describe("ownConditions", () => {
     assert.deepEqual(
       [
         ...new Set(defined),
+        "CostlyNamespaces",
         "DefaultGateway",
         "EnvoysBehind",
         "HTTP3",
