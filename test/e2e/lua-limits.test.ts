@@ -36,6 +36,8 @@ const endless = [
   `local text = ("a"):rep(1e6) for _ = 1, 1e4 do text:upper() end`,
   ...["find", "match", "gmatch"].map((name) => `string.${name}(("a"):rep(1e4), ".-.-.-.-b")`),
   `string.gsub(("a"):rep(1e4), "(a*)[%]a]*%1a+b", "")`,
+  `string.find(("a"):rep(1e5), "(.*)b")`,
+  `string.find(("a"):rep(1e4), "(a+)(a+)a+.-$b")`,
   `string.find(("a"):rep(40), ("a?"):rep(40) .. "b")`,
 ];
 
@@ -54,6 +56,9 @@ const modest = [
   `assert(#(("a"):rep(999) .. "  "):rep(100):gsub("%s+", " ") == 1e5)`,
   `assert((" (" .. ("a"):rep(500) .. ")$ "):match("^%s*%b()(.-)%f[%s]%s*$") == "$")`,
   `for key, value in ("a=b; "):rep(100):gmatch("([^=; ]+)=([^;]*)") do assert(key .. value == "ab") end`,
+  ...[".*id=([^;]+)", "(.-)id=(.-);", "(%w+)_id=(%w+)", "([^;]+);x$"].map(
+    (pattern) => `assert(not ("token=" .. ("x"):rep(800) .. "; a=b"):match("${pattern}"))`,
+  ),
 ];
 
 describe("the limits of Lua", function () {

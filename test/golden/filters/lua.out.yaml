@@ -16,7 +16,7 @@ each spec:
             name: envoy.filters.http.lua
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, d73f2ed7)
+              default_source_code.inline_string: (long text, bb4346b2)
               stat_prefix: httpfilter_shop.filter
               clear_route_cache: false
               shared_vm_id: httpfilter_shop.filter
@@ -41,7 +41,7 @@ each spec:
             name: envoy.filters.http.lua
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, 143c9f43)
+              default_source_code.inline_string: (long text, 51ad500a)
               stat_prefix: httpfilter_shop.filter
               clear_route_cache: false
               shared_vm_id: httpfilter_shop.filter
@@ -74,7 +74,7 @@ the last spec with except:
                 name: filters
                 typed_config:
                   "@type": ExecuteFilterAction
-                  filter_chain.typed_config: (as in lua, 15e29d54)
+                  filter_chain.typed_config: (as in lua, 0ec7df80)
         name: shop/app/0/0
         request_body_buffer_limit: "1048576"
     typed_per_filter_config: (as in backendCredential, a8ecc31d)

@@ -18,6 +18,7 @@ do
     local at, loops, ways = items.isAnchored and 2 or 1, items.isAnchored and 0 or 1, #pattern
     while at <= #pattern do
       local item, stop = {}, match(pattern, "^[()]()", at)
+      item.isBracket = stop ~= nil
       if sub(pattern, at, at) == "(" then
         open[#open + 1], captures[#captures + 1] = item, item
       elseif stop then
@@ -45,6 +46,19 @@ do
     return items
   end
 
+  -- A pattern for the loop at `index` and the characters that must follow it, which takes linear time. Captures become
+  -- empty ones, so that it fails no faster than the real search.
+  local function probeOf(items, index)
+    local probe = items[index].test .. (items[index].times == "-" and "-" or "")
+    for at = index + 1, index + 16 do
+      local item = items[at]
+      local piece = item and (item.needs or item.isBracket and "()" or item.test == "^$" and "$")
+      probe = probe .. (piece or "")
+      if not piece or item.times == "+" then break end
+    end
+    return probe
+  end
+
   -- The position after the match of the items from `index` on.
   local function try(items, index, text, at)
     local item = items[index]
@@ -54,6 +68,11 @@ do
       local wanted = capture and capture.close and sub(text, capture.at, (capture.close.at or 1) - 1) or ""
       item.at = at
       return sub(text, at, at + #wanted - 1) == wanted and try(items, index + 1, text, at + #wanted)
+    end
+    -- Ordinary searches such as `.*id=` fail at each position, which is far slower in Lua than in C.
+    if item.times and item.times ~= "" then
+      item.probe = item.probe or probeOf(items, index)
+      if #text * #item.probe < freeSteps and not find(text, item.probe, at) then return end
     end
     while item.times == "-" do
       local stop = try(items, index + 1, text, at)
