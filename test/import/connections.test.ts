@@ -43,20 +43,43 @@ describe("import of nginx's settings for connections", function () {
   });
 });
 
-it("imports Envoy Gateway's patches for the port in Host and for Expect", function () {
+describe("import of Envoy Gateway's settings for connections and paths", function () {
   this.timeout(60_000);
   const group = "gateway.networking.k8s.io";
-  const jsonPatches = ["strip_any_host_port", "proxy_100_continue"].map((field) => ({
-    type: "type.googleapis.com/envoy.config.listener.v3.Listener",
-    operation: { op: "add", path: `/default_filter_chain/filters/0/typed_config/${field}`, value: true },
-  }));
-  const { files } = importDocuments([
-    manifest(`${group}/v1`, "Gateway", "web", {
-      spec: { gatewayClassName: "eg", listeners: [{ name: "http", port: 80, protocol: "HTTP" }] },
-    }),
-    manifest("gateway.envoyproxy.io/v1alpha1", "EnvoyPatchPolicy", "own", {
-      spec: { targetRef: { group, kind: "Gateway", name: "web" }, jsonPatches },
-    }),
-  ]);
-  assert.match([...files.values()].join(), /stripHostPort: true,?\s+expectContinue: Backend/);
+  const [listener, manager] = ["listener.v3.Listener", "/default_filter_chain/filters/0/typed_config"];
+
+  function withPolicy(kind: string, spec: object): string {
+    const { files } = importDocuments([
+      manifest(`${group}/v1`, "Gateway", "web", {
+        spec: { gatewayClassName: "eg", listeners: [{ name: "http", port: 80, protocol: "HTTP" }] },
+      }),
+      manifest("gateway.envoyproxy.io/v1alpha1", kind, "own", {
+        spec: { targetRef: { group, kind: "Gateway", name: "web" }, ...spec },
+      }),
+    ]);
+    return [...files.values()].join();
+  }
+  const patched = (type: string, value: boolean, ...paths: readonly string[]) =>
+    withPolicy("EnvoyPatchPolicy", {
+      jsonPatches: paths.map((path) => ({
+        type: `type.googleapis.com/envoy.config.${type}`,
+        operation: { op: "add", path, value },
+      })),
+    });
+
+  it("converts the patches for the port in Host and for Expect", () => {
+    const text = patched(listener, true, `${manager}/strip_any_host_port`, `${manager}/proxy_100_continue`);
+    assert.match(text, /stripHostPort: true,?\s+expectContinue: Backend/);
+  });
+
+  it("ignores the case of paths for a patch of a route, but not for one of a filter", () => {
+    const [ofRoute, ofFilter] = ["/virtual_hosts/0/routes/0", `${manager}/http_filters/0/typed_config/rules/0`];
+    assert.match(patched("route.v3.RouteConfiguration", false, `${ofRoute}/match/case_sensitive`), /case: Insensitive/);
+    assert.doesNotMatch(patched(listener, false, `${ofFilter}/match/case_sensitive`), /Insensitive/);
+  });
+
+  it("rejects escaped slashes if a policy does", () => {
+    const path = { escapedSlashesAction: "RejectRequest" };
+    assert.match(withPolicy("ClientTrafficPolicy", { path }), /escapedSlashes: Reject/);
+  });
 });

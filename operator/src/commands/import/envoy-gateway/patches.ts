@@ -19,13 +19,12 @@ const patchSettings: readonly (readonly [RegExp, string, string | true])[] = [
 function settingOf(patch: Field) {
   const operation = patch.at("operation");
   const [op = "", place] = [operation.at("op").text, operation.at("path").text || operation.at("jsonPath").text];
-  if (
-    !/\.(?:Listener|RouteConfiguration)$/.test(patch.at("type").text ?? "") ||
-    !["add", "replace", "remove"].includes(op)
-  )
-    return undefined;
+  if (!["add", "replace", "remove"].includes(op)) return undefined;
   const edit = `${place?.split(/[./]/).at(-1)}=${op === "remove" ? op : operation.at("value").text}`;
-  return patchSettings.find(([pattern]) => pattern.test(edit));
+  const setting = patchSettings.find(([pattern]) => pattern.test(edit));
+  // In a listener, `case_sensitive` belongs to a filter, which may be a guard.
+  const type = setting?.[1] === "paths.case" ? ".RouteConfiguration" : ".Listener";
+  return patch.at("type").text?.endsWith(type) ? setting : undefined;
 }
 
 export const patchPoliciesOf = ({ all }: Conversion, gateway: SourceObject): readonly SourceObject[] =>
