@@ -285,14 +285,16 @@ spec: {telemetry: {accessLog: ${accessLog}}}`,
       ['{format: "100%"}', /accessLog\.format: has no valid command/],
       ['{json: {path: "%REQ(:PATH)%", bad: "%REQ(x y)%"}}', /accessLog\.json\[\\"bad\\"\]/],
     ] as const)
-      it(`writes the usual format instead of ${accessLog}`, async () => {
+      it(`logs only time, status and route instead of ${accessLog}`, async () => {
         await gateway.write("gateway.yaml", mesh(accessLog));
         await meshSays(says);
         await goodTakesAnEdit();
         await gateway.stop();
         await gateway.start();
         await goodTakesAnEdit();
-        await isLogged(`/usual-${accessLog.length}`, /^\[.*"GET \/usual-.* HTTP\/1\.1" 200/);
+        const seen = gateway.output().length;
+        await send({ port, host: "good.example.com" }, "/");
+        await gateway.outputWhen((text) => /^\[\S+\] 200 - "team-a\/good\/0\/0"$/m.test(text.slice(seen)));
       });
 
     it("logs to standard output while the file is unusable, and to the file once the MeshConfig is fixed", async () => {
