@@ -1,6 +1,7 @@
 // Injects faults around an operator in a real cluster, one at a time, while a Gateway gets constant traffic. Unaffected
 // requests must never fail, and after each fault changes must be served and reported again.
 import assert from "node:assert/strict";
+import { initialSettings } from "@gatewright/crd-types/internal";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { until } from "../lab/testing/until.ts";
@@ -460,8 +461,8 @@ function describeFaults(): void {
     it("misspelled and deleted parameters: Gateways keep serving, even after an operator restart", () =>
       faults.steadily(async () => {
         const parameters = { group: "config.aether.io", kind: "MeshConfig", namespace: systemNamespace };
-        const pointTo = async (name: string | undefined) => {
-          const patch = { spec: { parametersRef: name === undefined ? null : { ...parameters, name } } };
+        const pointTo = async (name: string) => {
+          const patch = { spec: { parametersRef: { ...parameters, name } } };
           await faults.lab.kubectl([
             "patch",
             `gatewayclass/${gatewayClass}`,
@@ -479,7 +480,11 @@ function describeFaults(): void {
           ]);
         const before = await standing();
         const stands = async () => assert.deepEqual(await standing(), before);
-        await faults.applyTo(systemNamespace, { ...meshConfig(), metadata: { name: "of-class" }, spec: {} });
+        await faults.applyTo(systemNamespace, {
+          ...meshConfig(),
+          metadata: { name: "of-class" },
+          spec: initialSettings,
+        });
         try {
           await pointTo("of-class");
           await faults.says(`gatewayclass/${gatewayClass}`, { Accepted: "True" });
@@ -494,10 +499,10 @@ function describeFaults(): void {
           await pointTo("of-class");
           await faults.takesChanges("after-a-misspelling");
         } finally {
-          await pointTo(undefined);
+          await pointTo("default");
         }
         await faults.lab.kubectl(["delete", "meshconfig/of-class", `--namespace=${systemNamespace}`]);
-        await faults.takesChanges("without-parameters");
+        await faults.takesChanges("with-the-first-parameters");
         await faults.remove("meshconfig/proxies");
         await faults.says("gateway/steady", { Accepted: "False" });
         await restartOperator();
