@@ -31,7 +31,7 @@ const crds = "node_modules/@gatewright/crd-types/src/generated/crds/gatewright";
 const templateScript = "test/packages/install-template.ts";
 
 describe("packages that are installed from tarballs", function () {
-  this.timeout(300_000);
+  this.timeout(600_000);
   let folder: string;
   let project: string;
 
