@@ -3,18 +3,24 @@ import assert from "node:assert/strict";
 import { meshDefaults } from "../../charts/src/mesh-nodes.ts";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
 import { bootstrapNeeds, type DesiredObject } from "../../operator/src/cluster/infra/index.ts";
+import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
+import type { Proxy } from "../../operator/src/core/ir/index.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/envoy-pin.ts";
 import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";
 import { openCase } from "../support/translation-case.ts";
 
-function infraOf(documents: readonly unknown[]): readonly DesiredObject[] {
+const shortFiles = (proxy: Proxy): ReturnType<typeof proxyFiles> => ({
+  "bootstrap.json": JSON.stringify(bootstrapNeeds(proxy)),
+});
+
+function infraOf(documents: readonly unknown[], filesOf = shortFiles): readonly DesiredObject[] {
   const { proxies } = openCase(documents).ir;
   return [...proxies.keys()].sort().flatMap((key) => {
     const proxy = proxies.get(key);
     assert.ok(proxy);
     return desiredInfra(proxy, {
       controllerName: "gatewright.dev/gateway-controller",
-      files: { "bootstrap.json": JSON.stringify(bootstrapNeeds(proxy)) },
+      files: filesOf(proxy),
       ...(proxy.hasAgent && {
         agent: { image: "gatewright/operator", adsName: "gatewright.gatewright-system.svc", adsPort: 18_000 },
       }),
@@ -36,6 +42,13 @@ describe("golden: infra", () => {
     const text = JSON.stringify(infraOf(goldenCases("infra").find(({ name }) => name === "defaults")?.documents ?? []));
     assert.match(text, new RegExp(`"image":"docker.io/envoyproxy/envoy:distroless-v${envoyVersion}"`));
     assert.equal(meshDefaults.envoyImage, `docker.io/envoyproxy/envoy:v${envoyVersion}`);
+  });
+
+  // Any change of the bootstrap, or of a script in it, replaces all Envoys at the upgrade, and ends their connections.
+  it("gives the startup files the hash that they have in 0.5.0", () => {
+    const { documents = [] } = goldenCases("infra").find(({ name }) => name === "defaults") ?? {};
+    const objects = infraOf(documents, (proxy) => proxyFiles(proxy, { name: "operator", port: 18_000 }));
+    assert.equal(/"gatewright.dev\/config":"(\w+)"/.exec(JSON.stringify(objects))?.[1], "8131599a1f0c49a4");
   });
 
   it("has no outputs left over", () => checkOrphans("infra"));

@@ -1,6 +1,5 @@
 -- What `require("json")` returns: https://www.rfc-editor.org/rfc/rfc8259
 do
-  local concat, gsub, match = table.concat, string.gsub, string.match
   local maxBytes, maxDepth = 1048576, 64
   local null, arrays = setmetatable({}, {__tostring = function() return "null" end}), {}
   local words = {["true"] = true, ["false"] = false, null = null}
@@ -11,7 +10,7 @@ do
     if depth > maxDepth then fail("more than " .. maxDepth .. " levels") end
   end
   local function unexpected(at) fail("unexpected input at byte " .. at) end
-  local function skip(text, at) return match(text, "^[ \t\r\n]*()", at) end
+  local function skip(text, at) return text:match("^[ \t\r\n]*()", at) end
 
   local function utf8(code)
     if code < 0x80 then return string.char(code) end
@@ -26,9 +25,9 @@ do
   local function readEscape(text, at)
     local plain = unescaped[text:sub(at + 1, at + 1)]
     if plain then return plain, at + 2 end
-    local high, low = match(text, "^\\u([dD][89abAB]%x%x)\\u([dD][c-fC-F]%x%x)", at)
+    local high, low = text:match("^\\u([dD][89abAB]%x%x)\\u([dD][c-fC-F]%x%x)", at)
     if high then return utf8(0x10000 + (tonumber(high, 16) - 0xD800) * 0x400 + tonumber(low, 16) - 0xDC00), at + 12 end
-    local code = tonumber(match(text, "^\\u(%x%x%x%x)", at) or unexpected(at), 16)
+    local code = tonumber(text:match("^\\u(%x%x%x%x)", at) or unexpected(at), 16)
     return utf8(code >= 0xD800 and code < 0xE000 and 0xFFFD or code), at + 6
   end
 
@@ -37,23 +36,23 @@ do
     local parts = {}
     at = at + 1
     while true do
-      local stop = find(text, '[%z\1-\31"\\]', at) or unexpected(#text + 1)
+      local stop = text:find('[%z\1-\31"\\]', at) or unexpected(#text + 1)
       parts[#parts + 1] = text:sub(at, stop - 1)
-      if text:sub(stop, stop) == '"' then return concat(parts), stop + 1 end
+      if text:sub(stop, stop) == '"' then return table.concat(parts), stop + 1 end
       if text:sub(stop, stop) ~= "\\" then unexpected(stop) end
       parts[#parts + 1], at = readEscape(text, stop)
     end
   end
 
   local function readNumber(text, at)
-    local stop = match(text, "^%-?0()", at) or match(text, "^%-?%d+()", at) or unexpected(at)
-    stop = match(text, "^%.%d+()", stop) or stop
-    stop = match(text, "^[eE][+-]?%d+()", stop) or stop
+    local stop = text:match("^%-?0()", at) or text:match("^%-?%d+()", at) or unexpected(at)
+    stop = text:match("^%.%d+()", stop) or stop
+    stop = text:match("^[eE][+-]?%d+()", stop) or stop
     return tonumber(text:sub(at, stop - 1)) or unexpected(at), stop
   end
 
   local function read(text, at, depth)
-    local first, word = text:sub(at, at), match(text, "^%l+", at)
+    local first, word = text:sub(at, at), text:match("^%l+", at)
     if first == '"' then return readString(text, at) end
     if words[word] ~= nil then return words[word], at + #word end
     if first ~= "[" and first ~= "{" then return readNumber(text, at) end
@@ -67,12 +66,12 @@ do
         key, at = readString(text, at)
         -- A backend could take the other of two values than a guard has.
         if value[key] ~= nil then fail("repeated key before byte " .. at) end
-        at = match(text, "^[ \t\r\n]*:[ \t\r\n]*()", at) or unexpected(at)
+        at = text:match("^[ \t\r\n]*:[ \t\r\n]*()", at) or unexpected(at)
       end
       value[key], at = read(text, at, depth + 1)
       at = skip(text, at)
       if text:sub(at, at) == last then return value, at + 1 end
-      at = match(text, "^,[ \t\r\n]*()", at) or unexpected(at)
+      at = text:match("^,[ \t\r\n]*()", at) or unexpected(at)
     end
   end
 
@@ -84,10 +83,10 @@ do
     return value
   end
 
-  local function escape(char) return string.format(find(char, '["\\]') and "\\%c" or "\\u%04x", char:byte()) end
+  local function escape(char) return string.format(char:find('["\\]') and "\\%c" or "\\u%04x", char:byte()) end
 
   local function spell(value)
-    if type(value) == "string" then return '"' .. gsub(value, '[%z\1-\31"\\]', escape) .. '"' end
+    if type(value) == "string" then return '"' .. value:gsub('[%z\1-\31"\\]', escape) .. '"' end
     if type(value) == "boolean" or value == null then return tostring(value) end
     if type(value) ~= "number" then fail("cannot encode a " .. type(value)) end
     if value - value ~= 0 then fail("cannot encode " .. value) end
@@ -118,7 +117,7 @@ do
       add(isArray and "]" or "}")
     end
     write(root, 0)
-    return concat(parts)
+    return table.concat(parts)
   end
 
   local function array(items) return setmetatable(items or {}, arrays) end

@@ -158,8 +158,19 @@ function restrict(class, methods)
 end
 `;
 
-const [json, isFixed] = [luaFiles("lua/json.lua"), luaFiles("kit/is-fixed.lua")];
+const [jsonLibrary, isFixed] = [luaFiles("lua/json.lua"), luaFiles("kit/is-fixed.lua")];
 const limiting = luaFiles("lua/limits.lua", "lua/patterns.lua");
+
+/**
+ * The library's patterns are linear, so it calls the string functions as they are before the limits replace them. Its
+ * file cannot do that itself: the bootstrap has it too, and a change there replaces every Envoy.
+ */
+const json = () => `do
+local concat, gsub, match = table.concat, string.gsub, string.match
+${jsonLibrary()
+  .replaceAll(/(\w+):(find|gsub|match)\(/g, "$2($1, ")
+  .replaceAll("table.concat", "concat")}end
+`;
 
 type Confinement = {
   /** The script's name in logs and statistics. Scripts with the same name and text share their globals. */
