@@ -92,7 +92,7 @@ export function createInFlight(
       const connects = cluster.endpoints.kind === "eds" || cluster.endpoints.kind === "dns";
       const buffers = connects ? [bufferOf(cluster), ...ofRules].filter(isLarge) : [];
       const isCounted = connects && budgetAt(use).requests !== undefined && (isTcp || isBackend(name, users));
-      const loops = mayLoop(gatewayOf(proxy), cluster, users);
+      const loops = mayLoop(gatewayOf(proxy), cluster, users) && (isTcp || isBackend(name, users));
       if (!isCounted && !loops && buffers.length === 0) return undefined;
       const account = useKey(proxy, namespaceOfCopy(name) ?? cluster.origin.namespace);
       return {
