@@ -66,6 +66,10 @@ export const mayWait = (filter: RequestFilter): boolean => traitsOf(filter).isIn
 export const shortNameOf = (name: string): string =>
   byName.get(name)?.form?.field ?? name.slice(name.lastIndexOf(".") + 1);
 
+/** Whether the filter with this `shortNameOf` makes its rule answer in place of a backend. */
+export const answersForRule = (shortName: string): boolean =>
+  answeringFilters.some(({ name }) => shortNameOf(name) === shortName);
+
 /** Whether the filter with this `shortNameOf` refuses requests with these `RESPONSE_CODE_DETAILS`. */
 export const refusesWith = (shortName: string, details: string): boolean =>
   all.some(({ name, refusals }) => shortNameOf(name) === shortName && refusals?.test(details));

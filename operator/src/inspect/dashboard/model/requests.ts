@@ -7,6 +7,7 @@ import {
   type Translation,
   widerHostnames,
 } from "../../../gatewayapi/index.ts";
+import { answersForRule, refusesWith } from "../../../filters/index.ts";
 import { findReason } from "../../explain/index.ts";
 import type { FilterUse, RequestItem } from "../items.ts";
 import { describeFilters, describeStated, refusers } from "./filters.ts";
@@ -92,10 +93,11 @@ const isCut = (line: Line): boolean =>
 
 function endingOf(line: Line, filters: readonly FilterUse[] | undefined): Partial<RequestItem> {
   const fault = faultOf(line.status, line.grpcStatus);
-  const stating = line.details === "direct_response" ? "directResponse" : "fault";
+  const states = ({ name }: FilterUse) =>
+    line.details === "direct_response" ? answersForRule(name) : refusesWith(name, line.details);
   const reason = findReason({
     ...line,
-    ...(fault && filters && { isStated: filters.some(({ name }) => name === stating) }),
+    ...(fault && filters && { isStated: filters.some(states) }),
   });
   return {
     ...(reason && { reason }),

@@ -115,7 +115,7 @@ export const ofFilters = {
   },
   "processor-failed": {
     text: "the external processor or endpoint picker has failed",
-    field: "`externalProcessor`, or `endpointPickerRef` of an InferencePool",
+    field: "`externalProcessor`, or a pool's `endpointPickerRef`",
     cure: "Check that the server runs, or raise its `timeout`.",
     page: "external-processor.md",
     symptom: "5xx",
