@@ -145,10 +145,17 @@ describe("The fields of the Gateway API", function () {
     });
 
   it("are also translated in the telemetry of a MeshConfig", () => {
-    const subject = subjectOf("MeshConfig");
+    const logged = (namespace: string, name: string) => [{ kind: "HTTPRoute", namespace, name, sectionName: "0" }];
+    const accessLog = { only: { routes: logged("shop", "roaming") }, exceptRoutes: logged("other", "foreign") };
+    const subject = withValue(subjectOf("MeshConfig"), ["spec", "telemetry"], { accessLog });
     const outcomeOf = openTrials(subject);
     const paths = leavesOf(schemaAt(subject.kind, ["spec", "telemetry"]), ["spec", "telemetry"]);
-    assert.deepEqual(paths.filter((path) => verdictOn(subject, path, outcomeOf) !== "translated").map(fieldAt), []);
+    // Envoy's names of routes have no kind. So a reference's kind decides only whether its status says that it is missing.
+    const onlyChecked = ["exceptRoutes", "only.routes"].map((list) => `telemetry.accessLog.${list}[].kind`);
+    assert.deepEqual(
+      paths.filter((path) => verdictOn(subject, path, outcomeOf) !== "translated").map(fieldAt),
+      onlyChecked,
+    );
   });
 
   it("are those of the CRDs of both channels, and of the table in docs/reference/gateway-api.md", () => {
