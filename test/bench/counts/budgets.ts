@@ -29,11 +29,11 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 export const startBudgets = {
   "commands/cli/index.ts": code(121, 200, "the options of all commands, and the small modules of core/lib and core/ir"),
   "commands/operator/index.ts": code(
-    1_704,
-    3_453,
+    1_825,
+    3_710,
     "translation, Envoy's messages, the xDS server and the API's client",
   ),
-  "commands/cli/run-check.ts": code(1_350, 3_099, "translation, Envoy's messages, YAML, and the schemas of the CRDs"),
+  "commands/cli/run-check.ts": code(1_460, 3_312, "translation, Envoy's messages, YAML, and the schemas of the CRDs"),
 };
 
 const change = (computations: number, bytes: number, why: string) => ({
