@@ -22,6 +22,7 @@ describe("ownConditions", () => {
         "ModuleCompatible",
         "RolloutStuck",
         "SplitRouteTable",
+        "WithinLimits",
       ].toSorted(),
       [...ownConditions].toSorted(),
     );
