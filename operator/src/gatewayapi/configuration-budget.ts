@@ -1,12 +1,13 @@
 import { type MeshConfigSpec, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
-import { formatMebibytes, parseQuantity } from "../core/lib/index.ts";
+import { formatMebibytes } from "../core/lib/index.ts";
+import { bytesOfSize } from "../filters/index.ts";
 import type { Problem } from "./problem.ts";
 
 /** Past this cost, the routes of a namespace get a warning if their class sets no budget. */
 export const defaultConfigurationBudget = 128 * 2 ** 20;
 
 const bytesOf = (stated: string | number): number | undefined => {
-  const bytes = parseQuantity(String(stated)) ?? 0;
+  const bytes = bytesOfSize(stated);
   return bytes >= 2 ** 20 ? bytes : undefined;
 };
 

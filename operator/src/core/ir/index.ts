@@ -195,7 +195,7 @@ export {
   type Tracing,
 } from "./telemetry.ts";
 export { statsNameOf, withBounds } from "./cluster.ts";
-export { type BackendReceiver, isClosed, isGuardedLater, isStandIn } from "./route-action.ts";
+export { type BackendReceiver, isClosed, isGuardedLater, isStandIn, pathChangeOf } from "./route-action.ts";
 export type { FurtherContainer } from "./proxy.ts";
 export {
   accountId,

@@ -147,3 +147,7 @@ export type RetryPolicy = {
   readonly statusCodes: readonly number[];
   readonly backoffMs?: number;
 };
+
+/** How a route rewrites the path for its backends. */
+export const pathChangeOf = ({ action }: { readonly action: RouteAction }): PathChange | undefined =>
+  action.kind === "forward" ? action.rewrite?.path : undefined;

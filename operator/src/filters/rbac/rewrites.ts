@@ -10,6 +10,7 @@ import {
   formatOrigin,
   matchesByPathAlone,
   type PathChange,
+  pathChangeOf,
   type PathMatch,
   type RequestFilter,
 } from "../../core/ir/index.ts";
@@ -40,7 +41,7 @@ export function warnOfRewrite(
   filter: RequestFilter<ExtensionConfig>,
   { host, route }: Passage,
 ): FilterWarning | undefined {
-  const change = route.action.kind === "forward" ? route.action.rewrite?.path : undefined;
+  const change = pathChangeOf(route);
   if (change === undefined || !backendsOf(route).flatMap(checksOf).includes(filter)) return undefined;
   const { denies, policies, paths } = policiesOf(filter.config.value);
   if (paths.length === 0) return undefined;

@@ -8,6 +8,7 @@ import {
   isStandIn,
   keyOfOrigin,
   type PathChange,
+  pathChangeOf,
   type PathMatch,
   type Route,
   type VirtualHost,
@@ -25,7 +26,7 @@ import {
 } from "../../filters/index.ts";
 import { backendKeyOf } from "../backends/index.ts";
 import { routeKey, type RouteObjects } from "../route-objects.ts";
-import { covers, pathChangeOf } from "./exceptions.ts";
+import { covers } from "./exceptions.ts";
 
 type Guarded = { readonly route: Route; readonly guards: Guards };
 type Detour = NonNullable<Route["detours"]>[number];

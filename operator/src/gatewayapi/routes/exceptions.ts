@@ -11,6 +11,7 @@ import {
   mapRouteFilters,
   matchesByPathAlone,
   type PathChange,
+  pathChangeOf,
   type PathMatch,
   type RequestFilter,
   type Route,
@@ -213,9 +214,6 @@ const isBrokenBeside = ({ action, origin }: Route, route: Route, filter: Request
   action.status === 500 &&
   isStandIn(action) &&
   [route.origin.namespace, filter.origin?.namespace].includes(origin.namespace);
-
-export const pathChangeOf = ({ action }: Route): PathChange | undefined =>
-  action.kind === "forward" ? action.rewrite?.path : undefined;
 
 /** Whether a route's author can make it set one of these request headers. */
 function maySet(route: Route, headers: readonly string[]): boolean {

@@ -1,5 +1,5 @@
 // The requests that get no credential although no exception names them: xds/upstream-filters/credentials.ts
-import type { PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
+import { pathChangeOf, type PathMatch, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { type Case, overridingHeadersOf, pathInAnyCase, pathsLeadingTo, unambiguousPath } from "../../filters/index.ts";
 import { echoedMethods, isByPath } from "../../xds/index.ts";
 import { all, always, any, type Condition, never, not, test } from "./condition.ts";
@@ -7,10 +7,10 @@ import type { Filter } from "./filters.ts";
 import { conditionOfPath } from "./matchers.ts";
 
 /** The requests of a route that its backend gets with one of these paths. */
-function arrivingAt(path: PathMatch, { match, action }: Route): Condition {
-  const change = action.kind === "forward" ? action.rewrite?.path : undefined;
+function arrivingAt(path: PathMatch, route: Route): Condition {
+  const change = pathChangeOf(route);
   if (change === undefined) return conditionOfPath(pathInAnyCase(path));
-  const leading = pathsLeadingTo(path, match.path, change);
+  const leading = pathsLeadingTo(path, route.match.path, change);
   if (leading.kind === "some") return test("path", "regex", leading.pattern);
   return leading.kind === "all" ? always : never;
 }

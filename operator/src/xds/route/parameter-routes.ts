@@ -186,7 +186,7 @@ function otherCases(own: Candidate, rivals: readonly Candidate[], build: Build):
   const path = pathInAnyCase(route.match.path);
   if (route.origin.kind !== "HTTPRoute" || path.kind === route.match.path.kind) return [];
   const stricter = rivals.filter((rival) => !start.startsWith(rival.start) && admitsOthers(guards, rival.guards));
-  const change = pathChangeOf(route.action);
+  const change = rewriteOrRedirectOf(route.action);
   const action =
     change?.kind === "regex"
       ? withPathChange(route.action, { ...change, pattern: change.pattern.replace(/\(\?:(?:\(\?i\))?/, "(?:(?i)") })
@@ -212,7 +212,7 @@ function mayMatchAsSent(rival: Candidate, own: Candidate): boolean {
  * it might not match, and let the request reach other paths of the backend.
  */
 function actionOfCompanion({ action, match }: Route, flag: string): RouteAction | undefined {
-  const change = pathChangeOf(action);
+  const change = rewriteOrRedirectOf(action);
   if (change?.kind === "regex") return undefined;
   if (change?.kind !== "prefix" || match.path.kind !== "prefix") return action;
   const path: PathChange = {
@@ -223,7 +223,7 @@ function actionOfCompanion({ action, match }: Route, flag: string): RouteAction 
   return withPathChange(action, path);
 }
 
-function pathChangeOf(action: RouteAction): PathChange | undefined {
+function rewriteOrRedirectOf(action: RouteAction): PathChange | undefined {
   if (action.kind === "respond") return undefined;
   return action.kind === "forward" ? action.rewrite?.path : action.path;
 }

@@ -1,4 +1,4 @@
-import { type BackendFilters, type HeaderChange, isStandIn, type Route } from "../../core/ir/index.ts";
+import { type BackendFilters, type HeaderChange, isStandIn, pathChangeOf, type Route } from "../../core/ir/index.ts";
 import { buildAnswer, canBuild, mayCreateDotSegment, rewriteCheck } from "../../filters/index.ts";
 import { corsFilter, type FilterConfigs, filtersOfRoute, type Layout } from "../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
@@ -127,7 +127,7 @@ const denialFilters = (route: Route) =>
     : [];
 
 function rewriteFilters({ action }: Route) {
-  const config = action.kind === "forward" ? action.rewrite?.path : undefined;
+  const config = pathChangeOf({ action });
   return config?.kind === "regex" && mayCreateDotSegment(config.pattern, config.substitution)
     ? rewriteCheck.build({ filter: rewriteCheck.name, config }).filters
     : [];

@@ -44,18 +44,16 @@ export function adviceOn(gaps: readonly Gap[], values: string, accept: string): 
   ];
 }
 
+/** Where the rendered manifests may differ from what a GitOps tool applies. */
+const uncertainOutput = (version: Version): readonly Gap[] => [
+  ...unrenderedIn(version),
+  ...renderedBlindly(version),
+  ...transientIn(version),
+];
+
 /** What may open more than the version shows. */
 export const unseenIn = (version: Version): Unseen =>
-  withoutAccepted(
-    [
-      ...unreadParts(version),
-      ...unrenderedIn(version),
-      ...renderedBlindly(version),
-      ...transientIn(version),
-      ...decidingPlaceholders([version]),
-    ],
-    version,
-  );
+  withoutAccepted([...unreadParts(version), ...uncertainOutput(version), ...decidingPlaceholders([version])], version);
 
 /** What an object means to others: a route takes their requests, or hands them its own, whatever its timeouts are. */
 function reachOf({ objects }: Version, ref: Ref): unknown {
@@ -88,13 +86,9 @@ export function unseenBetween(versions: Pair<Version>, changed: readonly Ref[], 
       deepEqual(...mapPair(versions, ({ objects }) => fieldsOf(objects.get(nameOf(ref))?.object)["spec"])));
   const reaching = changed.filter((ref) => !/^(Pod|XTelemetryPolicy)$/.test(ref.kind) && !isSettled(ref));
   const named = new Set(edited.map(({ name, object }) => name ?? object));
-  const standing = [
-    ...unsettledParts(after),
-    ...unrenderedIn(after),
-    ...renderedBlindly(after),
-    ...transientIn(after),
-    ...decidingPlaceholders(versions),
-  ].filter(({ name }) => !named.has(name));
+  const standing = [...unsettledParts(after), ...uncertainOutput(after), ...decidingPlaceholders(versions)].filter(
+    ({ name }) => !named.has(name),
+  );
   const cause = `, so the edit of ${listSome(reaching.map(nameOf), 1)} may do more than is shown`;
   const [affected, idle] = reaching.length > 0 ? [standing, []] : [[], withoutAccepted(standing, after).gaps];
   const { gaps, notes } = withoutAccepted(
