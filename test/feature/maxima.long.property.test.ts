@@ -127,6 +127,7 @@ describe("A field at its maximum", function () {
   for (const { kind, path } of order.slice(0, numRuns))
     it(`is within the budget, or refused after little work: ${kind} ${formatPath(path)}`, function () {
       const maxima = maximaOf(bases.get(kind) ?? [], path);
+      // The generator cannot build a valid object with this field at its maximum.
       if (maxima.length === 0) this.skip();
       const { graph, xds, apply, budgets } = openPipeline(surroundings);
       const usualBytes = bytesIn(xds);
