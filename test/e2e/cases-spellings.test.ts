@@ -77,7 +77,8 @@ describe("a guarded path", function () {
 
 describe("paths.case: Insensitive", function () {
   this.timeout(120_000);
-  const { site } = useSites({ case: "Insensitive", escapedSlashes: "Reject" });
+  const { site, filter } = useSites({ case: "Insensitive", escapedSlashes: "Reject" });
+  filter("gone", { directResponse: { status: 404 } });
 
   site(
     "keeps the precedence of rules",
@@ -100,6 +101,15 @@ describe("paths.case: Insensitive", function () {
       "/SHOP/Pay;x": 401,
     },
   );
+  const below = [rule("/public"), rule("/docs", "other"), rule("/help", "app", prefix("/help"))];
+  site("opens no other page of a guarded backend", [...below, rule("/", "app", "login")], {
+    "/public/A": "app /public/A",
+    "/Public": 401,
+    "/Docs": "other /Docs",
+    "/Help/A": "app /help/A",
+  });
+  site("opens none if that guard is missing", [...below, rule("/", "app", "missing")], { "/Public": 500 });
+  site("applies beside a catch-all for 404", [...below, rule("/", "", "gone")], { "/Public": "app /Public" });
   site("rewrites", [admin, rule("/v1", "app", prefix("/api")), rule("/open", "app", "strip")], {
     "/V1/A": "app /api/A",
     "/OPEN/A": "app /A",

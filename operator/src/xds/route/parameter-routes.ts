@@ -180,13 +180,25 @@ const sparing =
       match,
     );
 
+/**
+ * Whether an open rule lies below a guarded prefix of its backend, as `/public` below `/`. That backend may have another
+ * page at `/Public`. A rule that answers 500 may have lost its guard, but a catch-all that answers 404 guards nothing.
+ */
+function isExceptionOf(own: Candidate, rival: Candidate): boolean {
+  const { match, action } = rival.route;
+  if (own.guards.isGuarded || (action.kind === "respond" && action.status === 404)) return false;
+  return match.path.kind === "prefix" && rival.start.length < own.start.length && opensBackendOf(rival, own);
+}
+
 /** The routes that take a rule's path in other cases, unless a stricter rule or a twin spells it that way. */
 function otherCases(own: Candidate, rivals: readonly Candidate[], build: Build): readonly RouteInit[] {
   const { route, start, guards } = own;
   const path = pathInAnyCase(route.match.path);
   if (route.origin.kind !== "HTTPRoute" || path.kind === route.match.path.kind) return [];
-  const stricter = rivals.filter((rival) => !start.startsWith(rival.start) && admitsOthers(guards, rival.guards));
   const change = rewriteOrRedirectOf(route.action);
+  const hidesCase = change !== undefined && change.kind !== "regex";
+  if (!hidesCase && rivals.some((rival) => isExceptionOf(own, rival))) return [];
+  const stricter = rivals.filter((rival) => !start.startsWith(rival.start) && admitsOthers(guards, rival.guards));
   const action =
     change?.kind === "regex"
       ? withPathChange(route.action, { ...change, pattern: change.pattern.replace(/\(\?:(?:\(\?i\))?/, "(?:(?i)") })
