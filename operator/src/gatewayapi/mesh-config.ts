@@ -2,9 +2,8 @@ import { type AccessLog, type MeshConfig, MeshConfigReasonInvalid } from "@gatew
 import { formatProblem, type Table } from "../core/lib/index.ts";
 import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
-import { configurationBudgetProblems } from "./configuration-budget.ts";
 import { databaseProblems } from "./databases.ts";
-import { inFlightBudgetProblems } from "./in-flight-budget.ts";
+import { budgetProblems } from "./namespace-budget.ts";
 import type { Rejection } from "./inputs.ts";
 import { listed } from "./messages.ts";
 import { joinProblems, type Problem } from "./problem.ts";
@@ -159,13 +158,12 @@ export const neglectedPart = (mesh: MeshConfig, quarantine: Table<Rejection>): P
 /** The values that the CRD admits, but that no operator can use. */
 const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
   ...signerProblems(mesh),
-  ...configurationBudgetProblems(mesh.spec),
+  ...budgetProblems(mesh.spec),
   ...filterSettingsIn(mesh.spec).problems.map(({ field, message }) => ({
     reason: MeshConfigReasonInvalid,
     field: `spec.${field}`,
     message,
   })),
-  ...inFlightBudgetProblems(mesh),
   ...databaseProblems(mesh),
   ...proxyProblems(mesh),
 ];

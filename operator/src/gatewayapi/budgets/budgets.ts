@@ -1,6 +1,6 @@
 // The budget of configuration that each namespace has on a Gateway: docs/reference/budgets.md
 import { formatMebibytes, type Graph, namespaceOf, remembering, type Table } from "../../core/lib/index.ts";
-import { configurationBudgetOf, defaultConfigurationBudget } from "../configuration-budget.ts";
+import { budgetOf, initialBudget } from "../namespace-budget.ts";
 import { describeProblem, type Problem, warningOf } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import { mergedStandIns, standInsOf, unavailableTo } from "../routes/index.ts";
@@ -24,7 +24,7 @@ export type Budgets = {
 
 type Sources = ClaimSources & Pick<GatewaySide, "classes" | "classFilters">;
 
-const unenforced: Budget = { bytes: defaultConfigurationBudget, isEnforced: false };
+const unenforced: Budget = { bytes: initialBudget("configuration"), isEnforced: false };
 
 const standIns = {
   each: remembering(standInsOf),
@@ -68,7 +68,7 @@ function createCosts(graph: Graph, sources: Sources): Table<NamespaceCost> {
   const budgets = graph.map("budgets", {
     from: sources.classFilters,
     compute: ({ className }): Budget | undefined => {
-      const bytes = configurationBudgetOf(sources.classes.get(className)?.mesh?.spec);
+      const bytes = budgetOf(sources.classes.get(className)?.mesh?.spec, "configuration");
       return bytes === undefined ? undefined : { bytes, isEnforced: true };
     },
   });

@@ -14,10 +14,11 @@ import {
   type Route,
   useKey,
 } from "../../core/ir/index.ts";
-import type { Graph, Table } from "../../core/lib/index.ts";
+import { formatMebibytes, type Graph, type Table } from "../../core/lib/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import { namespaceOfCopy } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
+import { initialBudget } from "../namespace-budget.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { createLoopFinder } from "./loops.ts";
 
@@ -32,7 +33,7 @@ const mebibyte = 2 ** 20;
 /** What any request can take: the default window of an HTTP/2 stream. */
 const usualBytes = mebibyte / 2;
 /** Without a budget, buffers beyond `bytes` get a warning if they can exceed `budget`. */
-const advised = { bytes: 8 * mebibyte, budget: 512 * mebibyte };
+const advised = { bytes: 8 * mebibyte, budget: initialBudget("bufferedBytes") };
 const maxLoopingConnections = 1_000;
 
 type RequestBuffer = { readonly owner: string; readonly bytes: number };
@@ -134,12 +135,14 @@ export function createInFlight(
     const most = fitting(budget, demand);
     const field = cluster.protocol === "tcp" ? "maxConnections" : "maxRequests";
     if ((cluster.traffic?.limits?.[field] ?? Infinity) <= most || (!bufferedBytes && bytes <= advised.bytes)) return [];
-    const cost = `at ${proxy}, each request to ${bufferOf(cluster).owner} can buffer ${formatSize(bytes)}`;
+    const cost = `at ${proxy}, each request to ${bufferOf(cluster).owner} can buffer ${formatMebibytes(bytes)}`;
     const effect = bufferedBytes
       ? "further ones are answered 503"
       : "the class sets no budget, so further ones can overload Envoy for all namespaces";
     const cure = `use a smaller buffer, set circuitBreaker.${field} in a ServicePolicy, or change spec.namespaceBudget.bufferedBytes of the class`;
-    return [`${cost}, so ${most} at a time fit into a namespace's budget of ${formatSize(budget)}; ${effect}; ${cure}`];
+    return [
+      `${cost}, so ${most} at a time fit into a namespace's budget of ${formatMebibytes(budget)}; ${effect}; ${cure}`,
+    ];
   }
 
   const usesOf = graph.index("usesOfBuffer", demands, ({ buffers }) => buffers.map(({ owner }) => owner));
@@ -153,8 +156,6 @@ export function createInFlight(
 const isLarge = ({ bytes }: RequestBuffer): boolean => bytes > usualBytes;
 const largestOf = (buffers: readonly RequestBuffer[]): number => Math.max(0, ...buffers.map(({ bytes }) => bytes));
 const atLeastOne = (count: number): number => Math.max(1, Math.floor(count));
-const formatSize = (bytes: number): string => `${Number((bytes / mebibyte).toFixed(1))} MiB`;
-
 const bufferOf = ({ origin, traffic: { buffers } = {} }: Cluster): RequestBuffer => ({
   owner: `${origin.kind} ${keyOfOrigin(origin)}`,
   bytes: Math.max(buffers?.connectionBytes ?? 0, buffers?.http2?.initialStreamWindowSize ?? 0),

@@ -22,7 +22,7 @@ import { requestedAddresses } from "./address-requests.ts";
 import type { CertificateView } from "./certificate.ts";
 import { withinGrant } from "./host-access.ts";
 import { deploymentOf, type GatewayParameters, mergeDeployments } from "./parameters.ts";
-import { inFlightBudgetOf } from "../in-flight-budget.ts";
+import { inFlightBudgetOf } from "../namespace-budget.ts";
 import { tlsUseOf } from "../backends/index.ts";
 
 export type ProxySources = {
@@ -65,7 +65,7 @@ export function createProxies(
         ...(needsAgent(mesh) && { hasAgent: true }),
         ...(clients && { clients }),
         ...backendIdleTimeout(mesh),
-        ...inFlightBudgetOf(mesh),
+        ...inFlightBudgetOf(mesh?.spec),
       };
     },
   });
