@@ -42,6 +42,8 @@ async function main({ kubeconfig, slice, pods, gateway, host }: MoverOptions): P
     for (let answer = ""; !answer.includes(`"pod":"${pod.name}"`); ) {
       answer = (await ask()).replaceAll(/\s/g, "");
       if (answer === "") report.failures++;
+      // Asking without a pause would take a core from the programs that are late.
+      if (performance.now() > startedMs + 100) await sleep(10);
       if (performance.now() > startedMs + 30_000) throw new Error(`${pod.name} does not answer but ${answer}`);
     }
     report.durationsMs.push(performance.now() - startedMs);

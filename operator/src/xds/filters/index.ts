@@ -12,7 +12,6 @@ export { hasLimits, type Layout, limitsOf } from "./layout.ts";
 export {
   entriesWithLimits,
   containing,
-  list,
   listenerEntryName,
   nested,
   sharedEntries,
@@ -27,3 +26,4 @@ export { upgradeTypes } from "./upgrades.ts";
 export { filtersOfRoute, filtersOfRule } from "../../core/ir/index.ts";
 export { countingMark } from "./counting-route.ts";
 export * from "./predicates.ts";
+export { list } from "./lists.ts";

@@ -2,16 +2,13 @@
 // backstops for rate limits (`backstop.ts`). A route puts its filters into an entry of the chain in one of two ways: as
 // a list of any length, or by filling the fixed slots that the entry contains.
 // docs/adr/0016-filter-chains-never-change.md
-import { create, fromBinary } from "@bufbuild/protobuf";
-import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
+import { create } from "@bufbuild/protobuf";
+import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
-import {
-  FilterChainConfigPerRouteSchema,
-  FilterChainConfigSchema,
-} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
+import { FilterChainConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { filtersOfRoute, type VirtualHost } from "../../core/ir/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
-import { packAny, typeUrl } from "../../core/proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import { backstopNames, buildBackstops, maxCharges, splitAtBackstops } from "./backstop.ts";
 import {
   type ChainBuilder,
@@ -25,6 +22,7 @@ import {
 } from "./chain.ts";
 import { isLimit } from "./layout.ts";
 import { nameInList } from "./limits.ts";
+import { list } from "./lists.ts";
 import type { MatcherInit } from "./predicates.ts";
 import { skipWhileSwitched, switchConfigs, withSwitches } from "./skipping.ts";
 import { earlyExceptionsIn, emptySlot, fillSlots, type Group, groupsOf, maxEarlyExceptions } from "./slots.ts";
@@ -148,17 +146,6 @@ export function nested(name: string, filters: readonly NamedFilter[], xdsMatcher
 
 export const containing = (filters: readonly NamedFilter[]) =>
   packAny(FilterChainConfigSchema, filters.length === 0 ? {} : { defaultFilterChain: { filters: [...filters] } });
-
-export const list = (filters: readonly NamedFilter[]) =>
-  packAny(FilterChainConfigPerRouteSchema, { filterChain: { filters: [...filters] } });
-
-/** The inverse of `list`. Other configurations of an entry have no filters. */
-export const filtersIn = (config: Any | undefined) =>
-  config?.typeUrl === typeUrl(FilterChainConfigPerRouteSchema)
-    ? (fromBinary(FilterChainConfigPerRouteSchema, config.value).filterChain?.filters ?? []).map(
-        ({ name, typedConfig }) => ({ name, typedConfig }),
-      )
-    : [];
 
 /** Cuts off the tiers of slots that no route of a virtual host needs. `used` has the names that these routes configure. */
 export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {

@@ -1,9 +1,12 @@
 // Envoy builds the filters of each route separately, and builds them all again for any edit of the table. So the filters
 // that routes have in common move to their virtual host: docs/adr/0131-shared-filters-stand-once.md
+import { hash } from "node:crypto";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { Route, VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { remembering } from "../../core/lib/index.ts";
 import { switchedOff, switchedOn } from "./chain.ts";
-import { filtersIn, inListEntry, inSlotEntry, listEntry, slotEntry, slotNames } from "./sections.ts";
+import { filtersIn, type ListedFilter } from "./lists.ts";
+import { inListEntry, inSlotEntry, listEntry, slotEntry, slotNames } from "./sections.ts";
 import { idleSlot } from "./slots.ts";
 
 /** Sharing must save so many bytes of filters, since it makes the other routes of the host a little dearer. */
@@ -30,12 +33,11 @@ export function holdersOf(route: Route): readonly Holder[] {
 
 const bytesOf = (config: Any | undefined): number => config?.value.length ?? 0;
 
-const keyOf = (config: Any | undefined): string =>
-  config ? `${config.typeUrl} ${Buffer.from(config.value).toString("latin1")}` : "";
+const digestOf = remembering(({ typeUrl, value }: Any) => ({ key: `${typeUrl} ${hash("sha256", value)}` }));
 
-type Filter = { readonly name: string; readonly typedConfig: Any | undefined };
+const keyOf = (config: Any | undefined): string => (config ? digestOf(config).key : "");
 
-type List = { readonly holder: Holder; readonly filters: readonly Filter[] };
+type List = { readonly holder: Holder; readonly filters: readonly ListedFilter[] };
 
 /** The filters with which some lists start. */
 type Start = { readonly filters: List["filters"]; readonly lists: readonly List[]; readonly savedBytes: number };

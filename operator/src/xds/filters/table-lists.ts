@@ -11,7 +11,8 @@ import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { contentVersion } from "../version.ts";
 import { backstopNames } from "./backstop.ts";
 import { type ChainBuilder, disabledEntry, doNothing, type FilterConfigs, switchedOff, switchedOn } from "./chain.ts";
-import { containing, filtersIn, list, listEntry, listenerParts, nested } from "./sections.ts";
+import { filtersIn, list } from "./lists.ts";
+import { containing, listEntry, listenerParts, nested } from "./sections.ts";
 import { holdersOf } from "./sharing.ts";
 import { skipWhileSwitched, switchConfigs } from "./skipping.ts";
 
