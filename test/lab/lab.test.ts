@@ -298,6 +298,19 @@ function describeLab(): void {
     assert.deepEqual(told, ["started", "preStop", "term", "started", "preStop", "term"]);
   });
 
+  it("lets a program abort only if its pod shares the process namespace", async () => {
+    for (const [name, shareProcessNamespace, code] of [
+      ["first", false, "0"],
+      ["second", true, "134"],
+    ] as const) {
+      const script = "ulimit -c 0; sleep infinity & kill -ABRT $BASHPID";
+      await apply(podOf({ name, script, spec: { shareProcessNamespace, restartPolicy: "Never" } }));
+      const ended = () => field("pod", name, ".status.containerStatuses[0].state.terminated.exitCode");
+      assert.equal(await until("the end", async () => (await ended()) || undefined), code);
+      await remove(`pod/${name}`);
+    }
+  });
+
   it("ends sidecars after all others, and a Job when only they are left", async () => {
     const file = path.join(folder, "order");
     const volumeMounts = [{ name: "told", mountPath: folder }];

@@ -3,7 +3,7 @@
 // a list of any length, or by filling the fixed slots that the entry contains.
 // docs/adr/0016-filter-chains-never-change.md
 import { create } from "@bufbuild/protobuf";
-import { AnySchema } from "@bufbuild/protobuf/wkt";
+import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import { FilterChainConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { filtersOfRoute, type VirtualHost } from "../../core/ir/index.ts";

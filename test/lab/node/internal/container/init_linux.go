@@ -27,7 +27,7 @@ const (
 	exitCannotExecute = 127
 )
 
-// Init is process 1 of a container: it joins the pod's network, builds the root file system and becomes the container's program.
+// Init is the first process of a container: it joins the pod's network, builds the root file system and becomes the container's program.
 // It does not return.
 func Init() {
 	runtime.LockOSThread()

@@ -58,7 +58,12 @@ func Start(spec Spec, logs func(io.Reader)) (*Process, error) {
 		Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWIPC | syscall.CLONE_NEWUTS,
 		Setsid:     true,
 	}
-	err = cmd.Start()
+	endNamespace := func() {}
+	if spec.HasPause {
+		endNamespace, err = startBesidePause(cmd)
+	} else {
+		err = cmd.Start()
+	}
 	_ = startedWrite.Close()
 	if err != nil {
 		_ = logRead.Close()
@@ -72,14 +77,15 @@ func Start(spec Spec, logs func(io.Reader)) (*Process, error) {
 	// A process that ended at once is met below by Wait.
 	_ = json.NewEncoder(specWrite).Encode(spec)
 	_ = specWrite.Close()
-	go p.wait()
+	go p.wait(endNamespace)
 	// Ends when the program has been executed: an exec into the container before that would see this host.
 	_, _ = startedRead.Read(make([]byte, 1))
 	return p, nil
 }
 
-func (p *Process) wait() {
+func (p *Process) wait(endNamespace func()) {
 	err := p.cmd.Wait()
+	endNamespace()
 	p.exit.Code = p.cmd.ProcessState.ExitCode()
 	if status, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
 		p.exit.Code = 128 + int(status.Signal())

@@ -19,6 +19,8 @@ type Spec struct {
 	Hostname   string
 	// NetworkNamespace is a path; empty: that of the node.
 	NetworkNamespace string
+	// HasPause says that the program is not process 1, as in a pod with shareProcessNamespace.
+	HasPause bool
 
 	UID, GID int
 	Groups   []int

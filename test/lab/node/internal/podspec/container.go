@@ -26,6 +26,7 @@ func Container(pod *corev1.Pod, own *corev1.Container, image images.Resolved, va
 		ImageRoot:  image.Root,
 		Files:      image.Files,
 		Hostname:   pod.Name,
+		HasPause:   pod.Spec.ShareProcessNamespace != nil && *pod.Spec.ShareProcessNamespace,
 		Args:       arguments(own, image, variables),
 		WorkingDir: own.WorkingDir,
 		Env:        allVariables(pod, image, variables, node),
