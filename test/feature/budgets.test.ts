@@ -150,6 +150,11 @@ describe("The budget of a namespace", () => {
     assert.equal(huge.routesAt("huge-0.test")?.[0], String.raw`/[\w.-]+ 500`);
   });
 
+  it("counts the script of a cache in each rule", () => {
+    const cached = wide("a", (at) => ruleOf(`/${at}`, "cache"));
+    assert.match(open("8Mi", filterOf("cache", { cache: {} }), cached).said("a"), /^False OverBudget/);
+  });
+
   it("closes no route for a mistyped size", () => {
     const { said } = open("128m", ...crowd);
     assert.equal(said("a"), "True Accepted");

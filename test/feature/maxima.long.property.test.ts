@@ -12,6 +12,7 @@ import { fuzzSettings } from "../support/fuzz.ts";
 import { goldenCases, parseDocuments } from "../support/golden.ts";
 import { healthyObjects, nameOf } from "../support/healthy-cluster.ts";
 import { manifest } from "../support/manifest.ts";
+import { furtherBases, furtherFilterSpecs } from "../support/maxima-bases.ts";
 import { isStorable, maximaOf } from "../support/maxima.ts";
 import { admit, type Manifest, rootNamespace } from "../support/translation.ts";
 
@@ -60,33 +61,16 @@ const surroundings = [
   manifest("v1", "Secret", "keys", { data: { ann: data.token } }, shop),
 ];
 
-const backendRef = { name: "server", port: 80 };
-const asking = [
-  { protocol: "HTTP", http: {} },
-  { protocol: "GRPC", grpc: {} },
-].flatMap((own) => {
-  const filters = [{ type: "ExternalAuth", externalAuth: { backendRef, ...own } }];
-  return [[], ["backendRefs", 0]].map((below) => withValue(route, ["spec", "rules", 0, ...below, "filters"], filters));
-});
-
 const url = "oci://registry.invalid/module";
 const extensions = [{ wasm: { url } }, { dynamicModule: { url, sha256: "a".repeat(64), filterName: "a" } }].map(
   (spec) =>
     manifest("extensions.istio.io/v1alpha1", "TrafficExtension", "code", { spec }, { namespace: rootNamespace }),
 );
 
-const opaque = {
-  filter: "envoy.filters.http.basic_auth",
-  typedConfig: { "@type": "type.googleapis.com/envoy.extensions.filters.http.basic_auth.v3.BasicAuth" },
-  valuesFrom: [{ field: "users.inlineString", name: "secrets", key: ".htpasswd" }],
-};
-
 const bases = Map.groupBy(
   [
     route,
-    withValue(route, ["spec", "rules"], [{}]),
-    ...asking,
-    ...[...specs, opaque].map((spec) =>
+    ...[...specs, ...furtherFilterSpecs].map((spec) =>
       manifest("config.aether.io/v1", "HTTPFilter", "f", { spec: { targetRefs, ...spec } }, shop),
     ),
     ...healthyObjects.filter(
@@ -94,6 +78,7 @@ const bases = Map.groupBy(
         apiVersion.includes(".") && !/^(?:HTTP|GatewayClass|MeshConfig|EndpointSlice)/.test(kind),
     ),
     ...extensions,
+    ...furtherBases(route),
   ],
   ({ kind }) => kind,
 );

@@ -1,6 +1,14 @@
 // Estimates the memory that Envoy needs for routes in one host, without building them. The prices are rough:
 // docs/reference/budgets.md#what-a-route-costs
-import { backendsOf, keyOfOrigin, type RequestFilter, type Route, sequenceOf, waysOf } from "../../core/ir/index.ts";
+import {
+  backendsOf,
+  filtersOfRoute,
+  keyOfOrigin,
+  type RequestFilter,
+  type Route,
+  sequenceOf,
+  waysOf,
+} from "../../core/ir/index.ts";
 import { parseRegex, remembering, Sensitive } from "../../core/lib/index.ts";
 import { isEnvoyFilter, traitsOf, treatsUpgradesApart } from "../../filters/index.ts";
 import type { RankedRoute } from "../views.ts";
@@ -9,7 +17,7 @@ const prices = {
   route: 3_072,
   backend: 256,
   filter: 1_024,
-  /** A user's Lua comes with its sandbox, and has an interpreter of its own. */
+  /** A user's Lua comes with its sandbox, and has an interpreter of its own. The script of a cache costs as much. */
   script: 65_536,
   /** Envoy keeps a text in the message that it got, in its parsed forms, and in what it builds of these. */
   byte: 4,
@@ -70,6 +78,12 @@ function listsOf(route: Route): readonly List[] {
     .map(sequenceOf);
 }
 
+/** Each backend of a cached rule has its own copy of the script, which no host holds. */
+function costOfCache(route: Route): number {
+  const isCached = filtersOfRoute(route).some((filter) => traitsOf(filter).storesResponses);
+  return isCached ? prices.script * backendsOf(route).length : 0;
+}
+
 const idOf = (list: List): string => list.map(({ origin }) => keyOfOrigin(origin)).join();
 
 /** The first filters of a list, as far as `xds/filters/sharing.ts` can share them, in the units in which it does so. */
@@ -97,7 +111,7 @@ export function weigh(ranked: readonly RankedRoute[]): Weight {
   // A CORS policy takes a further route for preflights.
   const routes = ranked.flatMap(({ route }) => (route.cors ? [route, route] : route));
   const lists = routes.flatMap(listsOf);
-  const bytes = sumOf(routes, costWithoutFilters) + sumOf(lists.flat(), costOfFilter);
+  const bytes = sumOf(routes, costWithoutFilters) + sumOf(routes, costOfCache) + sumOf(lists.flat(), costOfFilter);
   const start = lists.length > 0 ? bestStart(lists.map(sharableOf), 0) : undefined;
   return start?.bytes ? { bytes, start } : { bytes };
 }
