@@ -37,7 +37,7 @@ const ofPolicy = Object.entries({
   targetRefs: [{ group: "", name: "tuned" }],
   failover: [{ group: "", ...backendRef }],
   http2: { pingInterval: "1h" },
-  healthCheck: { http: { path: "/" }, interval: "1h" },
+  healthCheck: { http: { path: "/" }, interval: "1h", timeout: "1s" },
   loadBalancing: { algorithm: "RingHash", hashBy: [{ type: "Header", name: "a" }] },
   loadShedding: { successRate: {} },
   mtls: { callers: [{ type: "SPIFFE", spiffe: "spiffe://a.test/a" }] },
