@@ -21,6 +21,7 @@ import {
   type AddressSource,
   codeRefuses,
   formatRange,
+  genuineSenders,
   guardLabel,
   isWide,
   type Network,
@@ -229,7 +230,9 @@ export function judgeAddressList({ action, ranges, except }: AddressList, isUdp:
   const admitted = [...(action === "allow" ? ranges : []), ...except].map(formatRange);
   const refusesRest = action === "allow" || ranges.filter(({ prefixLength }) => prefixLength === 0).length === 2;
   if (!refusesRest || admitted.some(isWide)) return { effect: "restricts" };
-  return guardsIf(admitted.length === 0 ? [] : premisesOfAddresses(isUdp ? "socket" : "connection", admitted, network));
+  if (admitted.length === 0) return guardsIf([]);
+  const premises = premisesOfAddresses(isUdp ? "socket" : "connection", admitted, network);
+  return guardsIf(isUdp ? [...premises, genuineSenders] : premises);
 }
 
 export const judgeClientValidation = ({ accept }: ClientValidation): Judgement => ({

@@ -99,6 +99,9 @@ const nodesMayBeInside: Premise = {
   },
 };
 
+/** UDP has no handshake that proves an address. */
+export const genuineSenders: Premise = { text: "your network drops datagrams with a forged sender" };
+
 /** Where a guard takes the client's address from: the socket, also a PROXY header, or also the request's headers. */
 export type AddressSource = "socket" | "connection" | "request";
 

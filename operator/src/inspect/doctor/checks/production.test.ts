@@ -20,6 +20,10 @@ const gateways = (metadata: object, spec = {}) => ({
   }),
 });
 
+const fenced = (port: object) => ({
+  "shop/services": list({ ...envoysOf("web", 2), spec: { loadBalancerSourceRanges: ["192.0.2.0/24"], ports: [port] } }),
+});
+
 const paths = { escapedSlashes: "KeepUnchanged" };
 
 /** A cluster that follows the checklist, by the ends of its paths. */
@@ -59,6 +63,8 @@ describe("the doctor's checklist for production", () => {
     ["warns without an installation", { "system/deployments/gatewright": undefined }, /^warning there is no .*$/],
     ["names a single operator", { "system/deployments/gatewright": { spec: { template: {} } } }, /^warning the op.*$/],
     ["names a single Envoy", { "shop/deployments": list(envoysOf("web", 1)) }, /^warning .*web has fewer than two.*$/],
+    ["names node ports beside source ranges", fenced({ port: 80, nodePort: 30_080 }), /^warning .*node ports.*$/],
+    ["accepts source ranges without node ports", fenced({ port: 80 }), /^ok .*$/],
     ["misses the alerts among others", { "system/prometheusrules": list({ spec: {} }) }, /^warning .*alerts$/],
     [
       "names a Gateway that redirects writes",

@@ -2,6 +2,7 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
+import type { Service } from "@gatewright/crd-types/core/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import type { Check, ClusterFacts } from "../cluster-facts.ts";
 import { pathOf } from "../reader.ts";
@@ -48,15 +49,27 @@ async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, c
   const title = `Gateway ${namespace}/${name}`;
   const problems: Result[] = [];
 
+  const isOwn = ({ metadata }: Deployment | Service) =>
+    metadata.ownerReferences?.some((owner) => owner.kind === "Gateway" && owner.name === name);
+
   // A DaemonSet has as many Envoys as it has nodes.
-  const envoys = (await reader.list<Deployment>(pathOf(kinds.Deployment, namespace), ours)).find(({ metadata }) =>
-    metadata.ownerReferences?.some((owner) => owner.kind === "Gateway" && owner.name === name),
-  );
+  const envoys = (await reader.list<Deployment>(pathOf(kinds.Deployment, namespace), ours)).find(isOwn);
   if (envoys !== undefined && (envoys.spec?.replicas ?? 1) < 2)
     problems.push(
       warning(
         `${title} has fewer than two Envoys, so the loss of one pod or node stops it`,
         "set spec.proxy.replicas, or the minimum of spec.proxy.autoscaling, to 2 or more in its MeshConfig",
+      ),
+    );
+
+  const services = (await reader.list<Service>(pathOf(kinds.Service, namespace), ours)).filter(isOwn);
+  if (
+    services.some(({ spec }) => spec?.loadBalancerSourceRanges?.length && spec.ports?.some(({ nodePort }) => nodePort))
+  )
+    problems.push(
+      warning(
+        `${title} has node ports, at which its loadBalancerSourceRanges do not apply`,
+        "keep strangers from the nodes by a firewall, or set spec.proxy.service.allocateLoadBalancerNodePorts: false in its MeshConfig",
       ),
     );
 
