@@ -225,6 +225,15 @@ describe("the dashboard in a browser", function () {
       assert.deepEqual(await accessibilityFaults(page), [], "explanation");
     });
 
+  it("shows what each namespace costs", async () => {
+    const page = await open();
+    await openTab(page, "Envoys");
+    await page
+      .getByRole("row", { name: /shop.* about [\d.]+ MiB .*% of 128 MiB/ })
+      .first()
+      .waitFor();
+  });
+
   it("follows edits, and shows markup in a route as text", async () => {
     const page = await open();
     await page.getByText("serving").waitFor();
