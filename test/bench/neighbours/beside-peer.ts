@@ -16,6 +16,7 @@ import {
   service,
 } from "../cluster/objects.ts";
 import { enterOwnNetwork } from "../cluster/own-network.ts";
+import { buildProduct } from "../cluster/product.ts";
 import { endOnSignals, pause } from "../cluster/program.ts";
 import { openSession, type Session } from "../cluster/session.ts";
 import { createSide } from "../cluster/sides/create.ts";
@@ -26,8 +27,9 @@ const windowMs = 6_000;
 const report = (line: string) => console.error(line);
 
 export async function compareWithPeer(only: RegExp): Promise<number> {
+  const product = await buildProduct(report);
   const sides = await Promise.all(
-    (["ours", "envoy-gateway"] as const).map((name) => createSide(name, { nodeFlags: [], report })),
+    (["ours", "envoy-gateway"] as const).map((name) => createSide(name, { product, nodeFlags: [], report })),
   );
   await programVersions(report);
   const code = await enterOwnNetwork();
