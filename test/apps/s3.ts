@@ -1,4 +1,5 @@
 import { writeFile } from "node:fs/promises";
+import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { freePort } from "../support/free-port.ts";
 import { type Application, type Check, withoutLogin } from "./application.ts";
 import { condaProgram, python, script, shell } from "./programs.ts";
@@ -36,9 +37,11 @@ export const s3: Application = {
       `${folder}/s3.json`,
       JSON.stringify({ identities: [{ name: "tester", credentials: [keys], actions: ["Admin"] }] }),
     );
+    const master = await freePort();
     const ports = [
       "s3.port.grpc",
-      ...["master", "volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]),
+      "master.port.grpc",
+      ...["volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]),
     ];
     await serve(
       [
@@ -47,6 +50,7 @@ export const s3: Application = {
         "-dir=.",
         "-ip=127.0.0.1",
         "-ip.bind=127.0.0.1",
+        `-master.port=${master}`,
         "-master.telemetry=false",
         "-master.volumeSizeLimitMB=64",
         "-volume.max=1000",
@@ -59,6 +63,8 @@ export const s3: Application = {
       ],
       environment,
     );
+    // The port for S3 opens before the master knows of any storage.
+    await until(async () => (await fetch(`http://127.0.0.1:${master}/dir/assign`)).ok, 120_000);
   },
   cure: {
     text: "its own login; `paths.repeatedSlashes: KeepUnchanged` for keys with `//`; `clients.expectContinue: Backend` if the server refuses uploads without reading them, as MinIO does",
