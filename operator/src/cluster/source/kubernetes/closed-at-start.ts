@@ -4,13 +4,14 @@ import type { ApiServer } from "../../kubernetes/index.ts";
 import { fieldOf, fieldsOf, listOf, type Logger, namespaceOf, textOf } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import type { ChangeOrder } from "./change-order.ts";
-import { definitionPath, readLifetime } from "./lifetimes.ts";
+import { definitionPath, gone, readLifetime } from "./lifetimes.ts";
 import { parentKinds, routeKinds, type Stored, withFields } from "./protection.ts";
 
 export type ClosedAtStartOptions = {
   readonly api: ApiServer;
   readonly order: Pick<ChangeOrder, "latest" | "take">;
   readonly isEnding: (namespace: string) => boolean;
+  readonly isServed: (kind: StoredKind) => boolean;
   readonly logger: Logger;
 };
 
@@ -35,7 +36,7 @@ const closing = (field: string, message: string, reason = "UnsupportedValue") =>
   unread: [{ field, reason, message }],
 });
 
-export function createClosedAtStart({ api, order, isEnding, logger }: ClosedAtStartOptions): ClosedAtStart {
+export function createClosedAtStart({ api, order, isEnding, isServed, logger }: ClosedAtStartOptions): ClosedAtStart {
   const namespaces = new Set<string>();
   /** The objects whose filters went with their CRD, by kind and key, as they arrived. */
   const orphans = new Map<string, Change>();
@@ -74,7 +75,8 @@ export function createClosedAtStart({ api, order, isEnding, logger }: ClosedAtSt
   }
 
   async function decide(): Promise<string | undefined> {
-    const lifetime = findSuspects().length > 0 ? await readLifetime(api, definitionPath("HTTPFilter")) : undefined;
+    const read = () => (isServed("HTTPFilter") ? readLifetime(api, definitionPath("HTTPFilter")) : gone);
+    const lifetime = findSuspects().length > 0 ? await read() : undefined;
     if (typeof lifetime === "string") return lifetime;
     const isOrphan = ({ object }: Change) =>
       conditionsOf(object).some(

@@ -116,11 +116,13 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const onError = (error: unknown) => logger.error({ err: error }, "failed to apply changes; this is a bug");
   const revise: VanishedGuards["revise"] = (held) => vanished.revise(held);
   const order = createChangeOrder({ confirm, revise, onChanges: apply, onError, clock, random });
+  const isServed = (kind: StoredKind) => readings.has(kind);
   const vanished = createVanishedGuards({
     api: options.api,
     deliver: (change) => deliver([change]),
     refer: referenced.pass,
     exists: ({ kind, key }) => [...(readings.get(kind)?.watch.keys() ?? [])].includes(key),
+    isServed,
     logger,
     clock,
   });
@@ -128,7 +130,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const stopReviewing = served.onRedefined?.((kind, at) => {
     if (isStoredKind(kind)) pruned.review(kind, at).catch(onError);
   });
-  const closed = createClosedAtStart({ api: options.api, order, isEnding: vanished.isEnding, logger });
+  const closed = createClosedAtStart({ api: options.api, order, isEnding: vanished.isEnding, isServed, logger });
   const freshness = createFreshness({
     watches: () => new Map([...readings].map(([kind, { watch }]) => [kind, watch])),
     // One namespace that takes our rights away must not make the view of all others stale.

@@ -10,6 +10,9 @@ export type Lifetime = {
   readonly isGoneSince: (time: string | undefined) => boolean;
 };
 
+/** Also stands for a CRD that serves no version that we know, since its objects vanish just the same. */
+export const gone: Lifetime = { isEnding: false, isGoneSince: () => true };
+
 export const namespacePath = (name: string): string => resourcePath({ ...kinds.Namespace, name });
 
 export const definitionPath = (kind: StoredKind): string =>
@@ -20,7 +23,7 @@ export async function readLifetime(api: ApiServer, path: string): Promise<Lifeti
   const accept = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
   try {
     const response = await api.request({ method: "GET", path, accept, timeoutMs: 10_000 });
-    if (response.status === 404) return { isEnding: false, isGoneSince: () => true };
+    if (response.status === 404) return gone;
     if (!isSuccess(response) && response.status !== 403) return `${path} cannot be read: ${apiFailure(response)}`;
     const timeOf = (field: string) => textOf(fieldOf(fieldOf(response.body, "metadata"), field));
     return {

@@ -75,6 +75,16 @@ describe("a guard that Kubernetes deletes", () => {
     assert.deepEqual(cluster.opened, []);
   });
 
+  it("stays while its CRD serves no version that we know", async () => {
+    await cluster.start();
+    cluster.withdraw("HTTPFilter");
+    await until(() => cause() === "CRD");
+    cluster.install("HTTPFilter")();
+    cluster.server.put("httpfilters", filter("admin"));
+    await until(() => cause() === undefined);
+    assert.deepEqual(cluster.opened, []);
+  });
+
   describe("while no operator runs", () => {
     const condition = { type: "HTTPFilterAffected", status: "True", lastTransitionTime: "2026-01-02T00:00:00Z" };
     const report = (told: object, generation = 1) => {
@@ -113,6 +123,16 @@ describe("a guard that Kubernetes deletes", () => {
         report({}, 2);
         await until(() => closure() === undefined);
       });
+
+    it("leaves its route closed while its CRD serves no version that we know", async () => {
+      cluster.withdraw("HTTPFilter");
+      await cluster.start();
+      assert.notEqual(closure(), undefined);
+      cluster.install("HTTPFilter")();
+      cluster.server.put("httpfilters", filter("admin"));
+      await until(() => closure() === undefined);
+      assert.deepEqual(cluster.opened, []);
+    });
 
     it("closes nothing if somebody has deleted just the guard", async () => {
       await cluster.start();

@@ -4,7 +4,7 @@ import type { ApiServer } from "../../kubernetes/index.ts";
 import { type Clock, type Logger, namespaceOf } from "../../../core/lib/index.ts";
 import { type Change, type KeptCause, keptCauseOf, type StoredKind } from "../../../core/store/index.ts";
 import type { Held } from "./change-order.ts";
-import { definitionPath, type Lifetime, namespacePath, readLifetime } from "./lifetimes.ts";
+import { definitionPath, gone, type Lifetime, namespacePath, readLifetime } from "./lifetimes.ts";
 import { guardKinds, type Stored, withFields } from "./protection.ts";
 
 export type VanishedGuardsOptions = {
@@ -15,6 +15,7 @@ export type VanishedGuardsOptions = {
   readonly refer: (change: Change) => void;
   /** Whether the cluster has the object, as far as its watch knows. */
   readonly exists: (object: Pick<Change, "kind" | "key">) => boolean;
+  readonly isServed: (kind: StoredKind) => boolean;
   readonly logger: Logger;
   readonly clock: Clock;
 };
@@ -46,7 +47,7 @@ function causeOf(guard: Stored, namespace: Lifetime, definition: Lifetime): Kept
 }
 
 export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGuards {
-  const { api, deliver, exists, logger, clock } = options;
+  const { api, deliver, exists, isServed, logger, clock } = options;
   const ending = new Set<string>();
   /** The deletions of the guards that stay until their namespace is gone. */
   const deferred = new Map<string, Change>();
@@ -57,11 +58,13 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
     const lost = held.filter(
       ({ change }) => !change.object && guardKinds.includes(change.kind) && !discards.has(change),
     );
+    const unserved = guardKinds.filter((kind) => !isServed(kind));
     const pathsOf = ({ change }: Held) => [namespacePath(namespaceOf(change.key)), definitionPath(change.kind)];
     const reads = [...new Set(lost.flatMap(pathsOf))].map(
       async (path) => [path, await readLifetime(api, path)] as const,
     );
     const lifetimes = new Map(await Promise.all(reads));
+    for (const kind of unserved) lifetimes.set(definitionPath(kind), gone);
     const revised = new Map<Held, Change>();
     for (const each of lost) {
       const [namespace = "", definition = ""] = pathsOf(each).map((path) => lifetimes.get(path));
