@@ -20,7 +20,21 @@ export const guardingKinds: readonly StoredKind[] = [
   "MeshConfig",
   "Gateway",
   "ListenerSet",
+  "HTTPRoute",
+  "GRPCRoute",
 ];
+
+const ofListeners = /\.(filters|tls)\b/;
+/** A guard finds a rule by its name. A filter that a rule lists closes the rule if it loses its settings. */
+const ofRules = /^spec\.rules\[\d+\]\.name$/;
+
+/** The kinds of which only some fields matter to guards. */
+const guardingFields: Readonly<Partial<Record<string, RegExp>>> = {
+  Gateway: ofListeners,
+  ListenerSet: ofListeners,
+  HTTPRoute: ofRules,
+  GRPCRoute: ofRules,
+};
 
 /** The paths of the fields that the store still has, although a CRD has pruned them. */
 export const prunedFieldsOf = (object: unknown): readonly string[] => listOf(fieldOf(object, "pruned")).map(textOf);
@@ -36,8 +50,8 @@ export function findPrunedFields(before: Versioned, after: Versioned): readonly 
   if (uid === undefined || generation === undefined) return [];
   if (uid !== after.metadata.uid || generation !== after.metadata.generation) return [];
   const lost = lostFields(fieldOf(before, "spec"), fieldOf(after, "spec"), "spec");
-  const hasListeners = after.kind === "Gateway" || after.kind === "ListenerSet";
-  return hasListeners && !lost.some((field) => /\.(filters|tls)\b/.test(field)) ? [] : lost;
+  const guarding = guardingFields[after.kind];
+  return guarding && !lost.some((field) => guarding.test(field)) ? [] : lost;
 }
 
 function lostFields(before: unknown, after: unknown, path: string): readonly string[] {

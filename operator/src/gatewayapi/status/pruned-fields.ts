@@ -8,7 +8,8 @@ import type { DesiredStatus } from "../views.ts";
 export function withPrunedFields(desired: DesiredStatus, { objects }: Store): DesiredStatus {
   const { kind, key, status } = desired;
   const pruned = guardingKinds.includes(kind) ? prunedFieldsOf(objects[kind].get(key)) : [];
-  if (pruned.length === 0) return desired;
+  // A route has conditions only for each of its parents.
+  if (pruned.length === 0 || status["conditions"] === undefined) return desired;
   const conditions = listOf(status["conditions"]).map((each) => {
     const condition = fieldsOf(each);
     const parts = [describePruned(pruned), prunedAdvice, textOf(condition["message"]) || []].flat();

@@ -30,6 +30,8 @@ describe("createPrunedFields()", () => {
     ["HTTPFilter", {}, { basicAuth: { usersFrom: { name: "users" } } }, "spec.basicAuth"],
     ["MeshConfig", {}, { requireGuards: true }, "spec.requireGuards"],
     ["Gateway", gateway, listeners({ filters: { requests } }), "spec.listeners[0].filters"],
+    ["HTTPRoute", { rules: [{}] }, { rules: [{ name: "admin" }] }, "spec.rules[0].name"],
+    ["GRPCRoute", { rules: [{}] }, { rules: [{ name: "admin" }] }, "spec.rules[0].name"],
   ] as const) {
     const [whole, pruned] = [read(kind, { ...rest, ...lost }), read(kind, rest)];
     const kept = [fieldOf(whole.object, "spec"), [field]];
