@@ -134,7 +134,7 @@ describe("the gRPC server", () => {
   });
 
   it("closes a connection whose client does not answer pings", async () => {
-    await start(20);
+    await start(500);
     const sockets: Socket[] = [];
     const relay = createServer((socket) => {
       const up = connectSocket(port, "127.0.0.1");
