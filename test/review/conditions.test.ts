@@ -81,7 +81,11 @@ describe("the verdict on a rule", () => {
     ],
     "a list behind an optional PROXY header": [guardedBy(office), optional, /only your proxies/, "forged-address"],
     "a list for TCP behind an optional PROXY header": [port("TCP"), optional, /only your proxies/, "forged-address"],
-    "a list for UDP, which has no PROXY header": [port("UDP"), optional, /forged sender/],
+    "a list for UDP, which has no PROXY header": [
+      port("UDP"),
+      optional,
+      /^your network drops datagrams with a forged sender$/,
+    ],
     "a stated address and a certificate": [
       guardedBy(admitting({ cidr: officeRange, spiffeId: "spiffe://a/b" })),
       optional,
