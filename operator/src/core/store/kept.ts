@@ -25,7 +25,7 @@ export const guardingKinds: readonly StoredKind[] = [
 ];
 
 const ofListeners = /\.(filters|tls)\b/;
-/** A guard finds a rule by its name. A filter that a rule lists closes the rule if it loses its settings. */
+/** Guards target rules by name. A rule's own filters need no keeping: if one loses its settings, the rule answers 500. */
 const ofRules = /^spec\.rules\[\d+\]\.name$/;
 
 /** The kinds of which only some fields matter to guards. */

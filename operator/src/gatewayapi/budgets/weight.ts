@@ -78,7 +78,7 @@ function listsOf(route: Route): readonly List[] {
     .map(sequenceOf);
 }
 
-/** Each backend of a cached rule has its own copy of the script, which no host holds. */
+/** Each backend of a cached rule has its own copy of the script, since sharing does not move it to the host. */
 function costOfCache(route: Route): number {
   const isCached = filtersOfRoute(route).some((filter) => traitsOf(filter).storesResponses);
   return isCached ? prices.script * backendsOf(route).length : 0;

@@ -7,7 +7,7 @@ import { deepEqual, remembering } from "../../core/lib/index.ts";
 import { packAny, typeUrl } from "../../core/proto/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
 
-/** Smaller filters are quickly packed again, and too many to keep a copy of each. */
+/** Only lists with a filter of this size are cached. Others are cheap to pack, and caching them all would waste memory. */
 const largeBytes = 16_384;
 
 /** The last list of each large filter, by the filter's bytes. */
