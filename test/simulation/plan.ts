@@ -27,6 +27,7 @@ const edit = fc.oneof(
   { weight: 2, arbitrary: step("delete or recreate", { what }) },
   { weight: 2, arbitrary: step("misspell or correct", { what }) },
   step("break the listener's certificate", {}),
+  step("edit settings", { of: fc.constantFrom("the class", "the Gateway"), thenDelete: fc.boolean() }),
   step("replace a guard", { app, by }),
   step("create or delete an open app", {}),
   step("add or remove the open app's guard", { by }),

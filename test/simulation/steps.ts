@@ -51,6 +51,12 @@ export function edit(storage: Storage, step: Edit): void {
     }
     case "relabel the Gateway":
       return storage.patch("gateways", gatewayKey, { metadata: { labels: { chart: newName("web") } } });
+    case "edit settings": {
+      const [plural, key] = references[`${step.of}'s MeshConfig`].to;
+      if (!storage.all(plural).has(key)) return;
+      storage.patch(plural, key, { spec: { telemetry: { accessLog: { format: newName("format") } } } });
+      return step.thenDelete ? storage.delete(plural, key) : undefined;
+    }
     case "delete or recreate":
       return deleteOrRecreate(storage, references[step.what]);
     case "misspell or correct":

@@ -39,6 +39,7 @@ export {
   prunedAdvice,
   recall,
   recallReference,
+  supersedes,
   type UsableCertificate,
 } from "./memory.ts";
 export type { ExtensionProblem, ExtensionSpec } from "../core/ir/index.ts";

@@ -57,10 +57,34 @@ export function recallReference(inputs: Remembering, className: string): Gateway
   return { group: storedKinds.MeshConfig.group, kind: "MeshConfig", name, namespace };
 }
 
-/** What is kept of a MeshConfig: neither status nor versions. One without a name stands for the defaults. */
+/** What is kept of a MeshConfig: its spec, and what dates that. One without a name stands for the defaults. */
 export function keptConfig({ metadata = {}, spec = {} }: Partial<MeshConfig> = {}): MeshConfig {
-  const { name = "", namespace = "" } = metadata;
-  return { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata: { name, namespace }, spec };
+  const { name = "", namespace = "", creationTimestamp, generation } = metadata;
+  const version = creationTimestamp && generation ? { creationTimestamp, generation } : {};
+  return { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata: { name, namespace, ...version }, spec };
+}
+
+/**
+ * Whether `one` is known to hold a later version of the same input. Replicas can remember different versions, because
+ * one that lists a kind again, or has just started, never sees those in between.
+ */
+export function supersedes(one: Kept, other: Kept): boolean {
+  const [a, b] = [versionOf(one), versionOf(other)];
+  if (a === undefined || b === undefined || a.input !== b.input) return false;
+  return a.sinceMs === b.sinceMs ? a.rank > b.rank : a.sinceMs > b.sinceMs;
+}
+
+function versionOf(kept: Kept) {
+  if ("change" in kept) return undefined;
+  if (kept.kind === "Secret") {
+    // A Secret has no generation. Of two certificates that begin together, all replicas choose the same.
+    const { uid, notBeforeMs, certificate } = kept.certificate;
+    return { input: uid, sinceMs: notBeforeMs, rank: certificate.certificateChain };
+  }
+  const { name, creationTimestamp, generation } = kept.config?.metadata ?? {};
+  if (!creationTimestamp || !generation) return undefined;
+  const input = kept.kind === "Gateway" ? `${name} ${kept.uid} ${kept.className}` : name;
+  return { input, sinceMs: Date.parse(creationTimestamp), rank: generation };
 }
 
 export const describePruned = (fields: readonly string[]): string =>

@@ -23,6 +23,8 @@ export type SavedData = {
   readonly keyOf: (id: string) => string;
   /** Writes what is due, if this replica leads. */
   readonly flush: () => void;
+  /** Writes the data although this replica does not lead. Says whether that has worked. */
+  readonly offer: (id: string, data: Data) => Promise<boolean>;
   /** Returns the ids of the ConfigMaps that have changed. */
   readonly observe: (changes: readonly Change[]) => readonly string[];
   readonly close: () => void;
@@ -63,20 +65,27 @@ export function createSavedData(
 
   async function write(id: string, data: Data | undefined): Promise<void> {
     isWriting = true;
-    try {
-      await send(prefix + id, data);
-      note(id, data);
-    } catch (error) {
-      logger.warn(
-        { [savedKind === "Secret" ? "secret" : "configMap"]: keyPrefix + id, err: error },
-        `${what} cannot be saved`,
-      );
+    if (!(await attempt(id, data))) {
       if (!due.has(id)) due.set(id, data);
       await new Promise<void>((resolve) => clock.after(retryMs, resolve));
     }
     isWriting = false;
     onWritten?.();
     flush();
+  }
+
+  async function attempt(id: string, data: Data | undefined): Promise<boolean> {
+    try {
+      await send(prefix + id, data);
+      note(id, data);
+      return true;
+    } catch (error) {
+      logger.warn(
+        { [savedKind === "Secret" ? "secret" : "configMap"]: keyPrefix + id, err: error },
+        `${what} cannot be saved`,
+      );
+      return false;
+    }
   }
 
   async function send(name: string, data: Data | undefined): Promise<void> {
@@ -102,6 +111,7 @@ export function createSavedData(
     due,
     keyOf: (id) => keyPrefix + id,
     flush,
+    offer: attempt,
     observe: (changes) =>
       changes.flatMap(({ kind, key, object }) => {
         if ((kind !== "ConfigMap" && kind !== "Secret") || kind !== savedKind || !key.startsWith(keyPrefix)) return [];

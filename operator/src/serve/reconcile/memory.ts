@@ -1,5 +1,13 @@
 // docs/adr/0116-a-class-keeps-its-settings.md
-import { type Kept, keptConfig, type KeptName, memoryKey, recall, type Translation } from "../../gatewayapi/index.ts";
+import {
+  type Kept,
+  keptConfig,
+  type KeptName,
+  memoryKey,
+  recall,
+  supersedes,
+  type Translation,
+} from "../../gatewayapi/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import {
   type Change,
@@ -14,7 +22,7 @@ import {
 /** The one table of last usable inputs. */
 export type Memory = {
   readonly table: Table<Kept>;
-  /** Takes an entry that another replica has saved, unless this one knows it first hand. */
+  /** Takes an entry that another replica has saved, unless this one knows better. */
   readonly restore: (kept: Kept) => void;
   /** Returns a function that takes the names of the entries that have changed or were restored since its last call. */
   readonly watch: () => () => readonly KeptName[];
@@ -36,7 +44,8 @@ export function createMemory(graph: Graph): Memory {
   function restore(kept: Kept): void {
     const name = memoryKey(kept);
     for (const changed of watchers) changed.push(kept);
-    if (table.get(name) !== undefined && !secondHand.has(name)) return;
+    const own = table.get(name);
+    if (own !== undefined && (secondHand.has(name) ? supersedes(own, kept) : !supersedes(kept, own))) return;
     secondHand.add(name);
     table.set(name, kept);
     // In a cluster that is being restored from a backup, settings may come before their class or XMesh.

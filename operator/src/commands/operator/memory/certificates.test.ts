@@ -20,7 +20,9 @@ spec:
   tls: {backend: {clientCertificateRef: {name: tls}}}
   listeners: [{name: web, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}]`;
 
-const [first, second] = [makeCertificate({ dnsNames: ["a.test"] }), makeCertificate({ dnsNames: ["a.test"] })];
+const issued = (daysAgo: number) =>
+  makeCertificate({ dnsNames: ["a.test"], notBefore: new Date(Date.now() - daysAgo * 86_400_000) });
+const [first, second] = [issued(2), issued(1)];
 
 function secret(certificate: string, privateKey: string, uid = "1"): Change {
   const data = { "tls.crt": btoa(certificate), "tls.key": btoa(privateKey) };
@@ -37,6 +39,7 @@ function openCluster() {
   const clock = createManualTime();
   const objects = new Map(changesOf(joinDocuments(gatewayClass, gateway), 1).map((each) => [each.key, each]));
   const replicas: { readonly reconciler: Reconciler; readonly take: (changes: readonly Change[]) => void }[] = [];
+  let hasLeader = true;
   function store(change: Change): void {
     if (change.object === undefined) objects.delete(change.key);
     else objects.set(change.key, change);
@@ -61,13 +64,17 @@ function openCluster() {
     }
   }
   return {
+    loseLeader: () => void (hasLeader = false),
+    showOnlyTo: (replica: number, change: Change) => (replicas[replica]?.take([change]), settle()),
+    wait: () => clock.advance(10_000).then(settle),
     start: async () => {
+      hasLeader = true;
       const reconciler = createReconciler({
         logger: silentLogger,
         settings: { controllerName, rootNamespace },
         checkExtension,
       });
-      const isLeader = () => replicas.at(-1)?.reconciler === reconciler;
+      const isLeader = () => hasLeader && replicas.at(-1)?.reconciler === reconciler;
       const saved = createSavedMemory({
         guards: () => assert.fail(),
         events: { tell: () => assert.fail() },
@@ -128,4 +135,46 @@ describe("the copy of a certificate", () => {
       await cluster.write(change);
       assert.deepEqual([cluster.served(), cluster.copies()], [[undefined, undefined], 0]);
     });
+});
+
+describe("replicas that remember different certificates", () => {
+  const broken = secret("", first.privateKey);
+  let cluster: ReturnType<typeof openCluster>;
+  beforeEach(async () => {
+    cluster = openCluster();
+    await cluster.write(secret(first.certificate, first.privateKey));
+    await cluster.start();
+  });
+  afterEach(() => cluster.close());
+
+  it("give a new leader the one that broke before its start", async () => {
+    cluster.loseLeader();
+    await cluster.write(broken);
+    await cluster.start();
+    await cluster.wait();
+    assert.deepEqual([cluster.served(), cluster.copies()], [[first.certificate, first.certificate], 1]);
+  });
+
+  for (const [replica, who] of ["the other replica", "the leader"].entries())
+    it(`agree on a renewed one that only ${who} has seen`, async () => {
+      await cluster.start();
+      await cluster.showOnlyTo(replica, secret(second.certificate, second.privateKey));
+      await cluster.write(broken);
+      await cluster.wait();
+      await cluster.start();
+      assert.deepEqual(cluster.served(), Array(3).fill(second.certificate));
+    });
+
+  it("serve an earlier one that its owner has put back, and leave no copy", async () => {
+    await cluster.start();
+    for (const change of [
+      secret(second.certificate, second.privateKey),
+      broken,
+      secret(first.certificate, first.privateKey),
+    ]) {
+      await cluster.write(change);
+      await cluster.wait();
+    }
+    assert.deepEqual([cluster.served(), cluster.copies()], [[first.certificate, first.certificate], 0]);
+  });
 });

@@ -76,8 +76,8 @@ function parseCertificate(data: Data): Kept | undefined {
   return certificate.kind === "usable" ? { kind: "Secret", key, certificate } : undefined;
 }
 
-function parseSettings({ owner, name, namespace, spec }: ReturnType<typeof fieldsOf>): Kept | undefined {
-  const metadata = { name: textOf(name), namespace: textOf(namespace), resourceVersion: "" };
+function parseSettings({ owner, name, namespace, spec, ...version }: ReturnType<typeof fieldsOf>): Kept | undefined {
+  const metadata = { ...version, name: textOf(name), namespace: textOf(namespace), resourceVersion: "" };
   const object = parseObject({ kind: "MeshConfig", metadata, spec: fieldsOf(spec) })?.object;
   if (object?.kind !== "MeshConfig") return undefined;
   const { kind, name: key, uid, className } = fieldsOf(owner);

@@ -13,7 +13,9 @@ const marked = (change: Change, more: object) => ({ ...change, object: { ...chan
 const gone = (change: Change): Change => ({ ...change, object: undefined });
 function objectOf(apiVersion: string, kind: string, metadata: object, spec: object): Change {
   const [change = assert.fail()] = changesOf(JSON.stringify({ apiVersion, kind, metadata, spec }));
-  return marked(change, { metadata: { uid: "1", generation: 1, ...metadata } });
+  return marked(change, {
+    metadata: { uid: "1", generation: 1, creationTimestamp: "2026-01-01T00:00:00Z", ...metadata },
+  });
 }
 const [standard, ours] = ["gateway.networking.k8s.io/v1", "config.aether.io/v1"];
 const reference = (name: string) => ({ group: "config.aether.io", kind: "MeshConfig", name });
@@ -112,6 +114,8 @@ function openCluster() {
     notes,
     specs,
     start,
+    showOnlyTo: (replica: Reconciler, change: Change) => (replicas.get(replica)?.([change]), settle()),
+    wait: () => clock.advance(10_000).then(settle),
     write: async (...changes: readonly Change[]) => {
       for (const change of changes) store(change);
       await settle();
@@ -179,6 +183,20 @@ describe("createSavedMemory()", () => {
       assert.equal(cluster.copies("settings").length, 2);
     });
 
+  for (const [whose, config] of Object.entries({ "the class": common, "the Gateway": own }))
+    for (const who of ["the leader", "the other replica"])
+      it(`keeps the last settings of ${whose} if only ${who} has seen them`, async () => {
+        const leader = await cluster.start();
+        const [before, witness] = [servedBy(old), who === "the leader" ? leader : old];
+        const metadata = { ...config.object?.metadata, generation: 2 };
+        await cluster.showOnlyTo(witness, marked(config, { metadata, spec: { proxy: { replicas: 7 } } }));
+        const last = servedBy(witness);
+        assert.notDeepEqual(last, before);
+        await cluster.write(gone(config));
+        await cluster.wait();
+        assert.deepEqual([old, leader, await cluster.start()].map(servedBy), [last, last, last]);
+      });
+
   it("gives nothing to a Gateway that is created again", async () => {
     await cluster.write(gone(own), gateway({ uid: "2" }));
     assert.deepEqual([servedBy(old).proxy, servedBy(await cluster.start()).proxy], [undefined, undefined]);
@@ -217,6 +235,7 @@ describe("createSavedMemory()", () => {
       const [fresh, [copy = assert.fail()]] = [await cluster.start(), cluster.copies("guards")];
       assert.ok(cluster.notes[0]?.includes(`delete the ConfigMap ${copy.key}`));
       await cluster.write(gone(copy));
+      await cluster.wait();
       assert.deepEqual([hasGuard(old), hasGuard(fresh), cluster.copies("guards")], [false, false, []]);
     });
   });

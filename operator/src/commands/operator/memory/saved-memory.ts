@@ -8,6 +8,7 @@ import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import { regarding } from "../regarding.ts";
 import { createSavedData, type SavedDataOptions } from "../saved-data.ts";
 import { formatCopy, gatewayOfService, parseCopy, placeOf, type Topic } from "./copies.ts";
+import { createDisputes } from "./disputes.ts";
 
 export type SavedMemoryOptions = SavedDataOptions & {
   readonly reconciler: Pick<Reconciler, "memory" | "onRound">;
@@ -40,6 +41,7 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
     specs: open("specs"),
   };
   const all = Object.values(shelves);
+  const disputes = createDisputes({ ...options, memory, shelves });
   /** The entries whose guards are in force although the cluster has lost them. */
   const keptGuards = new Set<string>();
   let hasStarted = false;
@@ -57,6 +59,7 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
     // Only the leader takes what is due, so others must not collect needless deletions.
     if (data !== undefined || stored.has(id) || isLeader()) due.set(id, data);
     else due.delete(id);
+    disputes.note(name, data, stored.get(id));
     if (kept === undefined) names.delete(id);
     else names.set(id, name);
     tell(memoryKey(name), kept && "change" in kept ? kept.change : undefined, keyOf(id));
@@ -111,7 +114,7 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
       read: () => [{ value: keptGuards.size }],
     },
     close: () => {
-      for (const shelf of all) shelf.close();
+      for (const each of [disputes, ...all]) each.close();
     },
   };
 }

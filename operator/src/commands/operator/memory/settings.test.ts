@@ -167,7 +167,7 @@ describe("the settings of a class", () => {
     assert.deepEqual(restored(), []);
   });
 
-  it("are written only by the leader, and only if they have changed", async () => {
+  it("are left to the leader at first, and written only if they have changed", async () => {
     let isLeader = false;
     const { see, lead, modes } = await start([gatewayClass("default"), closed], () => isLeader);
     await see(gatewayClass());
@@ -178,6 +178,14 @@ describe("the settings of a class", () => {
     await start([gatewayClass("default"), closed]);
     await start([gatewayClass("default")]);
     assert.equal(requests.length, 2);
+  });
+
+  it("are saved by another replica if the leader does not, also after a refusal", async () => {
+    const { clock } = await start([gatewayClass("default"), closed], () => false);
+    refusals = 1;
+    await clock.advance(60_000);
+    assert.equal(requests.length, 1);
+    assert.deepEqual([...(await start([gatewayClass("default")])).modes], ["closed"]);
   });
 
   it("are saved again if their ConfigMap is deleted or damaged", async () => {

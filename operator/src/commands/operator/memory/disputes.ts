@@ -1,0 +1,68 @@
+import { type Clock, deepEqual } from "../../../core/lib/index.ts";
+import { type KeptName, memoryKey, supersedes } from "../../../gatewayapi/index.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import type { Data, SavedData } from "../saved-data.ts";
+import { formatCopy, parseCopy, placeOf, type Topic } from "./copies.ts";
+
+export type DisputesOptions = {
+  readonly memory: Reconciler["memory"];
+  readonly shelves: Readonly<Record<Topic, Pick<SavedData, "stored" | "offer">>>;
+  readonly isLeader: () => boolean;
+  readonly clock: Clock;
+};
+
+export type Disputes = {
+  /** Call it when an entry or its copy has changed, with the data of both. */
+  readonly note: (name: KeptName, own: Data | undefined, saved: Data | undefined) => void;
+  readonly close: () => void;
+};
+
+/** The leader has at least this long to save an entry. */
+const patienceMs = 5_000;
+
+/**
+ * Settles the entries in which a replica that does not lead differs from the copies. A new leader lacks what was lost
+ * before its start, and any replica can miss the last usable version. So whoever has the later version passes it on.
+ */
+export function createDisputes({ memory, shelves, isLeader, clock }: DisputesOptions): Disputes {
+  const disputed = new Map<string, KeptName>();
+  let isRunning = false;
+  let isClosed = false;
+
+  async function run(): Promise<void> {
+    isRunning = true;
+    while (disputed.size > 0 && !isClosed) {
+      const waiting = [...disputed];
+      await new Promise<void>((resolve) => clock.after(patienceMs, resolve));
+      for (const [key, name] of waiting) {
+        if (isClosed || disputed.get(key) !== name) continue;
+        disputed.delete(key);
+        if (isLeader() || (await settle(name))) continue;
+        disputed.set(key, name);
+        break;
+      }
+    }
+    isRunning = false;
+  }
+
+  /** Returns false if a write has failed. */
+  async function settle(name: KeptName): Promise<boolean> {
+    const { topic, id } = placeOf(name);
+    const { stored, offer } = shelves[topic];
+    const [own, saved] = [memory?.get(memoryKey(name)), stored.get(id)];
+    const [data, copy] = [own && formatCopy(own), saved && parseCopy(topic, saved)];
+    if (own && data && (copy === undefined || supersedes(own, copy))) return await offer(id, data);
+    // The source decides whether a guard or spec is kept, and has got its copy.
+    if (copy && (own ? supersedes(copy, own) : !("change" in copy))) memory?.restore(copy);
+    return true;
+  }
+
+  return {
+    note: (name, own, saved) => {
+      if (isLeader() || deepEqual(own, saved)) return void disputed.delete(memoryKey(name));
+      disputed.set(memoryKey(name), { ...name });
+      if (!isRunning) void run();
+    },
+    close: () => void (isClosed = true),
+  };
+}
