@@ -66,6 +66,13 @@ describeInLab("the operator in a cluster", function () {
     for (const routes of [100, 1_000]) assert.ok((at(routes, "W2 new route")["bytes"] ?? Number.NaN) <= 2_000);
   });
 
+  it("reads guards for a changed header, and nothing for a changed weight", () => {
+    for (const routes of [100, 1_000]) {
+      assert.ok((at(routes, "W2 changed route")["reads"] ?? 0) >= 1);
+      assert.partialDeepStrictEqual(at(routes, "W16"), { reads: 0, wrong: 0 });
+    }
+  });
+
   it("answers every request while a route changes", () => {
     for (const routes of [100, 1_000]) {
       const { answers = 0, wrong } = at(routes, "W3");
