@@ -10,14 +10,19 @@ export type FigureSource = {
   readonly sides: readonly SideName[];
   /** Numbers of routes, ascending. */
   readonly counts: readonly number[];
-  /** Over the rounds. */
+  /** Over the rounds of the last run that has the figure, since machines differ too much to mix runs. */
   readonly at: (row: Pick<Row, "workload" | "figure">, side: SideName, routes: number) => Spread | undefined;
 };
 
 export function createFigureSource(results: readonly Results[]): FigureSource {
   const cells = results.flatMap((one) => one.cells);
-  const values = ({ workload, figure }: Pick<Row, "workload" | "figure">, side: SideName, routes: number) =>
-    cells.flatMap((cell) => {
+  const values = (
+    run: Results,
+    { workload, figure }: Pick<Row, "workload" | "figure">,
+    side: SideName,
+    routes: number,
+  ) =>
+    run.cells.flatMap((cell) => {
       if (cell.side !== side || cell.routes !== routes) return [];
       return cell.outcomes.flatMap((outcome) => {
         if (outcome.workload !== workload) return [];
@@ -31,7 +36,7 @@ export function createFigureSource(results: readonly Results[]): FigureSource {
   return {
     sides: sideNames.filter((side) => cells.some((cell) => cell.side === side)),
     counts,
-    at: (row, side, routes) => spreadOf(values(row, side, routes)),
+    at: (row, side, routes) => results.map((run) => spreadOf(values(run, row, side, routes))).findLast(Boolean),
   };
 }
 

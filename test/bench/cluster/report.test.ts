@@ -56,6 +56,11 @@ describe("the report", () => {
     assert.match(formatFigures(source), /\| new route: CPU \| 10,000 \| 5\.0 ms \| 300 ms \| 1\.5 ms \|/);
   });
 
+  it("takes a figure from the last run that has it", () => {
+    const runs = [measured("ours", 1, 10_000, 2), measured("ours", 1, 10_000, 7), measured("ours", 1, 100, 1)];
+    assert.match(formatFigures(createFigureSource(runs.map((cell) => resultsOf([cell])))), /10,000 \| 7\.0 ms \|/);
+  });
+
   it("compares a target with the side that it names", () => {
     const cell = (side: SideName, workload: string, sideCpuMs: number) => ({
       ...measured(side, 1, 10_000, 0),
