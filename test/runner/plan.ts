@@ -21,7 +21,7 @@ export const allTests = ["*/src/**/*.test.ts", "test/**/*.test.ts"];
 const quickTests = [
   /^[^/]+\/src\//,
   /^test\/(golden|review|docs|demo)\//,
-  /^test\/feature\/(failover|inference-pool|mtls|skipped-logins|split-tables|typed-forms)\./,
+  /^test\/feature\/(failover|inference-pool|mtls|shared-backends|skipped-logins|split-tables|typed-forms)\./,
 ];
 
 /** Whether a plain `npm test` runs this file. */
