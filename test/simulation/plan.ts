@@ -27,7 +27,10 @@ const edit = fc.oneof(
   { weight: 2, arbitrary: step("delete or recreate", { what }) },
   { weight: 2, arbitrary: step("misspell or correct", { what }) },
   step("break the listener's certificate", {}),
-  step("edit settings", { of: fc.constantFrom("the class", "the Gateway"), thenDelete: fc.boolean() }),
+  step("edit settings", {
+    what: fc.constantFrom("the class's MeshConfig", "the Gateway's MeshConfig"),
+    thenDelete: fc.boolean(),
+  }),
   step("replace a guard", { app, by }),
   step("create or delete an open app", {}),
   step("add or remove the open app's guard", { by }),

@@ -14,6 +14,7 @@ export const openApp = "open";
 
 /** Does what a careful person does: a guard is stored before its route, and deleted after it. */
 export function edit(storage: Storage, step: Edit): void {
+  if ("what" in step) return editReference(storage, step);
   const put = (...entries: readonly Entry[]) => entries.forEach(([plural, object]) => storage.put(plural, object));
   const remove = ([plural, { metadata }]: Entry) => storage.delete(plural, keyOf(metadata));
   const has = ([plural, { metadata }]: Entry) => storage.all(plural).has(keyOf(metadata));
@@ -51,16 +52,6 @@ export function edit(storage: Storage, step: Edit): void {
     }
     case "relabel the Gateway":
       return storage.patch("gateways", gatewayKey, { metadata: { labels: { chart: newName("web") } } });
-    case "edit settings": {
-      const [plural, key] = references[`${step.of}'s MeshConfig`].to;
-      if (!storage.all(plural).has(key)) return;
-      storage.patch(plural, key, { spec: { telemetry: { accessLog: { format: newName("format") } } } });
-      return step.thenDelete ? storage.delete(plural, key) : undefined;
-    }
-    case "delete or recreate":
-      return deleteOrRecreate(storage, references[step.what]);
-    case "misspell or correct":
-      return misspellOrCorrect(storage, references[step.what]);
     case "break the listener's certificate":
       return storage.patch("secrets", "edge/web", { data: { "tls.crt": btoa("broken") } });
     case "create or delete a guarded app": {
@@ -88,6 +79,21 @@ export function edit(storage: Storage, step: Edit): void {
       return put(endpoints(step.app, step.pod));
     case "store certificates that expire":
       return put(...certificates(10 * Math.ceil(now() / 10_000) + step.inSeconds));
+  }
+}
+
+function editReference(storage: Storage, step: Extract<Edit, { what: unknown }>): void {
+  switch (step.kind) {
+    case "edit settings": {
+      const [plural, key] = references[step.what].to;
+      if (!storage.all(plural).has(key)) return;
+      storage.patch(plural, key, { spec: { telemetry: { accessLog: { format: `format-${storage.revision}` } } } });
+      return step.thenDelete ? storage.delete(plural, key) : undefined;
+    }
+    case "delete or recreate":
+      return deleteOrRecreate(storage, references[step.what]);
+    case "misspell or correct":
+      return misspellOrCorrect(storage, references[step.what]);
   }
 }
 

@@ -31,13 +31,13 @@ export function createDisputes({ memory, shelves, isLeader, clock }: DisputesOpt
 
   async function run(): Promise<void> {
     isRunning = true;
-    while (disputed.size > 0 && !isClosed) {
+    while (disputed.size > 0) {
       const waiting = [...disputed];
       await new Promise<void>((resolve) => clock.after(patienceMs, resolve));
       for (const [key, name] of waiting) {
-        if (isClosed || disputed.get(key) !== name) continue;
+        if (disputed.get(key) !== name) continue;
         disputed.delete(key);
-        if (isLeader() || (await settle(name))) continue;
+        if (isClosed || isLeader() || (await settle(name))) continue;
         disputed.set(key, name);
         break;
       }
