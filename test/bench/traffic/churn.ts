@@ -5,7 +5,7 @@ import { askUntil, isOk } from "../cluster/asking.ts";
 import { hostOf, route, routeName, secret, secureHost, versionHeader } from "../cluster/objects.ts";
 import { pause } from "../cluster/program.ts";
 import type { Session } from "../cluster/session.ts";
-import { cores, measureWorkerCore, pinProcesses } from "./cores.ts";
+import { cores, pinProcesses } from "./cores.ts";
 import { editsPerSecond, leadMs, measureStallUs, spaced } from "./edits.ts";
 import { type Job, sendTypical } from "./generator.ts";
 import { hostsOf, retriedRoute } from "./objects.ts";
@@ -71,7 +71,6 @@ async function measureWhile(
   const before = await interruptedRequests(session);
   const target = { pid: proxy.pid, port: proxy.ports[job.protocol] };
   const load = { ...sharedCoreRate, turnMs: lengthMs, cores: cores.worker, ...job };
-  const coreShares = await measureWorkerCore();
   const [[{ requests, errors, p50Us, p99Us, p999Us }]] = await Promise.all([
     change === undefined ? sendTypical(generator, target, load) : generator.send([target], load),
     pause(leadMs).then(change),
@@ -82,7 +81,6 @@ async function measureWhile(
     p50Us,
     p99Us,
     p999Us,
-    ...(await coreShares()),
     interrupted: (await interruptedRequests(session)) - before,
   });
 }

@@ -21,22 +21,6 @@ export async function workerCpuUs(pid: number): Promise<number> {
   return Number(nanoseconds) / 1000;
 }
 
-/** Returns a function that tells how much of the worker's core has been idle since, and how much the hypervisor took. */
-export async function measureWorkerCore(): Promise<() => Promise<{ idleShare: number; stolenShare: number }>> {
-  const before = await workerCoreTicks();
-  return async () => {
-    const ticks = (await workerCoreTicks()).map((value, at) => value - (before[at] ?? 0));
-    const shareOf = (at: number) => (ticks[at] ?? 0) / ticks.reduce((sum, value) => sum + value);
-    return { idleShare: shareOf(3), stolenShare: shareOf(7) };
-  };
-}
-
-/** user, nice, system, idle, iowait, irq, softirq and steal: https://man7.org/linux/man-pages/man5/proc_stat.5.html */
-async function workerCoreTicks(): Promise<readonly number[]> {
-  const line = (await readFile("/proc/stat", "utf8")).split("\n")[last + 1] ?? "";
-  return line.split(" ").slice(1, 9).map(Number);
-}
-
 async function workerOf(pid: number): Promise<string> {
   for (const thread of await readdir(`/proc/${pid}/task`))
     if ((await readFile(`/proc/${pid}/task/${thread}/comm`, "utf8")).startsWith("wrk:")) return thread;
