@@ -9,7 +9,7 @@ const filters = 2_000;
 export const besideFilters: Workload = {
   name: "W17",
   title: "new routes beside 2,000 filters",
-  whyNot: ({ side }) => (side.guard?.extension === undefined ? "it has no filters without targets" : undefined),
+  whyNot: ({ side }) => (side.guard?.extension === undefined ? "filters without targets do not exist" : undefined),
   run: async ({ session, changes, record }) => {
     const { side, writer } = session;
     const model = side.guard?.object("", "192.0.2.0/24");

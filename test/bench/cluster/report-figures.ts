@@ -10,6 +10,8 @@ export type FigureSource = {
   readonly sides: readonly SideName[];
   /** Numbers of routes, ascending. */
   readonly counts: readonly number[];
+  /** The figures of each run alone. */
+  readonly runs: () => readonly FigureSource[];
   /** Over the rounds of the last run that has the figure, since machines differ too much to mix runs. */
   readonly at: (row: Pick<Row, "workload" | "figure">, side: SideName, routes: number) => Spread | undefined;
 };
@@ -36,6 +38,7 @@ export function createFigureSource(results: readonly Results[]): FigureSource {
   return {
     sides: sideNames.filter((side) => cells.some((cell) => cell.side === side)),
     counts,
+    runs: () => results.map((run) => createFigureSource([run])),
     at: (row, side, routes) => results.map((run) => spreadOf(values(run, row, side, routes))).findLast(Boolean),
   };
 }

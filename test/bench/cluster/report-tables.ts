@@ -119,7 +119,8 @@ export function formatTargets(source: FigureSource): string {
   const lines = targets.flatMap(([shown, { side = "ours", of, workload = shown[1], times, plus = 0 }]) => {
     const [title, , figure, format, routes] = shown;
     const value = median(source, shown, side);
-    const base = of === undefined ? 0 : source.at({ workload, figure }, of, routes)?.median;
+    const sameRun = source.runs().findLast((run) => median(run, shown, side) !== undefined);
+    const base = of === undefined ? 0 : sameRun?.at({ workload, figure }, of, routes)?.median;
     if (value === undefined || base === undefined)
       return [[title, routes.toLocaleString("en"), "", "not measured", ""]];
     const [limit, measured] =

@@ -61,12 +61,15 @@ describe("the report", () => {
     assert.match(formatFigures(createFigureSource(runs.map((cell) => resultsOf([cell])))), /10,000 \| 7\.0 ms \|/);
   });
 
-  it("compares a target with the side that it names", () => {
+  it("compares a target with the side that it names, in the same run", () => {
     const cell = (side: SideName, workload: string, sideCpuMs: number) => ({
       ...measured(side, 1, 10_000, 0),
       outcomes: [{ workload, figures: { sideCpuMs } }],
     });
-    const edits = createFigureSource([resultsOf([cell("ours", "W16", 5), cell("null", "W2 changed route", 1.5)])]);
+    const edits = createFigureSource([
+      resultsOf([cell("ours", "W16", 5), cell("null", "W2 changed route", 1.5)]),
+      resultsOf([cell("null", "W2 changed route", 9)]),
+    ]);
     assert.match(formatTargets(edits), /\| 3 × floor \| 3\.33 × \| \*\*no\*\* \|/);
   });
 
