@@ -166,7 +166,7 @@ function describeRateLimit(): void {
         await system("scale", "deployment/gatewright", "--replicas=1");
       },
       // Already the first round passes the limit, however few rounds there are.
-      async () => void seen.push(...(await statuses(address, "during", 21))),
+      async () => void seen.push(...(await statuses(address, "during", 100))),
     );
     assert.deepEqual(new Set(seen), new Set(["200", "429"]));
     assert.deepEqual(await statuses(address, "after", 21), [...Array(20).fill("200"), "429"]);

@@ -1,4 +1,5 @@
-# The rate limit service as the chart of commit a24eb1e deploys it, with `assignedUsers`.
+# The rate limit service as the chart of commit a24eb1e deploys it, with `assignedUsers`, and with the `preStop` hook of 81db5ab.
+# Without that hook, a call can time out whenever a pod of the service terminates (CHANGELOG.md, 0.5.0), whatever the store does.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -44,6 +45,7 @@ spec:
             - name: EXPIRATION_JITTER_MAX_SECONDS
               value: "10"
           image: docker.io/envoyproxy/ratelimit:3fb70258
+          lifecycle: {preStop: {sleep: {seconds: 5}}}
           name: ratelimit
           ports:
             - containerPort: 8081
