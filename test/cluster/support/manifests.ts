@@ -6,12 +6,18 @@ export const systemNamespace = "gatewright-system";
 export const operatorRole = `gatewright-operator-${systemNamespace}`;
 export const gatewayClass = "gatewright";
 
+/**
+ * How long a terminating pod must serve so that no request fails. Kubernetes usually stops sending it connections
+ * within a second, but takes up to five on a busy machine.
+ */
+const drainSeconds = 12;
+
 /** Two Envoys with a short drain time. */
 export const meshConfig = (proxy: object = {}) => ({
   apiVersion: "config.aether.io/v1",
   kind: "MeshConfig",
   metadata: { name: "proxies" },
-  spec: { proxy: { replicas: 2, drainSeconds: 5, ...proxy } },
+  spec: { proxy: { replicas: 2, drainSeconds, ...proxy } },
 });
 
 export type Listener = { readonly name: string; readonly port: number; readonly protocol: string };
@@ -96,7 +102,7 @@ export const backend = (name: string, replicas = 2, { tlsSecret, drains = false 
               ],
               // Without it a pod counts as ready before it listens.
               readinessProbe: { tcpSocket: { port: tlsSecret === undefined ? 3000 : 8443 }, periodSeconds: 1 },
-              ...(drains && { lifecycle: { preStop: { sleep: { seconds: 5 } } } }),
+              ...(drains && { lifecycle: { preStop: { sleep: { seconds: drainSeconds } } } }),
               volumeMounts: tlsSecret === undefined ? [] : [{ name: "tls", mountPath: "/tls" }],
             },
           ],

@@ -35,16 +35,15 @@ export async function startSteadyLoad(lab: Lab, { certificate, folder, ...target
     steadily: async (work, closesConnections = false) => {
       // Discard earlier failures.
       await client.ask({ isCounted: true });
+      const startedMs = Date.now();
       const problem = await work().then(
         () => undefined,
         (error: unknown) => ({ error }),
       );
       const { answered, failures } = await client.ask({ isCounted: false });
       const misdirected = closesConnections ? failures.filter((each) => each.includes(": status 421 ")) : [];
-      assert.deepEqual(
-        failures.filter((each) => !misdirected.includes(each)),
-        [],
-      );
+      const failed = failures.filter((each) => !misdirected.includes(each));
+      assert.deepEqual(failed, [], [`requests failed between ${startedMs} and ${Date.now()}:`, ...failed].join("\n"));
       assert.ok(misdirected.filter((each) => each.includes(", new")).length <= maxJustOpened, misdirected.join("\n"));
       if (problem !== undefined) throw problem.error;
       assert.ok(answered > 0, "nobody asked");
