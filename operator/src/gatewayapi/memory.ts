@@ -57,7 +57,7 @@ export function recallReference(inputs: Remembering, className: string): Gateway
   return { group: storedKinds.MeshConfig.group, kind: "MeshConfig", name, namespace };
 }
 
-/** What is kept of a MeshConfig: its spec, and what dates that. One without a name stands for the defaults. */
+/** What is kept of a MeshConfig: its spec and its version. One without a name stands for the defaults. */
 export function keptConfig({ metadata = {}, spec = {} }: Partial<MeshConfig> = {}): MeshConfig {
   const { name = "", namespace = "", creationTimestamp, generation } = metadata;
   const version = creationTimestamp && generation ? { creationTimestamp, generation } : {};

@@ -33,8 +33,8 @@ export type SavedData = {
 const retryMs = 5_000;
 
 /**
- * Saves data in ConfigMaps, so that it outlasts all replicas. The leader writes them one at a time, and all replicas
- * read them. Certificates go into Secrets, whose values are in Base64.
+ * Saves data in ConfigMaps, so that it outlasts all replicas. All replicas read them, and the leader writes what is
+ * due, one at a time. Certificates go into Secrets, whose values are in Base64.
  */
 export function createSavedData(
   what: "guards" | "certificates" | "keys" | "modules" | "settings" | "specs" | "losses",

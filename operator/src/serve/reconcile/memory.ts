@@ -22,7 +22,7 @@ import {
 /** The one table of last usable inputs. */
 export type Memory = {
   readonly table: Table<Kept>;
-  /** Takes an entry that another replica has saved, unless this one knows better. */
+  /** Takes an entry that another replica has saved, unless this one has seen a version that is no earlier. */
   readonly restore: (kept: Kept) => void;
   /** Returns a function that takes the names of the entries that have changed or were restored since its last call. */
   readonly watch: () => () => readonly KeptName[];

@@ -60,6 +60,7 @@ export function createDisputes({ memory, shelves, isLeader, clock }: DisputesOpt
   return {
     note: (name, own, saved) => {
       if (isLeader() || deepEqual(own, saved)) return void disputed.delete(memoryKey(name));
+      // A new object tells `run` that the entry has changed during its pause, so the leader gets more time.
       disputed.set(memoryKey(name), { ...name });
       if (!isRunning) void run();
     },

@@ -1,15 +1,11 @@
 // A replica that has just started serves what an old one serves.
 import assert from "node:assert/strict";
 import { changesOf } from "../../../../../test/e2e/support/control-plane.ts";
-import { checkExtension, controllerName, placed, rootNamespace } from "../../../../../test/support/translation.ts";
-import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
-import { createFakeApiServer, createManualTime } from "../../../cluster/kubernetes/testing/index.ts";
-import { silentLogger } from "../../../core/lib/index.ts";
+import { controllerName, rootNamespace } from "../../../../../test/support/translation.ts";
 import type { Change } from "../../../core/store/index.ts";
-import { createReconciler, type Reconciler } from "../../../serve/reconcile/index.ts";
-import { createSavedMemory } from "./saved-memory.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import { marked, openCluster } from "./testing/cluster.ts";
 
-const marked = (change: Change, more: object) => ({ ...change, object: { ...change.object, ...more } }) as Change;
 const gone = (change: Change): Change => ({ ...change, object: undefined });
 function objectOf(apiVersion: string, kind: string, metadata: object, spec: object): Change {
   const [change = assert.fail()] = changesOf(JSON.stringify({ apiVersion, kind, metadata, spec }));
@@ -51,80 +47,6 @@ const login = objectOf(
   { basicAuth: { usersFrom: { name: "users" } } },
 );
 
-/** A cluster whose newest replica leads. */
-function openCluster() {
-  const clock = createManualTime();
-  const objects = new Map([gatewayClass(), gateway(), common, own].map((each) => [each.key, each]));
-  const replicas = new Map<Reconciler, (changes: readonly Change[]) => void>();
-  const notes: string[] = [];
-  const specs: Change[] = [];
-  function store(change: Change): void {
-    if (change.object === undefined) objects.delete(change.key);
-    else objects.set(change.key, change);
-    for (const take of replicas.values()) take([change]);
-  }
-  const api: ApiServer = {
-    ...createFakeApiServer(),
-    request: async ({ path, body }) => {
-      await Promise.resolve();
-      store({ kind: "ConfigMap", key: `${rootNamespace}/${path.split("/").at(-1)}`, object: body } as Change);
-      return { status: 200, body: {} };
-    },
-  };
-  async function settle(): Promise<void> {
-    for (const _ of ["the change", "the copy"]) {
-      for (const reconciler of replicas.keys()) await reconciler.settled();
-      await clock.settle();
-    }
-  }
-  async function start(): Promise<Reconciler> {
-    const options = { logger: silentLogger, settings: { controllerName, rootNamespace }, checkExtension };
-    const reconciler = createReconciler({ ...options, keepsClasses: true, maxDelayMs: 0 });
-    const saved = createSavedMemory({
-      ...options,
-      api,
-      clock,
-      reconciler,
-      controllerName,
-      namespace: rootNamespace,
-      isLeader: () => [...replicas.keys()].at(-1) === reconciler,
-      events: { tell: (_, { note }) => notes.push(note) },
-      guards: () => ({
-        keep: (change) => {
-          if (objects.has(change.key)) return "exists";
-          reconciler.apply([marked(change, { kept: "CRD" })]);
-          return "kept";
-        },
-        discard: (kind, key) => reconciler.apply([{ kind, key, object: objects.get(key)?.object } as Change]),
-        keepSpec: (change) => void specs.push(change),
-      }),
-    });
-    replicas.set(reconciler, (changes) => {
-      reconciler.apply(changes);
-      saved.observe(changes);
-    });
-    reconciler.place("a/gw", placed("127.0.0.1"));
-    replicas.get(reconciler)?.([...objects.values()]);
-    reconciler.synced();
-    await settle();
-    return reconciler;
-  }
-  return {
-    objects,
-    notes,
-    specs,
-    start,
-    showOnlyTo: (replica: Reconciler, change: Change) => (replicas.get(replica)?.([change]), settle()),
-    wait: () => clock.advance(10_000).then(settle),
-    write: async (...changes: readonly Change[]) => {
-      for (const change of changes) store(change);
-      await settle();
-    },
-    copies: (topic: string) => [...objects.values()].filter(({ key }) => key.includes(`/gatewright-${topic}-`)),
-    close: () => Promise.all(replicas.keys().map(({ close }) => close())),
-  };
-}
-
 const servedBy = ({ ir, translation }: Reconciler) => ({
   proxy: ir.proxies.get("a/gw"),
   listener: ir.listeners.get("a/gw|80"),
@@ -135,7 +57,7 @@ describe("createSavedMemory()", () => {
   let cluster: ReturnType<typeof openCluster>;
   let old: Reconciler;
   beforeEach(async () => {
-    cluster = openCluster();
+    cluster = openCluster([gatewayClass(), gateway(), common, own]);
     old = await cluster.start();
   });
   afterEach(() => cluster.close());
