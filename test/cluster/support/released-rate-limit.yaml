@@ -45,7 +45,7 @@ spec:
             - name: EXPIRATION_JITTER_MAX_SECONDS
               value: "10"
           image: docker.io/envoyproxy/ratelimit:3fb70258
-          lifecycle: {preStop: {sleep: {seconds: 5}}}
+          lifecycle: { preStop: { sleep: { seconds: 5 } } }
           name: ratelimit
           ports:
             - containerPort: 8081
