@@ -36,10 +36,12 @@ export {
   keptConfig,
   type KeptName,
   memoryKey,
+  parseRevision,
   prunedAdvice,
   recall,
   recallReference,
   supersedes,
+  withRevision,
   type UsableCertificate,
 } from "./memory.ts";
 export type { ExtensionProblem, ExtensionSpec } from "../core/ir/index.ts";

@@ -3,7 +3,7 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import type { TlsCertificate } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
-import { type Change, keyOf, storedKinds } from "../core/store/index.ts";
+import { type Change, keyOf, type Store, storedKinds } from "../core/store/index.ts";
 import { listed } from "./messages.ts";
 
 export type UsableCertificate = {
@@ -13,15 +13,25 @@ export type UsableCertificate = {
   readonly notAfterMs: number;
   /** The `uid` of the Secret. */
   readonly uid?: string;
+  /** A resourceVersion at which the Secret had this certificate. */
+  readonly revision?: number;
   /** Why the Secret's present content is unusable. `certificate` is then the last one that was usable. */
   readonly fault?: string;
 };
 
-/** An entry of the memory: the last usable input of the object with this `key`. */
-export type Kept = { readonly key: string } & (
+type KeptSettings = {
+  readonly key: string;
+  /** The owner's resourceVersion when it last moved to another MeshConfig or class. */
+  readonly revision?: number;
+} & (
   | { readonly kind: "GatewayClass" | "XMesh"; readonly config: MeshConfig }
   /** A Gateway that has been served. Its `config` is unknown if only a release that did not save it has served it. */
   | { readonly kind: "Gateway"; readonly uid: string; readonly className: string; readonly config?: MeshConfig }
+);
+
+/** An entry of the memory: the last usable input of the object with this `key`. */
+export type Kept = { readonly key: string } & (
+  | KeptSettings
   | { readonly kind: "Secret"; readonly certificate: UsableCertificate }
   /** A `Guard` has vanished with its CRD, and a `Spec` has fields that a CRD prunes. Their keys begin with a kind. */
   | { readonly kind: "Guard" | "Spec"; readonly change: Change }
@@ -69,23 +79,41 @@ export function keptConfig({ metadata = {}, spec = {} }: Partial<MeshConfig> = {
  * one that lists a kind again, or has just started, never sees those in between.
  */
 export function supersedes(one: Kept, other: Kept): boolean {
-  const [a, b] = [versionOf(one), versionOf(other)];
-  if (a === undefined || b === undefined || a.input !== b.input) return false;
-  return a.sinceMs === b.sinceMs ? a.rank > b.rank : a.sinceMs > b.sinceMs;
+  if ("change" in one || "change" in other) return false;
+  if (one.kind !== "Secret") return other.kind !== "Secret" && hasLaterSettings(one, other);
+  return other.kind === "Secret" && wasWrittenLater(one.certificate, other.certificate);
 }
 
-function versionOf(kept: Kept) {
-  if ("change" in kept) return undefined;
-  if (kept.kind === "Secret") {
-    // A Secret has no generation. Of two certificates that begin together, all replicas choose the same.
-    const { uid, notBeforeMs, certificate } = kept.certificate;
-    return { input: uid, sinceMs: notBeforeMs, rank: certificate.certificateChain };
-  }
-  const { name, creationTimestamp, generation } = kept.config?.metadata ?? {};
-  if (!creationTimestamp || !generation) return undefined;
-  const input = kept.kind === "Gateway" ? `${name} ${kept.uid} ${kept.className}` : name;
-  return { input, sinceMs: Date.parse(creationTimestamp), rank: generation };
+/** The dates of certificates do not count, since an owner may withdraw one by putting an older one back. */
+function wasWrittenLater(one: UsableCertificate, other: UsableCertificate): boolean {
+  if (one.uid !== other.uid || !one.revision || !other.revision) return false;
+  if (one.revision !== other.revision) return one.revision > other.revision;
+  // After a restore of etcd, a revision can stand for two certificates. All replicas then choose the same.
+  return one.certificate.certificateChain > other.certificate.certificateChain;
 }
+
+function hasLaterSettings(one: KeptSettings, other: KeptSettings): boolean {
+  if (one.kind === "Gateway" && other.kind === "Gateway" && one.uid !== other.uid) return false;
+  if (referencesOf(one) !== referencesOf(other)) return (one.revision ?? 0) > (other.revision ?? 0);
+  const [a, b] = [one.config?.metadata, other.config?.metadata];
+  if (!a?.creationTimestamp || !a.generation || !b?.creationTimestamp || !b.generation) return false;
+  return (Date.parse(a.creationTimestamp) - Date.parse(b.creationTimestamp) || a.generation - b.generation) > 0;
+}
+
+const referencesOf = (kept: KeptSettings): string =>
+  `${kept.config?.metadata.name} ${kept.kind === "Gateway" ? kept.className : ""}`;
+
+/** Notes when the owner moved to these settings. Its other edits keep the revision, so they cause no write of the copy. */
+export function withRevision(next: KeptSettings, inputs: Remembering & { readonly store: Store }): KeptSettings {
+  const before = recall(inputs, next.kind, next.key);
+  const owner = inputs.store.objects[next.kind].get(next.key);
+  const hasMoved = before !== undefined && referencesOf(before) !== referencesOf(next);
+  return { ...next, ...parseRevision(hasMoved ? owner?.metadata.resourceVersion : before?.revision) };
+}
+
+/** A resourceVersion as a field of an entry. One that is no number cannot be compared, and is left out. */
+export const parseRevision = (version: unknown): { readonly revision?: number } =>
+  Number(version) > 0 ? { revision: Number(version) } : {};
 
 export const describePruned = (fields: readonly string[]): string =>
   `its CRD has pruned ${listed(fields)}; the former spec stays in force until you edit it`;

@@ -4,7 +4,7 @@ import { ed25519Mark } from "../../core/ir/index.ts";
 import { derElements, parsePem, Sensitive } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
-import type { UsableCertificate } from "../memory.ts";
+import { parseRevision, type UsableCertificate } from "../memory.ts";
 import { describeMissingPem, readCertificates, strictPem } from "../trust/index.ts";
 import { orderChain } from "./chain-order.ts";
 
@@ -33,7 +33,7 @@ export function parseTlsSecret(secret: Secret): CertificateView {
   const weakness = weaknessOf(leaf ?? chain.certificates[0]);
   if (weakness !== undefined || leaf === undefined)
     return unusable(weakness ?? `${keyField} does not match the certificate`);
-  const { uid } = secret.metadata;
+  const { uid, resourceVersion } = secret.metadata;
   return {
     kind: "usable",
     certificate: {
@@ -44,6 +44,7 @@ export function parseTlsSecret(secret: Secret): CertificateView {
     notBeforeMs: leaf.validFromDate.getTime(),
     notAfterMs: leaf.validToDate.getTime(),
     ...(uid !== undefined && { uid }),
+    ...parseRevision(resourceVersion),
   };
 }
 

@@ -7,6 +7,7 @@ import {
   recall,
   supersedes,
   type Translation,
+  withRevision,
 } from "../../gatewayapi/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import {
@@ -103,19 +104,22 @@ type Tables = {
 
 /** What the memory must hold for each kind and key. Mostly that is what translation uses, be it stated or recalled. */
 const rules: Readonly<Record<Kept["kind"], (key: string, tables: Tables) => Kept | undefined>> = {
-  GatewayClass: (key, { translation }) => {
-    const view = translation.classes.get(key);
-    return view?.isInEffect ? { kind: "GatewayClass", key, config: keptConfig(view.mesh) } : undefined;
+  GatewayClass: (key, tables) => {
+    const view = tables.translation.classes.get(key);
+    return view?.isInEffect
+      ? withRevision({ kind: "GatewayClass", key, config: keptConfig(view.mesh) }, tables)
+      : undefined;
   },
-  XMesh: (key, { translation }) => {
-    const config = translation.xmeshes.get(key)?.config;
-    return config && { kind: "XMesh", key, config: keptConfig(config) };
+  XMesh: (key, tables) => {
+    const config = tables.translation.xmeshes.get(key)?.config;
+    return config && withRevision({ kind: "XMesh", key, config: keptConfig(config) }, tables);
   },
   Gateway: (key, tables) => {
     const { gateways, parameters, ir } = tables.translation;
     const [proxy, stated] = [ir.proxies.get(key), parameters?.get(key)];
     if (proxy === undefined || stated?.kind === "invalid") return gateways.get(key) && recall(tables, "Gateway", key);
-    return { kind: "Gateway", key, uid: proxy.uid, className: proxy.className, config: keptConfig(stated?.config) };
+    const { uid, className } = proxy;
+    return withRevision({ kind: "Gateway", key, uid, className, config: keptConfig(stated?.config) }, tables);
   },
   Secret: (key, { translation }) => {
     const certificate = translation.certificates?.get(key);

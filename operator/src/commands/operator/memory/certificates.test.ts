@@ -18,9 +18,11 @@ const issued = (daysAgo: number) =>
   makeCertificate({ dnsNames: ["a.test"], notBefore: new Date(Date.now() - daysAgo * 86_400_000) });
 const [first, second] = [issued(2), issued(1)];
 
+let revision = 0;
+
 function secret(certificate: string, privateKey: string, uid = "1"): Change {
   const data = { "tls.crt": btoa(certificate), "tls.key": btoa(privateKey) };
-  const metadata = { name: "tls", namespace: "infra", uid };
+  const metadata = { name: "tls", namespace: "infra", uid, resourceVersion: String(++revision) };
   return {
     kind: "Secret",
     key: "infra/tls",
@@ -90,6 +92,20 @@ describe("replicas that remember different certificates", () => {
       await cluster.wait();
       await cluster.start();
       assert.deepEqual(served(), Array(3).fill(second.certificate));
+    });
+
+  for (const [replica, who] of ["the other replica", "the leader"].entries())
+    it(`do not bring back a withdrawn key if only ${who} has seen an older certificate replace it`, async () => {
+      await cluster.start();
+      await cluster.write(secret(second.certificate, second.privateKey));
+      await cluster.showOnlyTo(
+        cluster.replicas()[replica] ?? assert.fail(),
+        secret(first.certificate, first.privateKey),
+      );
+      await cluster.write(broken);
+      await cluster.wait();
+      await cluster.start();
+      assert.deepEqual(served(), Array(3).fill(first.certificate));
     });
 
   it("serve an earlier one that its owner has put back, and leave no copy", async () => {

@@ -4,7 +4,14 @@ import { isRawObject } from "../../../cluster/kubernetes/index.ts";
 import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
 import { fieldOf, fieldsOf, ownLabels, parseJson, textOf } from "../../../core/lib/index.ts";
 import { type Change, isStoredKind, objectKey } from "../../../core/store/index.ts";
-import { type Kept, keptConfig, type KeptName, memoryKey, parseTlsSecret } from "../../../gatewayapi/index.ts";
+import {
+  type Kept,
+  keptConfig,
+  type KeptName,
+  memoryKey,
+  parseRevision,
+  parseTlsSecret,
+} from "../../../gatewayapi/index.ts";
 import { type Data, joinText, splitText } from "../saved-data.ts";
 
 const topics = {
@@ -25,20 +32,20 @@ export function placeOf(name: KeptName): { readonly topic: Topic; readonly id: s
 }
 
 /**
- * The entry with the key and the `uid` of an unusable Secret. Like the other two, its name is one of those that the
- * operator keeps when it reads a Secret to which nothing refers.
+ * The entry with the key, the `uid` and the last usable revision of a Secret. Like the other two, its name is one of
+ * those that the operator keeps when it reads a Secret to which nothing refers.
  */
 const originEntry = "secret.key";
 
 /** Undefined if the entry needs no copy. A private key is copied only while its own Secret is unusable. */
 export function formatCopy(kept: Kept): Data | undefined {
   if (kept.kind === "Secret") {
-    const { certificate, uid, fault } = kept.certificate;
+    const { certificate, uid, revision = "", fault } = kept.certificate;
     if (fault === undefined) return undefined;
     return {
       "tls.crt": btoa(certificate.certificateChain),
       "tls.key": btoa(certificate.privateKey.reveal()),
-      [originEntry]: btoa(`${kept.key} ${uid}`),
+      [originEntry]: btoa(`${kept.key} ${uid} ${revision}`.trim()),
     };
   }
   if ("change" in kept) {
@@ -69,9 +76,9 @@ function parseObject(object: unknown): Change | undefined {
 
 function parseCertificate(data: Data): Kept | undefined {
   const origin = Buffer.from(data[originEntry] ?? "", "base64").toString();
-  const [key = "", uid = ""] = origin.split(" ");
+  const [key = "", uid = "", resourceVersion = ""] = origin.split(" ");
   const [namespace = "", name = ""] = key.split("/");
-  const metadata = { namespace, name, uid };
+  const metadata = { namespace, name, uid, resourceVersion };
   const certificate = parseTlsSecret({ apiVersion: "v1", kind: "Secret", type: "kubernetes.io/tls", metadata, data });
   return certificate.kind === "usable" ? { kind: "Secret", key, certificate } : undefined;
 }
@@ -80,9 +87,9 @@ function parseSettings({ owner, name, namespace, spec, ...version }: ReturnType<
   const metadata = { ...version, name: textOf(name), namespace: textOf(namespace), resourceVersion: "" };
   const object = parseObject({ kind: "MeshConfig", metadata, spec: fieldsOf(spec) })?.object;
   if (object?.kind !== "MeshConfig") return undefined;
-  const { kind, name: key, uid, className } = fieldsOf(owner);
-  const common = { key: textOf(key), config: keptConfig(object) };
-  if (kind === "Gateway") return { kind, ...common, uid: textOf(uid), className: textOf(className) };
+  const { kind, name: key, uid, className, revision } = fieldsOf(owner);
+  const common = { key: textOf(key), config: keptConfig(object), ...parseRevision(revision) };
+  if (kind === "Gateway") return { kind, uid: textOf(uid), className: textOf(className), ...common };
   return kind === "GatewayClass" || kind === "XMesh" ? { kind, ...common } : undefined;
 }
 

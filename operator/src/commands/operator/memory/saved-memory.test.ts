@@ -119,6 +119,24 @@ describe("createSavedMemory()", () => {
         assert.deepEqual([old, leader, await cluster.start()].map(servedBy), [last, last, last]);
       });
 
+  for (const [whose, namespace, owner] of [
+    ["the class", rootNamespace, gatewayClass("next")],
+    ["the Gateway", "a", gateway({ config: "next" })],
+  ] as const)
+    for (const who of ["the leader", "the other replica"])
+      it(`keeps the MeshConfig to which ${whose} has moved if only ${who} has seen it`, async () => {
+        const leader = await cluster.start();
+        const [before, witness] = [servedBy(old), who === "the leader" ? leader : old];
+        const next = objectOf(ours, "MeshConfig", { name: "next", namespace }, { proxy: { replicas: 7 } });
+        await cluster.showOnlyTo(witness, next);
+        await cluster.write(marked(owner, { metadata: { ...owner.object?.metadata, resourceVersion: "2" } }));
+        const last = servedBy(witness);
+        assert.notDeepEqual(last, before);
+        await cluster.write(gone(next));
+        await cluster.wait();
+        assert.deepEqual([old, leader, await cluster.start()].map(servedBy), [last, last, last]);
+      });
+
   it("gives nothing to a Gateway that is created again", async () => {
     await cluster.write(gone(own), gateway({ uid: "2" }));
     assert.deepEqual([servedBy(old).proxy, servedBy(await cluster.start()).proxy], [undefined, undefined]);

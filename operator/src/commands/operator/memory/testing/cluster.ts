@@ -1,14 +1,14 @@
 import { checkExtension, controllerName, placed, rootNamespace } from "../../../../../../test/support/translation.ts";
-import type { ApiServer } from "../../../../cluster/kubernetes/index.ts";
+import { type ApiServer, isRawObject } from "../../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer, createManualTime } from "../../../../cluster/kubernetes/testing/index.ts";
 import { readClusterObject } from "../../../../cluster/source/kubernetes/index.ts";
-import { silentLogger } from "../../../../core/lib/index.ts";
+import { fieldOf, fieldsOf, silentLogger } from "../../../../core/lib/index.ts";
 import type { Change } from "../../../../core/store/index.ts";
 import { createReconciler, type Reconciler } from "../../../../serve/reconcile/index.ts";
 import { createSavedMemory } from "../saved-memory.ts";
 
-export const marked = (change: Change, more: object) =>
-  ({ ...change, object: { ...change.object, ...more } }) as Change;
+export const marked = (change: Change, more: object): Change =>
+  Object.assign({}, change, { object: { ...change.object, ...more } });
 
 /** A cluster whose newest replica leads. */
 export function openCluster(initial: readonly Change[]) {
@@ -29,8 +29,8 @@ export function openCluster(initial: readonly Change[]) {
       await Promise.resolve();
       const kind = path.includes("/secrets/") ? "Secret" : "ConfigMap";
       const key = `${rootNamespace}/${path.split("/").at(-1)}`;
-      const reading =
-        body === undefined ? undefined : readClusterObject(kind, body as Parameters<typeof readClusterObject>[1]);
+      const written = { ...fieldsOf(body), metadata: { ...fieldsOf(fieldOf(body, "metadata")), resourceVersion: "1" } };
+      const reading = isRawObject(written) ? readClusterObject(kind, written) : undefined;
       store(reading?.kind === "change" ? reading.change : { kind, key, object: undefined });
       return { status: 200, body: {} };
     },
@@ -60,7 +60,7 @@ export function openCluster(initial: readonly Change[]) {
           reconciler.apply([marked(change, { kept: "CRD" })]);
           return "kept";
         },
-        discard: (kind, key) => reconciler.apply([{ kind, key, object: objects.get(key)?.object } as Change]),
+        discard: (kind, key) => reconciler.apply([objects.get(key) ?? { kind, key, object: undefined }]),
         keepSpec: (change) => void specs.push(change),
       }),
     });
