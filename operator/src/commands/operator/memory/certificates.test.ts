@@ -30,6 +30,8 @@ function secret(certificate: string, privateKey: string, uid = "1"): Change {
   };
 }
 
+const withoutGuards = { guards: () => assert.fail(), events: { tell: () => assert.fail() } };
+
 let cluster: ReturnType<typeof openCluster>;
 const served = () => cluster.replicas().map(({ ir }) => ir.secrets.get("infra/tls")?.certificateChain);
 const status = () => JSON.stringify(cluster.replicas().at(-1)?.statuses.get("Gateway infra/gw")?.status);
@@ -37,7 +39,7 @@ const copies = () => cluster.copies("certificates").length;
 
 describe("the copy of a certificate", () => {
   beforeEach(async () => {
-    cluster = openCluster(changesOf(joinDocuments(gatewayClass, gateway), 1));
+    cluster = openCluster(changesOf(joinDocuments(gatewayClass, gateway), 1), withoutGuards);
     await cluster.write(secret(first.certificate, first.privateKey));
     await cluster.start();
     assert.equal(copies(), 0);
@@ -67,7 +69,7 @@ describe("the copy of a certificate", () => {
 describe("replicas that remember different certificates", () => {
   const broken = secret("", first.privateKey);
   beforeEach(async () => {
-    cluster = openCluster(changesOf(joinDocuments(gatewayClass, gateway), 1));
+    cluster = openCluster(changesOf(joinDocuments(gatewayClass, gateway), 1), withoutGuards);
     await cluster.write(secret(first.certificate, first.privateKey));
     await cluster.start();
   });
@@ -81,32 +83,21 @@ describe("replicas that remember different certificates", () => {
     assert.deepEqual([served(), copies()], [[first.certificate, first.certificate], 1]);
   });
 
-  for (const [replica, who] of ["the other replica", "the leader"].entries())
-    it(`agree on a renewed one that only ${who} has seen`, async () => {
-      await cluster.start();
-      await cluster.showOnlyTo(
-        cluster.replicas()[replica] ?? assert.fail(),
-        secret(second.certificate, second.privateKey),
-      );
-      await cluster.write(broken);
-      await cluster.wait();
-      await cluster.start();
-      assert.deepEqual(served(), Array(3).fill(second.certificate));
-    });
-
-  for (const [replica, who] of ["the other replica", "the leader"].entries())
-    it(`do not bring back a withdrawn key if only ${who} has seen an older certificate replace it`, async () => {
-      await cluster.start();
-      await cluster.write(secret(second.certificate, second.privateKey));
-      await cluster.showOnlyTo(
-        cluster.replicas()[replica] ?? assert.fail(),
-        secret(first.certificate, first.privateKey),
-      );
-      await cluster.write(broken);
-      await cluster.wait();
-      await cluster.start();
-      assert.deepEqual(served(), Array(3).fill(first.certificate));
-    });
+  for (const [edit, before, last] of [
+    ["a renewal", first, second],
+    ["a rollback", second, first],
+  ] as const)
+    for (const [replica, who] of ["the other replica", "the leader"].entries())
+      it(`serve the last written certificate if only ${who} has seen ${edit}`, async () => {
+        await cluster.start();
+        await cluster.write(secret(before.certificate, before.privateKey));
+        const witness = cluster.replicas()[replica] ?? assert.fail();
+        await cluster.showOnlyTo(witness, secret(last.certificate, last.privateKey));
+        await cluster.write(broken);
+        await cluster.wait();
+        await cluster.start();
+        assert.deepEqual(served(), Array(3).fill(last.certificate));
+      });
 
   it("serve an earlier one that its owner has put back, and leave no copy", async () => {
     await cluster.start();

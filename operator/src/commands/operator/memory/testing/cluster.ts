@@ -5,13 +5,13 @@ import { readClusterObject } from "../../../../cluster/source/kubernetes/index.t
 import { fieldOf, fieldsOf, silentLogger } from "../../../../core/lib/index.ts";
 import type { Change } from "../../../../core/store/index.ts";
 import { createReconciler, type Reconciler } from "../../../../serve/reconcile/index.ts";
-import { createSavedMemory } from "../saved-memory.ts";
+import { createSavedMemory, type SavedMemoryOptions } from "../saved-memory.ts";
 
 export const marked = (change: Change, more: object): Change =>
   Object.assign({}, change, { object: { ...change.object, ...more } });
 
 /** A cluster whose newest replica leads. */
-export function openCluster(initial: readonly Change[]) {
+export function openCluster(initial: readonly Change[], overrides: Partial<SavedMemoryOptions> = {}) {
   const clock = createManualTime();
   const objects = new Map(initial.map((each) => [each.key, each]));
   const replicas = new Map<Reconciler, (changes: readonly Change[]) => void>();
@@ -63,6 +63,7 @@ export function openCluster(initial: readonly Change[]) {
         discard: (kind, key) => reconciler.apply([objects.get(key) ?? { kind, key, object: undefined }]),
         keepSpec: (change) => void specs.push(change),
       }),
+      ...overrides,
     });
     replicas.set(reconciler, (changes) => {
       reconciler.apply(changes);
