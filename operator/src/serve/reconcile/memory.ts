@@ -23,7 +23,7 @@ import {
 /** The one table of last usable inputs. */
 export type Memory = {
   readonly table: Table<Kept>;
-  /** Takes an entry that another replica has saved, unless this one has seen a version that is no earlier. */
+  /** Takes an entry that another replica has saved, unless this replica has seen the same version or a later one. */
   readonly restore: (kept: Kept) => void;
   /** Returns a function that takes the names of the entries that have changed or were restored since its last call. */
   readonly watch: () => () => readonly KeptName[];

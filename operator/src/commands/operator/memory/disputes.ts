@@ -51,7 +51,7 @@ export function createDisputes({ memory, shelves, isLeader, clock }: DisputesOpt
     const { stored, offer } = shelves[topic];
     const [own, saved] = [memory?.get(memoryKey(name)), stored.get(id)];
     const [data, copy] = [own && formatCopy(own), saved && parseCopy(topic, saved)];
-    // A guard without a copy may also have been ended unseen. We cannot tell, so it stays in force.
+    // We cannot tell whether the leader never saved a guard or an administrator deleted its copy, so we save it.
     if (own && data && (copy === undefined || supersedes(own, copy))) return await offer(id, data);
     // The source decides whether a guard or spec is kept, and has got its copy.
     if (copy && (own ? supersedes(copy, own) : !("change" in copy))) memory?.restore(copy);
