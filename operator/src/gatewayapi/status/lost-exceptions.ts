@@ -10,7 +10,7 @@ export function createLostExceptions(graph: Graph, hosts: Table<VirtualHost>): (
   return (key) => {
     const found = [...new Set(losing(key).flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
     if (found.length === 0) return [];
-    const message = `an exception does not hold for ${listed(found)}, where a rewrite, or another namespace's header such as X-Original-URL, may lead to what the filter guards; except the rewritten path or host too, or remove that header`;
+    const message = `an exception does not hold for ${listed(found)}, where a rewrite, or another namespace's header such as X-Original-URL, may lead to what the filter guards; add an entry that has both this route under routes and the rewritten path or host, or remove that header`;
     return [{ reason: "no-effect", message, isWarning: true }];
   };
 }
