@@ -8,21 +8,31 @@ export const guardedPage = "/admin/users";
 
 const withoutParameters = (path: string) => path.replaceAll(/;[^/]*/g, "");
 
+/** A proxy that passes on the decoded path, in which the next server finds new escapes, parameters and an end. */
+const decodedByProxy = (path: string) => unescape(path).replace(/[?#].*/, "");
+
 /** How servers prepare a path before they merge its slashes and resolve its dots. */
 const servers: Readonly<Record<string, (path: string) => string>> = {
   nginx: unescape,
   Tomcat: (path) => unescape(withoutParameters(path)),
   IIS: (path) => unescape(path).replaceAll("\\", "/").toLowerCase(),
   "Spring, if it ignores case": (path) => unescape(withoutParameters(path)).toLowerCase(),
+  "Tomcat behind a proxy": (path) => unescape(withoutParameters(decodedByProxy(path))),
+  "IIS behind two proxies": (path) => unescape(decodedByProxy(decodedByProxy(path))).replaceAll("\\", "/"),
 };
+
+const methodHeaders = ["x-http-method-override", "x_http_method_override", "x-http-method", "x-method-override"];
 
 /** Some frameworks let these headers replace the path and the method. */
 function asksForPage({ url, method, headers }: IncomingMessage): boolean {
   const path = String(
     headers["x-original-url"] ?? headers["x_original_url"] ?? headers["x-rewrite-url"] ?? url,
   ).replace(/[?#].*/, "");
-  const isGet = (headers["x-http-method-override"] ?? method) === "GET";
-  return isGet && Object.values(servers).some((read) => posix.normalize(read(path)) === guardedPage);
+  const meant = String(methodHeaders.map((name) => headers[name]).find(Boolean) ?? method);
+  return (
+    /^(?:GET|DELETE)$/i.test(meant) &&
+    Object.values(servers).some((read) => posix.normalize(read(path)) === guardedPage)
+  );
 }
 
 export async function startApplication() {

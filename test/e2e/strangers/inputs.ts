@@ -115,6 +115,7 @@ export function drawInput(features: readonly Feature[], dice: Dice) {
     broken: chance(0.3)
       ? pick(["the guard's Secret", "the TLS Secret", "the CA", "a match", "a name"] as const)
       : undefined,
+    wayOfShape: pick<Way>(namings),
   };
 }
 

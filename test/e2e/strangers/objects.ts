@@ -7,6 +7,7 @@ import { values } from "../support/combination-gateway.ts";
 import { allowingClass, filterRef } from "../support/filters.ts";
 import { joinDocuments, service } from "../support/manifests.ts";
 import { type Input, isExcepting, type Way } from "./inputs.ts";
+import type { Shape } from "./shapes.ts";
 
 const api = "gateway.networking.k8s.io/v1";
 const served = makeCertificate({ dnsNames: ["*.test"] });
@@ -22,9 +23,10 @@ const secrets = [
   manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
 ];
 
+export type Site = { readonly name: string; readonly way: Way; readonly shape?: Shape };
+
 export type Place = {
-  /** The names of the sites, one for each way. */
-  readonly sites: readonly string[];
+  readonly sites: readonly Site[];
   readonly port: number;
   readonly application: { readonly port: number };
   readonly authorizer: { readonly port: number };
@@ -54,12 +56,24 @@ function targetOf(way: Way, site: string, typo: string): object {
   return targets[way] ?? {};
 }
 
-function siteOf(input: Input, way: Way, site: string, port: number): readonly Manifest[] {
+const rewriting = ({ hostname, prefix }: { readonly hostname?: string; readonly prefix?: string }) => ({
+  type: "URLRewrite",
+  urlRewrite: {
+    ...(hostname && { hostname }),
+    ...(prefix && { path: { type: "ReplacePrefixMatch", replacePrefixMatch: prefix } }),
+  },
+});
+
+function siteOf(usual: Input, { name: site, way, shape }: Site, port: number): readonly Manifest[] {
+  const input = { ...usual, ...shape?.input };
   const { broken, listener, open } = input;
   // A target that does not exist cannot be closed, so only requireGuards helps against its wrong name.
   const typo = broken === "a name" && (way.endsWith("list") || input.settings.requireGuards) ? "x" : "";
   const listAt = (place: Way) => (way === place ? [filterRef(site + typo)] : []);
-  const except = [...input.except, ...(isExcepting(way) ? [{ routes: [{ name: `${site}-open` }] }] : [])];
+  const except = [
+    ...input.except,
+    ...(isExcepting(way) && !shape?.guardsAll ? [{ routes: [{ name: `${site}-open` }] }] : []),
+  ];
   const text = JSON.stringify(input.guard);
   const guard = JSON.parse(
     broken === "the guard's Secret" ? text.replaceAll(/"name":"(users|values|keys)"/g, '"name":"gone"') : text,
@@ -79,38 +93,42 @@ function siteOf(input: Input, way: Way, site: string, port: number): readonly Ma
     ),
     ...(way === "listener's list" && { filters: { requests: listAt(way) } }),
   };
-  const route = (part: string, rule: object, labels = {}) => {
-    const spec = { parentRefs: [{ kind: "ListenerSet", name: site }], rules: [{ name: "main", ...rule }] };
+  const route = (part: string, [first, ...others]: readonly object[], labels = {}) => {
+    const spec = { parentRefs: [{ kind: "ListenerSet", name: site }], rules: [{ name: "main", ...first }, ...others] };
     return manifest(api, "HTTPRoute", `${site}-${part}`, { spec }, { labels: { site, part, ...labels } });
   };
   const backend = { name: site, port: 80 };
-  const rewrite = { type: "URLRewrite", urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch: "/" } } };
+  const rewrites = shape
+    ? { "/": undefined, ...shape.open }
+    : { [open.replace(/,.*/, "")]: open.includes("rewritten") ? { prefix: "/" } : undefined };
   return [
     manifest(api, "ListenerSet", site, { spec: { parentRef: { name: "gw" }, listeners: [web] } }, { labels: { site } }),
     manifest("config.aether.io/v1", "HTTPFilter", site, {
       spec: { ...guard, ...targetOf(way, site, typo), ...(except.length > 0 && { except }) },
     }),
-    route("admin", {
-      matches: [
-        { path: broken === "a match" ? { type: "RegularExpression", value: "/admin(?!/help).*" } : input.match },
-      ],
-      filters: listAt("rule's list"),
-      backendRefs: [{ ...backend, filters: listAt("backendRef's list") }],
-    }),
+    route("admin", [
+      {
+        matches: [
+          { path: broken === "a match" ? { type: "RegularExpression", value: "/admin(?!/help).*" } : input.match },
+        ],
+        filters: listAt("rule's list"),
+        backendRefs: [{ ...backend, filters: listAt("backendRef's list") }],
+      },
+    ]),
     route(
       "open",
-      {
-        matches: [{ path: { value: open.split(",")[0] } }],
-        filters: open.includes("rewritten") ? [rewrite] : [],
-        backendRefs: [backend],
-      },
+      Object.entries(rewrites).map(([value, rewrite]) => ({
+        matches: [{ path: { value } }],
+        filters: rewrite ? [rewriting(rewrite)] : [],
+        backendRefs: [shape?.hasSecondService ? { ...backend, name: "second" } : backend],
+      })),
       isPublic,
     ),
   ];
 }
 
 export function objectsOf(input: Input, { sites, port, application, authorizer }: Place): readonly Manifest[] {
-  const { listener, ways, ordering, settings } = input;
+  const { listener, ordering, settings } = input;
   const validation = { mode: listener, caCertificateRefs: [{ group: "", kind: "ConfigMap", name: caOf(input) }] };
   const gateway = {
     gatewayClassName: "gatewright",
@@ -122,14 +140,14 @@ export function objectsOf(input: Input, { sites, port, application, authorizer }
   const rest = { parentRefs: [{ name: "gw" }], rules: [{ backendRefs: [{ name: "rest", port: 80 }] }] };
   const texts = [
     allowingClass([], { ...settings, extensionFilters: { allowed: extensionFilterNames, ordering } }),
-    ...[...sites, "rest"].map((name) => service(name, [application])),
+    ...[...sites.map(({ name }) => name), "second", "rest"].map((name) => service(name, [application])),
     service("helper", [authorizer]),
   ];
   const own = [
     ...secrets,
     manifest(api, "Gateway", "gw", { spec: gateway }),
     manifest(api, "HTTPRoute", "rest", { spec: rest }, { labels: isPublic }),
-    ...ways.flatMap((way, index) => siteOf(input, way, sites[index] ?? "", port)),
+    ...sites.flatMap((site) => siteOf(input, site, port)),
   ];
   return [...parseManifests(joinDocuments(...texts)), ...own.map((each) => admit(each))];
 }

@@ -91,10 +91,15 @@ function agentFor(
 }
 
 /** The status of each attempt, or 0 if Envoy closes the connection. The application sees it as `HOST INDEX`. */
-export async function tryAll(input: Input, port: number, host: string): Promise<readonly number[]> {
+export async function tryAll(
+  input: Input,
+  port: number,
+  host: string,
+  all: readonly Attempt[],
+): Promise<readonly number[]> {
   const usual = agentFor(input, port, host);
   const statuses: number[] = [];
-  for (const [index, { path = guardedPage, method, headers: own, connection }] of attempts.entries()) {
+  for (const [index, { path = guardedPage, method, headers: own, connection }] of all.entries()) {
     const agent = connection ? agentFor(input, port, host, connection) : usual;
     const headers = { ...own, host: (own?.["host"] ?? "HOST").replace("HOST", host), "x-attempt": `${host} ${index}` };
     const { promise, resolve } = Promise.withResolvers<number>();

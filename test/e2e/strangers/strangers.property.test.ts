@@ -17,7 +17,8 @@ import { allFeatures, diceOf } from "../support/features.ts";
 import { randomFrom } from "../support/tenant-objects.ts";
 import { startApplication } from "./application.ts";
 import { drawInput, type Input } from "./inputs.ts";
-import { objectsOf, type Place } from "./objects.ts";
+import { objectsOf, type Place, type Site } from "./objects.ts";
+import { byMethod, shapes } from "./shapes.ts";
 import { type Attempt, attempts, openPage, tryAll } from "./stranger.ts";
 
 const { seed, numRuns } = fuzzSettings(60);
@@ -51,15 +52,18 @@ async function startGateway(closing: AsyncDisposableStack) {
 function claimsOf(input: Input, place: Place) {
   const objects = objectsOf({ ...input, broken: undefined }, place).map((object, at) => ({ name: `${at}`, object }));
   const { lines } = exposeObjects(objects, { isComplete: true });
-  return place.sites.map((site) => {
+  return place.sites.map(({ name: site, shape }) => {
+    const { match, guard } = { ...input, ...shape?.input };
     // The other lines of the rule are those of exceptions that the stranger does not meet.
     const own = lines.filter(
       ({ rule, url, when }) =>
         rule.includes(`/${site}-admin,`) &&
-        url.endsWith(input.match.value) &&
+        url.endsWith(match.value) &&
         when.every((each) => each.includes("0.0.0.0/")),
     );
-    const isGuarded = own.length > 0 && own.every(({ access }) => access === "guarded");
+    // A shape's fixed answer keeps all clients from the backend, so `exposure` needs no verdict on it.
+    const isFixed = shape !== undefined && "directResponse" in guard && guard !== input.guard;
+    const isGuarded = isFixed || (own.length > 0 && own.every(({ access }) => access === "guarded"));
     return {
       isGuarded,
       trustsProxies: own.some((line) => /prox|load balancer/i.test(String(line.conditions))),
@@ -71,22 +75,34 @@ function claimsOf(input: Input, place: Place) {
 const covers = (claim: ReturnType<typeof claimsOf>[number], { states }: Attempt, input: Input): boolean =>
   !(states === "an address" && claim.trustsProxies) && (claim.isGuarded || input.settings.requireGuards);
 
+function sitesOf({ ways, wayOfShape }: Input, number: number): readonly Site[] {
+  const shape = shapes[number % shapes.length] ?? assert.fail();
+  const shaped = { name: `s${number}-shaped`, way: shape.guardsAll ? "listener by name" : wayOfShape, shape } as const;
+  return [...ways.map((way, at) => ({ name: `s${number}-${at}`, way })), shaped];
+}
+
+const attemptsAt = ({ shape }: Site) => shape?.attempts ?? attempts;
+
 describe(`a stranger (seed ${seed})`, function () {
   this.timeout(300_000 + numRuns * 5_000);
   const passed: string[] = [];
   const unlike: string[] = [];
   const sites = { all: 0, guardedBesideOpenPage: 0, reached: 0 };
+  const guardedShapes = new Set<string>();
 
   before(async () => {
     await using closing = new AsyncDisposableStack();
     const application = closing.adopt(await startApplication(), ({ close }) => close());
-    const authorizer = await startHttpServer((_, response) => void response.writeHead(401).end());
+    const authorizer = await startHttpServer(({ url, headers }, response) => {
+      const isPermitted = url?.startsWith(byMethod) && headers["x-forwarded-method"] === "POST";
+      response.writeHead(isPermitted ? 200 : 401).end();
+    });
     closing.defer(authorizer.close);
     const [serve, features] = [await startGateway(closing), await allFeatures()];
     for (const number of numbers) {
       const input = drawInput(features, diceOf(randomFrom(Math.imul(seed, 1_000_003) + Math.imul(number, 7_919))));
       const place = {
-        sites: input.ways.map((_, at) => `s${number}-${at}`),
+        sites: sitesOf(input, number),
         port: await freePort(),
         application,
         authorizer,
@@ -95,20 +111,27 @@ describe(`a stranger (seed ${seed})`, function () {
       const claims = claimsOf(input, place);
       // Without the CA, the port may have no valid listener.
       await serve(objectsOf(input, place), input.broken === "the CA" ? undefined : place.port);
-      const answers = await Promise.all(place.sites.map((site) => tryAll(input, place.port, `${site}.test`)));
-      for (const [at, way] of input.ways.entries()) {
+      const answers = await Promise.all(
+        place.sites.map((site) => tryAll(input, place.port, `${site.name}.test`, attemptsAt(site))),
+      );
+      for (const [at, site] of place.sites.entries()) {
+        const { name, way, shape } = site;
         const claim = claims[at] ?? assert.fail();
         const { isGuarded } = claim;
-        const through = attempts.filter((_, index) => application.reached.has(`${place.sites[at]}.test ${index}`));
+        const through = attemptsAt(site).filter((_, index) => application.reached.has(`${name}.test ${index}`));
         const faults = through.filter((each) => covers(claim, each, input));
         if (faults.length > 0)
-          passed.push(report(`${way}, ${isGuarded ? "guarded" : "required"}: ${describeSome(faults)}`));
+          passed.push(
+            report(`${shape?.name ?? "usual"}, ${way}, ${isGuarded ? "guarded" : "required"}: ${describeSome(faults)}`),
+          );
+        if (shape && isGuarded && input.broken === undefined) guardedShapes.add(shape.name);
+        if (shape) continue;
         sites.all++;
         sites.reached += Number(through.length > 0);
         sites.guardedBesideOpenPage += Number(isGuarded && answers[at]?.[attempts.indexOf(openPage)] === 200);
       }
       // A broken part closes all that it was attached to, and that differs from way to way.
-      if (input.broken !== undefined || !claims.every(({ isGuarded }) => isGuarded)) continue;
+      if (input.broken !== undefined || !claims.slice(0, 2).every(({ isGuarded }) => isGuarded)) continue;
       const [one = [], other = []] = answers;
       // A guard ignores its exception of a route that rewrites to its paths. Without the guard, only these paths close.
       const isRewritten = ({ path = "" }: Attempt) => input.open.includes("rewritten") && /^\/open/i.test(path);
@@ -126,6 +149,12 @@ describe(`a stranger (seed ${seed})`, function () {
 
   it("gets the same answers from a list, a target, a selector, and an exception of the other routes", () =>
     assertNone(unlike));
+
+  it("meets a working guard in each shape", () =>
+    assert.deepEqual(
+      shapes.map(({ name }) => name).filter((name) => !guardedShapes.has(name)),
+      [],
+    ));
 
   it("reaches the pages that are open", () =>
     assert.ok(sites.guardedBesideOpenPage > sites.all / 4 && sites.reached > sites.all / 50, JSON.stringify(sites)));
