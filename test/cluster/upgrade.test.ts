@@ -24,7 +24,11 @@ describeInLab("an upgrade", function () {
     (each === releases.at(-1) ? describe : slow.describe)(`from the release with ${each.title}`, () =>
       describeUpgrade(each),
     );
-  slow.describe("while a guard, a certificate and settings are kept", () => describeKeptInputs(releases[5].commit));
+  // Earlier releases saved no guards and no certificates.
+  for (const { title, commit } of releases.slice(5))
+    slow.describe(`while a guard, a certificate and settings are kept by the release with ${title}`, () =>
+      describeKeptInputs(commit),
+    );
   const kubernetes = supportedReleases.kubernetes.oldest;
   slow.describe("on the oldest Kubernetes", () => describeUpgrade(releases[1], { kubernetes }));
   slow.describe("into the mode for some namespaces", () => describeUpgrade(releases[1], {}, ["shop"]));
@@ -72,10 +76,10 @@ function describeUpgrade(
 
   const traffic = closesConnections ? "closes only open connections" : "fails no request";
   it(`${traffic}, and keeps guards, settings, stored objects, the CA, Services and addresses`, async () => {
-    const image = `${imageName}:${await loadImage(lab, { version: "0.6.0" })}`;
+    const image = `${imageName}:${await loadImage(lab, { version: "0.7.0" })}`;
     const isLimited = watchNamespaces.length > 0;
     if (isLimited) await writeFile(path.join(folder, "values.yaml"), JSON.stringify({ watchNamespaces }));
-    else await copyRelease(folder, "0.6.0", image);
+    else await copyRelease(folder, "0.7.0", image);
     const commands = await upgradeCommands(isLimited ? "upgrade=options" : "upgrade=files");
     await shop.changeRelease(() => guide.run(commands, { checkout: root, files: folder, image }), closesConnections);
     const secrets = lab.kubectl([

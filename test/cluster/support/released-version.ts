@@ -50,6 +50,13 @@ export const releases = [
     hasLogins: true,
     hasMarkedTables: true,
   },
+  {
+    title: "budgets and one memory",
+    commit: "2114fae89ff87db6e61e3fa029f8e6c232d7763d",
+    hasWebhook: true,
+    hasLogins: true,
+    hasMarkedTables: true,
+  },
 ] as const;
 
 const projectRoot = path.resolve(import.meta.dirname, "../../..");
