@@ -22,6 +22,15 @@ describe("the arguments of npm run deploy", () => {
     assert.equal(hostOf("--load=kind"), undefined);
   });
 
+  it("choose the experimental channel for an overlay", () => {
+    const command = parseArguments(["--load=kind", "--overlay=cluster-trust-bundle-ref"]);
+    const installation = { channel: "experimental", overlay: "cluster-trust-bundle-ref" };
+    assert.partialDeepStrictEqual(command, { installation });
+    assert.match(outcome("--load kind --overlay other"), /must be cluster-trust-bundle-ref/);
+    assert.match(outcome("--load kind --overlay cluster-trust-bundle-ref --channel standard"), /leave out --channel/);
+    assert.match(outcome("--registry localhost --push-only --overlay cluster-trust-bundle-ref"), /has no effect/);
+  });
+
   it("are rejected if they would push elsewhere or have no effect", () => {
     assert.match(outcome(""), /--registry is required/);
     for (const registry of ["team", "https://registry.example", "registry.example/Team", "registry.example/a:1"])

@@ -15,6 +15,8 @@ kubectl. Prints the image, and the commands for a first request. See docs/guides
   --insecure            the registry may use plain HTTP, or any certificate. With --load, this means that of --base
   --context NAME        kubectl's context (default: the current one)
   --channel NAME        the Gateway API's CRDs for a cluster that has none: standard (default) or experimental
+  --overlay NAME        install the experimental CRDs with unreleased fields, also over those that the cluster has:
+                        cluster-trust-bundle-ref adds clusterTrustBundleRef
   --namespace NAME      the operator's namespace (default gatewright-system)
   --values FILE         the Helm chart's values, such as imagePullSecrets; repeat it at each upgrade
   --push-only           push the image for all platforms and install nothing, for Helm and GitOps
@@ -30,6 +32,7 @@ const options = {
   ...systemOptions,
   context: { type: "string" },
   channel: { type: "string" },
+  overlay: { type: "string" },
   namespace: { type: "string" },
   values: { type: "string" },
   "push-only": { type: "boolean", default: false },
@@ -39,6 +42,7 @@ const options = {
 export type Installation = {
   readonly context: string | undefined;
   readonly channel: "standard" | "experimental";
+  readonly overlay: "cluster-trust-bundle-ref" | undefined;
   readonly namespace: string;
   readonly values: string | undefined;
 };
@@ -56,6 +60,17 @@ export type DeployCommand =
 
 const wrong = (message: string): DeployCommand => ({ kind: "wrong", message });
 
+function parseCrds(given: { channel?: string; overlay?: string }): Pick<Installation, "channel" | "overlay"> | string {
+  const { overlay, channel = overlay === undefined ? "standard" : "experimental" } = given;
+  if (channel !== "standard" && channel !== "experimental")
+    return `--channel ${channel}: it must be standard or experimental`;
+  if (overlay !== undefined && overlay !== "cluster-trust-bundle-ref")
+    return `--overlay ${overlay}: it must be cluster-trust-bundle-ref`;
+  if (overlay !== undefined && channel === "standard")
+    return "--overlay installs the experimental channel, so leave out --channel standard";
+  return { channel, overlay };
+}
+
 export function parseArguments(args: readonly string[]): DeployCommand {
   let given;
   try {
@@ -64,7 +79,7 @@ export function parseArguments(args: readonly string[]): DeployCommand {
     return wrong(messageOf(error));
   }
   if (given.help) return { kind: "help" };
-  const { registry, load: loader, context, channel = "standard", namespace = "gatewright-system", values } = given;
+  const { registry, load: loader, context, namespace = "gatewright-system", values } = given;
   if (registry === undefined && loader === undefined)
     return wrong("--registry is required, or --load for a local cluster");
   if (registry !== undefined && loader !== undefined) return wrong("give either --registry or --load");
@@ -76,9 +91,9 @@ export function parseArguments(args: readonly string[]): DeployCommand {
     !/^(localhost|[\w-]+(\.[\w-]+)+|[\w-]+(?=:)|\[[\da-f:]+\])(:\d+)?(\/[a-z\d]+([._-]+[a-z\d]+)*)*\/?$/.test(registry)
   )
     return wrong(`--registry ${registry}: write a host and a lower-case path, such as registry.example/team`);
-  if (channel !== "standard" && channel !== "experimental")
-    return wrong(`--channel ${channel}: it must be standard or experimental`);
-  const unused = (["load", "context", "channel", "namespace", "values"] as const).find(
+  const crds = parseCrds(given);
+  if (typeof crds === "string") return wrong(crds);
+  const unused = (["load", "context", "channel", "overlay", "namespace", "values"] as const).find(
     (name) => given[name] !== undefined,
   );
   if (given["push-only"] && unused !== undefined) return wrong(`--${unused} has no effect with --push-only`);
@@ -89,6 +104,6 @@ export function parseArguments(args: readonly string[]): DeployCommand {
     repository: registry === undefined ? localRepository : `${registry.replace(/\/$/, "")}/gatewright/operator`,
     loader,
     ...system,
-    installation: given["push-only"] ? undefined : { context, channel, namespace, values },
+    installation: given["push-only"] ? undefined : { context, ...crds, namespace, values },
   };
 }

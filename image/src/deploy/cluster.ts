@@ -27,6 +27,7 @@ export type Cluster = {
 const gatewayCrd = "gateways.gateway.networking.k8s.io";
 const isCrd = ({ kind }: Manifest) => kind === "CustomResourceDefinition";
 const isIstios = ({ metadata }: Manifest) => metadata.name.endsWith(".istio.io");
+const isShared = (crd: Manifest) => isIstios(crd) || /\.gateway\.networking\.(x-)?k8s\.io$/.test(crd.metadata.name);
 const isOperator = (object: Manifest): object is Manifest & OperatorDeployment =>
   object.kind === "Deployment" && object.metadata.name === "gatewright";
 const listOf = (items: readonly Manifest[]) => JSON.stringify({ apiVersion: "v1", kind: "List", items });
@@ -60,12 +61,26 @@ async function readCrds(kubectl: Kubectl): Promise<ReadonlyMap<string, boolean>>
   return new Map(rows.map(([name = "", ...categories]) => [name, categories.includes("gatewright")]));
 }
 
+const releaseOf = (crds: readonly Manifest[]): string =>
+  crds.find(({ metadata }) => metadata.name === gatewayCrd)?.metadata.annotations?.[
+    "gateway.networking.k8s.io/bundle-version"
+  ] ?? "";
+
+/** Stored objects would lose the fields of the newer release. */
+async function requireNoDowngrade(kubectl: Kubectl, next: readonly Manifest[]): Promise<void> {
+  const present = releaseOf([JSON.parse(await kubectl(["get", `crd/${gatewayCrd}`, "--output=json"]))]);
+  if (present.localeCompare(releaseOf(next), "en", { numeric: true }) > 0)
+    throw new ImageError(
+      `--overlay would replace the cluster's Gateway API ${present} by the older ${releaseOf(next)}: leave it out, and name the ClusterTrustBundle in caCertificateRefs`,
+    );
+}
+
 /**
  * Checks the options and the cluster, and changes nothing. It throws if they are wrong, so that the user learns of that
  * before the slow build of the image.
  */
 export async function openCluster(kubectl: Kubectl, installation: Installation, loader?: Loader): Promise<Cluster> {
-  const { channel, namespace, values } = installation;
+  const { channel, overlay, namespace, values } = installation;
   const apply = (objects: readonly Manifest[], ...flags: readonly string[]) =>
     kubectl(["apply", "--server-side", "--filename=-", ...flags], listOf(objects));
   async function render(...args: readonly string[]): Promise<readonly Manifest[]> {
@@ -90,12 +105,14 @@ export async function openCluster(kubectl: Kubectl, installation: Installation, 
   if (installed && values === undefined) requireDefaults(installed, next);
   if (loader !== undefined) requireNoPull(next);
 
-  /** Other implementations, Istio or the platform may own the shared CRDs. Theirs are never replaced. */
+  /** Other implementations, Istio or the platform may own the shared CRDs. Only an overlay replaces any of theirs. */
   async function manifests(image: string): Promise<readonly Manifest[]> {
     const present = await readCrds(kubectl);
-    const wanted = present.has(gatewayCrd) ? "none" : channel;
+    const wanted = present.has(gatewayCrd) && overlay === undefined ? "none" : channel;
     if (wanted === "none") report("the cluster keeps its CRDs of the Gateway API");
-    const all = await render(`--image=${image}`, `--channel=${wanted}`, "--extension-crds");
+    const shared = [`--channel=${wanted}`, ...(overlay === undefined ? [] : [`--overlay=${overlay}`])];
+    const all = await render(`--image=${image}`, ...shared, "--extension-crds");
+    if (overlay !== undefined && present.has(gatewayCrd)) await requireNoDowngrade(kubectl, all);
     return all.filter((object) => !(isIstios(object) && present.get(object.metadata.name) === false));
   }
 
@@ -106,9 +123,10 @@ export async function openCluster(kubectl: Kubectl, installation: Installation, 
       const objects = await manifests(image);
       const crds = objects.filter(isCrd);
       report(`applying ${crds.length} CRDs`);
-      await apply(crds.filter((crd) => !isIstios(crd)));
-      // These are new or ours, but the guide's `kubectl create` makes them under another field manager.
-      if (crds.some(isIstios)) await apply(crds.filter(isIstios), "--force-conflicts");
+      await apply(crds.filter((crd) => !isShared(crd)));
+      // These are new, ours, or meant to be replaced. But they may have another field manager, as they do after the
+      // guide's `kubectl create`.
+      if (crds.some(isShared)) await apply(crds.filter(isShared), "--force-conflicts");
       await kubectl(["wait", "--for=condition=Established", ...crds.map(({ metadata }) => `crd/${metadata.name}`)]);
       report(`applying the operator in namespace ${namespace}`);
       await apply(objects.filter((object) => !isCrd(object)));
