@@ -115,6 +115,8 @@ const bootstrap = (options: BootstrapOptions): BootstrapInit => ({
     clusterManager: { upstreamBindConfig: portsApartFromClients },
   }),
   ...processSettings,
+  // This affects only the metrics of listeners with `dropsIdleMetrics`.
+  statsEviction: { case: "statsEvictionInterval", value: durationFromMs(3_600_000) },
   overloadManager: overload(options),
   watchdogs,
 });

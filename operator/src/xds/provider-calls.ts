@@ -3,8 +3,8 @@
 //
 // `oauth2` sends a refresh token once for each parallel request, although many providers accept it once. It also sends
 // no User-Agent, encodes only some parameters, and logs no errors. Here `cache_v2` makes all workers share one call and
-// its answer for 30 s; a table in the script would be one worker's, and could not wait. A rate limit and the script
-// bound that cache against made-up tokens. Envoy marks the filter as unfinished, so test/e2e/oidc-providers.test.ts
+// its answer for 30 s; a table in the script would be one worker's, and could not wait. A fixed set of slots
+// bounds that cache against made-up tokens. Envoy marks the filter as unfinished, so test/e2e/oidc-providers.test.ts
 // covers what we rely on. Two Envoys can still send the same token.
 //
 // The operator does not make these calls, since sessions would end while it is down. Each call has its own connection,
@@ -49,8 +49,8 @@ const routes = [
   route([{ name: "x-missed", present_match: true }], {
     cache: typed("config.route.v3.FilterConfig", { disabled: true }),
   }),
-  // A client can cause a token refresh with any made-up cookie, and each takes an entry in the cache. This limit bounds
-  // that memory. Calls over the limit still go to the provider, but their answers are not shared.
+  // A client can cause a token refresh with any made-up cookie, and each holds a slot of the cache and a timer. This
+  // limit bounds both. Calls over the limit still go to the provider, but their answers are not shared.
   route([isStep("redeem")], {
     limit: typed("extensions.filters.http.local_ratelimit.v3.LocalRateLimit", {
       stat_prefix: providerCalls,
@@ -73,6 +73,8 @@ const files = luaFiles(
 /** The listener's script. Its first file is a library, which adds itself to `modules`. */
 const script = () => `local modules = {}\n${files()}`;
 
+const slots = luaFiles("oidc/refresh-slots.lua");
+
 const filters = () => [
   filter("limit", "local_ratelimit.v3.LocalRateLimit", { stat_prefix: providerCalls }),
   // Lua cannot sleep, so the script waits by sending a request that this filter delays. Requests that wait for a
@@ -81,6 +83,7 @@ const filters = () => [
     headers: [isStep("forget")],
     delay: { fixed_delay: "30s", percentage: { numerator: 100 } },
   }),
+  filter("slots", "lua.v3.Lua", { default_source_code: { inline_string: slots() } }),
   filter("script", "lua.v3.Lua", { default_source_code: { inline_string: script() } }),
   // The cache merges equal calls, even from different workers: one goes out, and the others wait for its answer.
   filter("cache", "cache_v2.v3.CacheV2Config", {

@@ -62,17 +62,25 @@ const podAnnotations = (proxy: Proxy, { files, agent }: InfraSettings) => ({
   ...proxy.annotations,
   // Envoy reads these files only at startup, so a change must replace the pods.
   "gatewright.dev/config": createHash("sha256")
-    .update(JSON.stringify(files, withoutProbeFilters))
+    .update(JSON.stringify(files, withoutImprovements))
     .digest("hex")
     .slice(0, 16),
 });
 
 /**
- * The probe port of Envoys up to release 0.5.0 reads no PROXY header. That is no reason to end their connections, so its
- * listener filters, the only ones in the bootstrap, do not count as a change.
+ * What the bootstrap has gained since earlier releases. None of it is a reason to end the connections of running Envoys,
+ * so it does not count as a change: they get it when their pods are next replaced.
  */
-const withoutProbeFilters = (name: string, value: unknown): unknown =>
-  name === bootstrapFile ? String(value).replace(/,"listener_?filters":\[[^\]]*\]/i, "") : value;
+const improvements = [
+  // Since 0.6.0, the probe port reads a PROXY header.
+  /,"listener_?filters":\[[^\]]*\]/i,
+  // Since 0.7.0, shared refreshes use a fixed set of slots, and idle metrics can be dropped.
+  /\{"name":"slots",.*?"\}\}\},/,
+  /,"stats_eviction_interval":"\w+"/,
+];
+
+const withoutImprovements = (name: string, value: unknown): unknown =>
+  name === bootstrapFile ? improvements.reduce((text, part) => text.replace(part, ""), String(value)) : value;
 
 export type PodSettings = Pick<InfraSettings, "image" | "assignsUsers" | "agent">;
 
