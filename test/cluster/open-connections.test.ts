@@ -20,9 +20,15 @@ describeInLab("a TCP connection to a pod that vanishes, in a cluster", function 
   let faults: FaultLab;
   useSharedLab((lab) => (faults = lab));
 
-  it("is closed, although the client has written since", async () => {
+  it("is closed after tcpWriteTimeout, although the client has written since", async () => {
     const place = await makePlace(faults, "vanishing");
     try {
+      await place.apply({
+        apiVersion: "config.aether.io/v1",
+        kind: "ServicePolicy",
+        metadata: { name: "echo" },
+        spec: { targetRefs: [{ name: "echo" }], tcpWriteTimeout: "5s" },
+      });
       await place.apply(gateway("tcp", [{ name: "tcp", port: 80, protocol: "TCP" }]), {
         apiVersion: "gateway.networking.k8s.io/v1",
         kind: "TCPRoute",

@@ -21,7 +21,7 @@ const cookiesOf = ({ headers }: Answer) =>
     .map((line) => line.split(";")[0])
     .join("; ");
 
-async function start(started: AsyncDisposableStack, options: Partial<ModuleProxyOptions>) {
+async function start(started: AsyncDisposableStack, options: Partial<ModuleProxyOptions>, telemetry = {}) {
   const folder = await mkdtemp(join(tmpdir(), "gatewright-calls-"));
   started.defer(() => rm(folder, { recursive: true }));
   const providers = createProviderStore({
@@ -41,7 +41,7 @@ async function start(started: AsyncDisposableStack, options: Partial<ModuleProxy
   const target = { port: await freePort(), host: "app.test" };
   const oidc = { issuer: provider.issuerOf("realm"), clientID: "app", backendRef: { name: "provider", port: 80 } };
   await operator.apply(
-    extensionClass({ modules: { enabled: true, delivery: options.hasAgent ? "Agent" : "Mirror" } }),
+    extensionClass({ telemetry, modules: { enabled: true, delivery: options.hasAgent ? "Agent" : "Mirror" } }),
     httpGateway(target.port),
     httpRoute("app", target.host, "  rules: [{backendRefs: [{name: app, port: 80}]}]"),
     service("app", [app]),
@@ -55,7 +55,8 @@ async function start(started: AsyncDisposableStack, options: Partial<ModuleProxy
   );
   const identity = await operator.identityOf("team-a/gw");
   const base = { folder: join(folder, "pod"), cluster: "team-a/gw", adsPort: operator.port, identity, hasAgent: false };
-  started.defer((await startModuleProxy({ ...base, ...options })).stop);
+  const envoy = await startModuleProxy({ ...base, ...options });
+  started.defer(envoy.stop);
   const navigation = { headers: { accept: "text/html" }, withinMs: 60_000 };
   const begin = () => eventually(target, "/", ({ status }) => status === 302, navigation);
   await begin();
@@ -74,7 +75,7 @@ async function start(started: AsyncDisposableStack, options: Partial<ModuleProxy
     const [cookie = ""] = /[\w-]+-refresh=[^;]+/.exec(await startSession()) ?? [];
     return () => statusWith(cookie);
   }
-  return { provider, logIn, expiredSession, endOperator };
+  return { provider, envoy, statusWith, startSession, logIn, expiredSession, endOperator };
 }
 
 /** Changes figures of the internal listener, and lets a shared answer stay fresh for longer than any test. */
@@ -121,6 +122,48 @@ describe("a login in a pod", function () {
     );
     const [within, beyond] = [await expiredSession(), await expiredSession()];
     assert.deepEqual([await within(), await within(), await beyond(), await beyond()], [200, 200, 200, 401]);
+  });
+
+  it("holds a bounded number of entries for made-up cookies", async () => {
+    await using started = new AsyncDisposableStack();
+    const { envoy, statusWith, startSession } = await start(started, withFigures([/= 128, 64/, "= 2, 4"]));
+    const [name = ""] = /[\w-]+-refresh=/.exec(await startSession()) ?? [];
+    for (let count = 0; count < 60; count++) assert.equal(await statusWith(`${name}made-up-${count}`), 401);
+    // Each bucket has its slots, and an entry for their leases.
+    assert.match(await envoy.admin("/stats?filter=cache_sessions_entries"), /: 10\n/);
+  });
+
+  it("redeems each token once while parallel refreshes of many compete for one bucket", async () => {
+    await using started = new AsyncDisposableStack();
+    const { provider, expiredSession } = await start(started, withFigures([/= 128, 64/, "= 1, 64"]));
+    const sessions = await Promise.all(Array.from({ length: 20 }, expiredSession));
+    const statuses = await Promise.all(Array.from({ length: 4 }, () => sessions.map((refresh) => refresh())).flat());
+    assert.deepEqual([new Set(statuses), provider.count("realm/refresh_token")], [new Set([200]), 20]);
+  });
+
+  it("gives nobody the tokens that another's refresh has left in a slot", async () => {
+    await using started = new AsyncDisposableStack();
+    const oneHolder = withFigures([/= 128, 64/, "= 1, 1"], [/hash:sub\(1, 16\)/, "'0'"]);
+    const { expiredSession, statusWith, startSession } = await start(started, oneHolder);
+    const [name = ""] = /[\w-]+-refresh=/.exec(await startSession()) ?? [];
+    const [first, second] = [await expiredSession(), await expiredSession()];
+    assert.deepEqual([await first(), await statusWith(`${name}made-up`), await second()], [200, 401, 200]);
+  });
+
+  it("drops the series of an idle route with dropIdleMetrics, and starts them again", async () => {
+    await using started = new AsyncDisposableStack();
+    const often = withFigures([
+      /"stats_eviction_interval":"3600s"/,
+      '"stats_eviction_interval":"0.5s","stats_flush_interval":"0.5s"',
+    ]);
+    const { envoy, statusWith } = await start(started, often, { routeMetrics: true, dropIdleMetrics: true });
+    const hasSeries = async () =>
+      /duration_milliseconds_bucket/.test(await envoy.admin("/stats/prometheus?filter=^gatewright"));
+    const counted = () =>
+      until("the route's histogram", async () => ((await statusWith("")) > 0 && (await hasSeries())) || undefined);
+    await counted();
+    await until("no histogram", async () => !(await hasSeries()) || undefined);
+    await counted();
   });
 
   it("calls the provider directly if its bootstrap is of a release without the internal listener", async () => {

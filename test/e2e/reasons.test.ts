@@ -71,11 +71,16 @@ describe("the reasons why the gateway ends a request", function () {
   }
 
   /** Starts a further Envoy, waits for `status`, stops it after `act`, and returns its last line. */
-  async function lastLine(status: number, options: DataPlaneOptions, act?: (port: number) => Promise<unknown>) {
+  async function lastLine(
+    status: number,
+    options: DataPlaneOptions,
+    act?: (port: number) => Promise<unknown>,
+    clients = {},
+  ) {
     const [own, port] = await Promise.all([mkdtemp(join(folder, "e")), freePort()]);
     const path = join(own, "access.log");
     const control = await startControlPlane(own);
-    const ofClass = allowingClass([], { telemetry: { accessLog: { path } } });
+    const ofClass = allowingClass([], { clients, telemetry: { accessLog: { path } } });
     await control.apply(
       joinDocuments(ofClass, httpGateway(port), service("app", [site.backend]), asYaml([route("app")])),
     );
@@ -137,6 +142,8 @@ describe("the reasons why the gateway ends a request", function () {
     "request-timeout": () => ask("request", "/hang"),
     "attempt-timeout": () => ask("attempt", "/hang"),
     "idle-timeout": () => ask("idle", "/hang"),
+    "stream-too-old": () =>
+      lastLine(200, {}, (port) => send({ ...site.at("app"), port }, "/hang"), { maxStreamAge: "500ms" }),
     "retries-exhausted": () => ask("retried", "/503"),
     retried: () => ask("retried", "/flaky"),
     "client-left": async () => {

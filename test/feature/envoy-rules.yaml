@@ -8,6 +8,7 @@ spec:
     idleTimeout: 60s
     streamIdleTimeout: 60s
     tcpIdleTimeout: 60s
+    maxStreamAge: 60s
     maxConnectionAge: 60s
     bufferSize: 65536
     http2: { streamWindowSize: 65536, connectionWindowSize: 65536, maxConcurrentStreams: 10, pingInterval: 9s }

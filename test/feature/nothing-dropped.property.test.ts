@@ -153,7 +153,7 @@ describe("Each field of the API", () => {
     /^MeshConfig .* spec\.telemetry\.tracing\.mode$/,
     /^ServicePolicy .*targetRefs\[0\]\.kind$/,
     // This cluster has neither an access log nor metrics by route.
-    /^MeshConfig .* spec\.telemetry\.failureDetails$/,
+    /^MeshConfig .* spec\.telemetry\.(failureDetails|dropIdleMetrics)$/,
     // No listener has the port, which the status says.
     /perPort\[0\]\.tls\./,
     // Settings for what this cluster lacks: the mesh, modules, code of tenants, and special backends.

@@ -471,6 +471,7 @@ describeRule("futile-setting", {
   "pings over HTTP/1.1": [served + tuned(pings), /pingInterval: .* needs HTTP\/2/],
   "pings over HTTP/2": [served + tuned({ ...pings, protocol: "HTTP2", maxConnectionAge: "1m" })],
   "ALPN without TLS": [served + tuned({ protocol: "Auto" }), /spec.protocol: .* TLS/],
+  "a write timeout for HTTP": [served + tuned({ tcpWriteTimeout: "1m" }), /a TCPRoute or TLSRoute/],
   "an age for TCP": [overTcp + tuned({ maxConnectionAge: "1m" }), /tcpMaxConnectionAge/],
   "reported load for TCP": [overTcp + tuned({ loadBalancing: { algorithm: "BackendUtilization" } }), /RoundRobin/],
   "a cluster IP that the cluster will assign": [served + tuned(toClusterIp)],

@@ -99,19 +99,17 @@ export function withSettings(encoded: Encoded, cluster: Cluster, settings: Backe
 }
 
 /**
- * A copy of a cluster for a Gateway's TCP connections. If a pod vanishes without closing them, keepalive notices only
- * while they are idle, and Linux would repeat a write for a quarter of an hour. Envoy has no setting that closes the
- * connections of a removed endpoint. The mesh gets no such limit, since it also ends a connection whose reader stalls.
+ * A copy of a cluster for a Gateway's TCP connections. If a pod vanishes without closing them, Linux repeats a write for
+ * a quarter of an hour, and Envoy has no setting that closes the connections of a removed endpoint. The limit is no
+ * default, because Linux also counts the time in which a live backend reads nothing.
  */
-export function withWriteTimeout(encoded: Encoded, { protocol, keepaliveMs }: Cluster): Encoded {
+export function withWriteTimeout(encoded: Encoded, { protocol, traffic: { writeTimeoutMs } = {} }: Cluster): Encoded {
   // Only Linux has this option, and in standalone mode Envoy runs on the same system as we do.
-  if (protocol !== "tcp" || keepaliveMs === 0 || process.platform !== "linux") return encoded;
+  if (protocol !== "tcp" || writeTimeoutMs === undefined || process.platform !== "linux") return encoded;
   const value = { case: "intValue", value: BigInt(writeTimeoutMs) } as const;
   const socketOptions = [{ description: "TCP_USER_TIMEOUT", level: 6n, name: 18n, value }];
   return withFields(encoded, ClusterSchema, { upstreamBindConfig: { socketOptions } });
 }
-
-const writeTimeoutMs = 30_000;
 
 const sharedParts = new Map<string, Uint8Array>();
 

@@ -118,6 +118,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
         maxConnectionDuration: durationFromMs(clients.maxAgeMs),
         maxConnectionDurationJitter: ageJitter,
       }),
+      ...(clients.maxStreamAgeMs !== undefined && { maxStreamDuration: durationFromMs(clients.maxStreamAgeMs) }),
       maxHeadersCount: maxHeaders.count,
       // Envoy recommends rejecting headers with `_` in their names. We allow them by default, since routes may match
       // them.

@@ -3,7 +3,12 @@ import {
   Config_Histogram_Unit,
   ConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/stats/v3/stats_pb";
-import { configurationTraits, type HttpConnectionManager, parseRouteTableKey } from "../core/ir/index.ts";
+import {
+  configurationTraits,
+  type HttpConnectionManager,
+  type Observation,
+  parseRouteTableKey,
+} from "../core/ir/index.ts";
 import { buildAccessLog, safeDetails } from "./access-log.ts";
 import { adsCluster } from "./bootstrap.ts";
 import { cutResponse, statusAtLeast } from "./log-filter.ts";
@@ -11,7 +16,7 @@ import { type Init, packAny } from "../core/proto/index.ts";
 import { typed } from "./typed-config.ts";
 
 /**
- * Envoy keeps the series of deleted routes until it exits, so their number needs a limit. One histogram has 22 series.
+ * Unless it drops idle ones, Envoy keeps the series of deleted routes until it exits. One histogram has 22 series.
  */
 const limits = { maxCounters: 100_000, maxHistograms: 10_000 };
 
@@ -20,7 +25,7 @@ type Logger = Init<typeof AccessLogSchema>;
 /** The access loggers for metrics, and for the dashboard. */
 export const buildRequestLogs = (http: HttpConnectionManager): Logger[] => [
   ...loggersByRoute(http),
-  ...(http.countsOnlyErrors ? [backendErrors()] : []),
+  ...(http.countsOnlyErrors ? [backendErrors(http.observation)] : []),
 ];
 
 function loggersByRoute({ observation, routeTable }: HttpConnectionManager): Logger[] {
@@ -30,8 +35,8 @@ function loggersByRoute({ observation, routeTable }: HttpConnectionManager): Log
   const json = { ...fields, ...((hasDetails ?? path) && failureFields), table: routeTable };
   const isSent = logsToOperator && configurationTraits(parseRouteTableKey(routeTable).proxy).isInDashboard;
   return [
-    counters(),
-    ...(hasDetails ? [cutResponses()] : []),
+    counters(observation),
+    ...(hasDetails ? [cutResponses(observation)] : []),
     ...(path === undefined ? [] : [buildAccessLog({ path, json })]),
     ...(isSent ? [buildAccessLog({ ...toOperator, json })] : []),
   ];
@@ -77,13 +82,13 @@ const route = { name: "route", valueFormat: "%ROUTE_NAME%" };
  * itself, and only routes in use take memory.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-v3/extensions/access_loggers/stats/v3/stats.proto
  */
-function counters(): Logger {
+function counters(observation: Observation): Logger {
   const tags = [
     route,
     { name: "code", valueFormat: "%RESPONSE_CODE%" },
     { name: "grpc_status", valueFormat: "%GRPC_STATUS(SNAKE_STRING)%" },
   ];
-  return statsLogger({
+  return statsLogger(observation, {
     counters: [{ stat: { name: "requests", tags }, valueFixed: 1n }],
     histograms: [
       {
@@ -95,8 +100,8 @@ function counters(): Logger {
   });
 }
 
-const cutResponses = (): Logger => ({
-  ...statsLogger({ counters: [{ stat: { name: "cut_responses", tags: [route] }, valueFixed: 1n }] }),
+const cutResponses = (observation: Observation): Logger => ({
+  ...statsLogger(observation, { counters: [{ stat: { name: "cut_responses", tags: [route] }, valueFixed: 1n }] }),
   filter: cutResponse,
 });
 
@@ -104,18 +109,23 @@ const cutResponses = (): Logger => ({
  * Stands in for the router's own counts by code, which take 5 % of each request's instructions. Only a failed request
  * pays for this counter.
  */
-function backendErrors(): Logger {
+function backendErrors(observation: Observation | undefined): Logger {
   const tags = [
     { name: "backend", valueFormat: "%UPSTREAM_CLUSTER%" },
     { name: "code", valueFormat: "%RESPONSE_CODE%" },
   ];
-  const logger = statsLogger({ counters: [{ stat: { name: "backend_errors", tags }, valueFixed: 1n }] });
+  const logger = statsLogger(observation, { counters: [{ stat: { name: "backend_errors", tags }, valueFixed: 1n }] });
   return { ...logger, filter: statusAtLeast(500) };
 }
 
-function statsLogger(statistics: Init<typeof ConfigSchema>): Logger {
+function statsLogger(observation: Observation | undefined, statistics: Init<typeof ConfigSchema>): Logger {
   // Shared, so that the counters outlive an update of the listener.
-  const statsScope = { prefix: "gatewright", sharingName: "gatewright", ...limits };
+  const statsScope = {
+    prefix: "gatewright",
+    sharingName: "gatewright",
+    ...limits,
+    enableEviction: observation?.dropsIdleMetrics === true,
+  };
   const value = packAny(ConfigSchema, { statsScope, ...statistics });
   return typed("envoy.access_loggers.stats", value);
 }

@@ -32,6 +32,7 @@ ir:
       endpoints: { kind: eds }
       protocol: tcp
       connectTimeoutMs: 5000
+      traffic: { writeTimeoutMs: 30000 }
     - name: team-a/app|80|tcp
       origin: { kind: Service, namespace: team-a, name: app }
       endpoints: { kind: dns, hostname: app.example.com, port: 80 }

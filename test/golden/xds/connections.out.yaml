@@ -155,12 +155,6 @@ cluster:
           max_pending_requests: 4294967295
           max_requests: 4294967295
           max_retries: 4294967295
-    upstream_bind_config:
-      socket_options:
-        - description: TCP_USER_TIMEOUT
-          level: "6"
-          name: "18"
-          int_value: "30000"
     common_lb_config:
       healthy_panic_threshold: {}
     upstream_connection_options:

@@ -73,6 +73,12 @@ type ClientPolicy struct {
 	// +optional
 	TCPMaxConnectionAge *Duration `json:"tcpMaxConnectionAge,omitempty"`
 
+	// MaxStreamAge ends a request, gRPC stream or WebSocket after this time, even if it is busy. Its client must then
+	// pass the guards again. 0s disables it. Default: 0s.
+	//
+	// +optional
+	MaxStreamAge *Duration `json:"maxStreamAge,omitempty"`
+
 	// BufferSize is how much Envoy buffers for a client's connection in each direction, from `32Ki` to `64Mi`. Default:
 	// `32Ki`.
 	//

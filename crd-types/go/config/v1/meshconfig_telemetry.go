@@ -34,6 +34,12 @@ type Telemetry struct {
 	//
 	// +optional
 	FailureDetails *bool `json:"failureDetails,omitempty"`
+
+	// DropIdleMetrics removes a series of `routeMetrics` one to two hours after its last request, so that deleted routes
+	// do not use up Envoy's limit of series. The next request starts the series again from zero. Default: false.
+	//
+	// +optional
+	DropIdleMetrics *bool `json:"dropIdleMetrics,omitempty"`
 }
 
 // AccessLog is a line for each request. Its commands are documented in

@@ -125,6 +125,13 @@ type ServicePolicySpec struct {
 	// +optional
 	TCPKeepalive *KeepaliveTime `json:"tcpKeepalive,omitempty"`
 
+	// TCPWriteTimeout closes a Gateway's connection of a TCPRoute or TLSRoute once the endpoint has accepted no data, or
+	// has left a keepalive probe unanswered, for this long. That detects a vanished pod early, but also disconnects a live
+	// one that stops reading. Default: none; Linux gives up on a vanished pod after about 15 minutes.
+	//
+	// +optional
+	TCPWriteTimeout *Interval `json:"tcpWriteTimeout,omitempty"`
+
 	// BufferSize is how much Envoy buffers for a connection to an endpoint in each direction, from `32Ki` to `64Mi`.
 	// Default: `32Ki`.
 	//

@@ -38,6 +38,8 @@ export type ClientSettings = {
   readonly maxAgeMs?: number;
   /** The age at which a proxied TCP connection is closed. Never 0. */
   readonly tcpMaxAgeMs?: number;
+  /** The age at which a request, gRPC stream or WebSocket is ended. Never 0. */
+  readonly maxStreamAgeMs?: number;
   readonly buffers?: Buffers;
   /** What happens to headers with `_` in their name. If undefined, they are allowed. */
   readonly underscores?: "drop" | "reject";

@@ -71,6 +71,8 @@ export type Observation = {
   readonly logsToOperator?: true;
   /** Envoy also counts the responses that were cut, and tells the operator the flags, attempts and IDs of requests. */
   readonly hasDetails?: true;
+  /** Envoy removes the series that have had no request for a while. */
+  readonly dropsIdleMetrics?: true;
 };
 
 export const collectorsOf = ({ tracing, accessLog }: Telemetry): readonly string[] =>

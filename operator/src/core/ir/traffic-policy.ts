@@ -14,6 +14,8 @@ export type TrafficPolicy = {
   readonly buffers?: Buffers;
   /** The age at which an HTTP connection is drained. */
   readonly maxAgeMs?: number;
+  /** How long the backend of a Gateway's TCP connection may accept no data. Undefined: the kernel decides. */
+  readonly writeTimeoutMs?: number;
   /** Endpoints may choose HTTP/2 by ALPN, where `negotiatesHttp2` says that they can. */
   readonly offersHttp2?: boolean;
   /** The only endpoint is the Service's cluster IP. */

@@ -29,7 +29,7 @@ const table: Readonly<Record<string, string>> = {
     forward_client_cert_details set_current_client_cert_details skip_xff_append local_reply_config http1_safe_max_connection_duration
     strip_any_host_port proxy_100_continue forward_proto_config`,
   "config.core.v3.HttpProtocolOptions":
-    "idle_timeout max_connection_duration max_connection_duration_jitter max_headers_count headers_with_underscores_action",
+    "idle_timeout max_connection_duration max_connection_duration_jitter max_stream_duration max_headers_count headers_with_underscores_action",
   "config.core.v3.Http1ProtocolOptions":
     "accept_http_10 default_host_for_http_10 allow_custom_methods header_key_format ignore_http_11_upgrade",
   "config.core.v3.SchemeHeaderTransformation": "match_upstream scheme_to_overwrite",

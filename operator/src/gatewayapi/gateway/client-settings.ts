@@ -89,9 +89,15 @@ const arrivalSettings = ({
   ...(expectContinue === "Backend" && { forwardsExpect: true }),
 });
 
-function maxAges({ maxConnectionAge, tcpMaxConnectionAge }: ClientPolicy): ClientSettings {
-  const [maxAgeMs = 0, tcpMaxAgeMs = 0] = [maxConnectionAge, tcpMaxConnectionAge].map(milliseconds);
-  return { ...(maxAgeMs > 0 && { maxAgeMs }), ...(tcpMaxAgeMs > 0 && { tcpMaxAgeMs }) };
+function maxAges({ maxConnectionAge, tcpMaxConnectionAge, maxStreamAge }: ClientPolicy): ClientSettings {
+  const [maxAgeMs = 0, tcpMaxAgeMs = 0, maxStreamAgeMs = 0] = [maxConnectionAge, tcpMaxConnectionAge, maxStreamAge].map(
+    milliseconds,
+  );
+  return {
+    ...(maxAgeMs > 0 && { maxAgeMs }),
+    ...(tcpMaxAgeMs > 0 && { tcpMaxAgeMs }),
+    ...(maxStreamAgeMs > 0 && { maxStreamAgeMs }),
+  };
 }
 
 const headerSettings = ({

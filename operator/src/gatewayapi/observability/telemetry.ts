@@ -143,7 +143,7 @@ function translate(
 
 const switchOf = (
   configs: readonly MeshConfig[],
-  field: "routeMetrics" | "backendResponseMetrics" | "failureDetails",
+  field: "routeMetrics" | "backendResponseMetrics" | "failureDetails" | "dropIdleMetrics",
 ) => configs.map(({ spec }) => spec?.telemetry?.[field]).find((stated) => stated !== undefined);
 
 const inheritedSelection = ([, ofClass]: readonly MeshConfig[]) =>
@@ -153,8 +153,10 @@ function metricsOf(configs: readonly MeshConfig[], { settings }: Inputs): Teleme
   const counts = switchOf(configs, "routeMetrics");
   const observation = counts === false ? undefined : (settings.observation ?? (counts && {}));
   const hasDetails = switchOf(configs, "failureDetails");
+  const dropsIdleMetrics = switchOf(configs, "dropIdleMetrics");
+  const options = { ...(hasDetails && { hasDetails }), ...(dropsIdleMetrics && { dropsIdleMetrics }) };
   return {
-    ...(observation && { observation: { ...observation, ...(hasDetails && { hasDetails }) } }),
+    ...(observation && { observation: { ...observation, ...options } }),
     ...(switchOf(configs, "backendResponseMetrics") === false && { countsOnlyErrors: true }),
   };
 }

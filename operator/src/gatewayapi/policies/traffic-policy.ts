@@ -30,8 +30,13 @@ export function clusterSettings(
   };
 }
 
-const translateConnections = ({ maxConnectionAge, protocol }: api.ServicePolicySpec): TrafficPolicy => ({
+const translateConnections = ({
+  maxConnectionAge,
+  tcpWriteTimeout,
+  protocol,
+}: api.ServicePolicySpec): TrafficPolicy => ({
   ...(maxConnectionAge !== undefined && { maxAgeMs: milliseconds(maxConnectionAge) }),
+  ...(tcpWriteTimeout !== undefined && { writeTimeoutMs: milliseconds(tcpWriteTimeout) }),
   ...(protocol === "Auto" && { offersHttp2: true }),
 });
 

@@ -27,6 +27,12 @@ const settings: readonly Setting[] = [
     needs: "HTTP; for TCP, set clients.tcpMaxConnectionAge in the MeshConfig",
   },
   {
+    field: "spec.tcpWriteTimeout",
+    isStated: ({ tcpWriteTimeout }) => tcpWriteTimeout !== undefined,
+    worksIn: ({ traffic, protocol }) => (traffic?.writeTimeoutMs === undefined ? undefined : protocol === "tcp"),
+    needs: "a TCPRoute or TLSRoute; for HTTP, set timeouts in the route",
+  },
+  {
     field: "spec.protocol",
     isStated: ({ protocol }) => protocol === "Auto",
     worksIn: (cluster) => (cluster.traffic?.offersHttp2 ? negotiatesHttp2(cluster) : undefined),

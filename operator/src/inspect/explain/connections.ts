@@ -22,11 +22,12 @@ export const describeBuffers = ({ connectionBytes, http2 = {} }: Buffers): strin
 /** Adds the age and the buffers of a client's connection, unless they have their defaults. */
 export function tellConnection(draft: Draft, listener: Listener | undefined, accepted: Accepted | undefined): void {
   if (listener?.clients === undefined || listener.udp || accepted === undefined) return;
-  const { maxAgeMs, tcpMaxAgeMs, buffers } = listener.clients;
+  const { maxAgeMs, tcpMaxAgeMs, maxStreamAgeMs, buffers } = listener.clients;
   const isHttp = accepted.handler.kind === "http";
   const ageMs = isHttp ? maxAgeMs : tcpMaxAgeMs;
   const parts = [
     ageMs && `is ${isHttp ? "drained" : "closed"} after ${formatMs(ageMs)}`,
+    isHttp && maxStreamAgeMs && `ends each request after ${formatMs(maxStreamAgeMs)}`,
     buffers && `has ${describeBuffers(isHttp ? buffers : { ...buffers, http2: {} })}`,
   ].filter(Boolean);
   if (parts.length > 0) draft.steps.push({ label: "time", text: `the connection ${parts.join(", and ")}` });

@@ -95,6 +95,15 @@ export const ofBackends = {
     flags: ["SI"],
     cuts: true,
   },
+  "stream-too-old": {
+    text: "the request, gRPC stream or WebSocket has reached its maximum age",
+    field: "`clients.maxStreamAge`",
+    cure: "Let the client reconnect, or raise it.",
+    page: "connections.md#timeouts",
+    symptom: "504 or 408 `downstream duration timeout`",
+    details: ["max_duration_timeout"],
+    cuts: true,
+  },
   "retries-exhausted": {
     text: "the backend has failed in every attempt",
     field: "`retry` of the rule or of `routeDefaults`",
