@@ -88,11 +88,12 @@ export function ExposureView() {
             </>
           ),
           Backends: ({ answer, remark }) => answer || remark,
-          Guards: ({ guards, otherGuards, conditions }) => (
+          Guards: ({ guards, otherGuards, conditions, reasons }) => (
             <>
               <p>{guards.join(", ")}</p>
               {conditions && <p class="facts">only if {conditions.join(", and ")}</p>}
               <p class="facts">{otherGuards.join(", ")}</p>
+              {reasons && <p class="facts">open, because {reasons.join("; ")}</p>}
             </>
           ),
           Rule: ({ rule, gateway }) => (

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
+import { parse } from "yaml";
 import { redactServed } from "../../operator/src/inspect/dashboard/exposure.ts";
 import { deriveServed, testsIn } from "../../operator/src/inspect/request-classes/index.ts";
 import {
   type Allowed,
+  diffAsText,
+  readAllowed,
   type Exposure,
   exposureAsMarkdown,
   exposureAsText,
@@ -27,7 +30,7 @@ import {
   shop,
   takeover,
 } from "./support/site.ts";
-import { exposureOf, versionsOf } from "./support/versions.ts";
+import { diffOf, exposureOf, versionsOf } from "./support/versions.ts";
 
 const linesOf = ({ lines }: Exposure) =>
   lines
@@ -214,6 +217,38 @@ describe("exposure", () => {
       { pathType: "Exact" },
     ];
     assert.equal(refused(...narrower.map((more) => ({ url: "http://shop.io/*", ...more })))?.length, 5);
+  });
+
+  it("notices a move to another Gateway if it is strict, and prints entries that allow what is open", () => {
+    const site = (name: string) =>
+      gateway +
+      gatewayWith([listener("HTTP", 80)], {}, "public") +
+      route("shop/shop", [rule("/"), rule('~/a"b.*'), rule({ method: "POST" })], "shop.io", {
+        parentRefs: [{ name, namespace: "edge" }],
+      });
+    const vague = [{ url: "http://shop.io/*" }];
+    const [lenient, strict] = [exposureOf(site("web"), vague), exposureOf(site("web"), vague, 10, true)];
+    assert.deepEqual([lenient.notAllowed, strict.notAllowed?.length], [[], strict.lines.length]);
+    assert.match(lenient.notes.join(), /name none of the Gateways, so a route may move/);
+    const pasted = readAllowed(parse(/```yaml\n(.*?)```/s.exec(exposureAsMarkdown(strict))?.[1] ?? ""));
+    assert.equal(pasted.kind, "list");
+    const refusedAt = (name: string) => exposureOf(site(name), pasted.entries, 10, true).notAllowed?.length;
+    assert.deepEqual([refusedAt("web"), refusedAt("public")], [0, strict.lines.length]);
+    assert.deepEqual(exposureOf(gateway + route("shop/shop", [rule("/")]), vague, 10, true).notAllowed, []);
+  });
+
+  it("says why a line is open in spite of a guard", () => {
+    const infrastructure = { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "web" } };
+    const trusting = (range: string) =>
+      gatewayWith([listener("HTTP", 80)], { infrastructure }) +
+      manifest("MeshConfig", "edge/web", { clients: { trustedProxies: { addresses: [range] } } }) +
+      filter("lan", allowing("192.0.2.0/24")) +
+      route("shop/shop", [rule("/", "app", ["lan"])]);
+    const [few, all] = [trusting("198.51.100.0/24"), trusting("0.0.0.0/0")];
+    const reason = /open \(clients.trustedProxies lets any client state an admitted address/;
+    assert.match(exposureAsText(exposureOf(all)), reason);
+    assert.match(diffAsText(diffOf(all.replace("shop.io", "old.io"), all)), reason);
+    assert.equal(exposureOf(few).lines[0]?.reasons, undefined);
   });
 
   it("has a gap for a route that a missing MeshConfig may allow, and none for a Gateway that is not served", () => {

@@ -226,21 +226,70 @@ describe("an encrypted Secret", () => {
   });
 });
 
+describe("a Secret without usable data", () => {
+  const secret = (key: string, data: object) => document("v1", "Secret", key, { data });
+  const secure = gatewayWith([listener("HTTPS", 443)]);
+  const sopsFile = btoa("key: ENC[AES256_GCM,data:YQ==]");
+
+  for (const mask of ["++++++++", btoa("**SOPS**"), sopsFile, "", btoa("unknown mask"), "<path:vault#key>"])
+    it(`hides no route with the data "${mask}"`, () => {
+      const tls = secure + secret("edge/tls", { "tls.crt": mask, "tls.key": mask });
+      assert.deepEqual(kindsOf(tls + plain + edgeLogin, tls + plain), ["lost-guard", "guards"]);
+      assert.equal(exposureOf(tls + plain, []).notAllowed?.length, 1);
+      const users =
+        gateway + secret("shop/users", { ".htpasswd": mask }) + route("shop/shop", [rule("/", "app", ["login"])]);
+      const excepting = filter("login", { ...basicAuth, except: [{ path: { value: "/api" } }] });
+      assert.ok(kindsOf(users + login, users + excepting).includes("lost-guard"));
+    });
+
+  it("changes requests if its earlier data were usable", () => {
+    const site = (users: string) => guarded + secret("shop/users", { ".htpasswd": btoa(users) });
+    assert.ok(kindsOf(site(`user:{SHA}${btoa("-".repeat(20))}`), site("broken")).includes("status"));
+  });
+
+  it("is not seen if a filter is invalid with made-up values", () => {
+    const office = filter("login", {
+      filter: "envoy.filters.http.rbac",
+      typedConfig: {
+        "@type": "type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC",
+        rules: { policies: { a: { permissions: [{ any: true }], principals: [{ remoteIp: { prefixLen: 24 } }] } } },
+      },
+      valuesFrom: [{ name: "office", key: "range", field: "rules.policies.a.principals[0].remoteIp.addressPrefix" }],
+    });
+    const site = guarded.replace(login, office) + secret("shop/office", { range: "++++++++" });
+    assert.deepEqual(unseenIn(site), ["HTTPFilter shop/login"]);
+  });
+});
+
 describe("a guard that may not reach the cluster", () => {
   const spec = { ...basicAuth, targetRefs: [{ kind: "Gateway", name: "web" }] };
-  const site = (annotations: object, kind = "HTTPFilter") =>
-    gateway + plain + document("config.aether.io/v1", kind, "edge/login", { spec }, { annotations });
+  const site = (annotations: object, kind = "HTTPFilter", labels = {}) =>
+    gateway + plain + document("config.aether.io/v1", kind, "edge/login", { spec }, { annotations, labels });
 
   for (const [name, transient, lasting] of [
     ["helm.sh/hook", "test", "pre-install,pre-upgrade"],
     ["helm.sh/hook-delete-policy", "hook-succeeded", "before-hook-creation"],
     ["argocd.argoproj.io/hook", "SyncFail", "PreSync"],
     ["kustomize.toolkit.fluxcd.io/ssa", "Ignore", "Merge"],
+    ["config.kubernetes.io/local-config", "True", "false"],
   ] as const)
     it(`is not seen with ${name}: ${transient}`, () => {
       const [before, after] = [site({ [name]: lasting }), site({ [name]: transient })];
       assert.deepEqual([unseenIn(before), unseenIn(after)], [[], ["HTTPFilter edge/login"]]);
       assert.deepEqual([kindsOf(before, after), kindsOf(after, after)], [["cannot-say"], []]);
+    });
+
+  it("is not seen with a label that Flux reads", () => {
+    const unseenWith = (labels: object) => unseenIn(site({}, "HTTPFilter", labels));
+    assert.deepEqual(unseenWith({ "kustomize.toolkit.fluxcd.io/reconcile": "disabled" }), ["HTTPFilter edge/login"]);
+    assert.deepEqual(unseenWith({ "helm.sh/hook": "test" }), []);
+  });
+
+  for (const once of [{ "helm.sh/hook": "post-install" }, { "kustomize.toolkit.fluxcd.io/ssa": "IfNotPresent" }])
+    it(`is not seen when it is new or edited with ${Object.values(once).join()}`, () => {
+      const [before, after] = [site(once), site(once).replace('"name":"users"', '"name":"others"')];
+      assert.deepEqual([unseenIn(before), kindsOf(before, before)], [[], []]);
+      for (const earlier of [gateway + plain, before]) assert.ok(kindsOf(earlier, after).includes("cannot-say"));
     });
 
   it("is not seen with a misspelled kind", () => {

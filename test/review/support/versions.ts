@@ -32,8 +32,8 @@ export function versionsOf(
 
 export const diffOf = (before: string, after: string, maxClasses = 100) => diff(versionsOf(before, after), maxClasses);
 
-export const exposureOf = (text: string, allowed?: readonly Allowed[], maxLines = 1_000) =>
-  exposure(translateVersion(readSide(inputsOf("all.yaml", text), options), options), maxLines, allowed);
+export const exposureOf = (text: string, allowed?: readonly Allowed[], maxLines = 1_000, isStrict = false) =>
+  exposure(translateVersion(readSide(inputsOf("all.yaml", text), options), options), maxLines, allowed, isStrict);
 
 export const findingsOf = (text: string) =>
   check([{ name: "all.yaml", bytes: Buffer.from(text) }], { ...options, channel: "experimental", nowMs: 0 }).findings;

@@ -47,7 +47,7 @@ export type DiffOptions = CommonOptions & {
   readonly all: boolean;
 };
 
-export type ExposureOptions = CommonOptions & { readonly allow?: string };
+export type ExposureOptions = CommonOptions & { readonly allow?: string; readonly strict?: boolean };
 
 const isCluster = ({ context, kubeconfig }: CommonOptions): boolean => (context ?? kubeconfig) !== undefined;
 
@@ -105,7 +105,7 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
     const source = isCluster(options)
       ? fromCluster(await readCluster(options, io))
       : readSide(await readInputs(paths, io), settings);
-    const result = exposure(translateVersion(source, settings), options.maxClasses, allowed);
+    const result = exposure(translateVersion(source, settings), options.maxClasses, allowed, options.strict);
     io.out(
       { text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](withAdvice(result)),
     );

@@ -14,9 +14,12 @@ type Applied = Pick<WrittenObject, "value" | "unsampled" | "variables" | "unknow
 
 const ciphertext = /^ENC\[AES256_GCM,/;
 
-/** Whether SOPS has encrypted this entry, or a renderer has put a placeholder there, which may be in Base64. */
-const isEncrypted = (entry: unknown): boolean =>
-  ciphertext.test(textOf(entry)) || /^(\.\.PLACEHOLDER_|Li5QTEFDRUhPTERFUl)/.test(textOf(entry));
+/** What SOPS makes of a value or of a whole file, and the masks of flate, `argocd app manifests` and `flux build`. */
+const hidden = /ENC\[AES256_GCM,|^\.\.PLACEHOLDER_|^\+{8,}$|^\*\*SOPS\*\*$/;
+
+/** Whether an entry is encrypted or masked, in plain text or in Base64. */
+const isHidden = (entry: unknown): boolean =>
+  hidden.test(textOf(entry)) || hidden.test(Buffer.from(textOf(entry), "base64").toString());
 
 /** Outside of data, an encrypted value is a late one. */
 const withPlaceholders = (object: Fields): Fields =>
@@ -33,7 +36,7 @@ export function asApplied(written: Fields, { values, samples }: LateValues): App
   const withValues = (object: Fields) => (values ? filled(object, givenOrDefault(values, object)) : object);
   const isUnknown =
     (kind === "Secret" || kind === "ConfigMap") &&
-    (Object.values(entries).some(isEncrypted) || (values !== undefined && hasLateData(withValues(plain))));
+    (Object.values(entries).some(isHidden) || (values !== undefined && hasLateData(withValues(plain))));
   const known = isUnknown ? shell : plain;
   const unsampled = withValues(isFields(sops) ? withPlaceholders(known) : known);
   const value = samples && kind ? filled(unsampled, lookupIn(samples)) : unsampled;

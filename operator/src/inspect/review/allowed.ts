@@ -50,6 +50,13 @@ export function readAllowed(value: unknown): AllowedList {
   };
 }
 
+/** The entry that allows this line, as a line of the list. */
+export function formatAllowed({ url, gateway, pathType, when }: Line): string {
+  const stated = { url, gateway, ...(pathType !== "PathPrefix" && { pathType }), ...(when.length > 0 && { when }) };
+  const members = Object.entries(stated).flatMap(([name, value]) => (value ? `${name}: ${JSON.stringify(value)}` : []));
+  return `- {${members.join(", ")}}`;
+}
+
 const withPath = (url: string): string => (/^https?:\/\/[^/]*$/.test(url) ? `${url}/` : url);
 
 export function allows({ url: stated, gateway, pathType, when = [], backends }: Allowed, line: Line): boolean {

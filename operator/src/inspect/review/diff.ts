@@ -19,10 +19,11 @@ import { type Change, type ChangeKind, changeKinds, type Diff, type Gap } from "
 import { distinct, requestsOf, treatmentOf } from "./treatment.ts";
 import { unexplained } from "./unexplained.ts";
 import { unseenBetween } from "./unseen/index.ts";
-import { createTranslator, requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
+import { createLenientTranslator } from "./unusable-data.ts";
+import { requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
 
 export function translateVersions(sources: Pair<Source>, options: ReviewOptions): Pair<Version> {
-  const versions = mapPair(sources, createTranslator(sources, options));
+  const versions = mapPair(sources, createLenientTranslator(sources, options));
   requireGateways(versions);
   return versions;
 }

@@ -14,7 +14,8 @@ import { forbiddenKinds, isDetached, notesOn, unseenObjects } from "./gaps.ts";
 import type { Exposure, Line } from "./results.ts";
 import { accessOfShare, distinct, listSome, placeOf, requestsOf, treatmentOf } from "./treatment.ts";
 import { unseenIn } from "./unseen/index.ts";
-import { createTranslator, requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
+import { createLenientTranslator } from "./unusable-data.ts";
+import { requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
 
 /** A line with the objects that it names. */
 export type Served = {
@@ -123,16 +124,21 @@ export function tabulate(served: readonly Served[], maxLines: number): Omit<Expo
 }
 
 export function translateVersion(source: Source, options: ReviewOptions): Version {
-  const version = createTranslator([source], options)(source);
+  const version = createLenientTranslator([source], options)(source);
   requireGateways([version]);
   return version;
 }
 
-export function exposure(version: Version, maxLines: number, allowed?: readonly Allowed[]): Exposure {
+/** If `isStrict` and several Gateways are served, only the entries that name their Gateway count. */
+export function exposure(version: Version, maxLines: number, listed?: readonly Allowed[], isStrict = false): Exposure {
   const served = listServed(version.configuration);
   const routes = [...version.objects.values()].filter((each) => routeKeyOf(each) !== "" || each.kind === "Gateway");
   const { gateways } = version.configuration;
-  const servesNothing = ![...gateways.keys()].some((key) => gateways.get(key)?.served);
+  const servedGateways = [...gateways.keys()].filter((key) => gateways.get(key)?.served).length;
+  const servesNothing = servedGateways === 0;
+  const vague = servedGateways > 1 ? (listed ?? []).filter(({ gateway }) => gateway === undefined) : [];
+  const allowed = isStrict ? listed?.filter((entry) => !vague.includes(entry)) : listed;
+  const ofVague = isStrict ? "so they allow nothing" : "so a route may move to a public one unnoticed";
   // Of ours, a route that only a MeshConfig may let through can be open, and so is a gap. If nothing is served, so are
   // our Gateways that are not accepted, or the empty table would pass.
   const isRefused = ({ kind, key }: Ref) => servesNothing && kind === "Gateway" && gateways.get(key) !== undefined;
@@ -150,6 +156,9 @@ export function exposure(version: Version, maxLines: number, allowed?: readonly 
     }),
     gaps: [...forbiddenKinds(version), ...unseen.gaps, ...unseenObjects([version], ours)],
     notes: [
+      ...(vague.length > 0
+        ? [`These entries name none of the Gateways, ${ofVague}: ${listSome(vague.map(({ url }) => url))}.`]
+        : []),
       ...(unused.length > 0 ? [`Allowed, but not open: ${listSome(unused)}.`] : []),
       ...(foreign.length > 0 ? [`Not served by Gatewright: ${listSome(foreign.map(nameOf), 3)}.`] : []),
       ...unseen.notes,

@@ -1,5 +1,14 @@
 import { counted } from "../../core/lib/index.ts";
-import { code, formatPlace, formatRequests, gapLines, markdownSection, textOf, textSection } from "./markup.ts";
+import {
+  code,
+  formatOpen,
+  formatPlace,
+  formatRequests,
+  gapLines,
+  markdownSection,
+  textOf,
+  textSection,
+} from "./markup.ts";
 import { type Change, type ChangeKind, changeKinds, type Diff, type Treatment } from "./results.ts";
 import { distinct, listSome } from "./treatment.ts";
 
@@ -27,10 +36,11 @@ const mainKinds = ({ kinds }: Change): readonly ChangeKind[] =>
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-function guardsText({ access, guards, otherGuards }: Treatment): string {
+function guardsText(treatment: Treatment): string {
+  const { access, guards, otherGuards } = treatment;
   const others = otherGuards.length > 0 ? `, with ${otherGuards.join(", ")}` : "";
   if (guards.length > 0) return `guarded by ${guards.join(", ")}${others}`;
-  return access === "no-backend" ? "" : `${access === "open" ? "open" : "maybe open"}${others}`;
+  return access === "no-backend" ? "" : `${access === "open" ? formatOpen(treatment) : "maybe open"}${others}`;
 }
 
 /** The lines that say what changes and why, each as a label and a text. */

@@ -1,5 +1,16 @@
 import { counted, printable } from "../../core/lib/index.ts";
-import { cell, code, formatPlace, formatRequests, gapLines, markdownSection, textOf, textSection } from "./markup.ts";
+import { formatAllowed } from "./allowed.ts";
+import {
+  cell,
+  code,
+  formatOpen,
+  formatPlace,
+  formatRequests,
+  gapLines,
+  markdownSection,
+  textOf,
+  textSection,
+} from "./markup.ts";
 import type { Access, Exposure, Line } from "./results.ts";
 import { distinct, listSome } from "./treatment.ts";
 
@@ -15,11 +26,13 @@ const headings = ["Access", "Requests", "Backends", "Guards", "Rule"];
 /** Leaves out the kinds that nearly all lines have. */
 const shorten = (text: string): string => text.replaceAll(/\b(?:Service|HTTPFilter|HTTPRoute) (?=[\w-]+\/)/g, "");
 
+const remarksOn = (line: Line): readonly string[] => [line.reasons ? formatOpen(line) : [], line.remark ?? []].flat();
+
 const cellsOf = (line: Line): readonly string[] => [
   words[line.access],
   formatRequests(line),
   shorten([line.answer, ...(line.errorPages ?? []).map((server) => `error pages of ${server}`)].join(", ")),
-  shorten([...line.guards, ...line.otherGuards, ...(line.remark ? [line.remark] : [])].join(", ")),
+  shorten([...line.guards, ...line.otherGuards, ...remarksOn(line)].join(", ")),
   shorten(line.rule),
 ];
 
@@ -47,10 +60,15 @@ function sectionsOf({ lines, partlyGuarded, sharedHosts, notAllowed = [], gaps }
     "Hosts that namespaces share": sharedHosts.map(({ host, namespaces }) => `${host}: ${listSome(namespaces)}`),
     "Cannot say": gapLines(gaps),
     "Not guarded, and not allowed to be open": notAllowed.map(
-      (line) => `${formatRequests(line)}: ${[line.answer, formatPlace(line), line.remark].filter(Boolean).join(", ")}`,
+      (line) =>
+        `${formatRequests(line)} at Gateway ${line.gateway}: ${[line.answer, formatPlace(line), ...remarksOn(line)].filter(Boolean).join(", ")}`,
     ),
   });
 }
+
+const toAllow = "To allow them, add these entries to the list:";
+
+const entriesToAllow = ({ notAllowed = [] }: Exposure): readonly string[] => distinct(notAllowed.map(formatAllowed));
 
 function summaryOf({ lines, leftOut, notAllowed, gaps }: Exposure): string {
   const counts = Object.entries(words).flatMap(([access, word]) => {
@@ -94,6 +112,7 @@ export const exposureAsText = (exposure: Exposure): string =>
       textSection(title, align([headings.map((heading) => heading.toUpperCase()), ...lines.map(cellsOf)])),
     ),
     ...sectionsOf(exposure).flatMap(([title, items]) => textSection(title, items)),
+    ...(exposure.notAllowed?.length ? [toAllow, ...entriesToAllow(exposure), ""] : []),
     ...exposure.notes.map((note) => `Note: ${note}`),
     ...omissionsOf(exposure),
     summaryOf(exposure),
@@ -101,20 +120,25 @@ export const exposureAsText = (exposure: Exposure): string =>
 
 const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
-export const exposureAsMarkdown = (exposure: Exposure): string =>
-  [
+export function exposureAsMarkdown(exposure: Exposure): string {
+  const { notAllowed } = exposure;
+  const tables = tablesOf(exposure).flatMap(([title, lines]) => [
+    `#### ${code(title)}`,
+    "",
+    row(headings),
+    row(headings.map(() => "---")),
+    ...lines.map((line) => row(cellsOf(line).map((text, column) => (column === 0 ? text : cell(text))))),
+    "",
+  ]);
+  return [
     `### ${summaryOf(exposure)}`,
     "",
     ...sectionsOf(exposure)
       .toReversed()
       .flatMap(([title, items]) => markdownSection(title, items)),
-    ...tablesOf(exposure).flatMap(([title, lines]) => [
-      `#### ${code(title)}`,
-      "",
-      row(headings),
-      row(headings.map(() => "---")),
-      ...lines.map((line) => row(cellsOf(line).map((text, column) => (column === 0 ? text : cell(text))))),
-      "",
-    ]),
+    ...(notAllowed?.length ? [toAllow, "", "```yaml", ...entriesToAllow(exposure).map(printable), "```", ""] : []),
+    // With a list of what may be open, the findings matter, and the tables are for look-up.
+    ...(notAllowed ? ["<details><summary>All requests</summary>", "", ...tables, "</details>", ""] : tables),
     ...markdownSection("Notes", [...omissionsOf(exposure), ...exposure.notes]),
   ].join("\n");
+}

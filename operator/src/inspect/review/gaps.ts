@@ -253,7 +253,10 @@ export function notesOn(version: Version, other?: Version): readonly string[] {
       names.filter((name) => !isSpecial(name) && !hasUnknownData(name)),
       (list) => `Not in the input, and assumed to exist: ${list}.`,
     ),
-    ...note(names.filter(hasUnknownData), (list) => `Encrypted or late, and assumed to have valid data: ${list}.`),
+    ...note(
+      names.filter(hasUnknownData),
+      (list) => `Encrypted, late or invalid, and assumed to have valid data: ${list}.`,
+    ),
     ...(manifests?.foreignPolicies || other?.manifests?.foreignPolicies
       ? [
           "Policies of other implementations have no effect in Gatewright, and so none here; gatewright check lists them.",

@@ -1,6 +1,6 @@
 // The parts that the reports of both commands share, as text and as Markdown.
 import { printable } from "../../core/lib/index.ts";
-import type { Gap, Place, Requests } from "./results.ts";
+import type { Gap, Place, Requests, Treatment } from "./results.ts";
 
 /** A code span, in which Markdown, HTML and mentions have no effect. */
 export function code(text: string): string {
@@ -21,6 +21,9 @@ export function formatRequests({ url, pathType, when }: Requests): string {
   const remarks = [...pathTypes[pathType ?? "PathPrefix"], ...when];
   return remarks.length === 0 ? url : `${url} (${remarks.join(", ")})`;
 }
+
+/** The verdict `open` with its reasons. */
+export const formatOpen = ({ reasons }: Treatment): string => (reasons ? `open (${reasons.join("; ")})` : "open");
 
 export const formatPlace = ({ object, field, place }: Place): string =>
   [object, field, place && (object ? `(${place})` : place)].filter(Boolean).join(" ");

@@ -34,6 +34,8 @@ export type Treatment = {
   readonly otherGuards: readonly string[];
   /** Set if the guards rest on something that Envoy cannot verify, such as "only your proxies can reach the port". */
   readonly conditions?: readonly string[];
+  /** Set if the requests are open in spite of guards: why these let strangers pass. */
+  readonly reasons?: readonly string[];
   /** The servers of error pages, which strangers get too. Each in the form `Service demo/pages:80`. */
   readonly errorPages?: readonly string[];
 };

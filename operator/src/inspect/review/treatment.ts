@@ -2,6 +2,7 @@ import { listenersOfGateway } from "../../gatewayapi/index.ts";
 import type { Ref } from "../overview/index.ts";
 import {
   accessOf,
+  type Applied,
   conditionsOf,
   describeEnds,
   describeRequests,
@@ -36,6 +37,18 @@ export function accessOfShare(share: Share): Access {
 
 const weakestFirst: readonly Access[] = ["open", "cannot-say", "guarded"];
 
+const leniencies: Readonly<Record<string, string>> = {
+  rbac: "the policies admit strangers",
+  jwt: "the token is optional",
+};
+
+/** Like premises, these texts name no object. A limit needs no reason, since nobody takes it for authentication. */
+function whyStrangersPass({ effect, premises = [], type }: Applied): readonly string[] {
+  if (effect !== "restricts") return [];
+  const failed = premises.flatMap(({ isFalse, warning }) => (isFalse && warning ? warning.message : []));
+  return failed.length > 0 ? failed : [leniencies[type] ?? []].flat();
+}
+
 /** Describes some shares of a handling. If they differ in their guards, the weakest counts. */
 export function treatmentOf({ rule, shares: all }: Handling, shares = all): Treatment {
   const access = weakestFirst.find((each) => shares.some((share) => accessOfShare(share) === each)) ?? "no-backend";
@@ -43,6 +56,7 @@ export function treatmentOf({ rule, shares: all }: Handling, shares = all): Trea
   const namesOf = (effects: readonly string[]) =>
     distinct(filters.filter(({ effect }) => effects.includes(effect)).map(({ name }) => name));
   const conditions = access === "guarded" ? distinct(shares.flatMap(conditionsOf)) : [];
+  const reasons = access === "open" ? distinct(filters.flatMap(whyStrangersPass)) : [];
   const errorPages = distinct(filters.flatMap(({ pages }) => pages?.name ?? []));
   return {
     rule: rule?.label ?? "",
@@ -54,6 +68,7 @@ export function treatmentOf({ rule, shares: all }: Handling, shares = all): Trea
     guards: namesOf(["guards"]),
     otherGuards: namesOf(["restricts", "unknown"]),
     ...(conditions.length > 0 && { conditions }),
+    ...(reasons.length > 0 && { reasons }),
     ...(errorPages.length > 0 && { errorPages }),
   };
 }

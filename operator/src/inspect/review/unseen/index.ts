@@ -9,7 +9,7 @@ import { distinct, listSome } from "../treatment.ts";
 import type { Version } from "../versions.ts";
 import { editedCustomResources, editedGenerators, renderedBlindly, unrenderedIn } from "./generators.ts";
 import { decidingPlaceholders, editedPlaceholders } from "./late-values.ts";
-import { editsForOtherTools } from "./other-tools.ts";
+import { editsForOtherTools, filtersWithoutValues } from "./other-tools.ts";
 import { editedTransients, transientIn } from "./transient.ts";
 
 export { generatorsIn, unrenderedAmong } from "./generators.ts";
@@ -49,6 +49,7 @@ const uncertainOutput = (version: Version): readonly Gap[] => [
   ...unrenderedIn(version),
   ...renderedBlindly(version),
   ...transientIn(version),
+  ...filtersWithoutValues(version),
 ];
 
 /** What may open more than the version shows. */

@@ -7,6 +7,8 @@ import { referencesOf } from "../../overview/index.ts";
 import { mapPair, type Pair } from "../../request-classes/index.ts";
 import { nameOf } from "../assumptions.ts";
 import type { Gap } from "../results.ts";
+import { placeOf } from "../treatment.ts";
+import { dataOfInvalidFilters } from "../unusable-data.ts";
 import type { Version } from "../versions.ts";
 import { differing, entryFor, isTranslated, objectsOf, titleOf, type Written } from "./entry.ts";
 
@@ -44,6 +46,16 @@ function unknownData(versions: Pair<Version>): readonly Written[] {
   );
 }
 
+/** The HTTPFilters that are invalid with made-up values. With the real ones, their rules may be served. */
+export const filtersWithoutValues = (version: Version): readonly Gap[] =>
+  dataOfInvalidFilters(version)
+    .filter(({ from, to }) => from.field?.startsWith("spec.valuesFrom") && version.assumed.has(nameOf(to)))
+    .map(({ from, to }) => ({
+      ...placeOf(version, from),
+      text: `it is invalid without the data of ${nameOf(to)}`,
+      name: nameOf(from),
+    }));
+
 /** The files of folders with a chart or a kustomization that gave no object, such as values and patches, by their content. */
 function sourcesOf({ manifests }: Version): ReadonlyMap<string, string> {
   const { inputs = [], objects = [] } = manifests ?? {};
@@ -75,7 +87,7 @@ export function editsForOtherTools(versions: Pair<Version>, known: readonly Gap[
   // A cluster's side has only the kinds that we translate, so it cannot show whether policies differ.
   const policies = versions[0].cluster ? [] : differing(versions, foreignPolicies);
   return [
-    ...entries(unknownData(versions), "its data differ, and are encrypted or late"),
+    ...entries(unknownData(versions), "its data differ, and are encrypted, late or invalid"),
     ...entries(differing(versions, makersOfSecrets), "it differs, so the Secret that it becomes may differ too"),
     ...entries(policies, "it differs, and belongs to another implementation"),
     ...files.flatMap((file) =>
