@@ -4,7 +4,7 @@
 // `operator/src/main.ts` and `compat` may import everything.
 const layout = [
   { group: "core", folders: ["lib", "text", "ir", "store", "telemetry", "proto", "replay"] },
-  { folders: ["modules", "providers", "filters", "gatewayapi", "xds"] },
+  { folders: ["modules", "providers", "filters", "access", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "relay", "delivery", "agent", "admission", "envoy"] },
   { group: "mesh", folders: ["node-identity", "keys", "nodes"] },
@@ -105,9 +105,13 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   proto: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
   replay: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"] },
   filters: { folders: ["ir", "lib", "proto", "replay"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
-  gatewayapi: { folders: ["filters", "ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
+  access: {
+    folders: ["filters", "ir", "lib", "replay"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
+  },
+  gatewayapi: { folders: ["access", "filters", "ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
   xds: {
-    folders: ["filters", "ir", "lib", "proto"],
+    folders: ["access", "filters", "ir", "lib", "proto"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@bufbuild/protovalidate"],
   },
   // Its tests speak to it with the client of grpc-js.
@@ -165,6 +169,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   overview: { folders: ["gatewayapi", "ir", "lib", "source", "store"], libraries: ["@gatewright/crd-types"] },
   explain: {
     folders: [
+      "access",
       "discovery",
       "filters",
       "replay",
@@ -181,7 +186,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"],
   },
   "request-classes": {
-    folders: ["explain", "filters", "gatewayapi", "ir", "lib", "overview", "replay", "store", "xds"],
+    folders: ["access", "explain", "filters", "gatewayapi", "ir", "lib", "overview", "replay", "store", "xds"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"],
   },
   review: {
@@ -243,7 +248,19 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "yaml"],
   },
   check: {
-    folders: ["filters", "ir", "lib", "modules", "store", "kubernetes", "source", "gatewayapi", "xds", "overview"],
+    folders: [
+      "access",
+      "filters",
+      "ir",
+      "lib",
+      "modules",
+      "store",
+      "kubernetes",
+      "source",
+      "gatewayapi",
+      "xds",
+      "overview",
+    ],
     libraries: ["@gatewright/crd-types", "js-yaml"],
   },
   import: {

@@ -1,7 +1,7 @@
 import type { TrafficExtension as Stated } from "@gatewright/crd-types/extensions/v1alpha1";
 import { keyOfOrigin } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { guardLabel } from "../../filters/index.ts";
+import { guardLabel } from "../../access/index.ts";
 import type { ExtensionGuard } from "../routes/index.ts";
 import { isGuard } from "./phase.ts";
 import { fallbackOf, type Running } from "./running.ts";

@@ -20,10 +20,10 @@ import {
   type Guards,
   guardsOfRoutes,
   holds,
-  ignoringParameters,
   pathsAtBackend,
   pathsLeadingTo,
-} from "../../filters/index.ts";
+} from "../../access/index.ts";
+import { ignoringParameters } from "../../filters/index.ts";
 import { backendKeyOf } from "../backends/index.ts";
 import { routeKey, type RouteObjects } from "../route-objects.ts";
 import { covers } from "./exceptions.ts";

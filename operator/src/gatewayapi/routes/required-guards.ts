@@ -2,7 +2,7 @@
 import { keyOfOrigin } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import type { WayVerdict } from "../../filters/index.ts";
+import type { WayVerdict } from "../../access/index.ts";
 import { listed } from "../messages.ts";
 import { describeProblems, type Problem, type RouteRemark } from "../problem.ts";
 import { parseRouteKey, publicLabel } from "../route-objects.ts";

@@ -22,12 +22,10 @@ import {
   type WayVerdict,
   type Passed,
   type Place,
-  refuseAll,
-  shortNameOf,
-  traitsOf,
   verdictOn,
   whoPasses,
-} from "../../filters/index.ts";
+} from "../../access/index.ts";
+import { refuseAll, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { publicLabel, type RouteObjects, standInUid } from "../route-objects.ts";
 import type { ListenerGroup, ListenerView, ParentView, RulesView, RuleView } from "../views.ts";
 import type { MissedSection } from "./missed-sections.ts";

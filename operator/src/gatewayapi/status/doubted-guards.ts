@@ -2,7 +2,7 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { filtersOfRoute, keyOfOrigin, type WarningRule } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
-import { type Network, networkOf } from "../../filters/index.ts";
+import { type Network, networkOf } from "../../access/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { standInUid } from "../route-objects.ts";
 import type { RulesView } from "../views.ts";

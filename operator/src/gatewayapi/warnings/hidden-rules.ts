@@ -21,12 +21,10 @@ import {
   everyPath,
   holds,
   not,
-  restrictsAccess,
-  shortNameOf,
   type Space,
-  traitsOf,
   tryFindRequest,
-} from "../../filters/index.ts";
+} from "../../access/index.ts";
+import { restrictsAccess, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { listed } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { type HostWarning, isRule, warn } from "./host-warning.ts";

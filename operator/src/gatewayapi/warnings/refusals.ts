@@ -13,15 +13,8 @@ import {
   wayOf,
   waysOf,
 } from "../../core/ir/index.ts";
-import {
-  authenticates,
-  circumstancesOf,
-  decidesByClaims,
-  effectsOf,
-  preflight,
-  traitsOf,
-  weakestEffect,
-} from "../../filters/index.ts";
+import { circumstancesOf, effectsOf, preflight, weakestEffect } from "../../access/index.ts";
+import { authenticates, decidesByClaims, traitsOf } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
 import { coversPaths } from "../routes/index.ts";
 import { type HostWarning, isPlain, isRule, reachableRoutes, warn } from "./host-warning.ts";

@@ -1,5 +1,5 @@
 import type { AddressList, AddressRange } from "../../core/ir/index.ts";
-import { everywhere, formatRange, judgeAddressList, type Network } from "../../filters/index.ts";
+import { everywhere, formatRange, judgeAddressList, type Network } from "../../access/index.ts";
 import { refOf } from "../explain/index.ts";
 import { any, not, test } from "./condition.ts";
 import type { Filter } from "./filters.ts";

@@ -15,4 +15,4 @@ export {
   type Test,
   test,
   testsIn,
-} from "../../filters/index.ts";
+} from "../../access/index.ts";

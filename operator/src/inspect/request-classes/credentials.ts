@@ -1,6 +1,7 @@
 // The requests that get no credential although no exception names them: xds/upstream-filters/credentials.ts
 import { pathChangeOf, type PathMatch, type RequestFilter, type Route } from "../../core/ir/index.ts";
-import { type Case, overridingHeadersOf, pathInAnyCase, pathsLeadingTo, unambiguousPath } from "../../filters/index.ts";
+import { type Case, pathsLeadingTo } from "../../access/index.ts";
+import { overridingHeadersOf, pathInAnyCase, unambiguousPath } from "../../filters/index.ts";
 import { echoedMethods, isByPath } from "../../xds/index.ts";
 import { all, always, any, type Condition, never, not, test } from "./condition.ts";
 import type { Filter } from "./filters.ts";

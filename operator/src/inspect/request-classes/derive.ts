@@ -3,7 +3,7 @@
 import { useKey, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { holds } from "../../filters/index.ts";
+import { holds } from "../../access/index.ts";
 import { refOf, routeKeyOf } from "../explain/index.ts";
 import { certificateOf, selectionOf } from "./backends.ts";
 import { all, always, any, type Condition, findRequest, not, type Sample, type Space } from "./condition.ts";

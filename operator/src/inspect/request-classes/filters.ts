@@ -1,15 +1,7 @@
 // What each filter means for the requests that reach it.
 import type { RequestFilter } from "../../core/ir/index.ts";
-import {
-  type Case,
-  circumstancesOf,
-  type Effects,
-  effectsOf,
-  type Network,
-  only,
-  shortNameOf,
-  traitsOf,
-} from "../../filters/index.ts";
+import { type Case, circumstancesOf, type Effects, effectsOf, type Network, only } from "../../access/index.ts";
+import { shortNameOf, traitsOf } from "../../filters/index.ts";
 import { refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
 import { type Backend, backendOf } from "./backends.ts";
@@ -18,7 +10,7 @@ import type { Configuration } from "./configuration.ts";
 import { exceptionsOf } from "./exceptions.ts";
 import { fingerprint } from "./fingerprint.ts";
 
-export { type Effect, only } from "../../filters/index.ts";
+export { type Effect, only } from "../../access/index.ts";
 
 export type Filter = Effects & {
   /** In the form `HTTPFilter demo/login (oidc)`. */

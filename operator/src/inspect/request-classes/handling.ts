@@ -1,6 +1,6 @@
 // What happens to the requests of a class, in a form that can be compared. Names of routes and filters do not count.
 import { compareText } from "../../core/lib/index.ts";
-import { type Access, codeRefuses, type Judgement, verdictOn } from "../../filters/index.ts";
+import { type Access, codeRefuses, type Judgement, verdictOn } from "../../access/index.ts";
 import type { Ref } from "../overview/index.ts";
 import type { Backend } from "./backends.ts";
 import type { Effect, Filter } from "./filters.ts";

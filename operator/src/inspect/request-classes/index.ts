@@ -6,7 +6,7 @@
 // Handling comes from the IR, because names and slots change without an effect. Addresses form no classes, since a
 // reader wants to see "guarded".
 //
-// Unknown is the default: a new login cannot be judged until filters/effects.ts knows it, nor a new member of the IR
+// Unknown is the default: a new login cannot be judged until access/effects.ts knows it, nor a new member of the IR
 // until outcomes.ts or remainder.ts does. test/review/differential.long.property.test.ts checks both directions on a real
 // Envoy.
 export { partsOf } from "./backends.ts";

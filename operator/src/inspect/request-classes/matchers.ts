@@ -1,1 +1,1 @@
-export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, preflight } from "../../filters/index.ts";
+export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, preflight } from "../../access/index.ts";

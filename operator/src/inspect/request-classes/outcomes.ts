@@ -20,15 +20,12 @@ import {
   type Case,
   declaredGuard,
   everywhere,
-  extensionMark,
-  gateName,
-  hasSettings,
-  isOf,
   judgeClientValidation,
   type Judgement,
   type Network,
   networkOf,
-} from "../../filters/index.ts";
+} from "../../access/index.ts";
+import { extensionMark, gateName, hasSettings, isOf } from "../../filters/index.ts";
 import { isDeclaredGuard, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { connectionWinner, labelOf, problemsOfRule, refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";

@@ -2,7 +2,8 @@
 // as `POST`. Nothing shows whether a script or server decides by the method, so each host with a guard refuses such
 // methods, as Envoy does over HTTP/1.1.
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { headerByRegex, mayHaveGuards, restrictsAccess, traitsOf } from "../../filters/index.ts";
+import { mayHaveGuards } from "../../access/index.ts";
+import { headerByRegex, restrictsAccess, traitsOf } from "../../filters/index.ts";
 import { answering, everyPath, type RouteInit } from "./route-init.ts";
 
 export const methodCaseRoute = "ambiguous-method";

@@ -2,18 +2,8 @@
 // take an open rule, and be served as one of a guarded rule. So a route removes these headers if it lacks such a guard,
 // or if its own guards may decide by path or method.
 import { backendsOf, filtersOfRoute, type Filters, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import {
-  choosesClients,
-  type Guard,
-  type Guards,
-  guardsOfRest,
-  headersOf,
-  overridingHeaders,
-  partsDecidingAt,
-  satisfies,
-  shortNameOf,
-  traitsOf,
-} from "../../filters/index.ts";
+import { type Guard, type Guards, guardsOfRest, partsDecidingAt, satisfies } from "../../access/index.ts";
+import { choosesClients, headersOf, overridingHeaders, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { otherSpellings } from "./headers.ts";
 import type { RouteInit } from "./route-init.ts";
 

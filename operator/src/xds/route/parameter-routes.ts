@@ -33,18 +33,15 @@ import {
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
+import { admitsOthers, type Guards, guardsOfRoutes, satisfies } from "../../access/index.ts";
 import {
-  admitsOthers,
   anyParameters,
   disguisingSlashes,
-  type Guards,
-  guardsOfRoutes,
   ignoringParameters,
   inAnyCase,
   type MatchInit,
   pathInAnyCase,
   pathPattern,
-  satisfies,
   skippingParameters,
   wholePathPattern,
   whosePath,

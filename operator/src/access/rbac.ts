@@ -6,11 +6,11 @@ import {
   type RBAC,
   RBAC_Action,
 } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
-import { deepEqual } from "../../core/lib/index.ts";
-import { matchesHeader } from "../../core/replay/index.ts";
-import { claimsNamespace } from "../kit/index.ts";
-import { all, always, any, type Condition, never, not, test } from "./condition.ts";
-import { conditionOfHeader, conditionOfString, pathPrefix } from "./matchers.ts";
+import { deepEqual } from "../core/lib/index.ts";
+import { matchesHeader } from "../core/replay/index.ts";
+import { claimsNamespace } from "../filters/index.ts";
+import { all, always, any, type Condition, never, not, test } from "./conditions/condition.ts";
+import { conditionOfHeader, conditionOfString, pathPrefix } from "./conditions/matchers.ts";
 import { type AddressSource, isWide } from "./premises.ts";
 
 type Term = Permission["rule"] | Principal["identifier"];

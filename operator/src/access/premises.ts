@@ -1,6 +1,6 @@
 // What a guard relies on that Envoy cannot verify: docs/reference/commands/exposure.md#conditions
-import type { AddressRange, ClientSettings, Proxy, WarningRule } from "../../core/ir/index.ts";
-import { parseIpRange } from "../../core/lib/index.ts";
+import type { AddressRange, ClientSettings, Proxy, WarningRule } from "../core/ir/index.ts";
+import { parseIpRange } from "../core/lib/index.ts";
 
 /** Its texts name no object and no value, since the owner of a guard may not be allowed to read them. */
 export type Premise = {

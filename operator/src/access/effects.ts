@@ -15,8 +15,8 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { AddressList, ClientValidation, RequestFilter } from "../core/ir/index.ts";
 import { CannotSay } from "../core/replay/index.ts";
-import { all, always, type Condition, type Described, never, not, operandsOf } from "./access/condition.ts";
-import { conditionOfMatch, preflight } from "./access/matchers.ts";
+import { all, always, type Condition, type Described, never, not, operandsOf } from "./conditions/condition.ts";
+import { conditionOfMatch, preflight } from "./conditions/matchers.ts";
 import {
   type AddressSource,
   codeRefuses,
@@ -28,11 +28,20 @@ import {
   type Premise,
   premisesOfAddresses,
   premisesOfTokens,
-} from "./access/premises.ts";
-import { admittedAddresses, type Client, decidesByAddress, passing } from "./access/rbac.ts";
-import { isOf, restrictsAccess, vouchesForHeaders } from "./kit/index.ts";
-import { oidc, respond } from "./list.ts";
-import { buildFilter, isEnvoyFilter, isReadable, shortNameOf, traitsOf } from "./lookup.ts";
+} from "./premises.ts";
+import { admittedAddresses, type Client, decidesByAddress, passing } from "./rbac.ts";
+import {
+  buildFilter,
+  isEnvoyFilter,
+  isOf,
+  isReadable,
+  oidc,
+  respond,
+  restrictsAccess,
+  shortNameOf,
+  traitsOf,
+  vouchesForHeaders,
+} from "../filters/index.ts";
 
 /**
  * - `guards`: a stranger does not get through.

@@ -13,10 +13,10 @@ import {
   type WeightedBackend,
 } from "../core/ir/index.ts";
 import { deepEqual, parseRegex, remembering } from "../core/lib/index.ts";
-import { holdsFor } from "./access/coverage.ts";
-import { everyPath, preflight } from "./access/matchers.ts";
-import { formatRange, isWide, type Premise } from "./access/premises.ts";
-import { testsIn } from "./access/sample.ts";
+import { holdsFor } from "./conditions/coverage.ts";
+import { everyPath, preflight } from "./conditions/matchers.ts";
+import { formatRange, isWide, type Premise } from "./premises.ts";
+import { testsIn } from "./conditions/sample.ts";
 import { type Circumstances, circumstancesOf, effectsOf, type Judgement, restingOn } from "./effects.ts";
 
 /** Whether a stranger reaches a backend. */

@@ -1,8 +1,7 @@
 // Compares the verdicts on a host's routes, for the requests that a backend may read as those of another route.
 import { filtersOfRoute, isClosed, type RequestFilter, type Route, type VirtualHost } from "../core/ir/index.ts";
 import { circumstancesOf } from "./effects.ts";
-import { choosesClients } from "./kit/index.ts";
-import { isEnvoyFilter, knownFilters, traitsOf } from "./lookup.ts";
+import { choosesClients, isEnvoyFilter, knownFilters, traitsOf } from "../filters/index.ts";
 import { whoPasses } from "./verdict.ts";
 
 export type Guard = {

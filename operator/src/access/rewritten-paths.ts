@@ -1,8 +1,8 @@
 // Which paths a backend gets from a rule, and which paths a client must send for it to get certain ones. Both are exact
 // for rewrites that replace the start of a path and keep the rest.
-import type { PathChange, PathMatch } from "../../core/ir/index.ts";
-import { literalPrefix, parseRegex, regexTokens } from "../../core/lib/index.ts";
-import { inAnyCase, pathPattern, wholePathPattern } from "../kit/index.ts";
+import type { PathChange, PathMatch } from "../core/ir/index.ts";
+import { literalPrefix, parseRegex, regexTokens } from "../core/lib/index.ts";
+import { inAnyCase, pathPattern, wholePathPattern } from "../filters/index.ts";
 
 /** Each new path has this `start`. */
 type Shape = { readonly start: string } & (
