@@ -1,52 +1,17 @@
 // The sixth law of docs/reference/filter-laws.md on a real Envoy: a stranger does not pass where we say "guarded".
-// FUZZ_RUNS is the number of inputs, and FUZZ_INPUT=7,12 runs only these.
 import assert from "node:assert/strict";
-import { mkdtempDisposable } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { exposeObjects } from "@gatewright/check";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
-import { resolverAt, startDnsServer } from "../../support/dns-server.ts";
 import { freePort } from "../../support/free-port.ts";
-import { fuzzSettings } from "../../support/fuzz.ts";
 import { startHttpServer } from "../../support/http-server.ts";
-import { askAdmin } from "../../support/running-envoy.ts";
-import { type Manifest, toChange } from "../../support/translation.ts";
-import { startControlPlane, startDataPlane } from "../support/control-plane.ts";
-import { allFeatures, diceOf } from "../support/features.ts";
-import { randomFrom } from "../support/tenant-objects.ts";
+import { allFeatures } from "../support/features.ts";
+import { assertNone, numberedInputs, startGateway } from "../support/law-gateway.ts";
 import { startApplication } from "./application.ts";
 import { drawInput, type Input } from "./inputs.ts";
 import { objectsOf, type Place, type Site } from "./objects.ts";
 import { byMethod, shapes } from "./shapes.ts";
 import { type Attempt, attempts, openPage, tryAll } from "./stranger.ts";
 
-const { seed, numRuns } = fuzzSettings(60);
-const numbers = process.env["FUZZ_INPUT"]?.split(",").map(Number) ?? Array.from({ length: numRuns }, (_, at) => at);
-
-/** Starts an Envoy. The result replaces its objects, and resolves when it serves them. */
-async function startGateway(closing: AsyncDisposableStack) {
-  const { path: folder } = closing.use(await mkdtempDisposable(join(tmpdir(), "gatewright-strangers-")));
-  // The DNS server knows no name, so no filter can make Envoy call another host.
-  const dns = closing.adopt(await startDnsServer(), ({ close }) => close());
-  const { reconciler, ads } = closing.adopt(await startControlPlane(folder), ({ close }) => close());
-  closing.defer((await startDataPlane(folder, { alter: resolverAt(dns.port) })).kill);
-  const listeners = () => askAdmin(join(folder, "admin.sock"), "/listeners").catch(() => "");
-  let earlier: readonly Manifest[] = [];
-  let generation = 0;
-  return async (objects: readonly Manifest[], port: number | undefined) => {
-    generation++;
-    reconciler.apply([
-      ...earlier.map((each) => ({ ...toChange(each), object: undefined })),
-      ...objects.map((each) => toChange({ ...each, metadata: { ...each.metadata, generation } })),
-    ]);
-    earlier = objects;
-    reconciler.synced();
-    await reconciler.settled();
-    await until(ads.barrier("team-a/gw"), 120_000);
-    if (port !== undefined) await until(async () => (await listeners()).includes(`:${port}`), 120_000);
-  };
-}
+const { seed, numbers, diceFor } = numberedInputs(60);
 
 /** What we say of each site before a part breaks, since what was guarded must stay closed. */
 function claimsOf(input: Input, place: Place) {
@@ -84,7 +49,7 @@ function sitesOf({ ways, wayOfShape }: Input, number: number): readonly Site[] {
 const attemptsAt = ({ shape }: Site) => shape?.attempts ?? attempts;
 
 describe(`a stranger (seed ${seed})`, function () {
-  this.timeout(300_000 + numRuns * 5_000);
+  this.timeout(300_000 + numbers.length * 5_000);
   const passed: string[] = [];
   const unlike: string[] = [];
   const sites = { all: 0, guardedBesideOpenPage: 0, reached: 0 };
@@ -100,7 +65,7 @@ describe(`a stranger (seed ${seed})`, function () {
     closing.defer(authorizer.close);
     const [serve, features] = [await startGateway(closing), await allFeatures()];
     for (const number of numbers) {
-      const input = drawInput(features, diceOf(randomFrom(Math.imul(seed, 1_000_003) + Math.imul(number, 7_919))));
+      const input = drawInput(features, diceFor(number));
       const place = {
         sites: sitesOf(input, number),
         port: await freePort(),
@@ -165,6 +130,3 @@ const isUnrouted = (...statuses: readonly (number | undefined)[]) =>
 
 const describeSome = (some: readonly Attempt[]) =>
   `${some.length} attempts, such as ${JSON.stringify(some.slice(0, 2), (key, value) => (key === "cert" || key === "key" ? undefined : value))}`;
-
-const assertNone = (faults: readonly string[]) =>
-  assert.ok(faults.length === 0, `${faults.length} faults:\n${faults.join("\n")}`);
