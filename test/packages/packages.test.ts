@@ -21,6 +21,7 @@ import { blocksIn, openReaderOnFreePorts, type Reader } from "../examples/reader
 import { envoyBinary } from "../support/envoy.ts";
 import { installOnce } from "../support/install-once.ts";
 import { needProgram } from "../support/needs.ts";
+import { serveReadmeApp } from "./readme-app.ts";
 import { isOfOperator } from "./released/breaks.ts";
 import { isDeprecated } from "./released/exports.ts";
 import { fixedAt, readRecord } from "./released/records.ts";
@@ -259,6 +260,14 @@ describe("packages that are installed from tarballs", function () {
         writeFileSync(path.join(work, "main.mjs"), /^```js\n([^]*?)^```/m.exec(readme)?.[1] ?? "");
         assert.match(runProgram(["main.mjs"], work), /filter\.json:1: .*no route or listener refers to it/);
       });
+    });
+
+    it("serve the app of the README", async function () {
+      if (process.platform !== "linux") this.skip();
+      const own = mkdtempSync(path.join(project, "readme-"));
+      writeFileSync(path.join(own, "package.json"), '{"type": "module"}');
+      const PATH = [path.join(prefix, "bin"), process.env["PATH"]].join(path.delimiter);
+      await serveReadmeApp({ folder: own, environment: { ...env, PATH } });
     });
 
     describe("docs/guides/typescript.md", () => {
