@@ -253,6 +253,27 @@ describeRule("futile-exception", {
   ],
 });
 
+const tenant = (metadataKey = "tenant") => ({ headerToMetadata: { rules: [{ header: "x-tenant", metadataKey }] } });
+const ofTenant = { metadata: { filter: "envoy.lb", path: [{ key: "tenant" }], value: { presentMatch: true } } };
+const byTenant = (rules = "rules") =>
+  opaque("rbac", "RBACPerRoute", {
+    rbac: { [rules]: { action: "DENY", policies: { p: { permissions: [{ any: true }], principals: [ofTenant] } } } },
+  });
+const onShop = (spec: object, kind = "HTTPRoute", name = "shop") =>
+  manifest("HTTPFilter", "shop/deny", { ...spec, targetRefs: [{ kind, name }] });
+
+describeRule("missing-metadata", {
+  "a Gateway's guard, and a rule's writer": [
+    onRule(tenant()) + onGateway("deny", byTenant()),
+    /^deny .*metadata envoy.lb:tenant.*HTTPFilter own writes it only later/,
+  ],
+  "a Service's guard, and a rule's writer": [onRule(tenant()) + onShop(byTenant(), "Service", "app"), /only later/],
+  "a writer of another key": [onRule(tenant("team")) + onShop(byTenant()), /no filter writes it/],
+  "a route's guard, and a rule's writer": [onRule(tenant()) + onShop(byTenant())],
+  "a rule's guard, and a Gateway's writer": [onRule(byTenant()) + onGateway("tenant", tenant())],
+  "audited rules": [onRule(byTenant("shadowRules"))],
+});
+
 describeRule("refused-challenge", {
   "a Gateway's login": [gateway + onGateway("login", basicAuth) + shop(challenge), /^login .*\nshop spec.rules\[0\]/],
   "a Gateway's allowlist": [gateway + onGateway("lan", allowing("10.0.0.0/8")) + shop(challenge), /^lan /],

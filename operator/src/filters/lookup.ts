@@ -1,3 +1,4 @@
+import { fromBinary } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig, RequestFilter, VirtualHost } from "../core/ir/index.ts";
 import { compareText, type DatabaseKind, deepEqual, isFraming, remembering } from "../core/lib/index.ts";
@@ -7,6 +8,7 @@ import {
   type Built,
   claimsKey,
   type ClassSettings,
+  entriesReadIn,
   type Filter,
   type FilterSecret,
   type FilterWarning,
@@ -14,6 +16,7 @@ import {
   type HeaderUse,
   helperReplays,
   type KnownFilter,
+  type MetadataEntry,
   type NamedFilter,
   type OpaqueWarning,
   type OtherFilters,
@@ -97,6 +100,21 @@ export function identityHeadersOf(filter: RequestFilter): readonly string[] {
   const names = byName.get(filter.filter)?.identityHeadersOf?.(filter.config) ?? headersOf(filter)?.writes ?? [];
   return names.filter((name) => name !== "" && name !== "host" && !isFraming(name));
 }
+
+const readEntries = new WeakMap<Uint8Array, readonly MetadataEntry[]>();
+
+/** The metadata and filter state by which a guard decides, apart from claims. */
+export function metadataReadBy(filter: RequestFilter): readonly MetadataEntry[] {
+  const schema = knownFilters.get(filter.filter)?.perRoute;
+  if (!schema || !isEnvoyFilter(filter) || !isReadable(filter) || !traitsOf(filter).isGuard) return [];
+  const { value } = filter.config;
+  const entries = readEntries.get(value) ?? entriesReadIn(fromBinary(schema, value));
+  readEntries.set(value, entries);
+  return entries;
+}
+
+export const setsMetadata = (filter: RequestFilter, entry: MetadataEntry): boolean =>
+  isReadable(filter) && byName.get(filter.filter)?.setsMetadata?.(filter.config, entry) === true;
 
 const claimKeys = new WeakMap<ExtensionConfig, readonly string[]>();
 

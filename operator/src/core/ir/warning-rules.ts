@@ -44,6 +44,7 @@ export const warningRules = {
   "open-at-listener": "A route without sectionName has a guard, or a verified header, at only some of its listeners.",
   "open-exception": "A guard's exception opens a route that is not labelled as public, or lets a route take any host.",
   "futile-exception": "Requests skip a login, but a later policy refuses them for lack of claims.",
+  "missing-metadata": "A guard decides by metadata or filter state that no filter writes before it.",
   "open-credential": "Strangers can use a backend's credential, because the rule has no guard.",
   "refused-challenge": "A listener's guard refuses the ACME challenges by which certificates are issued.",
   "refused-preflight": "A listener's login refuses preflights before the rule's CORS policy can answer them.",

@@ -7,7 +7,15 @@ import type { Server } from "../../core/ir/index.ts";
 import { controlHeaders } from "../../core/lib/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { passes } from "../../core/replay/index.ts";
-import { type Filter, limitBody, type NamedFilter, normalName, removeForgedHeaders, serverOf } from "../kit/index.ts";
+import {
+  authorizationNamespace,
+  type Filter,
+  limitBody,
+  type NamedFilter,
+  normalName,
+  removeForgedHeaders,
+  serverOf,
+} from "../kit/index.ts";
 import { replayExternalAuth, replayUnverified } from "./replay.ts";
 import { namesOf, removeOtherSpellingsOfAny, removeUnverified, timeout } from "./shared.ts";
 
@@ -32,6 +40,7 @@ export const externalAuth: Filter<ExternalAuth> = {
   refusals: /^ext_authz_/,
   traits: { isGuard: true, authenticates: true },
   traitsFor: ({ maxBodyBytes }) => ({ ...externalAuth.traits, ...(maxBodyBytes !== undefined && { readsBody: true }) }),
+  setsMetadata: (_, { namespace }) => namespace === authorizationNamespace,
   build: (filter) => {
     const auth = { ...filter.config, ...serverOf(filter) };
     const { maxBodyBytes, ...withoutBody } = auth;

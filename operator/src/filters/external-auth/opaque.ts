@@ -12,6 +12,7 @@ import { ListStringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/
 import type { RequestFilter, Server } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import {
+  authorizationNamespace,
   type Built,
   callingFilter,
   checkChangeable,
@@ -41,6 +42,7 @@ export const extAuthz = callingFilter({
   isHttp: (config) => ["httpService", "http_service"].some((field) => Reflect.get(config, field)),
   setServer,
   build,
+  setsMetadata: (_, { namespace }) => namespace === authorizationNamespace,
   headersOf: (config) => ({
     writes: copiedHeadersOf(config),
     ...(config.services.case !== "httpService" && { writesUnnamed: true }),

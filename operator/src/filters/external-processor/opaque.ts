@@ -29,6 +29,8 @@ export const extProc = callingFilter({
   traitsFor: (config) => (buffers(config) ? { readsBody: true, bufferBytes: routeBufferBytes } : {}),
   setServer: (config, server) => void (config.grpcService = grpcServiceAt(server, config.grpcService)),
   build: (config, filter) => buildProcessor(withOverrides(config), fixedHeadersOf(filter)),
+  setsMetadata: ({ metadataOptions }, { namespace = "" }) =>
+    metadataOptions?.receivingNamespaces?.untyped.includes(namespace) === true,
   checks: [checkFields, checkModes, checkOverrides, checkData].map((check) =>
     checkEach(ExternalProcessorSchema, check),
   ),

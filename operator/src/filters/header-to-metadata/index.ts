@@ -1,6 +1,6 @@
 import { ConfigSchema as HeaderToMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
 import { type FilterReplay, unpack } from "../../core/replay/index.ts";
-import { envoyFilter } from "../kit/index.ts";
+import { envoyFilter, hasEntry } from "../kit/index.ts";
 import { headerToMetadataChecks } from "./checks.ts";
 import { form } from "./form.ts";
 
@@ -10,8 +10,10 @@ const replay: FilterReplay = (config, request) => {
   return {};
 };
 
+const name = "envoy.filters.http.header_to_metadata";
+
 export const headerToMetadata = envoyFilter({
-  name: "envoy.filters.http.header_to_metadata",
+  name,
   does: "copies headers and cookies to metadata, for access logs and other filters",
   reason: "writes metadata of its own request only",
   byDefault: true,
@@ -20,6 +22,10 @@ export const headerToMetadata = envoyFilter({
   prepare: ({ requestRules }) => ({
     changedHeaders: requestRules.flatMap(({ header, remove }) => (remove ? header : [])),
   }),
+  setsMetadata: ({ requestRules }, entry) =>
+    requestRules.some(({ onHeaderPresent, onHeaderMissing }) =>
+      hasEntry(name, [onHeaderPresent, onHeaderMissing], entry),
+    ),
   checks: headerToMetadataChecks,
   form,
   replay,

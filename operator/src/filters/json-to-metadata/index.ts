@@ -4,17 +4,23 @@ import {
   JsonToMetadataSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/json_to_metadata/v3/json_to_metadata_pb";
 import { passes } from "../../core/replay/index.ts";
-import { checkEach, envoyFilter } from "../kit/index.ts";
+import { checkEach, envoyFilter, hasEntry } from "../kit/index.ts";
 
 const lacksValue = (pair: JsonToMetadata_KeyValuePair | undefined): boolean =>
   pair !== undefined && pair.valueType.case !== "value";
 
+const name = "envoy.filters.http.json_to_metadata";
+
 export const jsonToMetadata = envoyFilter({
-  name: "envoy.filters.http.json_to_metadata",
+  name,
   does: "copies values of a JSON body to metadata, for access logs and other filters",
   reason: "a route may make the proxy hold large bodies in memory",
   traits: { reselectsRoute: true, writesMetadata: true },
   perRoute: JsonToMetadataSchema,
+  setsMetadata: ({ requestRules }, entry) =>
+    (requestRules?.rules ?? []).some(({ onPresent, onMissing, onError }) =>
+      hasEntry(name, [onPresent, onMissing, onError], entry),
+    ),
   checks: [
     checkEach(JsonToMetadataSchema, ({ requestRules, responseRules }, report) => {
       if (requestRules === undefined && responseRules === undefined)

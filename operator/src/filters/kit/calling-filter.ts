@@ -21,8 +21,9 @@ import type { ExtensionConfig, RequestFilter, Server } from "../../core/ir/index
 import { packAny } from "../../core/proto/index.ts";
 import { checkChangeable, checkCommands, checkEach, type MessageCheck, type Report } from "./checks.ts";
 import type { KnownFilter } from "./envoy-filter.ts";
-import { type Built, type HeaderUse, serverOf } from "./filter.ts";
+import { type Built, type HeaderUse, type MetadataEntry, serverOf } from "./filter.ts";
 import { type FixedHeaders, patternOf } from "./fixed-headers.ts";
+import { decodingOnce } from "./metadata.ts";
 import type { Traits } from "./traits.ts";
 
 type Definition<Desc extends DescMessage> = Pick<KnownFilter, "name" | "does" | "traits" | "checks" | "refusals"> & {
@@ -36,6 +37,7 @@ type Definition<Desc extends DescMessage> = Pick<KnownFilter, "name" | "does" | 
   /** The traits that one configuration has in addition to `traits`. */
   readonly traitsFor: (config: MessageShape<Desc>) => Traits;
   readonly headersOf?: (config: MessageShape<Desc>) => HeaderUse;
+  readonly setsMetadata?: (config: MessageShape<Desc>, entry: MetadataEntry) => boolean;
 };
 
 export function callingFilter<Desc extends DescMessage>(definition: Definition<Desc>): KnownFilter {
@@ -63,6 +65,7 @@ export function callingFilter<Desc extends DescMessage>(definition: Definition<D
     prepare: (bytes) => ({ typedConfig: packAny<DescMessage>(schema, fromBinary(schema, bytes)) }),
     build: (filter) => build(calling(filter.config.value, serverOf(filter)), filter),
     ...(headersOf && { headersOf: ({ value }: ExtensionConfig) => headersOf(fromBinary(schema, value)) }),
+    ...(definition.setsMetadata && { setsMetadata: decodingOnce(schema, definition.setsMetadata) }),
     // `explain` uses the replays of the typed form for this filter.
     replays: {},
   };

@@ -6,9 +6,10 @@ import { packAny } from "../../core/proto/index.ts";
 import { type FilterReplay, passes } from "../../core/replay/index.ts";
 import { normalizeSchemes, replayAuthScheme } from "./auth-scheme.ts";
 import type { MessageCheck } from "./checks.ts";
-import type { Filter, NamedFilter } from "./filter.ts";
+import type { Filter, MetadataEntry, NamedFilter } from "./filter.ts";
 import { removeForgedHeaders } from "./identity-headers.ts";
 import { replayLookup } from "./lookup.ts";
+import { decodingOnce } from "./metadata.ts";
 import type { Prepared } from "./prepared.ts";
 import { preservingQuery, replayQueryMutation } from "./query.ts";
 import { removingHeaders } from "./spellings.ts";
@@ -49,7 +50,7 @@ type Definition<Desc extends DescMessage, Field extends keyof HTTPFilterSpec> = 
   KnownFilter,
   "name" | "does" | "reason" | "traits"
 > &
-  Partial<Omit<KnownFilter, "perRoute" | "prepare" | "form">> & {
+  Partial<Omit<KnownFilter, "perRoute" | "prepare" | "form" | "setsMetadata">> & {
     readonly perRoute: Desc;
     /**
      * Adapts the per-route `config`, and may change it in place. Envoy's filter gets `config`, unless the result has a
@@ -57,6 +58,7 @@ type Definition<Desc extends DescMessage, Field extends keyof HTTPFilterSpec> = 
      */
     readonly prepare?: (config: MessageShape<Desc>) => Partial<Prepared>;
     readonly form?: TypedForm<Field>;
+    readonly setsMetadata?: (config: MessageShape<Desc>, entry: MetadataEntry) => boolean;
     /** What `explain` says of the filter, given the configuration that Envoy gets. */
     readonly replay: FilterReplay;
   };
@@ -66,6 +68,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
   prepare,
   form,
   replay,
+  setsMetadata,
   ...rest
 }: Definition<Desc, Field>): KnownFilter {
   const { name, perRoute, traits } = rest;
@@ -86,6 +89,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
     ...rest,
     prepare: prepared,
     ...(form && { form: typedForm(form) }),
+    ...(setsMetadata && { setsMetadata: decodingOnce(perRoute, setsMetadata) }),
     build: ({ config }) => {
       const parts = prepared(config.value);
       return {

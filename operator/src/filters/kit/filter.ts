@@ -49,6 +49,9 @@ export type HeaderUse = {
   readonly reads: (header: string) => boolean;
 };
 
+/** One value of a request's metadata. Without a `namespace`, it is a value of the filter state. */
+export type MetadataEntry = { readonly namespace?: string; readonly key: string };
+
 /** A value that Envoy gets by SDS, so that routes contain only its name. */
 export type FilterSecret = { readonly name: string; readonly value: Sensitive };
 
@@ -185,6 +188,8 @@ export type Filter<Config = unknown, Settings = unknown> = {
   databasesOf?(config: Config): readonly DatabaseKind[];
   /** The metadata keys in which the filter leaves claims, or looks for them. Default: `claimsKey`. */
   claimKeysOf?(config: Config): readonly string[];
+  /** Whether the filter may write this entry before the request goes on. A guard that decides by it waits for that. */
+  setsMetadata?(config: Config, entry: MetadataEntry): boolean;
   /**
    * Matches the `RESPONSE_CODE_DETAILS` with which the filter refuses a request, so that the dashboard can name the
    * filter.

@@ -10,6 +10,7 @@ export * from "./descriptor-checks.ts";
 export * from "./exceptions.ts";
 export * from "./fixed-headers.ts";
 export * from "./envoy-filter.ts";
+export * from "./metadata.ts";
 export * from "./path-parameters.ts";
 export * from "./prepared.ts";
 export * from "./provider-calls.ts";

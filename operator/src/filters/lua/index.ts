@@ -58,6 +58,11 @@ export const lua: Filter<LimitedScript, ScriptLimits | undefined> = {
     servers: ({ backendRefs = [] }) => backendRefs.map((ref, index) => ({ field: `backendRefs[${index}]`, ref })),
     config: (spec) => spec,
   }),
+  // We see only the names that the script spells out.
+  setsMetadata: ({ inlineCode }, { namespace, key }) =>
+    (namespace === undefined ? ["filterState", key] : ["dynamicMetadata", namespace, key]).every((word) =>
+      inlineCode.includes(word),
+    ) && /:\s*set\b/.test(inlineCode),
   settingsIn: scriptLimitsIn,
   withSettings: (config, limits) => (limits ? { ...config, limits } : config),
   build: (filter) => {

@@ -24,6 +24,8 @@ export const setFilterState = envoyFilter({
   byDefault: true,
   traits: { isInstant: true },
   perRoute: SetFilterStateSchema,
+  setsMetadata: ({ onRequestHeaders }, { namespace, key }) =>
+    namespace === undefined && onRequestHeaders.some((each) => each.key.value === key),
   checks: [
     checkEach(SetFilterStateSchema, ({ clearRouteCache, onRequestHeaders }, report) => {
       if (clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");

@@ -9,6 +9,11 @@ export const setMetadata = envoyFilter({
   byDefault: true,
   traits: { isInstant: true, writesMetadata: true },
   perRoute: SetMetadataSchema,
+  // The configuration itself has the deprecated form of one item.
+  setsMetadata: (config, { namespace, key }) =>
+    [config, ...config.metadata].some(
+      ({ metadataNamespace, value = {} }) => metadataNamespace === namespace && Object.hasOwn(value, key),
+    ),
   checks: [
     checkEach(SetMetadataSchema, ({ metadata, value }, report) => {
       if (metadata.length === 0 && value === undefined) report(["metadata"], "is missing", "MissingField");

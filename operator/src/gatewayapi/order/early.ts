@@ -1,33 +1,48 @@
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { authenticates, headersOf, isLoginServer, traitsOf } from "../../filters/index.ts";
+import {
+  authenticates,
+  headersOf,
+  isLoginServer,
+  type MetadataEntry,
+  metadataReadBy,
+  setsMetadata,
+  traitsOf,
+} from "../../filters/index.ts";
 
 /**
  * Sets `isEarly` on the filters that run before the extensions of phase AUTHZ: those up to the last one that
  * authenticates, since they may prepare its credentials. Of these, it marks only the HTTPFilters that can share one slot
  * (they neither wait nor choose the route again), and a local limit that must precede the authentication. If a filter
- * reads a header of `geoIP`, that filter and those after it stay unmarked, unless they authenticate or are such a limit.
+ * reads a header of `geoIP`, or metadata that cannot be written early, that filter and those after it stay unmarked,
+ * unless they authenticate or are such a limit.
  */
 export function markEarly(filters: readonly RequestFilter[]): readonly RequestFilter[] {
   if (filters.some(isLoginServer)) return filters;
   const last = filters.findLastIndex(authenticates);
-  const reader = firstReaderOfLookup(filters);
+  const reader = firstLateReader(filters);
   return filters.map((filter, at) => {
-    const { limit, isInstant, reselectsRoute } = traitsOf(filter);
-    const isPrecedingLimit = filter.precedes !== undefined && limit === "local";
-    const canShareSlot = isInstant && !reselectsRoute && filter.origin !== undefined;
-    const followsLookup = at >= reader && !authenticates(filter);
-    const isEarly = at <= last && (isPrecedingLimit || (canShareSlot && !followsLookup));
+    const isPrecedingLimit = filter.precedes !== undefined && traitsOf(filter).limit === "local";
+    const followsReader = at >= reader && !authenticates(filter);
+    const isEarly = at <= last && (isPrecedingLimit || (canShareSlot(filter) && !followsReader));
     return isEarly ? { ...filter, isEarly } : filter;
   });
 }
 
+function canShareSlot(filter: RequestFilter): boolean {
+  const { isInstant, reselectsRoute } = traitsOf(filter);
+  return isInstant === true && !reselectsRoute && filter.origin !== undefined;
+}
+
 /**
- * The index of the first filter that reads a header of a lookup such as `geoIP`, or `Infinity`. A lookup may wait, so
- * it cannot run early. If that filter did, it would get the client's own copy of the header.
+ * The index of the first filter that depends on one which cannot run early, or `Infinity`. If it ran early itself, it
+ * would get the client's own copy of a header of `geoIP`, or no metadata.
  */
-function firstReaderOfLookup(filters: readonly RequestFilter[]): number {
+function firstLateReader(filters: readonly RequestFilter[]): number {
   const lookups = filters.filter((filter) => traitsOf(filter).provides === "country");
   const names = lookups.flatMap((filter) => headersOf(filter)?.writes ?? []);
-  const at = filters.findIndex((filter) => names.some((name) => headersOf(filter)?.reads(name)));
+  const isLate = (entry: MetadataEntry) => filters.some((each) => !canShareSlot(each) && setsMetadata(each, entry));
+  const at = filters.findIndex(
+    (filter) => names.some((name) => headersOf(filter)?.reads(name)) || metadataReadBy(filter).some(isLate),
+  );
   return at === -1 ? Infinity : at;
 }

@@ -24,21 +24,6 @@ export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earl
   );
 }
 
-/** Moves each guard that `moves` behind the filters of its list that set a header by which it decides. */
-export function afterTheirHeaders(
-  filters: Filters,
-  before: Filters,
-  moves: (filter: RequestFilter) => boolean,
-): Filters {
-  return filters.filter(moves).reduce((list, guard) => {
-    const at = list.indexOf(guard);
-    const end = list.findLastIndex(
-      (login, index) => index > at && forgeableHeader(guard, login, [...before, ...list.slice(0, index)]),
-    );
-    return end === -1 ? list : list.toSpliced(at, 1).toSpliced(end, 0, guard);
-  }, filters);
-}
-
 /** Whether a second run of the guard has no other effect than its verdict. A limit would count twice. */
 export const isRepeatable = (guard: RequestFilter): boolean => traitsOf(guard).limit === undefined;
 

@@ -8,6 +8,7 @@ import {
   limitsBeforeLogin,
   mayReroute,
   mayWait,
+  metadataReadBy,
   needs,
   refuseAll,
   traitsOf,
@@ -16,7 +17,8 @@ import type { ClassFilters } from "../views.ts";
 import { givesClaims, settlesClaims } from "./claims.ts";
 import { byPhase, byRank, byRankOfRule, byRankOfTargets } from "./ranks.ts";
 import { holdsRequests } from "./swaps.ts";
-import { afterTheirHeaders } from "./identity.ts";
+import { forgeableHeader } from "./identity.ts";
+import { awaitedMetadata } from "./metadata.ts";
 
 type Test = (filter: RequestFilter) => boolean;
 
@@ -55,16 +57,13 @@ export function orderFilters(lists: FilterLists, { place, settings, before = [] 
     ...(isAsWritten || place === "listener" ? written : (place === "rule" ? byRankOfRule : byRank)(written, order)),
   ];
   const stays: Test = (filter) => isAsWritten && written.includes(filter);
-  const first = afterTheirClaims(
-    afterTheirHeaders(inPhases(byRankOfTargets(inherited, order)), before, () => true),
+  const first = afterTheirInputs(
+    inPhases(byRankOfTargets(inherited, order)),
     before,
+    () => true,
+    () => false,
   );
-  const earlier = [...before, ...first];
-  const own = afterTheirClaims(
-    afterTheirHeaders(ranked, earlier, (filter) => unlisted.includes(filter)),
-    earlier,
-    stays,
-  );
+  const own = afterTheirInputs(ranked, [...before, ...first], (filter) => unlisted.includes(filter), stays);
   const all = byNeeds([...first, ...own], stays);
   // Behind the listener's filters, CORS has an entry of its own at the start of Envoy's chain.
   return place === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);
@@ -81,6 +80,34 @@ const notingLogins = (filters: Filters): Filters =>
 function movedToEnd<F>(filters: readonly F[], moves: (filter: F) => boolean, count = filters.length): readonly F[] {
   const head = filters.slice(0, count);
   return [...head.filter((filter) => !moves(filter)), ...head.filter(moves), ...filters.slice(count)];
+}
+
+/** Moves guards behind the filters of their list that provide the metadata, headers or claims by which they decide. */
+function afterTheirInputs(filters: Filters, before: Filters, isUnlisted: Test, stays: Test): Filters {
+  const withMetadata = afterWriters(
+    filters,
+    before,
+    (each) => metadataReadBy(each).length > 0 && !stays(each),
+    // Several filters may write one entry, such as from a header and from a cookie. The guard waits for all of them.
+    (guard, writer, earlier) => awaitedMetadata(guard, writer, earlier.slice(0, earlier.lastIndexOf(guard))),
+  );
+  return afterTheirClaims(afterWriters(withMetadata, before, isUnlisted, forgeableHeader), before, stays);
+}
+
+/** Moves each guard that `moves` behind the last filter of its list from which it `awaits` something. */
+function afterWriters(
+  filters: Filters,
+  before: Filters,
+  moves: Test,
+  awaits: (guard: RequestFilter, writer: RequestFilter, earlier: Filters) => unknown,
+): Filters {
+  return filters.filter(moves).reduce((list, guard) => {
+    const at = list.indexOf(guard);
+    const end = list.findLastIndex(
+      (writer, index) => index > at && awaits(guard, writer, [...before, ...list.slice(0, index)]),
+    );
+    return end === -1 ? list : list.toSpliced(at, 1).toSpliced(end, 0, guard);
+  }, filters);
 }
 
 /**

@@ -1,6 +1,7 @@
 // Says what it means for two filters to run in the opposite order than they are written.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import {
+  formatEntry,
   headersOf,
   isEnvoyFilter,
   isRateLimit,
@@ -14,6 +15,7 @@ import {
 } from "../../filters/index.ts";
 import type { WrittenFilter } from "../views.ts";
 import { givesClaims, settlesClaims } from "./claims.ts";
+import { awaitedMetadata } from "./metadata.ts";
 
 type Named = { readonly title: string; readonly filter: RequestFilter; readonly traits: Traits };
 
@@ -36,6 +38,8 @@ export function needOf(first: WrittenFilter, second: WrittenFilter, earlier: rea
   const changesPath = one.traits.changesMessages && !one.traits.reselectsRoute && !keepsPath(one.filter);
   if (other.traits.reselectsRoute && changesPath)
     return `${other.title} selects the route again, and ${one.title} may change the path`;
+  const entry = awaitedMetadata(one.filter, other.filter, earlier);
+  if (entry !== undefined) return `${one.title} decides by ${formatEntry(entry)}, which ${other.title} writes`;
   return identityNeedOf(one, other, earlier) ?? headerNeedOf(one, other, earlier);
 }
 

@@ -26,13 +26,23 @@ import {
   countsByIdentity,
   decidesByClaims,
   type FilterWarning,
+  formatEntry,
   isRateLimit,
+  type MetadataEntry,
   needs,
   remarkOn,
+  setsMetadata,
   traitsOf,
 } from "../../filters/index.ts";
 import { withUnresolved } from "../conditions.ts";
-import { forgeableHeader, isRepeatable, lacksClaims, settlesClaims } from "../order/index.ts";
+import {
+  forgeableHeader,
+  isRepeatable,
+  lacksClaims,
+  missingMetadata,
+  settlesClaims,
+  writtenAs,
+} from "../order/index.ts";
 import type { Problem } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
 import { delaysFailover, misordersAt, missedStandby, overtakingIn, withMisorders } from "../routes/index.ts";
@@ -126,6 +136,7 @@ function gapsOnWay(way: Way, route: Route, host: VirtualHost): readonly Gap[] {
       const own = remarkOn(filter, { host, route, lists: owners.map((each) => way[each]) });
       return [
         ...missingInput(filter, position, route),
+        ...unwrittenMetadata(filter, position, route, host),
         ...missedCounts(filter, position, route),
         ...besideEarlierGuards(filter, [...earlier, ...list.slice(0, index)], route),
         ...(isTargeting(filter) ? behindLogins(filter, list.slice(0, index).filter(isTargeting), route) : []),
@@ -200,6 +211,28 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
     "header",
     `it sees ${header} as the client sent it: for ${nameOf(origin)}, a login sets it only later, ${effect}; attach both at the same place, with the login first`,
   ];
+}
+
+/** Whether Envoy or Gatewright may write the entry unasked. The other namespaces of Envoy are defaults for users' entries. */
+const isBuiltIn = ({ namespace, key }: MetadataEntry): boolean =>
+  /^(gatewright\b|envoy\.(?!lb$|.*_to_metadata$))/.test(namespace ?? key);
+
+function* unwrittenMetadata(guard: RequestFilter, position: Position, { origin }: Route, host: VirtualHost): Warnings {
+  const before = [...position.earlier, ...position.list.slice(0, position.index)];
+  // We cannot tell what code writes under computed names.
+  const followsCode = host.rerouting === "early" || before.some((each) => traitsOf(each).runsCode);
+  for (const entry of missingMetadata(guard, before)) {
+    const after = [...position.list.slice(position.index + 1), ...position.later];
+    const writer = after.find((each) => setsMetadata(each, entry));
+    const missing = `it decides by ${formatEntry(entry)}, which is never set there: for ${nameOf(origin)},`;
+    if (writer !== undefined)
+      yield [
+        "missing-metadata",
+        `${missing} ${writtenAs(writer, "").title} writes it only later; attach both at the same place, with that filter first`,
+      ];
+    else if (!followsCode && !isBuiltIn(entry))
+      yield ["missing-metadata", `${missing} no filter writes it; attach one that does, or correct the name`];
+  }
 }
 
 function* missedCounts(filter: RequestFilter, position: Position, { action, origin }: Route): Warnings {

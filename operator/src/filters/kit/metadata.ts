@@ -1,0 +1,47 @@
+// What a filter stores with a request, and by which a later guard decides: dynamic metadata and filter state.
+import { type DescMessage, fromBinary, isMessage, type MessageShape } from "@bufbuild/protobuf";
+import { FilterStateMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/filter_state_pb";
+import { MetadataMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/metadata_pb";
+import { MetadataKeySchema } from "@gatewright/crd-types/proto/envoy/type/metadata/v3/metadata_pb";
+import type { ExtensionConfig } from "../../core/ir/index.ts";
+import { remembering } from "../../core/lib/index.ts";
+import type { MetadataEntry } from "./filter.ts";
+import { claimsNamespace } from "./prepared.ts";
+
+export const formatEntry = ({ namespace, key }: MetadataEntry): string =>
+  namespace === undefined ? `filter state ${key}` : `metadata ${namespace}:${key}`;
+
+/** The namespace in which Envoy leaves what an authorization server has returned. */
+export const authorizationNamespace = "envoy.filters.http.ext_authz";
+
+/**
+ * The entries by which a configuration of Envoy decides. Audited rules decide nothing, claims have rules of their own,
+ * and the scripts that write into Gatewright's namespaces belong to the filter itself.
+ */
+export const entriesReadIn = (config: object): readonly MetadataEntry[] =>
+  entriesIn(config).filter(({ namespace = "" }) => namespace !== claimsNamespace && !/^gatewright\b/.test(namespace));
+
+function entriesIn(message: unknown): readonly MetadataEntry[] {
+  if (typeof message !== "object" || message === null || message instanceof Uint8Array) return [];
+  if (isMessage(message, FilterStateMatcherSchema)) return [{ key: message.key }];
+  if (isMessage(message, MetadataMatcherSchema) || isMessage(message, MetadataKeySchema))
+    return [
+      { namespace: "filter" in message ? message.filter : message.key, key: String(message.path[0]?.segment.value ?? "") },
+    ];
+  return Object.entries(message).flatMap(([field, value]) => (field === "shadowRules" ? [] : entriesIn(value)));
+}
+
+type Pair = { readonly metadataNamespace: string; readonly key: string };
+
+/** Whether one of the `pairs` of a filter such as `header_to_metadata` is this entry. The default namespace is the filter's name. */
+export const hasEntry = (filter: string, pairs: readonly (Pair | undefined)[], entry: MetadataEntry): boolean =>
+  pairs.some((pair) => pair?.key === entry.key && (pair.metadataNamespace || filter) === entry.namespace);
+
+/** Makes a `setsMetadata` for encoded configurations. */
+export function decodingOnce<Desc extends DescMessage>(
+  schema: Desc,
+  sets: (config: MessageShape<Desc>, entry: MetadataEntry) => boolean,
+): (config: ExtensionConfig, entry: MetadataEntry) => boolean {
+  const decoded = remembering((bytes: Uint8Array) => fromBinary(schema, bytes));
+  return ({ value }, entry) => sets(decoded(value), entry);
+}
