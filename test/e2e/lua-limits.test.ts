@@ -1,5 +1,7 @@
 // docs/reference/lua.md#limits on a real Envoy.
 import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { extension, onRequest } from "../support/extension-manifests.ts";
 import { send } from "../support/http-client.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "./support/extensions.ts";
@@ -18,6 +20,21 @@ const scripts = {
   "slow-start": `${million} function envoy_on_request() end`,
   "endless-start": `setmetatable(_G, {__index = ${looping}})`,
 };
+
+const signature = `${readFileSync(new URL("support/hmac.lua", import.meta.url), "utf8")}
+  function envoy_on_request(h)
+    if h:headers():get(":path") ~= "/signed" then return end
+    local body = h:body(true)
+    if hmac("secret", body:getBytes(0, body:length())) ~= h:headers():get("x-signature") then
+      h:respond({[":status"] = "401"}, "")
+    end
+  end`;
+
+/** A script that fails as the query says, before it would respond with `status`. */
+const failing = (path: string, status: number) =>
+  onRequest(`local path = handle:headers():get(":path")
+    if path == "${path}?limit" then ${loop} elseif path == "${path}?error" then error("odd") end
+    if path == "${path}" then handle:respond({[":status"] = "${status}"}, "") end`);
 
 const endless = [
   loop,
@@ -64,8 +81,10 @@ const modest = [
 describe("the limits of Lua", function () {
   this.timeout(90_000);
   let gateway: ExtendedGateway;
-  const limit = (instructions: number) =>
-    gateway.configure({ trafficExtensions: { luaNamespaces: ["team-a"], luaLimits: { instructions, memory: "4Mi" } } });
+  const limit = (instructions: number, exemptNamespaces: readonly string[] = []) =>
+    gateway.configure({
+      trafficExtensions: { luaNamespaces: ["team-a"], luaLimits: { instructions, memory: "4Mi", exemptNamespaces } },
+    });
   const run = async (code: string, header = "x-request") =>
     (await send(gateway.target, "/run", { headers: { [header]: code } })).status;
   const ofFilter = { kind: "HTTPFilter", namespace: "team-a" };
@@ -87,6 +106,10 @@ describe("the limits of Lua", function () {
       httpRoute("scripts", "app.example", rules(...each)),
       extension("guard", { phase: "AUTHN", ...loopsAt("/guard") }),
       extension("stats", { phase: "STATS", ...loopsAt("/stats") }),
+      extension("signature", { lua: { inlineCode: signature } }),
+      extension("refuses", failing("/refuses", 403)),
+      extension("throttles", failing("/throttles", 429)),
+      extension("refuses-late", { phase: "STATS", ...failing("/late", 403) }),
     );
     for (const path of ["/slow-start", "/guard"]) await gateway.answers(500, path);
     await gateway.answers(200, "/run");
@@ -118,6 +141,23 @@ describe("the limits of Lua", function () {
       assert.match(await gateway.reports(name, "Accepted=False", ofFilter), /limit of 900000 instructions/);
   });
 
+  it("fails closed in any phase if the script responds", async () => {
+    for (const [path, atError] of Object.entries({ "/refuses": 500, "/throttles": 200, "/late": 200 })) {
+      await gateway.answers(500, `${path}?limit`);
+      assert.equal((await send(gateway.target, `${path}?error`)).status, atError, path);
+      assert.equal((await send(gateway.target, `${path}?fine`)).status, 200, path);
+    }
+    assert.match(await gateway.reports("throttles", stopped), /answered 500/);
+  });
+
+  it("gives a large body no more time", async () => {
+    const headers = { "x-request": `h:body() ${loop}` };
+    assert.equal(
+      (await send(gateway.target, "/run", { method: "POST", body: "a".repeat(2 ** 18), headers })).status,
+      500,
+    );
+  });
+
   it("follows a class that raises them", async () => {
     await limit(5_000_000);
     for (const path of ["/slow-start", "/guard"]) await gateway.answers(200, path);
@@ -127,5 +167,40 @@ describe("the limits of Lua", function () {
       "run",
       (file) => !JSON.stringify(file).includes("WithinLimits"),
     );
+  });
+
+  it("lets a script check the signature of 256 KiB by default", async () => {
+    await gateway.configure({});
+    const body = "a".repeat(2 ** 18);
+    const signed = (key: string) => ({
+      method: "POST",
+      body,
+      headers: { "x-signature": createHmac("sha256", key).update(body).digest("hex") },
+    });
+    await gateway.answers(200, "/signed", signed("secret"));
+    assert.equal((await send(gateway.target, "/signed", signed("guess"))).status, 401);
+  });
+
+  it("fails closed if such a script reaches them while it loads", async () => {
+    await gateway.apply(
+      extension("slow", { lua: { inlineCode: `${loop} function envoy_on_request(h) h:respond() end` } }),
+    );
+    assert.match(await gateway.reports("slow", "Programmed=False Rejected"), /answered 500/);
+    await gateway.answers(500, "/");
+  });
+
+  it("exempts only the namespaces that the class names", async () => {
+    await gateway.apply(
+      typedFilter("run", { lua: { inlineCode: scripts.run } }),
+      httpRoute("scripts", "app.example", rules({ ...atPath("/run"), filters: [filterRef("run")], backendRefs })),
+      extension("refuses", failing("/refuses", 403)),
+    );
+    await limit(900_000, ["team-a"]);
+    await gateway.answers(500, "/run", { headers: { "x-request": 'require("ffi")' } });
+    await gateway.when(({ headers }) => headers["x-done"] === "1", "/run", {
+      headers: { "x-response": 'for _ = 1, 1e8 do end h:headers():add("x-done", "1")' },
+    });
+    await gateway.answers(403, "/refuses");
+    assert.equal((await send(gateway.target, "/refuses?limit")).status, 500);
   });
 });

@@ -10,7 +10,7 @@ export * from "./kit/index.ts";
 export { externalAuth, oidc, respond, sessionPersistence } from "./list.ts";
 export * from "./lookup.ts";
 export * from "./routing.ts";
-export { scriptLimitsIn } from "./lua/limits.ts";
+export { limitsOfNamespace, scriptLimitsIn } from "./lua/limits.ts";
 export { type RunningScript, scriptsOfHost, scriptsOfListener, stopsFilter, stopsIn } from "./lua/stops.ts";
 export { sandboxed } from "./lua/sandbox.ts";
 export { parseScript, refusesClients, scriptWarnings } from "./lua/script.ts";

@@ -32,8 +32,8 @@ type TrafficExtensionPolicy struct {
 
 // LuaLimits say when Envoy stops a script, as if it had raised an error.
 type LuaLimits struct {
-	// Instructions is the most that a script may run while it loads, for a request, and for a response. Default:
-	// `10000000`.
+	// Instructions is the most that a script may run while it loads, for a request, and for a response. A body that
+	// it reads adds 200 for each byte. Default: `10000000`.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=100000
@@ -44,6 +44,14 @@ type LuaLimits struct {
 	//
 	// +optional
 	Memory *resource.Quantity `json:"memory,omitempty"`
+
+	// ExemptNamespaces have scripts that run with LuaJIT's compiler, and without limits. Such a script can hang Envoy
+	// for all routes.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=256
+	ExemptNamespaces []NamespacePattern `json:"exemptNamespaces,omitempty"`
 }
 
 // NamespacePattern is the name of a namespace, or `*` for all.

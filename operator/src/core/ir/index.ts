@@ -140,6 +140,8 @@ export {
 } from "./traffic-extension.ts";
 export {
   defaultScriptLimits,
+  type OwnLimits,
+  type ScriptClosure,
   type ScriptLimits,
   type ScriptStop,
   luaGlobals,

@@ -29,6 +29,12 @@ export type ScriptLimits = { readonly instructions: number; readonly memoryBytes
 
 export const defaultScriptLimits: ScriptLimits = { instructions: 10_000_000, memoryBytes: 64 * 2 ** 20 };
 
+/** The limits of one script, if they are not the default ones. `none` also gives the script LuaJIT's compiler. */
+export type OwnLimits = ScriptLimits | "none";
+
+/** When a script's request gets 500: at any `error`, which includes a limit, or only at a `limit`. */
+export type ScriptClosure = "error" | "limit";
+
 /** An Envoy of the configuration `proxy` has stopped a script at one of its `limits`. */
 export type ScriptStop = {
   readonly proxy: string;

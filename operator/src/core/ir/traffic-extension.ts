@@ -1,4 +1,4 @@
-import type { ScriptLimits } from "./lua-sandbox.ts";
+import type { OwnLimits, ScriptClosure } from "./lua-sandbox.ts";
 import type { Origin } from "./origin.ts";
 
 /** The entries of every HTTP filter chain in which TrafficExtensions run, in their order. */
@@ -26,7 +26,8 @@ export type TrafficExtension = {
 };
 
 export type ExtensionCode =
-  | { readonly kind: "lua"; readonly source: string; readonly limits?: ScriptLimits }
+  /** `closesAt` is for a script that is no guard. A guard fails closed at any error. */
+  | { readonly kind: "lua"; readonly source: string; readonly limits?: OwnLimits; readonly closesAt?: ScriptClosure }
   | WasmCode
   | NativeCode
   /** The first download has just started, and a new listener waits for it. */

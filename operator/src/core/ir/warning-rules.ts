@@ -58,7 +58,8 @@ export const warningRules = {
   "unknown-logged-route": "An access log selects or excepts a route or rule that does not exist.",
   "literal-variable": "A header modifier has a variable of Envoy, which it sends as text.",
   "fixed-header": "A script changes a header that it may not change, so its requests get 500.",
-  "script-fails-open": "A script refuses requests, but has no phase, so an error in it lets the request pass.",
+  "script-fails-open":
+    "A script refuses requests, but has no phase, so requests pass while it is invalid or not allowed.",
   "unused-settings": "Nothing refers to a MeshConfig in the operator's namespace, while the class refers to another.",
   "futile-setting": "A setting for connections cannot take effect on its backend or Gateway.",
   "hindered-filter": "A setting under clients keeps a filter from working as usual.",

@@ -4,14 +4,14 @@
 // depth.
 import type { LuaScript } from "@gatewright/crd-types/config/v1";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { type ScriptLimits, scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
+import { type OwnLimits, scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { bufferSizeProblem, bytesOfSize, type Filter, fixedHeadersOf, typedForm } from "../kit/index.ts";
-import { scriptLimitsIn } from "./limits.ts";
+import { type ClassLimits, limitsOfNamespace, scriptLimitsIn } from "./limits.ts";
 import { sandboxed } from "./sandbox.ts";
 import { fixedHeaderWarnings, parseScript, scriptWarnings } from "./script.ts";
 
-export type LimitedScript = LuaScript & { readonly limits?: ScriptLimits };
+export type LimitedScript = LuaScript & { readonly limits?: OwnLimits };
 
 const field = "inlineCode";
 
@@ -28,7 +28,7 @@ const traits = {
 /**
  * Runs a user's Lua script, under the same restrictions as an external processor.
  */
-export const lua: Filter<LimitedScript, ScriptLimits | undefined> = {
+export const lua: Filter<LimitedScript, ClassLimits | undefined> = {
   name: "lua",
   refusals: /^lua_response$/,
   traits,
@@ -64,14 +64,17 @@ export const lua: Filter<LimitedScript, ScriptLimits | undefined> = {
       inlineCode.includes(word),
     ) && /:\s*set\b/.test(inlineCode),
   settingsIn: scriptLimitsIn,
-  withSettings: (config, limits) => (limits ? { ...config, limits } : config),
+  withSettings: ({ config, origin }, ofClass) => {
+    const limits = limitsOfNamespace(ofClass, origin?.namespace ?? "");
+    return limits ? { ...config, limits } : config;
+  },
   build: (filter) => {
     const { config, origin, servers = [] } = filter;
     const names = serverNamesOf(config);
     const script = sandboxed(config.inlineCode, {
       name: origin ? scriptNameOf(origin) : "",
       clusters: Object.fromEntries(servers.map(({ cluster }, index) => [names[index] ?? "", cluster])),
-      isGuard: true,
+      closesAt: "error",
       limits: config.limits,
       fixedHeaders: fixedHeadersOf(filter, config.allowPathChange),
     });

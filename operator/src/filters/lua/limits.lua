@@ -57,11 +57,20 @@ do
     if bytes > maxBytes then current().limit = "memory" charge(0) end
   end
 
+  -- The client chooses the size of a body, so each byte brings instructions, enough for a hash in Lua. It brings no
+  -- time, so no body lets a script hold the thread for longer.
+  local perByte = 200
+  local function uncovered(run, instructions)
+    if run.credit < instructions then return instructions end
+    run.credit = run.credit - instructions
+    return 0
+  end
+
   local function tick()
     debug.sethook(tick, "", step)
     local run = current()
     -- Our libraries count a tenth, since they stand in for functions of C.
-    if run and isOver(run, max(getfenv(2) == env and step or step / 10, elapsed(run))) then
+    if run and isOver(run, max(uncovered(run, getfenv(2) == env and step or step / 10), elapsed(run))) then
       if debug.getinfo(2, "f").func ~= limited then error(run) end
     end
   end
@@ -83,7 +92,7 @@ do
   -- Runs a function of the script. Returns the limit that it has reached, if any, and else passes its error on.
   function limited(body, handle)
     if isFull() then return "memory" end
-    local run, key = {left = maxInstructions}, running() or env
+    local run, key = {left = maxInstructions, credit = 0}, running() or env
     runs[key] = run
     local isDone, message = pcall(body, handle)
     runs[key] = nil
@@ -193,12 +202,17 @@ do
     for _, key in ipairs({"add", "replace", "set"}) do methods[key] = costing(methods[key], 100) end
     methods.httpCall = costing(methods.httpCall, 10000)
     for _, key in ipairs({"body", "trailers", "httpCall"}) do methods[key] = waiting(methods[key]) end
-    local bodyChunks = methods.bodyChunks
+    local body, bodyChunks = methods.body, methods.bodyChunks
+    methods.body = body and function(...)
+      local buffer, run = body(...), current()
+      if buffer and not run.hasBody then run.hasBody, run.credit = true, perByte * buffer:length() end
+      return buffer
+    end
     methods.bodyChunks = bodyChunks and function(handle)
       local nextChunk = waiting(bodyChunks(handle))
       return function()
         local chunk = nextChunk()
-        if chunk then current().left = maxInstructions end
+        if chunk then current().left, current().credit = maxInstructions, perByte * chunk:length() end
         return chunk
       end
     end

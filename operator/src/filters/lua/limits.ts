@@ -1,21 +1,30 @@
 import { hash } from "node:crypto";
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
-import { defaultScriptLimits, type ScriptLimits } from "../../core/ir/index.ts";
+import { defaultScriptLimits, type OwnLimits, type ScriptLimits } from "../../core/ir/index.ts";
 import { bytesOfSize, type ClassSettings } from "../kit/index.ts";
 
+export type ClassLimits = ScriptLimits & { readonly exemptNamespaces?: readonly string[] };
+
 /** The limits that a class sets for scripts. Undefined if it sets none. */
-export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): ClassSettings<ScriptLimits | undefined> {
+export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): ClassSettings<ClassLimits | undefined> {
   const stated = trafficExtensions?.luaLimits;
   if (stated === undefined) return { settings: undefined, problems: [] };
   const { instructions = defaultScriptLimits.instructions, memory = defaultScriptLimits.memoryBytes } = stated;
+  const exempt = stated.exemptNamespaces && { exemptNamespaces: stated.exemptNamespaces };
   const memoryBytes = Math.floor(bytesOfSize(memory));
   if (memoryBytes >= 2 ** 20 && memoryBytes <= 2 ** 30)
-    return { settings: { instructions, memoryBytes }, problems: [] };
+    return { settings: { instructions, memoryBytes, ...exempt }, problems: [] };
   const message = `${memory} is not a size from 1Mi to 1Gi; the default applies`;
   return {
-    settings: { ...defaultScriptLimits, instructions },
+    settings: { ...defaultScriptLimits, instructions, ...exempt },
     problems: [{ field: "trafficExtensions.luaLimits.memory", message }],
   };
+}
+
+export function limitsOfNamespace(ofClass: ClassLimits | undefined, namespace: string): OwnLimits | undefined {
+  if (ofClass === undefined) return undefined;
+  const { exemptNamespaces = [], ...limits } = ofClass;
+  return exemptNamespaces.includes("*") || exemptNamespaces.includes(namespace) ? "none" : limits;
 }
 
 /** A number above 0 that changes with a script's text and limits. Envoy reports it when it stops the script. */

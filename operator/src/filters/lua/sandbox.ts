@@ -3,8 +3,10 @@ import {
   defaultScriptLimits,
   luaModules,
   luaOsFunctions,
+  type OwnLimits,
   plainLuaGlobals,
   reservedStatePrefixes,
+  type ScriptClosure,
   type ScriptLimits,
 } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
@@ -23,6 +25,8 @@ env._G = env
 function env.getmetatable(value)
   if type(value) == "table" then return getmetatable(value) end
 end
+function env.load(text, label) return load(text, label, "t", env) end
+env.loadstring = env.load
 function env.require(module)
   return modules[module] or error("module " .. tostring(module) .. " is not available to extensions", 2)
 end
@@ -53,7 +57,7 @@ end
 local function checked(method, check)
   return method and function(...) check(...) return method(...) end
 end
-local isSealed, restrict
+local isSealed, isStopped, restrict
 local function seal()
   rawset(env, "EnvoyTimestampResolution", rawget(env, "EnvoyTimestampResolution") or EnvoyTimestampResolution)
   for class, meta in pairs(debug.getregistry()) do
@@ -78,6 +82,7 @@ local function confined(hook)
     if not limit then return end
     handle:stats():counter("over_" .. limit):inc()
     handle:stats():gauge("version_over_" .. limit):set(version)
+    isStopped = true
     stop(limit)
   end
 end
@@ -99,12 +104,12 @@ end
 const plainHooks = "envoy_on_request, envoy_on_response = loadScript()";
 
 /**
- * Lua that makes a guard's script fail closed. Envoy itself lets a request pass after an error, and treats a yield
- * outside of the script's own coroutines as an error. If the script `streams` the body, the request has gone on before
- * the error, so only its response can be withheld. The first `envoy_on_request` stays in a worker in which the script
- * fails to load, which Envoy notices only in its main thread.
+ * Lua that makes a script fail closed: at a limit, and if `closesAtError`, at any error. Envoy itself lets a request
+ * pass after an error, and treats a yield outside of the script's own coroutines as an error. If the script `streams`
+ * the body, the request has gone on before the error, so only its response can be withheld. The first
+ * `envoy_on_request` stays in a worker in which the script fails to load, which Envoy notices only in its main thread.
  */
-const guardHooks = `
+const closingHooks = `
 local own, running = setmetatable({}, {__mode = "k"}), coroutine.running
 for _, key in ipairs({"create", "wrap"}) do
   local start = coroutine[key]
@@ -121,7 +126,9 @@ local function fails(hook, handle)
   if isDone then return false end
   handle:logErr(type(message) == "string" and message or name .. " raised an error")
   handle:stats():counter("errors"):inc()
-  return true
+  local closes = closesAtError or isStopped
+  isStopped = false
+  return closes
 end
 local function withhold(handle)
   local headers, names = handle:headers(), {}
@@ -161,6 +168,15 @@ end
 const [jsonLibrary, isFixed] = [luaFiles("lua/json.lua"), luaFiles("kit/is-fixed.lua")];
 const limiting = luaFiles("lua/limits.lua", "lua/patterns.lua");
 
+const limitedTo = (limits: ScriptLimits, source: string) => `
+local maxInstructions, maxBytes = ${limits.instructions}, ${limits.memoryBytes}
+local version = ${scriptVersionOf(source, limits)}
+${limiting()}`;
+
+const unlimited = `
+local function limited(body, handle) body(handle) end
+local function meter() end`;
+
 /**
  * The library's patterns are linear, so it calls the string functions as they are before the limits replace them. Its
  * file cannot do that itself: the bootstrap has it too, and a change there replaces every Envoy.
@@ -177,26 +193,24 @@ type Confinement = {
   readonly name: string;
   /** The clusters that the script may call, by the name that it uses for each. */
   readonly clusters: Readonly<Record<string, string>>;
-  /** Whether an error in the script refuses the request with 500. */
-  readonly isGuard: boolean;
+  /** Undefined if the request goes on whenever the script fails. */
+  readonly closesAt: ScriptClosure | undefined;
   /** The headers that the script cannot change. Set if the request must keep its route. */
   readonly fixedHeaders?: FixedHeaders;
-  readonly limits: ScriptLimits | undefined;
+  readonly limits: OwnLimits | undefined;
 };
 
 export function sandboxed(source: string, confinement: Confinement) {
-  const { name, clusters, isGuard, fixedHeaders: fixed, limits = defaultScriptLimits } = confinement;
+  const { name, clusters, closesAt, fixedHeaders: fixed, limits = defaultScriptLimits } = confinement;
   const script = [
     `local name = ${quote(name)}`,
     `local clusters = ${tableOf(Object.entries(clusters))}`,
     `local source = ${quote(source)}`,
-    `local maxInstructions, maxBytes = ${limits.instructions}, ${limits.memoryBytes}`,
-    `local version = ${scriptVersionOf(source, limits)}`,
     globals,
     // These two take the functions of `string` before the limits replace them.
     ...(source.includes("json") ? [json()] : []),
     ...(fixed ? [isFixed()] : []),
-    limiting(),
+    limits === "none" ? unlimited : limitedTo(limits, source),
     sandbox,
     ...(fixed
       ? [
@@ -205,7 +219,9 @@ export function sandboxed(source: string, confinement: Confinement) {
           keepingRoute,
         ]
       : []),
-    ...(isGuard ? [`local streams = ${/bodyChunks|trailers/.test(source)}`, guardHooks] : [plainHooks]),
+    ...(closesAt
+      ? [`local streams, closesAtError = ${/bodyChunks|trailers/.test(source)}, ${closesAt === "error"}`, closingHooks]
+      : [plainHooks]),
   ].join("\n");
   return {
     defaultSourceCode: { specifier: { case: "inlineString", value: script } },

@@ -8,6 +8,9 @@ describe("parseScript()", () => {
     ["local now = os.time()", "parsed"],
     ['local home = os.getenv("HOME")', "invalid"],
     ['function envoy_on_request() require("ffi") end', "parsed"],
+    ["local one = load[[\nreturn 1\n]]()", "parsed"],
+    ["local one = load[[return 1]]\n()", "invalid"],
   ] as const)
-    it(`${kind === "parsed" ? "accepts" : "refuses"} ${source}`, () => assert.equal(parseScript(source).kind, kind));
+    it(`${kind === "parsed" ? "accepts" : "refuses"} ${source.replaceAll("\n", "\\n")}`, () =>
+      assert.equal(parseScript(source).kind, kind));
 });

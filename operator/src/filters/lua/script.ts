@@ -8,6 +8,13 @@ export type Script =
 
 /** A script is invalid if Envoy cannot load it, as far as its text shows. */
 export function parseScript(source: string): Script {
+  const script = parse(source);
+  // The parser takes `load[[…]]()` for two statements if the text has several lines, but not `load[[…]]._()`.
+  const isAmbiguous = script.kind === "invalid" && script.message.includes("ambiguous syntax");
+  return isAmbiguous ? parse(source.replaceAll(/(?<=\]=*\])(?=[ \t]*\()/g, "._")) : script;
+}
+
+function parse(source: string): Script {
   const nodes: Node[] = [];
   try {
     // Non-ASCII characters become `_`, because LuaJIT takes them as letters and the parser does not.

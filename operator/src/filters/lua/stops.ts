@@ -5,8 +5,8 @@ import {
   filtersOfHost,
   type Listener,
   type Origin,
+  type OwnLimits,
   type RequestFilter,
-  type ScriptLimits,
   scriptNameOf,
   type ScriptStop,
   type VirtualHost,
@@ -17,12 +17,8 @@ import { scriptVersionOf } from "./limits.ts";
 /** A user's script in the configuration `proxy`. */
 export type RunningScript = Omit<ScriptStop, "limit"> & { readonly name: string; readonly source: string };
 
-const running = (proxy: string, origin: Origin, source: string, limits: ScriptLimits = defaultScriptLimits) => ({
-  proxy,
-  name: scriptNameOf(origin),
-  source,
-  limits,
-});
+const running = (proxy: string, origin: Origin, source: string, limits: OwnLimits = defaultScriptLimits) =>
+  limits === "none" ? [] : [{ proxy, name: scriptNameOf(origin), source, limits }];
 
 const isScript = (filter: RequestFilter): filter is RequestFilter<LimitedScript> => filter.filter === lua.name;
 

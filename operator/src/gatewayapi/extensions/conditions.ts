@@ -8,6 +8,7 @@ import { joinProblems, type Problem } from "../problem.ts";
 import { stopConditions } from "../script-stops.ts";
 import type { DesiredCondition } from "../views.ts";
 import { specWarnings } from "./validate.ts";
+import { closureOf } from "./phase.ts";
 import type { ExtensionPlan } from "./plans.ts";
 import { fallbackOf, isOmitted, rejectionOf, servingModule } from "./running.ts";
 import { configurationOf, configurationTraits, type ExtensionCode } from "../../core/ir/index.ts";
@@ -50,7 +51,7 @@ export function extensionConditions(
     accepted,
     obstacle ? isFalse("Programmed", obstacle) : programmedAt(sites, states.flatMap(trialNotes), inputs),
     ...(spec.dynamicModule && states.length > 0 ? [compatibility(states)] : []),
-    ...stopConditions("TrafficExtension", object, effects[fallbackOf(spec)], inputs),
+    ...stopConditions("TrafficExtension", object, effects[closureOf(spec) ? "error" : fallbackOf(spec)], inputs),
   ];
 }
 
@@ -102,9 +103,9 @@ function obstacleOf(
       field: "spec.match",
       message: "selects no port of its targets; Gateways have the mode CLIENT",
     };
-  const fallback = effects[fallbackOf(object.spec)];
   const rejections = sites.map(({ gateway }) => rejectionOf(object, configurationOf(gateway), inputs));
   const rejection = rejections.find((each) => each !== undefined);
+  const fallback = effects[fallbackOf(object.spec, rejection)];
   const rejecting = sites.flatMap(({ name }, at) => (rejections[at] === undefined ? [] : [name]));
   const where = rejecting.length < sites.length ? ` at ${listed(rejecting)}, so there` : ", so";
   if (rejection !== undefined)

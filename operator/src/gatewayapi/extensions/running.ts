@@ -1,13 +1,13 @@
 import { hash } from "node:crypto";
 import type { TrafficExtension as Stated, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { ConfigurationKey, ExtensionCode, NativeCode, TrafficExtension } from "../../core/ir/index.ts";
-import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, isScriptOverLimit, type Table } from "../../core/lib/index.ts";
 import type { ModuleState, ReadyModule, RouteSettings } from "../../modules/index.ts";
 import { keyOf } from "../../core/store/index.ts";
-import { bytesOfSize, scriptLimitsIn } from "../../filters/index.ts";
+import { bytesOfSize, limitsOfNamespace, scriptLimitsIn } from "../../filters/index.ts";
 import { createdAt } from "../created-at.ts";
 import { contentOf, type Inputs, quarantineKeyIn } from "../inputs.ts";
-import { isGuard } from "./phase.ts";
+import { closureOf, isGuard } from "./phase.ts";
 import type { ExtensionPlan, ExtensionPlans } from "./plans.ts";
 import { matchedPorts, portsForServices, type Selection } from "./selection.ts";
 import type { Site } from "./sites.ts";
@@ -69,11 +69,18 @@ export function rejectionOf(
   return rejections.find(({ content }) => content === extensionContent(object, modules))?.message;
 }
 
-/** What stands in for code that cannot run. Lua has no fail strategy, so its phase decides. */
-export function fallbackOf(spec: TrafficExtensionSpec): "allow" | "deny" | "error" {
+/**
+ * What stands in for code that cannot run. Lua has no fail strategy, so its phase decides. After a `rejection` by Envoy,
+ * a script fails as it would in a request.
+ */
+export function fallbackOf(spec: TrafficExtensionSpec, rejection?: string): "allow" | "deny" | "error" {
   const module = spec.wasm ?? spec.dynamicModule;
-  if (module === undefined) return isGuard(spec) ? "error" : "allow";
-  return module.failStrategy === "FAIL_OPEN" ? "allow" : "deny";
+  if (module !== undefined) return module.failStrategy === "FAIL_OPEN" ? "allow" : "deny";
+  if (isGuard(spec)) return "error";
+  if (rejection === undefined) return "allow";
+  return closureOf(spec) === "error" || (closureOf(spec) === "limit" && isScriptOverLimit(rejection))
+    ? "error"
+    : "allow";
 }
 
 /** An extension that its class does not allow is left out, unless it is a guard that fails closed. */
@@ -100,9 +107,15 @@ export function createRunning(
     plan: ExtensionPlan,
     state: ModuleState | undefined,
   ): ExtensionCode | undefined {
-    if (plan.kind !== "valid" || rejectionOf(object, site.proxy, inputs) !== undefined) return undefined;
-    const { settings: limits } = scriptLimitsIn({ trafficExtensions: site.policy.trafficExtensions ?? {} });
-    if (object.spec.lua) return { kind: "lua", source: object.spec.lua.inlineCode, ...(limits && { limits }) };
+    if (plan.kind !== "valid") return undefined;
+    const { metadata, spec } = object;
+    const rejection = rejectionOf(object, site.proxy, inputs);
+    if (rejection !== undefined) return { kind: fallbackOf(spec, rejection) };
+    if (spec.lua) {
+      const { settings } = scriptLimitsIn({ trafficExtensions: site.policy.trafficExtensions ?? {} });
+      const [limits, closesAt] = [limitsOfNamespace(settings, metadata.namespace ?? ""), closureOf(spec)];
+      return { kind: "lua", source: spec.lua.inlineCode, ...(limits && { limits }), ...(closesAt && { closesAt }) };
+    }
     const module = servingModule(state);
     return module && codeOf(module);
   }

@@ -5,8 +5,8 @@ import { type Problem, warningOf } from "../problem.ts";
 import { configText, sizeProblem } from "../../core/ir/index.ts";
 import { isOfConnections } from "./of-services.ts";
 import { outsideRoot } from "./permission.ts";
-import { isGuard } from "./phase.ts";
-import { bufferSizeProblem, parseScript, refusesClients, scriptWarnings } from "../../filters/index.ts";
+import { closureOf, isGuard } from "./phase.ts";
+import { bufferSizeProblem, parseScript, scriptWarnings } from "../../filters/index.ts";
 import { isSupportedTarget, targetedServices } from "../refs/index.ts";
 import { isFileUrl, skipAnnotation } from "./wanted-module.ts";
 
@@ -87,12 +87,11 @@ function luaWarnings({ metadata: { namespace = "" }, spec }: TrafficExtension): 
   if (script?.kind !== "parsed") return [];
   const clusters = (spec.backendRefs ?? []).map((ref) => calloutCluster({ namespace, ...ref }));
   const messages = scriptWarnings(script.nodes, { clusters, refs: "spec.backendRefs", isGuard: isGuard(spec) });
-  const isMeantToGuard = (spec.phase ?? "UNSPECIFIED") === "UNSPECIFIED" && refusesClients(script.nodes);
   return [
     ...messages.map((message) => ({ reason: "script", field: scriptField, message })),
-    ...(isMeantToGuard ? [warningOf("script-fails-open", failsOpen, "spec.phase")] : []),
+    ...(closureOf(spec) === "error" ? [warningOf("script-fails-open", failsOpen, "spec.phase")] : []),
   ];
 }
 
 const failsOpen =
-  "the script refuses requests, but without a phase, a request passes if the script raises an error; set AUTHN or AUTHZ";
+  "the script refuses requests, but without a phase, all requests pass if an edit makes it invalid, or if the class stops allowing it; set AUTHN or AUTHZ";

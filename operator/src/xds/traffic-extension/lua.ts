@@ -4,11 +4,19 @@ import { type ExtensionCode, isGuardExtension, scriptNameOf, type TrafficExtensi
 import { packAny } from "../../core/proto/index.ts";
 import { sandboxed } from "../../filters/index.ts";
 
-export function buildLua(extension: TrafficExtension, { source, limits }: ExtensionCode & { kind: "lua" }): Any {
+export function buildLua(
+  extension: TrafficExtension,
+  { source, limits, closesAt }: ExtensionCode & { kind: "lua" },
+): Any {
   const { origin, callouts, ofService } = extension;
   const name = scriptNameOf(origin);
   const clusters = Object.fromEntries(callouts.map((cluster) => [cluster, cluster]));
-  const script = sandboxed(source, { name, clusters, limits, isGuard: isGuardExtension(extension) });
+  const script = sandboxed(source, {
+    name,
+    clusters,
+    limits,
+    closesAt: isGuardExtension(extension) ? "error" : closesAt,
+  });
   // A Service's script may change the path and headers, but the request must stay with that Service.
   return packAny(LuaSchema, { ...script, ...(ofService && { clearRouteCache: false }) });
 }
