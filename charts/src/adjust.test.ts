@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { initialSettings } from "@gatewright/crd-types/internal";
+import { formerSettings } from "@gatewright/crd-types/internal";
 import { App } from "cdk8s";
+import type { InstallationProps } from "./install-options.ts";
 import { Installation } from "./installation.ts";
 import { commonValues } from "./testing/common-values.ts";
 
@@ -74,9 +75,33 @@ describe("the values that adjust an installation", () => {
   it("give the class its settings, on top of those of a new installation", () => {
     assert.equal(find("GatewayClass").spec.parametersRef.name, "chart-values");
     assert.deepEqual(find("MeshConfig", "chart-values").spec, {
-      ...initialSettings,
-      proxy: { ...initialSettings.proxy, ...commonValues.meshConfig.proxy },
+      ...formerSettings,
+      proxy: { ...formerSettings.proxy, ...commonValues.meshConfig.proxy },
       extensionFilters: { ordering: "AsWritten", allowed: [] },
+    });
+  });
+});
+
+describe("the values for the class", () => {
+  const made = (props: Omit<InstallationProps, "image">) => {
+    const objects = new Installation(new App(), "gatewright", { image: "operator:1", crds: false, ...props }).toJson();
+    const [ofClass, config] = ["GatewayClass", "MeshConfig"].map((name) => objects.find(({ kind }) => kind === name));
+    return { annotations: ofClass?.metadata.annotations, settings: config?.spec };
+  };
+
+  it("name its defaults only if they are asked to", () => {
+    const [annotations, meshConfig] = [{ "gatewright.dev/defaults": "0.7" }, { proxy: { replicas: 3 } }];
+    assert.deepEqual(made({ defaults: "0.7" }), { annotations, settings: undefined });
+    assert.deepEqual(made({ defaults: "0.7", meshConfig }), { annotations, settings: meshConfig });
+    assert.equal(made({ meshConfig }).annotations, undefined);
+  });
+
+  it("switch a default off for a null", () => {
+    const meshConfig: object = { proxy: { resources: { limits: null } }, telemetry: { accessLog: null } };
+    assert.deepEqual(made({ meshConfig }).settings, {
+      ...formerSettings,
+      proxy: { drainSeconds: 60, resources: { requests: { memory: "256Mi" }, limits: { memory: "0" } } },
+      telemetry: { accessLog: { enabled: false }, failureDetails: true },
     });
   });
 });

@@ -10,8 +10,19 @@ const valueAt = (values: unknown, path: string) => path.split(".").reduce((at, k
 export const unsetValues = ["null", "false", '""', "{}", "[]"];
 export const isSet = (value: unknown): boolean => !unsetValues.includes(JSON.stringify(value ?? null));
 
-const ways: Readonly<Record<Adjustment["how"], (before: unknown, value: unknown) => unknown>> = {
-  merge: (before, value) => (isMapping(value) ? merged(mappingOf(before), value, "remove") : value),
+/** The parts of `nulls` in whose place the value has a null. */
+const forNulls = (value: unknown, nulls: unknown): object =>
+  Object.fromEntries(
+    Object.entries(mappingOf(nulls)).flatMap(([key, inner]) => {
+      const stated = mappingOf(value)[key];
+      const part = stated === null ? inner : forNulls(stated, inner);
+      return JSON.stringify(part) === "{}" ? [] : [[key, part]];
+    }),
+  );
+
+const ways: Readonly<Record<Adjustment["how"], (before: unknown, value: unknown, nulls: unknown) => unknown>> = {
+  merge: (before, value, nulls) =>
+    isMapping(value) ? merged(merged(mappingOf(before), value, "remove"), forNulls(value, nulls), "remove") : value,
   fill: (before, value) => merged({}, { ...mappingOf(value), ...mappingOf(before) }, "remove"),
   append: (before, value) => [...itemsOf(before), ...itemsOf(value)],
   name: (before, value) => {
@@ -38,10 +49,19 @@ export type Manifest = {
 /** Applies the `adjustments` to an object of the installation. */
 export function adjust(object: Manifest, values: object): Manifest {
   let adjusted: unknown = object;
-  for (const { value, unless = "", objects, field, how, put = valueAt(values, value) } of adjustments) {
+  for (const {
+    value,
+    unless = "",
+    objects,
+    field,
+    key = [],
+    how,
+    nulls,
+    put = valueAt(values, value),
+  } of adjustments) {
     const applies = isSet(valueAt(values, value)) && !isSet(valueAt(values, unless));
     if (applies && new RegExp(`^${objects}$`).test(`${object.kind}/${object.metadata.name}`))
-      adjusted = changedAt(adjusted, field.split("."), (before) => ways[how](before, put));
+      adjusted = changedAt(adjusted, field.split(".").concat(key), (before) => ways[how](before, put, nulls));
   }
   return { ...object, ...mappingOf(adjusted) };
 }

@@ -1,5 +1,6 @@
 // Most values only put something of Kubernetes' own format into an object of the installation. This table says where.
 // `adjust.ts` applies it for cdk8s, and `helm/adjust-template.ts` for Helm, so a new value of that sort is one row.
+import { defaultsAnnotation, formerSettings, switchedOff } from "@gatewright/crd-types/internal";
 import { name } from "./operator-options.ts";
 
 export type Adjustment = {
@@ -11,6 +12,8 @@ export type Adjustment = {
   readonly objects: string;
   /** The path of the field. `*` stands for each item of a list. */
   readonly field: string;
+  /** A key of that field, which may have dots. */
+  readonly key?: string;
   /**
    * `merge` merges mappings, replaces lists, and removes a key for a null. `fill` adds the keys that a mapping lacks.
    * `append` adds items to a list, and `name` also removes the earlier ones of their names. `registry` moves an image.
@@ -18,6 +21,8 @@ export type Adjustment = {
   readonly how: "merge" | "fill" | "append" | "name" | "registry";
   /** What is put there in place of the value. */
   readonly put?: unknown;
+  /** What `merge` puts in place of a key that a null removes, by the key's path. */
+  readonly nulls?: object;
 };
 
 const operator = `Deployment/${name}`;
@@ -117,6 +122,23 @@ export const adjustments: readonly Adjustment[] = [
     ["podDisruptionBudget.minAvailable", "spec.minAvailable"],
     ["podDisruptionBudget.maxUnavailable", "spec.maxUnavailable"],
   ]),
-  ...rowsFor("MeshConfig/.*", [["meshConfig", "spec"]]),
+  // Without the value `defaults`, the class may be one of 0.6.0, which has these settings only from its MeshConfig.
+  {
+    value: "meshConfig",
+    unless: "defaults",
+    objects: "MeshConfig/.*",
+    field: "spec",
+    how: "merge",
+    put: formerSettings,
+  },
+  // The class's defaults would bring a removed setting back.
+  { value: "meshConfig", objects: "MeshConfig/.*", field: "spec", how: "merge", nulls: switchedOff },
+  {
+    value: "defaults",
+    objects: "GatewayClass/.*",
+    field: "metadata.annotations",
+    key: defaultsAnnotation,
+    how: "merge",
+  },
   ...rowsFor(".*", [["commonLabels", "metadata.labels", "fill"]]),
 ];

@@ -1,6 +1,5 @@
 import { GatewayClass, MeshConfig } from "@gatewright/constructs/api";
 import { kinds } from "@gatewright/crd-types";
-import { initialSettings } from "@gatewright/crd-types/internal";
 import { Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { classDescription, labels, type OperatorOptions } from "./operator-options.ts";
@@ -13,7 +12,7 @@ export class ClassSettings extends Chart {
   constructor(scope: Construct, id: string, { namespace, gatewayClass, controllerName }: OperatorOptions) {
     super(scope, id);
     const place = { name: settingsName, namespace };
-    new MeshConfig(this, "settings", { metadata: { ...place, labels }, spec: initialSettings });
+    new MeshConfig(this, "settings", { metadata: { ...place, labels }, spec: {} });
     if (gatewayClass === undefined) return;
     const { group, kind } = kinds.MeshConfig;
     new GatewayClass(this, "gateway-class", {

@@ -19,15 +19,15 @@ import { RateLimitService } from "./rate-limit.ts";
 import { UserRoles } from "./user-roles.ts";
 
 /**
- * All that installs Gatewright, as one chart: what `gatewright-charts install` prints. Without `meshConfig` it has no
- * GatewayClass, since applying one would remove the fields that the administrator has applied to it. The operator then
- * creates the class.
+ * All that installs Gatewright, as one chart: what `gatewright-charts install` prints. Without `meshConfig` or
+ * `defaults` it has no GatewayClass, since applying one would remove the fields that the administrator has applied to
+ * it. The operator then creates the class.
  */
 export class Installation extends Chart {
   constructor(scope: Construct, id: string, props: InstallationProps) {
     super(scope, id);
     // cdk8s writes a file for each chart, also for a nested one. So the parts are drafted in an app of their own.
-    for (const object of objectsOf(props, { operatorCreatesClass: true })) {
+    for (const object of objectsOf(props, { operatorCreatesClass: !isSet(props.defaults) })) {
       const { namespace, name } = object.metadata;
       const added = new ApiObject(
         this,

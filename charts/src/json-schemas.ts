@@ -91,3 +91,16 @@ export function jsonSchemas(channel: Channel, overlay?: Overlay): ReadonlyMap<st
     ["all.json", format({ allOf })],
   ]);
 }
+
+/** Lets each field of a schema's mappings be null, by which a value of Helm removes it. */
+export function withNulls(schema: Schema): Schema {
+  const { properties, additionalProperties } = schema;
+  const orNull = (each: Schema): Schema => ({ if: { type: "null" }, else: withNulls(each) });
+  return {
+    ...schema,
+    ...(properties && {
+      properties: Object.fromEntries(Object.entries(properties).map(([name, each]) => [name, orNull(each)])),
+    }),
+    ...(typeof additionalProperties === "object" && { additionalProperties: orNull(additionalProperties) }),
+  };
+}

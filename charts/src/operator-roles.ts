@@ -127,7 +127,7 @@ export class OperatorRoles extends Chart {
     const isLimited = watchesSomeNamespaces(options);
     grant(this, "cluster-role", { metadata: { name: clusterName(options), labels }, subject }, [
       ...rulesFor((kind) => !(isLimited && isNamespaced(kind))),
-      // The operator puts a finalizer on each GatewayClass that Gateways use, and restores a lost `parametersRef`.
+      // The operator puts a finalizer on each GatewayClass that Gateways use, and restores its lost settings.
       {
         verbs: classToCreate(options) === undefined ? ["patch"] : ["create", "patch"],
         resources: resourcesOf(["GatewayClass"]),

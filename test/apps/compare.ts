@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
-import { initialSettings } from "@gatewright/crd-types/internal";
+import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
 import { allowingClass } from "../e2e/support/filters.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import type { Application, Machine } from "./application.ts";
@@ -19,7 +19,9 @@ export function describeApplications(title: string, applications: readonly Appli
     let standalone: Standalone;
     before(async () => {
       const luaNamespaces = applications.flatMap((_, at) => [`example-${at}`, `edited-${at}`]);
-      const files = { "class.yaml": allowingClass([], { ...initialSettings, trafficExtensions: { luaNamespaces } }) };
+      const files = {
+        "class.yaml": allowingClass([], { ...namedDefaults[latestDefaults], trafficExtensions: { luaNamespaces } }),
+      };
       standalone = await startStandalone({ files, args: ["--drain-seconds=0"] });
     });
     after(() => standalone.close());

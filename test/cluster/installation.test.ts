@@ -75,8 +75,8 @@ function describeInstallation(): void {
     ]);
     await lab.kubectl(["wait", "--for=condition=Accepted", "gatewayclass/gatewright", "--timeout=120s"]);
     const settings = ["gatewayclass/gatewright", "meshconfig/default", `--namespace=${systemNamespace}`];
-    const paths = "{.items[0].spec.parametersRef.name} {.items[1].spec.extensionFilters.ordering}";
-    assert.equal(await lab.kubectl(["get", ...settings, `--output=jsonpath=${paths}`]), "default AsWritten");
+    const paths = "{.items[0].spec.parametersRef.name} {.items[0].metadata.annotations.gatewright\\.dev/defaults}";
+    assert.equal(await lab.kubectl(["get", ...settings, `--output=jsonpath=${paths}`]), "default 0.7");
     // An administrator can apply another reference without a conflict.
     const other = (await classWithMesh()).split("---")[0]?.replace("name: default", "name: other");
     await lab.kubectl(["apply", "--server-side", "--dry-run=server", "--filename=-"], other);

@@ -104,10 +104,35 @@ describe("a Gateway's own settings", () => {
     assert.match(translated("Merge", tls({ minVersion: "1.3" }), storedWithDefaults).said, /drops.*minVersion/);
   });
 
-  it("are refused if they contradict what they inherit", () => {
-    const { proxy, said } = translated("Merge", tls({ minVersion: "1.3" }), tls({ maxVersion: "1.2" }));
-    assert.equal(proxy, undefined);
-    assert.match(said, /^InvalidParameters: .*minVersion is above maxVersion/);
+  const timeouts = (fields: object) => ({ routeDefaults: { http: { timeouts: fields } } });
+  for (const [ofClass, own, rule] of [
+    [
+      tls({ minVersion: "1.3" }),
+      tls({ maxVersion: "1.2" }),
+      "spec.clients.tls: minVersion must not be above maxVersion",
+    ],
+    [service({ type: "NodePort" }), service(internal), "loadBalancerSourceRanges needs type LoadBalancer"],
+    [
+      timeouts({ request: "1s" }),
+      timeouts({ backendRequest: "60s" }),
+      "backendRequest must not be longer than request",
+    ],
+    [
+      { proxy: { resources: { limits: { cpu: 1 } } } },
+      { proxy: { resources: { requests: { cpu: 2 } } } },
+      "requests.cpu must not be above its limit",
+    ],
+  ] as const)
+    it(`are refused if they contradict what they inherit: ${rule}`, () => {
+      const { proxy, said } = translated("Merge", ofClass, own);
+      assert.equal(proxy, undefined);
+      assert.match(said, new RegExp(`^InvalidParameters: .*${rule}`));
+    });
+
+  it("do not inherit the fields that their type of Service cannot have", () => {
+    const ofClass = service({ ...internal, loadBalancerClass: "example.com/lb", externalTrafficPolicy: "Local" });
+    const { proxy, said } = translated("Merge", ofClass, service({ type: "ClusterIP" }));
+    assert.deepEqual([proxy?.deployment.service, said], [{ type: "ClusterIP", annotations: internal.annotations }, ""]);
   });
 
   it("do not trust the class's header from other proxies", () => {

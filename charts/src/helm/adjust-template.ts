@@ -19,17 +19,19 @@ const helpers = `{{- define "gatewright.value" }}
       {{- include "gatewright.put" (dict "in" . "path" (slice $.path 2) "how" $.how "value" $.value) }}
     {{- end }}
   {{- else if rest .path }}
-    {{- include "gatewright.put" (dict "in" $before "path" (rest .path) "how" .how "value" .value) }}
+    {{- include "gatewright.put" (dict "in" $before "path" (rest .path) "how" .how "value" .value "nulls" .nulls) }}
   {{- else if kindIs "map" .value }}
     {{- $mapping := $before | default dict }}
     {{- $_ := set .in $key $mapping }}
+    {{- $nulls := ternary .nulls (dict) (kindIs "map" .nulls) }}
     {{- range $name, $value := .value }}
       {{- if not (and (eq $.how "fill") (hasKey $mapping $name)) }}
-        {{- include "gatewright.put" (dict "in" $mapping "path" (list $name) "how" "merge" "value" $value) }}
+        {{- include "gatewright.put" (dict "in" $mapping "path" (list $name) "how" "merge" "value" $value "nulls" (get $nulls $name)) }}
       {{- end }}
     {{- end }}
   {{- else if kindIs "invalid" .value }}
     {{- $_ := unset .in $key }}
+    {{- if ne (toString .nulls) "" }}{{ $_ := set .in $key .nulls }}{{ end }}
   {{- else if eq .how "merge" }}
     {{- $_ := set .in $key .value }}
   {{- else if eq .how "registry" }}
@@ -57,7 +59,8 @@ const helpers = `{{- define "gatewright.value" }}
           {{- $value := include "gatewright.value" (list $root.Values .value) }}
           {{- if and $value (not (include "gatewright.value" (list $root.Values (get . "unless")))) }}
             {{- $put := .put | default (first (fromJsonArray $value)) }}
-            {{- include "gatewright.put" (dict "in" $object "path" (splitList "." .field) "how" .how "value" $put) }}
+            {{- if .key }}{{ $put = dict .key $put }}{{ end }}
+            {{- include "gatewright.put" (dict "in" $object "path" (splitList "." .field) "how" .how "value" $put "nulls" .nulls) }}
           {{- end }}
         {{- end }}
       {{- end }}

@@ -3,7 +3,7 @@ import { App, type Chart } from "cdk8s";
 import { stringify } from "yaml";
 import { ClassSettings } from "../class-settings.ts";
 import { Crds, ExtensionCrds, GatewayApiCrds } from "../crds.ts";
-import { strict } from "../json-schemas.ts";
+import { strict, withNulls } from "../json-schemas.ts";
 import { MeshNodes } from "../mesh-nodes.ts";
 import { GrafanaDashboards } from "../monitoring/dashboards.ts";
 import { EnvoyPodMonitor } from "../monitoring/pod-monitor.ts";
@@ -202,7 +202,7 @@ const valuesSchema = (image: string) => ({
     ...Object.fromEntries(
       Object.entries(valuesOf(image)).map(([name, { schema, description }]) => [
         name,
-        { description, ...strict(schema) },
+        { description, ...(name === "meshConfig" ? withNulls(strict(schema)) : strict(schema)) },
       ]),
     ),
   },

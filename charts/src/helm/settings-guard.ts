@@ -1,4 +1,4 @@
-import { initialSettings } from "@gatewright/crd-types/internal";
+import { formerSettings } from "@gatewright/crd-types/internal";
 import { settingsName } from "../class-settings.ts";
 
 const fail = (message: string, values: string) => `{{- fail (printf ${JSON.stringify(message)} ${values}) }}`;
@@ -18,7 +18,7 @@ ${fail("GatewayClass %s has its settings from the value meshConfig. Repeat that 
 {{- else if and $.Values.meshConfig $.Release.IsInstall }}
 ${fail("GatewayClass %s exists with other settings. Install without the value meshConfig, and add it by an upgrade.", "$class")}
 {{- else if and $.Values.meshConfig $name }}
-{{- $initial := fromJson ${JSON.stringify(JSON.stringify(initialSettings))} }}
+{{- $initial := fromJson ${JSON.stringify(JSON.stringify(formerSettings))} }}
 {{- range $field, $value := (lookup "config.aether.io/v1" "MeshConfig" $.Release.Namespace $name).spec }}
 {{- if not (or (hasKey $.Values.meshConfig $field) (eq (toJson $value) (toJson (get $initial $field)))) }}
 ${fail("The value meshConfig would replace MeshConfig %s, and lacks its field %s. Copy that field into the value.", "$name $field")}

@@ -1,3 +1,4 @@
+import { defaultsNames } from "@gatewright/crd-types/internal";
 import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { components } from "../adjustments.ts";
@@ -100,6 +101,10 @@ export const valuesOf = (image: string) =>
       description: "The GatewayClass to create; empty: none",
       schema: text({ pattern: `^(${domain})?$` }),
     },
+    defaults: empty(
+      text({ enum: ["", ...defaultsNames] }),
+      'The name of that class\'s defaults, such as "0.7". Empty: a new class gets the latest, and an existing one keeps its own',
+    ),
     meshConfig: empty(
       schemas.MeshConfig.properties?.["spec"] ?? free,
       "The settings of that class and its Envoys: the spec of a MeshConfig, such as {proxy: {replicas: 2}}",

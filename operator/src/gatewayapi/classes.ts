@@ -1,5 +1,6 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import {
+  type Gateway,
   type GatewayClass,
   GatewayClassConditionStatusAccepted,
   GatewayClassConditionStatusSupportedVersion,
@@ -8,13 +9,21 @@ import {
   GatewayClassReasonSupportedVersion,
   GatewayClassReasonUnsupportedVersion,
 } from "@gatewright/crd-types/gateway/v1";
+import {
+  type DefaultsName,
+  defaultsAnnotation,
+  defaultsNames,
+  isDefaultsName,
+  latestDefaults,
+} from "@gatewright/crd-types/internal";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { keyOf, objectKey, storedKinds } from "../core/store/index.ts";
 import { isFalse, isTrue } from "./conditions.ts";
-import type { Inputs, Rejection } from "./inputs.ts";
-import { recall, recallReference } from "./memory.ts";
+import type { Inputs } from "./inputs.ts";
+import { keptConfig, recall, recallReference } from "./memory.ts";
+import { mergeSettings } from "./merge-settings.ts";
 import { effectivePart, meshConfigProblem, neglectedPart } from "./mesh-config.ts";
-import { formatKind } from "./messages.ts";
+import { formatKind, listed } from "./messages.ts";
 import { describeProblem, type Problem, type Subject } from "./problem.ts";
 import type { ClassView, DesiredCondition } from "./views.ts";
 import { unreadProblem } from "./unread.ts";
@@ -24,8 +33,22 @@ const gatewayApiVersion = "v1.7.1";
 
 /** The GatewayClasses that name us as their controller, by name. */
 export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
-  const { store, settings, quarantine, classesInUse } = inputs;
+  const { store, settings, classesInUse } = inputs;
   const { GatewayClass, MeshConfig } = store.objects;
+  const served = classesInUse && graph.index("servedClasses", store.objects.Gateway, classesThatServed);
+
+  /** Tools that render a chart cannot tell an installation from an upgrade, so the operator does. */
+  function isNew(name: string, { metadata, spec, status }: GatewayClass): boolean {
+    if (!served || (spec.parametersRef && metadata.annotations?.[defaultsAnnotation] !== undefined)) return false;
+    const kept = recall(inputs, "GatewayClass", name);
+    if (kept !== undefined) return kept.isNew === true;
+    return (
+      (name === settings.ownClass || metadata.labels?.["app.kubernetes.io/part-of"] === "gatewright") &&
+      !status?.conditions?.some((each) => each.type === "Accepted" && each.status === "True") &&
+      served.get(name) === undefined
+    );
+  }
+
   return graph.join<ClassView>("classes", {
     keysOf: classesInUse ? [GatewayClass, classesInUse] : [GatewayClass],
     compute: (name) => {
@@ -38,14 +61,23 @@ export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
       const parametersRef = stated?.spec.parametersRef ?? (classesInUse && recallReference(inputs, name));
       const owner = { metadata: {}, ...stated, spec: parametersRef ? { parametersRef } : {} };
       const parameters = resolveParameters(owner, settings.rootNamespace, MeshConfig);
-      const view =
-        parameters.kind === "invalid"
-          ? viewInvalid(parameters.problem, recall(inputs, "GatewayClass", name)?.config)
-          : viewClass(parameters, quarantine);
-      return { ...view, conditions: [...view.conditions, versionCondition(inputs)] };
+      const isFirst = stated !== undefined && isNew(name, stated);
+      const last = () => recall(inputs, "GatewayClass", name);
+      const implied = () => (isFirst ? latestDefaults : ((classesInUse && last()?.defaults) ?? settings.defaults));
+      const named = stated?.metadata.annotations?.[defaultsAnnotation] ?? implied() ?? "none";
+      const view = viewOf(parameters, named, last, inputs);
+      return { ...view, conditions: [...view.conditions, versionCondition(inputs)], ...(isFirst && { isNew: true }) };
     },
   });
 }
+
+/** The class of a Gateway, if the Gateway's status shows that an operator has served it. */
+export const classesThatServed = ({ spec, status }: Gateway): readonly string[] =>
+  status?.listeners ? [spec.gatewayClassName] : [];
+
+/** The MeshConfig of a class, without its named defaults. */
+export const statedBy = (view: ClassView | undefined): MeshConfig | undefined =>
+  view?.defaults ? view.stated : view?.mesh;
 
 type GoodParameters = { readonly kind: "none" } | { readonly kind: "mesh"; readonly mesh: MeshConfig };
 type Parameters = GoodParameters | { readonly kind: "invalid"; readonly problem: Problem };
@@ -98,25 +130,60 @@ function versionCondition({ unavailable }: Inputs): DesiredCondition {
       );
 }
 
-function viewInvalid(problem: Problem, before: MeshConfig | undefined): ClassView {
-  const served = before === undefined ? "" : "; existing Gateways keep their last valid parameters";
-  const refused = isFalse(GatewayClassConditionStatusAccepted, { ...problem, message: `${problem.message}${served}` });
-  return {
-    conditions: [refused],
+type Last = { readonly config: MeshConfig; readonly defaults?: DefaultsName };
+
+/** The last valid MeshConfig or name stands in for an invalid one, so the other of the two can still be edited. */
+function viewOf(parameters: Parameters, named: string, last: () => Last | undefined, inputs: Inputs): ClassView {
+  const { quarantine, settings } = inputs;
+  const { mesh } = parameters.kind === "mesh" ? parameters : {};
+  const usable = mesh && effectivePart(mesh, quarantine);
+  const defaults = isDefaultsName(named) ? named : last()?.defaults;
+  const { contradiction, ...present } = settingsOf(usable, defaults, settings.rootNamespace);
+  const unusable = parameters.kind === "invalid" ? parameters.problem : contradiction;
+  const problem = unusable ?? (isDefaultsName(named) ? undefined : unknownName(named));
+  if (problem === undefined) {
+    const neglected = mesh && neglectedPart(mesh, quarantine);
+    const message = mesh && neglected && `MeshConfig ${keyOf(mesh)}: ${describeProblem(neglected)}`;
+    const conditions = [isTrue(GatewayClassConditionStatusAccepted, GatewayClassReasonAccepted, message)];
+    return { conditions, accepted: true, isInEffect: true, ...present };
+  }
+  const before = last();
+  const message = `${problem.message}${before ? "; existing Gateways keep their last valid parameters" : ""}`;
+  const refused = {
+    conditions: [isFalse(GatewayClassConditionStatusAccepted, { ...problem, message })],
     accepted: false,
-    isInEffect: before !== undefined,
-    ...(before?.metadata.name && { mesh: before }),
+  };
+  if (before === undefined) return { ...refused, isInEffect: false };
+  if (unusable === undefined) return { ...refused, isInEffect: true, ...present };
+  const kept = before.config.metadata.name ? before.config : undefined;
+  const { contradiction: _, ...former } = settingsOf(
+    kept,
+    contradiction ? before.defaults : defaults,
+    settings.rootNamespace,
+  );
+  return { ...refused, isInEffect: true, ...former };
+}
+
+function settingsOf(
+  stated: MeshConfig | undefined,
+  defaults: DefaultsName | undefined,
+  namespace: string,
+): Pick<ClassView, "mesh" | "defaults" | "stated"> & { readonly contradiction?: Problem } {
+  if (defaults === undefined || defaults === "none") return stated ? { mesh: stated } : {};
+  const { spec, contradiction } = mergeSettings({ defaults, ofClass: stated?.spec });
+  const message = `with the defaults ${defaults}, ${contradiction}; set both`;
+  return {
+    mesh: { ...(stated ?? keptConfig({ metadata: { namespace } })), spec },
+    defaults,
+    ...(stated && { stated }),
+    ...(contradiction && {
+      contradiction: { reason: GatewayClassReasonInvalidParameters, field: "spec.parametersRef", message },
+    }),
   };
 }
 
-function viewClass(parameters: GoodParameters, quarantine: Table<Rejection>): ClassView {
-  const { mesh } = parameters.kind === "mesh" ? parameters : {};
-  const neglected = mesh && neglectedPart(mesh, quarantine);
-  const message = mesh && neglected && `MeshConfig ${keyOf(mesh)}: ${describeProblem(neglected)}`;
-  return {
-    conditions: [isTrue(GatewayClassConditionStatusAccepted, GatewayClassReasonAccepted, message)],
-    accepted: true,
-    isInEffect: true,
-    ...(mesh && { mesh: effectivePart(mesh, quarantine) }),
-  };
-}
+const unknownName = (name: string): Problem => ({
+  reason: GatewayClassReasonInvalidParameters,
+  field: `metadata.annotations[${JSON.stringify(defaultsAnnotation)}]`,
+  message: `no defaults have the name ${JSON.stringify(name)}; the names are ${listed(defaultsNames.map((each) => `"${each}"`))}`,
+});

@@ -30,6 +30,7 @@ export {
   type Unavailability,
   type UnservedRule,
 } from "./inputs.ts";
+export { classesThatServed, statedBy } from "./classes.ts";
 export {
   describePruned,
   type Kept,

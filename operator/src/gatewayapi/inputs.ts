@@ -1,3 +1,4 @@
+import type { DefaultsName } from "@gatewright/crd-types/internal";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import {
   type Binding,
@@ -59,7 +60,7 @@ export type Inputs = {
   readonly memory?: Pick<Table<Kept>, "get">;
   /**
    * The classes that serve Gateways, by name. With this table, these outlast their deletion, and each class outlasts the
-   * loss of its `parametersRef`.
+   * loss of its `parametersRef` and of the name of its defaults.
    */
   readonly classesInUse?: Table<unknown>;
   /** The extensions that each listener ran after the last round, by the listener's key. */
@@ -128,6 +129,10 @@ export type Settings = {
   readonly controllerName: string;
   /** The namespace of MeshConfigs and other admin objects: `gatewright-system`. */
   readonly rootNamespace: string;
+  /** The named defaults of a class that has no annotation. */
+  readonly defaults?: DefaultsName | undefined;
+  /** The name of the class that the operator creates. */
+  readonly ownClass?: string | undefined;
   /** Overrides the access log path of MeshConfigs. */
   readonly accessLogPath?: string;
   /** What the listeners of all Gateways report for the dashboard. Undefined if the dashboard is off. */

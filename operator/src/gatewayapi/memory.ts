@@ -1,6 +1,7 @@
 // What stays in effect when the cluster loses it: docs/adr/0116-a-class-keeps-its-settings.md
-import type { MeshConfig } from "@gatewright/crd-types/config/v1";
+import type { MeshConfig, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
+import type { DefaultsName } from "@gatewright/crd-types/internal";
 import type { TlsCertificate } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
 import { type Change, keyOf, type Store, storedKinds } from "../core/store/index.ts";
@@ -21,12 +22,26 @@ export type UsableCertificate = {
 
 type KeptSettings = {
   readonly key: string;
-  /** The owner's resourceVersion when it last moved to another MeshConfig or class. */
+  /** The owner's resourceVersion when it last moved to another MeshConfig, class or name of defaults. */
   readonly revision?: number;
 } & (
-  | { readonly kind: "GatewayClass" | "XMesh"; readonly config: MeshConfig }
-  /** A Gateway that has been served. Its `config` is unknown if only a release that did not save it has served it. */
-  | { readonly kind: "Gateway"; readonly uid: string; readonly className: string; readonly config?: MeshConfig }
+  | {
+      readonly kind: "GatewayClass" | "XMesh";
+      /** Without the named defaults. */
+      readonly config: MeshConfig;
+      readonly defaults?: DefaultsName;
+      readonly isNew?: true;
+    }
+  /** A Gateway that has been served. */
+  | {
+      readonly kind: "Gateway";
+      readonly uid: string;
+      readonly className: string;
+      /** With what it has inherited. Unknown if only a release that did not save it has served the Gateway. */
+      readonly config?: MeshConfig;
+      /** What the Gateway's MeshConfig has stated, if that is less. */
+      readonly stated?: MeshConfigSpec;
+    }
 );
 
 /** An entry of the memory: the last usable input of the object with this `key`. */
@@ -101,7 +116,7 @@ function hasLaterSettings(one: KeptSettings, other: KeptSettings): boolean {
 }
 
 const referencesOf = (kept: KeptSettings): string =>
-  `${kept.config?.metadata.name} ${kept.kind === "Gateway" ? kept.className : ""}`;
+  `${kept.config?.metadata.name} ${kept.kind === "Gateway" ? kept.className : kept.defaults}`;
 
 /** Notes when the owner moved to these settings. Its other edits keep the revision, so they cause no write of the copy. */
 export function withRevision(next: KeptSettings, inputs: Remembering & { readonly store: Store }): KeptSettings {

@@ -1,6 +1,6 @@
 // Reads what a class lets each namespace cost. A slip such as `128m` must neither close all routes nor lift a budget.
 import { type MeshConfigSpec, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
-import { initialSettings } from "@gatewright/crd-types/internal";
+import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
 import type { Proxy } from "../core/ir/index.ts";
 import { formatMebibytes } from "../core/lib/index.ts";
 import { bytesOfSize } from "../filters/index.ts";
@@ -10,14 +10,15 @@ const sizes = ["configuration", "bufferedBytes"] as const;
 type Size = (typeof sizes)[number];
 
 /** The bytes that a new installation allows. They replace an invalid size, and warnings use them if a class sets none. */
-export const initialBudget = (size: Size): number => bytesOfSize(initialSettings.namespaceBudget[size]);
+export const initialBudget = (size: Size): number => bytesOfSize(namedDefaults[latestDefaults].namespaceBudget[size]);
 
-const isValid = (stated: string | number): boolean => bytesOfSize(stated) >= 2 ** 20;
+const isOff = (stated: string | number | undefined): boolean => String(stated) === "0";
+const isValid = (stated: string | number): boolean => isOff(stated) || bytesOfSize(stated) >= 2 ** 20;
 
 /** The bytes that a class enforces. */
 export function budgetOf(spec: MeshConfigSpec | undefined, size: Size): number | undefined {
   const stated = spec?.namespaceBudget?.[size];
-  if (stated === undefined) return undefined;
+  if (stated === undefined || isOff(stated)) return undefined;
   return isValid(stated) ? bytesOfSize(stated) : initialBudget(size);
 }
 
@@ -32,6 +33,6 @@ export const budgetProblems = (spec: MeshConfigSpec | undefined): readonly Probl
   sizes.flatMap((size) => {
     const stated = spec?.namespaceBudget?.[size];
     if (stated === undefined || isValid(stated)) return [];
-    const message = `must be a size of at least 1Mi; the budget is ${formatMebibytes(initialBudget(size))} instead`;
+    const message = `must be a size of at least 1Mi, or 0 for no limit; the budget is ${formatMebibytes(initialBudget(size))} instead`;
     return { reason: MeshConfigReasonInvalid, field: `spec.namespaceBudget.${size}`, message };
   });

@@ -1,6 +1,7 @@
 // The tables that translation steps pass to each other. One pure function computes each value.
 import type { ReportedBackendKind } from "./backend-objects.ts";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
+import type { DefaultsName } from "@gatewright/crd-types/internal";
 import type { HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { Condition, LabelSelector } from "@gatewright/crd-types/meta/v1";
 import type {
@@ -42,7 +43,14 @@ export type ClassView = {
   readonly accepted: boolean;
   /** Whether the class's settings apply: it is accepted, or was before its parameters became invalid. */
   readonly isInEffect: boolean;
+  /** Its settings, with its named defaults. They have no name if the class refers to no MeshConfig. */
   readonly mesh?: MeshConfig;
+  /** Set if the class has named defaults. */
+  readonly defaults?: DefaultsName;
+  /** For a class with named defaults, its MeshConfig without them. */
+  readonly stated?: MeshConfig;
+  /** Set for the class of a new installation, until the operator has given it its annotation and its reference. */
+  readonly isNew?: true;
 };
 
 /** One of our Gateways with its validated listeners, independent of routes. By Gateway key. */

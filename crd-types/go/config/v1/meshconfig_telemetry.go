@@ -48,6 +48,11 @@ type Telemetry struct {
 // +kubebuilder:validation:XValidation:message="at most one of format and json can be given",rule="!(has(self.format) && has(self.json))"
 // +kubebuilder:validation:XValidation:message="at most one of path and collector can be given",rule="!has(self.collector) || self.path == '/dev/stdout'"
 type AccessLog struct {
+	// Enabled switches the log off if it is false, also one that the class or its defaults have. Default: true.
+	//
+	// +optional
+	Enabled *bool `json:"enabled,omitempty"`
+
 	// Path is the file to write to.
 	//
 	// +optional

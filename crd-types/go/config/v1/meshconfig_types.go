@@ -9,7 +9,8 @@ import (
 // MeshConfig has the settings of a GatewayClass or of a Gateway. The `parametersRef` of a class refers to a MeshConfig
 // in the operator's namespace. The `infrastructure.parametersRef` of a Gateway refers to one in the Gateway's
 // namespace, which can only have the fields `proxy`, `clients`, `paths`, `routeDefaults`, `telemetry` and
-// `requireGuards`. These override those of the class, except that `requireGuards` cannot be lifted. All defaults are safe.
+// `requireGuards`. These override those of the class, except that `requireGuards` cannot be lifted. The defaults that
+// the fields name apply unless the class's annotation `gatewright.dev/defaults` chooses others.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

@@ -4,7 +4,7 @@ package v1
 // both as it is sent and as a backend may normalize it.
 type PathPolicy struct {
 	// EscapedSlashes says what happens to a path with an escaped slash or backslash: `%2F`, `%5C`. Default:
-	// UnescapeAndRedirect, which redirects writes too. A new installation has KeepUnchanged.
+	// UnescapeAndRedirect, which redirects writes too. The defaults 0.7 have KeepUnchanged.
 	//
 	// +optional
 	EscapedSlashes EscapedSlashes `json:"escapedSlashes,omitempty"`

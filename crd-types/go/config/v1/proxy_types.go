@@ -243,7 +243,7 @@ type ProxyResources struct {
 	// +kubebuilder:validation:MaxProperties=16
 	Requests map[string]resource.Quantity `json:"requests,omitempty"`
 
-	// Limits are the maximum that it can use.
+	// Limits are the maximum that it can use. 0 removes an inherited limit.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxProperties=16

@@ -1,52 +1,70 @@
 import assert from "node:assert/strict";
-import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
+import { changesOf } from "../../../../test/e2e/support/control-plane.ts";
+import { checkExtension } from "../../../../test/support/translation.ts";
 import { createFakeApiServer, createManualTime, failure } from "../../cluster/kubernetes/testing/index.ts";
 import { announce } from "../../cluster/lease/index.ts";
-import { silentLogger } from "../../core/lib/index.ts";
+import { fieldAt, silentLogger } from "../../core/lib/index.ts";
+import type { Change } from "../../core/store/index.ts";
+import { type Kept, keptConfig } from "../../gatewayapi/index.ts";
+import { createReconciler } from "../../serve/reconcile/index.ts";
 import { createFirstClass, type FirstClassOptions } from "./first-class.ts";
 
-const path = "/apis/gateway.networking.k8s.io/v1/gatewayclasses/edge";
+const apiVersion = "gateway.networking.k8s.io/v1";
+const path = `/apis/${apiVersion}/gatewayclasses/edge`;
 const controllerName = "example.com/edge";
 
 const settingsPath = "/apis/config.aether.io/v1/namespaces/root/meshconfigs/default";
 const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "default", namespace: "root" };
-const asWritten = {
-  extensionFilters: { ordering: "AsWritten" },
-  gatewayOverrides: "Merge",
-  defaultGateways: { namespaces: [] },
-  trafficExtensions: { atGateways: true },
-  proxy: { drainSeconds: 60, resources: { requests: { memory: "256Mi" }, limits: { memory: "2Gi" } } },
-  namespaceBudget: { configuration: "128Mi", bufferedBytes: "512Mi" },
-  clients: { errorPage: true },
-  paths: { escapedSlashes: "KeepUnchanged" },
-  telemetry: { accessLog: { path: "/dev/stdout" }, failureDetails: true },
-};
 const ofChart = { name: "edge", labels: { "app.kubernetes.io/part-of": "gatewright" } };
+const named = { gatewayClass: "edge" };
 
-function open(
-  options: Partial<FirstClassOptions>,
-  known?: Parameters<ReturnType<typeof createFakeApiServer>["put"]>[1],
-  gateway?: object,
-) {
-  const [api, clock] = [createFakeApiServer(), createManualTime()];
-  const classes = new Map(known ? [["edge", api.put(path, known) as unknown as GatewayClass]] : []);
-  const gateways = new Map(gateway ? [["a/gw", gateway as Gateway]] : []);
-  const common = { api, clock, controllerName, namespace: "root", logger: silentLogger };
-  const { create } = createFirstClass({ ...common, classes, gateways, hadSettings: () => false, ...options });
-  return { api, clock, create };
-}
+type Class = { readonly metadata: { readonly name: string }; readonly spec: object; readonly status?: object };
+type Before = { readonly known?: Class; readonly others?: readonly Change[]; readonly kept?: Kept };
 
 describe("createFirstClass()", () => {
-  it("creates a missing class, whose filters run as written", async () => {
-    const { api, create } = open({ gatewayClass: "edge" });
+  let replicas: AsyncDisposableStack;
+  beforeEach(() => (replicas = new AsyncDisposableStack()));
+  afterEach(() => replicas.disposeAsync());
+
+  async function open(options: Partial<FirstClassOptions>, { known, others = [], kept }: Before = {}) {
+    const [api, clock, logger] = [createFakeApiServer(), createManualTime(), silentLogger];
+    const settings = { controllerName, rootNamespace: "root", ownClass: options.gatewayClass };
+    const reconciler = createReconciler({ logger, settings, checkExtension, keepsClasses: true });
+    const settled = () => reconciler.settled().then(clock.settle).then(reconciler.settled).then(clock.settle);
+    /** Lets the reconciler see the class as the API server has it. */
+    function watch(): Promise<void> {
+      const object = { apiVersion, kind: "GatewayClass", ...api.get(path) };
+      reconciler.apply([{ kind: "GatewayClass", key: "edge", object } as unknown as Change]);
+      return settled();
+    }
+    const bring = (object: Class) => (api.put(path, object), watch());
+    const common = { api, clock, controllerName, namespace: "root", logger, reconciler };
+    const { create, close } = createFirstClass({ ...common, ...options });
+    replicas.defer(() => close().then(reconciler.close));
+    if (kept) reconciler.memory?.restore(kept);
+    reconciler.prepare();
+    reconciler.apply(others);
+    if (known) await bring(known);
+    reconciler.synced();
+    await settled();
+    const stored = () => [
+      fieldAt(api.get(path), "metadata", "annotations", "gatewright.dev/defaults"),
+      fieldAt(api.get(path), "spec", "parametersRef"),
+    ];
+    const inEffect = () => reconciler.translation.classes.get("edge")?.defaults;
+    const wait = () => clock.advance(60_000).then(settled);
+    return { api, create, bring, watch, wait, stored, inEffect };
+  }
+
+  it("creates a missing class with the name of the defaults, and an empty MeshConfig", async () => {
+    const { api, create, stored } = await open(named);
     await create();
-    assert.deepEqual(api.get(path)?.["spec"], { controllerName, parametersRef });
-    assert.deepEqual(api.get(settingsPath)?.["spec"], asWritten);
+    assert.deepEqual([...stored(), api.get(settingsPath)?.["spec"]], ["0.7", parametersRef, {}]);
   });
 
   it("first creates a Lease without a holder, by which other operators know the namespace", async () => {
     const lease = { namespace: "root", name: "gatewright", controllerName, now: () => new Date() };
-    const { api, create } = open({ gatewayClass: "edge", announce: (): Promise<void> => announce({ ...lease, api }) });
+    const { api, create } = await open({ ...named, announce: (): Promise<void> => announce({ ...lease, api }) });
     await create();
     const created = api.requests.filter(({ method }) => method === "POST").map((each) => each.path.split("/").at(-1));
     assert.deepEqual(created, ["leases", "meshconfigs", "gatewayclasses"]);
@@ -56,62 +74,96 @@ describe("createFirstClass()", () => {
     });
   });
 
-  it("gives the same settings to a class that a chart has just brought", async () => {
-    const { api, create } = open({}, { metadata: ofChart, spec: { controllerName } });
-    await create();
-    assert.deepEqual(api.get(path)?.["spec"], { controllerName, parametersRef });
+  it("gives the same to the installation's class, whether that comes before the operator or after it", async () => {
+    const ofAdministrator = { metadata: { name: "edge" }, spec: { controllerName } };
+    const known = { ...ofAdministrator, metadata: ofChart };
+    const all = [await open({}, { known }), await open(named, { known: ofAdministrator }), await open({})];
+    for (const { create } of all) await create();
+    await all[2]?.bring(known);
+    for (const { stored, inEffect } of all) assert.deepEqual([...stored(), inEffect()], ["0.7", parametersRef, "0.7"]);
   });
 
-  it("sends nothing without a name, or for a class that has served, has settings or is an administrator's", async () => {
-    const status = { conditions: [{ type: "Accepted", observedGeneration: 1 }] };
-    for (const { api, create } of [
-      open({}),
-      open({ gatewayClass: "edge" }, { metadata: { name: "edge" }, spec: { controllerName } }),
-      open({}, { metadata: ofChart, spec: { controllerName }, status }),
-      open({}, { metadata: ofChart, spec: { controllerName, parametersRef } }),
-      open({}, { metadata: ofChart, spec: { controllerName: "example.com/other" } }),
+  it("keeps the name or the reference that a new class has", async () => {
+    const ofValues = { ...parametersRef, name: "chart-values" };
+    const metadata = { ...ofChart, annotations: { "gatewright.dev/defaults": "none" } };
+    for (const [known, expected] of [
+      [{ metadata: ofChart, spec: { controllerName, parametersRef: ofValues } }, ["0.7", ofValues]],
+      [{ metadata, spec: { controllerName } }, ["none", parametersRef]],
+    ] as const) {
+      const { create, stored } = await open({}, { known });
+      await create();
+      assert.deepEqual(stored(), expected);
+    }
+  });
+
+  it("waits for the CRD of MeshConfig, although the class is served meanwhile", async () => {
+    const { api, create, bring, watch, wait, stored, inEffect } = await open(named);
+    const install = api.intercept((each) =>
+      each.path.endsWith("meshconfigs") ? failure(404, "NotFound", "no") : undefined,
+    );
+    await create();
+    await watch();
+    await bring({
+      ...(api.get(path) as unknown as Class),
+      status: { conditions: [{ type: "Accepted", status: "True" }] },
+    });
+    assert.deepEqual([...stored(), inEffect()], ["0.7", undefined, "0.7"]);
+    install();
+    await wait();
+    assert.deepEqual(stored(), ["0.7", parametersRef]);
+  });
+
+  it("sends nothing without a name, or for a class that has served or is another one", async () => {
+    const status = { conditions: [{ type: "Accepted", status: "True", observedGeneration: 1 }] };
+    const known = { metadata: ofChart, spec: { controllerName } };
+    for (const { api, create, inEffect } of [
+      await open({}),
+      await open({}, { known: { ...known, metadata: { name: "edge" } } }),
+      await open(named, { known: { ...known, status } }),
+      await open(named, { known, kept: { kind: "GatewayClass", key: "edge", config: keptConfig() } }),
+      await open({}, { known: { ...known, spec: { controllerName: "example.com/other" } } }),
     ]) {
       await create();
-      assert.deepEqual(api.requests, []);
+      assert.deepEqual([api.requests, inEffect()], [[], undefined]);
     }
   });
 
   it("creates the class without settings if its Gateways have been served, or a backup is being restored", async () => {
-    const gateway = { spec: { gatewayClassName: "edge" }, status: { listeners: [] } };
-    const named = { gatewayClass: "edge" };
-    for (const { api, create } of [open(named, undefined, gateway), open({ ...named, hadSettings: () => true })]) {
+    const spec = { gatewayClassName: "edge", listeners: [{ name: "http", port: 80, protocol: "HTTP" }] };
+    const others = changesOf(JSON.stringify({ apiVersion, kind: "Gateway", metadata: { name: "gw" }, spec })).map(
+      (each) => ({ ...each, object: { ...each.object, status: { listeners: [] } } }) as Change,
+    );
+    const kept = { kind: "GatewayClass", key: "edge", config: keptConfig() } as const;
+    for (const { api, create, watch, stored } of [await open(named, { others }), await open(named, { kept })]) {
       await create();
-      assert.deepEqual([api.get(path)?.["spec"], api.get(settingsPath)], [{ controllerName }, undefined]);
+      await watch();
+      assert.deepEqual([...stored(), api.get(settingsPath)], [undefined, undefined, undefined]);
     }
   });
 
-  it("refers to another replica's MeshConfig, but not to an administrator's", async () => {
-    for (const [spec, expected] of [
-      [asWritten, { controllerName, parametersRef }],
-      [{ mesh: { enabled: true } }, { controllerName }],
-    ]) {
-      const { api, create } = open({ gatewayClass: "edge" });
-      api.put(settingsPath, { metadata: { name: "default", namespace: "root" }, spec });
-      await create();
-      assert.deepEqual([api.get(path)?.["spec"], api.get(settingsPath)?.["spec"]], [expected, spec]);
-    }
+  it("refers to a MeshConfig that was applied first, and leaves it as it is", async () => {
+    const { api, create, stored } = await open(named);
+    const spec = { requireGuards: true };
+    api.put(settingsPath, { metadata: { name: "default", namespace: "root" }, spec });
+    await create();
+    assert.deepEqual([...stored(), api.get(settingsPath)?.["spec"]], ["0.7", parametersRef, spec]);
   });
 
-  it("leaves a class alone that somebody has just created", async () => {
-    const { api, clock, create } = open({ gatewayClass: "edge" });
+  it("does not overwrite a class that somebody has just created", async () => {
+    const { api, create, wait } = await open(named);
     const theirs = api.put(path, { metadata: { name: "edge" }, spec: { controllerName, description: "theirs" } });
     await create();
-    await clock.advance(60_000);
+    await wait();
     assert.deepEqual([api.get(path), api.requests.length], [theirs, 2]);
   });
 
   it("lets the operator start if it fails, and tries again", async () => {
-    const { api, clock, create } = open({ gatewayClass: "edge" });
+    const { api, create, wait, stored } = await open(named);
     const allow = api.intercept(() => failure(403, "Forbidden", "no"));
     await create();
     assert.equal(api.get(path), undefined);
     allow();
-    await clock.advance(60_000);
-    assert.notEqual(api.get(path), undefined);
+    await wait();
+    assert.deepEqual(stored(), ["0.7", parametersRef]);
   });
 });

@@ -14,6 +14,7 @@ export function accessLogOf(mesh: MeshConfig | undefined, { accessLogPath }: Set
   const stated = mesh?.spec?.telemetry?.accessLog;
   if (mesh === undefined || stated === undefined)
     return accessLogPath === undefined ? undefined : { path: accessLogPath };
+  const { namespace = "", name = "" } = mesh.metadata;
   const path = accessLogPath ?? stated.path ?? defaultPath;
   const { format, json } = accessLogProblem(mesh) === undefined ? stated : fallback;
   return {
@@ -21,7 +22,7 @@ export function accessLogOf(mesh: MeshConfig | undefined, { accessLogPath }: Set
     ...(format !== undefined && { format: `${format}\n` }),
     ...(json !== undefined && { json }),
     ...loggedRequestsOf(mesh),
-    origin: { kind: "MeshConfig", namespace: mesh.metadata.namespace ?? "", name: mesh.metadata.name ?? "" },
+    ...(name !== "" && { origin: { kind: "MeshConfig", namespace, name } }),
   };
 }
 

@@ -1,16 +1,24 @@
-import type { ClientPolicy, MeshConfig, PathPolicy, RouteDefaults } from "@gatewright/crd-types/config/v1";
+import type {
+  ClientPolicy,
+  MeshConfig,
+  MeshConfigSpec,
+  PathPolicy,
+  RouteDefaults,
+} from "@gatewright/crd-types/config/v1";
 import { type Gateway, GatewayReasonInvalidParameters } from "@gatewright/crd-types/gateway/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
-import type { Graph, Table } from "../../core/lib/index.ts";
+import { deepEqual, type Graph, parseQuantity, type Table } from "../../core/lib/index.ts";
 import { keyOf, objectKey, storedKinds } from "../../core/store/index.ts";
+import { statedBy } from "../classes.ts";
 import type { Inputs } from "../inputs.ts";
 import { recallGateway } from "../memory.ts";
+import { mergeSettings } from "../merge-settings.ts";
 import { classFieldsOf, gatewaysTelemetry, meshConfigProblem } from "../mesh-config.ts";
 import { formatKind, listed } from "../messages.ts";
 import { describeProblem, type Problem, type Subject } from "../problem.ts";
 import type { ClassView } from "../views.ts";
 import { ungrantedFields } from "./host-access.ts";
-import { contradictionIn, droppedProtections, inheriting } from "./overrides.ts";
+import { droppedProtections } from "./overrides.ts";
 
 /** The resolved `spec.infrastructure.parametersRef` of a Gateway. */
 export type GatewayParameters =
@@ -27,6 +35,8 @@ export type GatewayParameters =
       readonly warnings?: readonly Problem[];
       /** The MeshConfig, with what it inherits from that of the class. */
       readonly config?: MeshConfig;
+      /** What the MeshConfig states, if that is less. */
+      readonly stated?: MeshConfigSpec;
       /** Why the parameters that the Gateway names are unusable. These are then its last valid ones. */
       readonly problem?: Problem;
     }
@@ -48,8 +58,11 @@ export function createParameters(
     compute: (gateway): GatewayParameters | undefined => {
       const stated = resolveParameters(gateway, inputs.settings.rootNamespace, MeshConfig, classes);
       if (stated?.kind !== "invalid") return stated;
-      const last = recallGateway(inputs, gateway)?.config;
-      return last ? { ...parametersOf(last), problem: stated.problem } : stated;
+      const { config, stated: last = config?.spec } = recallGateway(inputs, gateway) ?? {};
+      if (config === undefined) return stated;
+      // The Gateway inherits from its class as that is now, unless the two contradict each other.
+      const { spec, contradiction } = mergedWith(classes.get(gateway.spec.gatewayClassName), last);
+      return { ...parametersOf(contradiction ? config : { ...config, spec }, last), problem: stated.problem };
     },
   });
 }
@@ -82,18 +95,21 @@ function resolveParameters(
   const problem = meshConfigProblem(mesh, rootNamespace);
   if (problem !== undefined)
     return invalid(`MeshConfig ${key}: ${describeProblem(problem)}`, { kind: "MeshConfig", key, trouble: "invalid" });
-  return overriding(mesh, spec.gatewayClassName, classes.get(spec.gatewayClassName)?.mesh);
+  return overriding(mesh, spec.gatewayClassName, classes.get(spec.gatewayClassName));
 }
 
+const mergedWith = (view: ClassView | undefined, ofGateway: MeshConfigSpec = {}) =>
+  mergeSettings({ defaults: view?.defaults, ofClass: statedBy(view)?.spec, ofGateway });
+
 /** The parameters that a valid MeshConfig gives a Gateway of this class. */
-function overriding(stated: MeshConfig, className: string, ofClass: MeshConfig | undefined): GatewayParameters {
+function overriding(stated: MeshConfig, className: string, view: ClassView | undefined): GatewayParameters {
   const { metadata, spec: own = {} } = stated;
   const key = keyOf(stated);
-  const mesh = { ...stated, spec: inheriting(own, ofClass?.spec) };
-  const contradiction = ofClass?.spec?.gatewayOverrides === "Merge" ? contradictionIn(mesh.spec) : undefined;
+  const ofClass = view?.mesh;
+  const { spec, contradiction } = mergedWith(view, own);
   if (contradiction !== undefined)
     return invalid(`MeshConfig ${key}: with the settings of GatewayClass ${className}, ${contradiction}; set both`);
-  const parameters = parametersOf(mesh);
+  const parameters = parametersOf({ ...stated, spec }, own);
   const merged = mergeDeployments(deploymentOf(ofClass), parameters.deployment);
   const ungranted = ungrantedFields(merged, metadata.namespace ?? "", ofClass);
   const cause =
@@ -114,11 +130,12 @@ function overriding(stated: MeshConfig, className: string, ofClass: MeshConfig |
   };
 }
 
-function parametersOf(config: MeshConfig): GatewayParameters & { readonly kind: "valid" } {
+function parametersOf(config: MeshConfig, stated: MeshConfigSpec = {}): GatewayParameters & { readonly kind: "valid" } {
   const { clients, paths, routeDefaults, requireGuards, telemetry } = config.spec ?? {};
   return {
     kind: "valid",
     config,
+    ...(!deepEqual(stated, config.spec ?? {}) && { stated }),
     deployment: deploymentOf(config),
     ...(clients && { clients }),
     ...(paths && { paths }),
@@ -165,10 +182,12 @@ export function mergeDeployments(ofClass: ProxyDeployment, own: ProxyDeployment 
 export function deploymentOf(mesh: MeshConfig | undefined): ProxyDeployment {
   const { resources, ...rest } = mesh?.spec?.proxy ?? {};
   if (resources === undefined) return rest;
-  const { requests, limits } = resources;
+  const requests = resources.requests && quantities(resources.requests);
+  // A limit of 0 only removes an inherited one.
+  const limits = Object.entries(quantities(resources.limits ?? {})).filter(([, each]) => parseQuantity(each) !== 0);
   return {
     ...rest,
-    resources: { ...(requests && { requests: quantities(requests) }), ...(limits && { limits: quantities(limits) }) },
+    resources: { ...(requests && { requests }), ...(limits.length > 0 && { limits: Object.fromEntries(limits) }) },
   };
 }
 

@@ -101,7 +101,7 @@ function translate(
   }
 
   function logOf(serviceName = gateway ?? "mesh") {
-    const [first, ofClass] = configs.filter(({ spec }) => spec?.telemetry?.accessLog);
+    const [first, ofClass] = withLogs(configs);
     const inherits = ofClass?.spec?.gatewayOverrides === "Merge" && !first?.spec?.telemetry?.accessLog?.collector;
     // The MeshConfig that says where the log goes.
     const object = inherits ? ofClass : first;
@@ -139,6 +139,13 @@ function translate(
     problems,
     backends,
   };
+}
+
+/** The MeshConfigs that have an access log. There are none if the first that mentions it switches it off. */
+function withLogs(configs: readonly MeshConfig[]): readonly MeshConfig[] {
+  const stating = configs.filter(({ spec }) => spec?.telemetry?.accessLog);
+  const enabled = stating.filter(({ spec }) => spec?.telemetry?.accessLog?.enabled !== false);
+  return enabled[0] === stating[0] ? enabled : [];
 }
 
 const switchOf = (

@@ -5,6 +5,7 @@ import {
   type KeptName,
   memoryKey,
   recall,
+  statedBy,
   supersedes,
   type Translation,
   withRevision,
@@ -106,9 +107,10 @@ type Tables = {
 const rules: Readonly<Record<Kept["kind"], (key: string, tables: Tables) => Kept | undefined>> = {
   GatewayClass: (key, tables) => {
     const view = tables.translation.classes.get(key);
-    return view?.isInEffect
-      ? withRevision({ kind: "GatewayClass", key, config: keptConfig(view.mesh) }, tables)
-      : undefined;
+    if (!view?.isInEffect) return undefined;
+    const { defaults, isNew } = view;
+    const more = { ...(defaults && { defaults }), ...(isNew && { isNew }) };
+    return withRevision({ kind: "GatewayClass", key, config: keptConfig(statedBy(view)), ...more }, tables);
   },
   XMesh: (key, tables) => {
     const config = tables.translation.xmeshes.get(key)?.config;
@@ -119,7 +121,8 @@ const rules: Readonly<Record<Kept["kind"], (key: string, tables: Tables) => Kept
     const [proxy, stated] = [ir.proxies.get(key), parameters?.get(key)];
     if (proxy === undefined || stated?.kind === "invalid") return gateways.get(key) && recall(tables, "Gateway", key);
     const { uid, className } = proxy;
-    return withRevision({ kind: "Gateway", key, uid, className, config: keptConfig(stated?.config) }, tables);
+    const settings = { config: keptConfig(stated?.config), ...(stated?.stated && { stated: stated.stated }) };
+    return withRevision({ kind: "Gateway", key, uid, className, ...settings }, tables);
   },
   Secret: (key, { translation }) => {
     const certificate = translation.certificates?.get(key);

@@ -1,5 +1,6 @@
 // The form in which the cluster has a copy of each entry of the memory. Releases read each other's copies.
 import { hash } from "node:crypto";
+import { isDefaultsName } from "@gatewright/crd-types/internal";
 import { isRawObject } from "../../../cluster/kubernetes/index.ts";
 import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
 import { fieldOf, fieldsOf, ownLabels, parseJson, textOf } from "../../../core/lib/index.ts";
@@ -85,12 +86,20 @@ function parseCertificate(data: Data): Kept | undefined {
 
 function parseSettings({ owner, name, namespace, spec, ...version }: ReturnType<typeof fieldsOf>): Kept | undefined {
   const metadata = { ...version, name: textOf(name), namespace: textOf(namespace), resourceVersion: "" };
-  const object = parseObject({ kind: "MeshConfig", metadata, spec: fieldsOf(spec) })?.object;
-  if (object?.kind !== "MeshConfig") return undefined;
-  const { kind, name: key, uid, className, revision } = fieldsOf(owner);
-  const common = { key: textOf(key), config: keptConfig(object), ...parseRevision(revision) };
-  if (kind === "Gateway") return { kind, uid: textOf(uid), className: textOf(className), ...common };
-  return kind === "GatewayClass" || kind === "XMesh" ? { kind, ...common } : undefined;
+  const configOf = (fields: unknown) => {
+    const object = parseObject({ kind: "MeshConfig", metadata, spec: fieldsOf(fields) })?.object;
+    return object?.kind === "MeshConfig" ? keptConfig(object) : undefined;
+  };
+  const config = configOf(spec);
+  if (config === undefined) return undefined;
+  // Earlier releases ignore the fields of `owner` that they do not know.
+  const { kind, name: key, uid, className, revision, defaults, isNew, stated } = fieldsOf(owner);
+  const common = { key: textOf(key), config, ...parseRevision(revision) };
+  const own = stated === undefined ? undefined : configOf(stated)?.spec;
+  if (kind === "Gateway")
+    return { kind, uid: textOf(uid), className: textOf(className), ...common, ...(own && { stated: own }) };
+  const named = { ...(isDefaultsName(defaults) && { defaults }), ...(isNew === true && { isNew: true as const }) };
+  return kind === "GatewayClass" || kind === "XMesh" ? { kind, ...common, ...named } : undefined;
 }
 
 /** Releases up to 0.5.0 saved nothing of Gateways. But the Service of one shows that it was served, and by which class. */

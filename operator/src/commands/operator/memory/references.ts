@@ -1,5 +1,6 @@
 // docs/adr/0116-a-class-keeps-its-settings.md
 import { kinds } from "@gatewright/crd-types";
+import { defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { type ApiServer, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { createApplyQueue, type EventRecorder, outcomeOf } from "../../../cluster/writer/kubernetes/index.ts";
 import type { Clock, Logger } from "../../../core/lib/index.ts";
@@ -23,8 +24,9 @@ export type KeptReferences = {
 };
 
 /**
- * Gives a class its `parametersRef` back when that is removed, as any tool does that applies the class without it. The
- * settings stay in effect meanwhile. Only the reference to a MeshConfig without settings can be removed.
+ * Gives a class its `parametersRef` and the name of its defaults back when these are removed, as any tool does that
+ * applies the class without them. The settings stay in effect meanwhile. Only the reference to a MeshConfig without
+ * settings can be removed, and only the name `none`.
  */
 export function createKeptReferences(options: KeptReferencesOptions): KeptReferences {
   const { api, reconciler, events, isLeader, logger, clock } = options;
@@ -39,22 +41,30 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
       logger.error({ gatewayClass, err: error }, "failed to restore the parametersRef; this is a bug"),
   });
 
-  const lostReference = (name: string) =>
-    classes.get(name)?.spec.parametersRef === undefined && reconciler.translation.classes.get(name)
-      ? recallReference(reconciler, name)
-      : undefined;
+  function lostBy(name: string) {
+    const [object, view] = [classes.get(name), reconciler.translation.classes.get(name)];
+    if (object === undefined || view === undefined) return undefined;
+    const parametersRef = object.spec.parametersRef ? undefined : recallReference(reconciler, name);
+    const hasName = view.isNew ?? object.metadata.annotations?.[defaultsAnnotation] !== undefined;
+    const defaults = hasName ? undefined : view.defaults;
+    return (parametersRef ?? defaults) && { object, parametersRef, defaults };
+  }
 
   async function writeBack(name: string): Promise<number | undefined> {
-    const [object, parametersRef] = await reconciler.read(() => [classes.get(name), lostReference(name)] as const);
-    if (object === undefined || parametersRef === undefined) return undefined;
+    const lost = await reconciler.read(() => lostBy(name));
+    if (lost === undefined) return undefined;
+    const { object, parametersRef, defaults } = lost;
     const { resourceVersion = "" } = object.metadata;
     const outcome = await outcomeOf(
       api.request({
         method: "PATCH",
         path: resourcePath({ ...kinds.GatewayClass, name }),
         contentType: "application/merge-patch+json",
-        // With the resourceVersion, the patch fails rather than overwrite a reference that somebody has just set.
-        body: { metadata: { resourceVersion }, spec: { parametersRef } },
+        // With the resourceVersion, the patch fails rather than overwrite what somebody has just set.
+        body: {
+          metadata: { resourceVersion, ...(defaults && { annotations: { [defaultsAnnotation]: defaults } }) },
+          ...(parametersRef && { spec: { parametersRef } }),
+        },
       }),
     );
     if (outcome.kind === "gone") return undefined;
@@ -62,12 +72,18 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
     if (outcome.kind !== "done") {
       logger.warn(
         { gatewayClass: name, err: outcome.message },
-        "cannot restore the parametersRef of a GatewayClass; its settings stay in effect",
+        `cannot restore the ${parametersRef ? "parametersRef" : "annotation"} of a GatewayClass; its settings stay in effect`,
       );
       return queue.nextRetryMs(name, true);
     }
-    const config = `MeshConfig ${parametersRef.namespace}/${parametersRef.name}`;
-    const note = `spec.parametersRef was removed, so the reference to ${config} was restored. To use the default settings, refer to a MeshConfig without a spec`;
+    const note = [
+      parametersRef &&
+        `spec.parametersRef was removed, so the reference to MeshConfig ${parametersRef.namespace}/${parametersRef.name} was restored. To use the default settings, refer to a MeshConfig without a spec`,
+      defaults &&
+        `the annotation ${defaultsAnnotation} was removed, so "${defaults}" was restored. To do without these defaults, set it to "none"`,
+    ]
+      .filter((sentence) => sentence !== undefined)
+      .join("; ");
     logger.warn({ gatewayClass: name }, note);
     events.tell(regarding(name, object), {
       type: "Warning",
@@ -79,7 +95,7 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
   }
 
   reconciler.onRound(() => {
-    for (const name of changed.take()) if (lostReference(name)) queue.wake(name);
+    for (const name of changed.take()) if (lostBy(name)) queue.wake(name);
   });
 
   return { update: queue.resume, close: queue.close };

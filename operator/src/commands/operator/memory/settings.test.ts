@@ -4,7 +4,7 @@ import { changesOf } from "../../../../../test/e2e/support/control-plane.ts";
 import { checkExtension, controllerName, rootNamespace } from "../../../../../test/support/translation.ts";
 import type { ApiRequest, ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer, createManualTime, failure } from "../../../cluster/kubernetes/testing/index.ts";
-import { fieldsOf, silentLogger } from "../../../core/lib/index.ts";
+import { fieldAt, fieldsOf, silentLogger } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
 import { meshSettingsOf } from "../../../gatewayapi/index.ts";
 import { createReconciler } from "../../../serve/reconcile/index.ts";
@@ -25,6 +25,10 @@ const specOf = (config?: string, controller = controllerName) => ({
 });
 const gatewayClass = (...args: Parameters<typeof specOf>) =>
   objectOf("gateway.networking.k8s.io/v1", "GatewayClass", { name: "ours" }, specOf(...args));
+const namedClass = (name: string, config?: string) => {
+  const metadata = { name: "ours", annotations: { "gatewright.dev/defaults": name } };
+  return objectOf("gateway.networking.k8s.io/v1", "GatewayClass", metadata, specOf(config));
+};
 const xmesh = (config?: string) =>
   objectOf("gateway.networking.x-k8s.io/v1alpha1", "XMesh", { name: "ours" }, specOf(config));
 const meshConfig = (spec: object, name = "default") =>
@@ -108,6 +112,7 @@ describe("the settings of a class", () => {
       mode,
       lead: () => (settings.update(), references.update(), settled()),
       see: (...changes: readonly (readonly Change[])[]) => (observe(changes.flat()), settled()),
+      translation: reconciler.translation,
       says: () => JSON.stringify(reconciler.statuses.get("GatewayClass ours")?.status["conditions"]),
     };
   }
@@ -160,6 +165,61 @@ describe("the settings of a class", () => {
       assert.deepEqual([mode(), restored()], ["off", []]);
       assert.deepEqual([...(await start([gatewayClass("missing")])).modes], ["off"]);
     });
+
+  for (const [what, objects] of [
+    ["its annotation is removed", [gatewayClass("default"), closed]],
+    ["it gets an unknown name", [namedClass("0.8", "default"), closed]],
+    ["its annotation and its MeshConfig are removed", [gatewayClass("default")]],
+  ] as const)
+    it(`keep the name of their defaults through a restart if ${what}`, async () => {
+      await start([namedClass("0.7", "default"), closed]);
+      const { translation, mode } = await start(objects);
+      const { defaults, mesh } = translation.classes.get("ours") ?? {};
+      assert.deepEqual([defaults, mesh?.spec?.gatewayOverrides, mode()], ["0.7", "Merge", "closed"]);
+    });
+
+  it("get their annotation back with an event, and lose their defaults by the name none", async () => {
+    const { see, translation } = await start([namedClass("0.7")]);
+    await see(gatewayClass());
+    assert.partialDeepStrictEqual(requests.find(({ path }) => path.endsWith("/gatewayclasses/ours"))?.body, {
+      metadata: { annotations: { "gatewright.dev/defaults": "0.7" } },
+    });
+    await see(namedClass("none"));
+    await see(gatewayClass());
+    assert.deepEqual([translation.classes.get("ours")?.mesh, told], [undefined, ["ParametersRestored"]]);
+  });
+
+  it("follow their MeshConfig while the name of the defaults is unknown", async () => {
+    const { see, mode, says } = await start([namedClass("0.7", "default"), meshConfig({})]);
+    await see(namedClass("0.8", "default"), closed);
+    assert.equal(mode(), "closed");
+    assert.match(says(), /InvalidParameters.*no defaults have the name.*keep their last valid/);
+  });
+
+  it("reach a Gateway that has lost its own MeshConfig, unless they contradict what that has stated", async () => {
+    const ofClass = (request: string) => meshConfig({ routeDefaults: { http: { timeouts: { request } } } });
+    const place = { name: "web", namespace: "shop" };
+    const http = { timeouts: { backendRequest: "2s" } };
+    const own = objectOf("config.aether.io/v1", "MeshConfig", place, { routeDefaults: { http } });
+    const gateway = objectOf("gateway.networking.k8s.io/v1", "Gateway", place, {
+      gatewayClassName: "ours",
+      infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "web" } },
+      listeners: [{ name: "http", port: 80, protocol: "HTTP" }],
+    });
+    await start([namedClass("0.7", "default"), ofClass("20s"), gateway, own]);
+    const { see, translation } = await start([namedClass("0.7", "default"), ofClass("20s"), gateway]);
+    for (const request of ["5s", "1s"]) {
+      await see(ofClass(request));
+      const { timeouts } = translation.ir.proxies.get("shop/web")?.clients?.routeDefaults?.HTTPRoute ?? {};
+      assert.deepEqual(timeouts, { requestTimeoutMs: 5_000, backendTimeoutMs: 2_000 });
+    }
+    // Release 0.6.0 reads only `spec`, and takes it for complete.
+    const copies = [...saved.values()].map(({ object }) => JSON.parse(String(fieldAt(object, "data", "0"))));
+    assert.deepEqual(copies.find(({ owner }) => owner.kind === "Gateway").spec.routeDefaults.http.timeouts, {
+      request: "5s",
+      backendRequest: "2s",
+    });
+  });
 
   it("are not given to another controller's class of the same name", async () => {
     await start([gatewayClass("default"), closed]);

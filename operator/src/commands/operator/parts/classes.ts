@@ -1,5 +1,4 @@
 import { systemClock } from "../../../core/lib/index.ts";
-import { recall } from "../../../gatewayapi/index.ts";
 import { createFirstClass, type FirstClass } from "../first-class.ts";
 import { createKeptReferences, type KeptReferences } from "../memory/references.ts";
 import type { OperatorOptions } from "../options.ts";
@@ -15,10 +14,8 @@ export type Classes = {
 export function createClassParts(options: OperatorOptions, replica: Replica, { events }: Writers): Classes {
   const { api, namespace, reconciler, election, announce } = replica;
   const common = { ...options, api, namespace, reconciler, isLeader: election.isLeader, clock: systemClock };
-  const { GatewayClass, Gateway } = reconciler.store.objects;
-  const hadSettings = (name: string) => Boolean(recall(reconciler, "GatewayClass", name)?.config.metadata.name);
   return {
     references: createKeptReferences({ ...common, events }),
-    firstClass: createFirstClass({ ...common, classes: GatewayClass, gateways: Gateway, hadSettings, announce }),
+    firstClass: createFirstClass({ ...common, announce }),
   };
 }

@@ -103,6 +103,7 @@ export async function createPipeline(
     settings: {
       controllerName,
       rootNamespace: namespace,
+      ownClass: options.gatewayClass,
       sessionKey: sessionKey.value,
       adsPort: options.adsPort,
       outbound: findOutbound(),

@@ -100,7 +100,7 @@ function* gatewaysUsing(object: string, { translation, store }: Reconciler): Gen
 
 function meshConfigOf(gateway: string, { classes, gateways }: Translation): string | undefined {
   const mesh = classes.get(gateways.get(gateway)?.className ?? "")?.mesh;
-  return mesh && `MeshConfig ${keyOf(mesh)}`;
+  return mesh?.metadata.name ? `MeshConfig ${keyOf(mesh)}` : undefined;
 }
 
 /** The traffic of all replicas. Envoys keep the counters of deleted routes, which are left out here. */

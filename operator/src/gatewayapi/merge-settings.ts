@@ -1,0 +1,112 @@
+// How the named defaults, a class's MeshConfig and a Gateway's combine: docs/reference/meshconfig.md
+import type { AccessLog, MeshConfigSpec, ProxyService, TrustedProxies } from "@gatewright/crd-types/config/v1";
+import { type DefaultsName, namedDefaults } from "@gatewright/crd-types/internal";
+import { ruleProblems } from "@gatewright/crd-types/rules";
+import { schemas } from "@gatewright/crd-types/schemas";
+import { fieldAt, fieldsOf, isFields, mergePatch, parseQuantity } from "../core/lib/index.ts";
+import { classFieldsOfLog } from "./mesh-config.ts";
+
+export type Layers = {
+  readonly defaults?: DefaultsName | undefined;
+  readonly ofClass?: MeshConfigSpec | undefined;
+  readonly ofGateway?: MeshConfigSpec | undefined;
+};
+
+export type MergedSettings = {
+  /** The settings of the class. For a Gateway, only those that it touches, each of which replaces the class's. */
+  readonly spec: MeshConfigSpec;
+  /** Why the layers cannot hold together, although each is valid by itself. */
+  readonly contradiction?: string;
+};
+
+/** Merges the layers, of which a later one wins. The CRD's rules judge the result. */
+export function mergeSettings({ defaults = "none", ofClass = {}, ofGateway }: Layers): MergedSettings {
+  const named = yielding(namedDefaults[defaults], mergePatch(ofClass, ofGateway ?? {}));
+  const base: MeshConfigSpec = fieldsOf(mergePatch(named, ofClass));
+  if (ofGateway === undefined) return defaults === "none" ? { spec: ofClass } : judged(base, [ofClass]);
+  return base.gatewayOverrides === "Merge"
+    ? judged(completed(ofGateway, base), [ofClass, ofGateway])
+    : { spec: ofGateway };
+}
+
+/** An object can be older than a rule, so a rule counts only if no layer breaks it by itself. */
+function judged(spec: MeshConfigSpec, layers: readonly MeshConfigSpec[]): MergedSettings {
+  const contradiction = brokenRules(spec).find((rule) => !layers.flatMap(brokenRules).includes(rule));
+  return { spec, ...(contradiction !== undefined && { contradiction }) };
+}
+
+const brokenRules = (spec: MeshConfigSpec): readonly string[] => [
+  ...ruleProblems(schemas.MeshConfig, { spec }).map(({ message }) => message.replace("Invalid value: ", "")),
+  // Kubernetes has this rule for pods.
+  ...Object.keys(spec.proxy?.resources?.requests ?? {})
+    .filter((name) => exceeds(spec, spec, name))
+    .map((name) => `spec.proxy.resources: requests.${name} must not be above its limit`),
+];
+
+const amountIn = (spec: unknown, side: "requests" | "limits", name: string) =>
+  parseQuantity(String(fieldAt(spec, "proxy", "resources", side, name))) ?? 0;
+
+/** A limit of 0 is none. */
+const exceeds = (requesting: unknown, limiting: unknown, name: string): boolean =>
+  amountIn(requesting, "requests", name) > (amountIn(limiting, "limits", name) || Number.POSITIVE_INFINITY);
+
+/** A set without the request or limit of memory that a stated one contradicts. */
+function yielding(named: MeshConfigSpec, stated: unknown): unknown {
+  const without = (side: string) => mergePatch(named, { proxy: { resources: { [side]: { memory: null } } } });
+  if (exceeds(stated, named, "memory")) return without("limits");
+  return exceeds(named, stated, "memory") ? without("requests") : named;
+}
+
+/** A Gateway's settings, each completed from the same setting of its class. */
+export function completed(own: MeshConfigSpec, ofClass: MeshConfigSpec): MeshConfigSpec {
+  const base = heritage(own, ofClass);
+  const complete = (group: string, settings: object) =>
+    Object.entries(settings).map(([name, value]) => [name, mergePatch(fieldAt(base, group, name), value)]);
+  return Object.fromEntries(
+    Object.entries(own).map(([group, settings]) => [
+      group,
+      isFields(settings) ? Object.fromEntries(complete(group, settings)) : settings,
+    ]),
+  );
+}
+
+/** The part of a class's settings that goes together with those of the Gateway. */
+function heritage({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: MeshConfigSpec): unknown {
+  const { accessLog, tracing } = ofClass.telemetry ?? {};
+  return {
+    ...ofClass,
+    clients: {
+      ...ofClass.clients,
+      trustedProxies: trustHeritage(clients?.trustedProxies, ofClass.clients?.trustedProxies),
+    },
+    proxy: { ...ofClass.proxy, service: serviceHeritage(proxy?.service, ofClass.proxy?.service) },
+    telemetry: {
+      accessLog: logHeritage(telemetry?.accessLog, accessLog),
+      tracing: telemetry?.tracing?.samplingRate ? {} : mergePatch(tracing, { mode: null, provider: null }),
+    },
+  };
+}
+
+/** Other proxies than the class's may pass on its header from any client, so the Gateway must name that itself. */
+const trustHeritage = (own: TrustedProxies = {}, ofClass: TrustedProxies = {}) =>
+  own.header !== undefined && own.header.toLowerCase() === ofClass.header?.toLowerCase() ? ofClass : {};
+
+const ofBalancers = { loadBalancerClass: null, loadBalancerSourceRanges: null, udp: null };
+
+/** The fields that a type of Service cannot have. A Gateway has no way to remove them, so it does not inherit them. */
+const foreignTo: Readonly<Record<string, object>> = {
+  NodePort: ofBalancers,
+  ClusterIP: { ...ofBalancers, externalTrafficPolicy: null, nodePorts: null },
+};
+
+/** The annotations of `udp` replace those of the main Service, which may keep the load balancer internal. */
+const serviceHeritage = (own: ProxyService = {}, ofClass: ProxyService = {}) =>
+  own.udp?.annotations
+    ? { ...ofClass, udp: { annotations: ofClass.udp?.annotations ?? ofClass.annotations } }
+    : mergePatch(ofClass, foreignTo[own.type ?? ""] ?? {});
+
+/** The rest of the log is inherited in `observability`, which resolves the class's references in the class's namespace. */
+function logHeritage(own: AccessLog = {}, { format, json }: AccessLog = {}) {
+  const layout = { ...(format && { format }), ...(json && { json }) };
+  return (own.format ?? own.json) === undefined && classFieldsOfLog(layout).length === 0 ? layout : {};
+}
