@@ -1,5 +1,6 @@
 // Puts together all that one cluster of an app will have, and checks it.
 import type { Finding, ObjectId } from "@gatewright/check";
+import { latestDefaults } from "@gatewright/crd-types/internal";
 import { resolutionOf } from "./kubernetes-object.ts";
 import { withSamples, withValues } from "./late-values.ts";
 import { withoutNamespaceErrors } from "./missing-namespaces.ts";
@@ -215,6 +216,15 @@ export function examine(
       (list) => `these are neither in the app nor in its surroundings, and are assumed to exist and be valid: ${list}`,
     );
   const hasClass = rendered.some((each) => each.object.kind === "GatewayClass" && !servers.isOfOther(each));
+  const assumesDefaults = !hasClass && settings.defaults === undefined;
+  /** Whatever the latest defaults refuse gets a warning without them, so an app without warnings needs no second run. */
+  function onDefaults(): readonly Note[] {
+    if (!assumesDefaults || findings().every(isError)) return [];
+    const latest = examine({ ...cluster, settings: { ...settings, defaults: latestDefaults } }, own, placeholders);
+    if (latest.findings().map(contentOf).join() === findings().map(contentOf).join()) return [];
+    const message = `the app has no GatewayClass, so the defaults "none" are assumed; a new installation has "${latestDefaults}", which changes the result; choose with the setting \`defaults\``;
+    return [{ rule: "defaults", message }];
+  }
 
   return {
     cluster,
@@ -229,7 +239,7 @@ export function examine(
     causesOf,
     outside,
     // An app without surroundings has declared each of these objects, and needs no reminder.
-    notes: () => [...unchecked(), ...(surroundings === undefined ? [] : assumed())],
+    notes: () => [...unchecked(), ...(surroundings === undefined ? [] : assumed()), ...onDefaults()],
     assumptions: () => [
       ...[...unchecked(), ...assumed()].map(({ message }) => message),
       ...(outside().some((id) => id.startsWith("Gateway "))
@@ -240,7 +250,7 @@ export function examine(
       ...(hasClass
         ? []
         : [
-            "the GatewayClass is neither in the app nor in its surroundings, and is assumed to have the default settings",
+            `the GatewayClass is neither in the app nor in its surroundings, and is assumed to have the default settings "${settings.defaults ?? "none"}"`,
           ]),
       ...listed("", namesOf(invalid().filter(isOwn)), (list) => `these are invalid, and are left out: ${list}`).map(
         ({ message }) => message,

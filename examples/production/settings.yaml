@@ -4,9 +4,7 @@ metadata: {name: web}
 spec:
   clients:
     streamIdleTimeout: 5m     # limits silence, so a transfer that makes progress can take any time
-    errorPage: true
   routeDefaults:
     http:
       retry: {attempts: 3}    # without `codes`, it repeats no POST that a backend may have processed
-  paths: {escapedSlashes: KeepUnchanged}
-  telemetry: {accessLog: {}, failureDetails: true}
+  requireGuards: true         # closes a route that has no guard, unless it is labelled public

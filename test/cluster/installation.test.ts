@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { parseAllDocuments } from "yaml";
 import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { envoyGateway } from "../bench/cluster/sides/envoy-gateway.ts";
@@ -77,8 +78,11 @@ function describeInstallation(): void {
     const settings = ["gatewayclass/gatewright", "meshconfig/default", `--namespace=${systemNamespace}`];
     const paths = "{.items[0].spec.parametersRef.name} {.items[0].metadata.annotations.gatewright\\.dev/defaults}";
     assert.equal(await lab.kubectl(["get", ...settings, `--output=jsonpath=${paths}`]), "default 0.7");
-    // An administrator can apply another reference without a conflict.
-    const other = (await classWithMesh()).split("---")[0]?.replace("name: default", "name: other");
+    // An administrator can apply another reference and another name without a conflict.
+    const other = (await classWithMesh())
+      .split("---")[0]
+      ?.replace("name: default", "name: other")
+      .replace("{name: gatewright}", "{name: gatewright, annotations: {gatewright.dev/defaults: none}}");
     await lab.kubectl(["apply", "--server-side", "--dry-run=server", "--filename=-"], other);
     const items = [...backend("echo"), meshConfig(), gateway("web"), route("web", { gateway: "web" })];
     const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
@@ -128,6 +132,41 @@ function describeInstallation(): void {
     await runHelm("install", "gatewright", chart(), "--wait");
     await serves();
   });
+
+  slow.it(
+    "by helm template gets its defaults if the class and the CRD of MeshConfig come after the operator",
+    async () => {
+      const rendered = await runHelm("template", "gatewright", chart(), "--include-crds", "--set=replicas=1");
+      const objects = parseAllDocuments(rendered).flatMap((document) => document.toJS() ?? []);
+      const stepOf = ({ kind, metadata }: (typeof objects)[number]) =>
+        [metadata.name.startsWith("meshconfigs."), kind === "GatewayClass", true].indexOf(true);
+      const apply = (step: number) => {
+        const list = { apiVersion: "v1", kind: "List", items: objects.filter((each) => stepOf(each) === step) };
+        return lab.kubectl(["apply", "--server-side", "--filename=-"], JSON.stringify(list));
+      };
+      await lab.kubectl(["create", "namespace", systemNamespace]);
+      await apply(2);
+      await lab.kubectl([
+        "rollout",
+        "status",
+        "deployment/gatewright",
+        `--namespace=${systemNamespace}`,
+        "--timeout=240s",
+      ]);
+      await apply(1);
+      await lab.kubectl(["wait", "--for=condition=Accepted", "gatewayclass/gatewright", "--timeout=120s"]);
+      await apply(0);
+      await lab.kubectl([
+        "wait",
+        "--for=jsonpath={.spec.parametersRef.name}",
+        "gatewayclass/gatewright",
+        "--timeout=120s",
+      ]);
+      await makeGateway();
+      const limit = "--output=jsonpath={..containers[0].resources.limits.memory}";
+      assert.equal(await lab.kubectl(["get", "deployment/web-gatewright", "--namespace=default", limit]), "2Gi");
+    },
+  );
 
   slow.it("by kubectl keeps serving when Helm takes it over, with other values", async () => {
     await applyFiles(file("gateway-api-crds.yaml"));

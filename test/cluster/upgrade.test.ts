@@ -81,7 +81,15 @@ function describeUpgrade(
     if (isLimited) await writeFile(path.join(folder, "values.yaml"), JSON.stringify({ watchNamespaces }));
     else await copyRelease(folder, "0.7.0", image);
     const commands = await upgradeCommands(isLimited ? "upgrade=options" : "upgrade=files");
+    const settings = () =>
+      lab.kubectl([
+        "get",
+        "gatewayclasses",
+        "--output=jsonpath={.items[*].spec.parametersRef} {.items[*].metadata.annotations.gatewright\\.dev/defaults}",
+      ]);
+    const before = await settings();
     await shop.changeRelease(() => guide.run(commands, { checkout: root, files: folder, image }), closesConnections);
+    assert.equal(await settings(), before);
     const secrets = lab.kubectl([
       "get",
       "secrets",

@@ -49,7 +49,8 @@ function describeRule(id: WarningRule, cases: Cases): void {
           nowMs: 0,
         });
         for (const { kind, namespace, name, message } of found) {
-          const status = JSON.stringify(translated.statuses.get(`${kind} ${namespace}/${name}`)?.status);
+          const key = namespace ? `${namespace}/${name}` : name;
+          const status = JSON.stringify(translated.statuses.get(`${kind} ${key}`)?.status);
           assert(status.includes(JSON.stringify(message).slice(1, -1)), status);
         }
       });
@@ -97,6 +98,19 @@ describeRule("unused-settings", {
         listeners: [listener("HTTP", 80)],
         infrastructure: { parametersRef: settingsRef("own") },
       }),
+  ],
+});
+
+const former = (spec: object) => manifest("MeshConfig", "gatewright-system/default", spec);
+
+describeRule("dropped-protection", {
+  "a class that has left a MeshConfig with source ranges": [
+    classWith("edge") +
+      former({ requireGuards: true, proxy: { service: { loadBalancerSourceRanges: ["10.0.0.0/8"] } } }),
+    /^edge spec.parametersRef: MeshConfig edge lacks spec.proxy.service.loadBalancerSourceRanges of MeshConfig gatewright-system\/default,/,
+  ],
+  "a class that has left settings which protect nothing": [
+    classWith("edge") + former({ proxy: { replicas: 3 }, mesh: { enabled: false }, gatewayOverrides: "Replace" }),
   ],
 });
 

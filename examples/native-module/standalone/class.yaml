@@ -1,14 +1,13 @@
 # For standalone mode: native modules are off until the settings of the GatewayClass enable them.
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
-metadata: {name: gatewright}
+metadata: {name: gatewright, annotations: {gatewright.dev/defaults: "0.7"}}
 spec:
   controllerName: gatewright.dev/gateway-controller
-  parametersRef: {group: config.aether.io, kind: MeshConfig, namespace: gatewright-system, name: settings}
+  parametersRef: {group: config.aether.io, kind: MeshConfig, namespace: gatewright-system, name: default}
 ---
 apiVersion: config.aether.io/v1
 kind: MeshConfig
-metadata: {name: settings, namespace: gatewright-system}
+metadata: {name: default, namespace: gatewright-system}
 spec:
-  extensionFilters: {ordering: AsWritten}
   modules: {enabled: true}

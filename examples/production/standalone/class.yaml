@@ -1,13 +1,6 @@
-# In a cluster, a new installation has this setting. With it, the limit also counts failed logins.
+# In a cluster, a new installation has this class. With its defaults, the limit also counts failed logins.
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
-metadata: {name: gatewright}
+metadata: {name: gatewright, annotations: {gatewright.dev/defaults: "0.7"}}
 spec:
   controllerName: gatewright.dev/gateway-controller
-  parametersRef: {group: config.aether.io, kind: MeshConfig, name: default, namespace: gatewright-system}
----
-apiVersion: config.aether.io/v1
-kind: MeshConfig
-metadata: {name: default, namespace: gatewright-system}
-spec:
-  extensionFilters: {ordering: AsWritten}

@@ -31,6 +31,8 @@ export {
   type UnservedRule,
 } from "./inputs.ts";
 export { classesThatServed, statedBy } from "./classes.ts";
+export { lostProtections } from "./gateway/index.ts";
+export { mergeSettings } from "./merge-settings.ts";
 export {
   describePruned,
   type Kept,

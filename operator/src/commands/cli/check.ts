@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Finish, Io } from "./io.ts";
-import { classOption, controllerOption, valuesOption } from "./options.ts";
+import { classOption, controllerOption, defaultsOption, valuesOption } from "./options.ts";
 import type { CheckCommandOptions } from "./run-check.ts";
 
 // Copies of the checker's constants, so that help and usage errors need not load its code.
@@ -37,6 +37,7 @@ export function checkCommand(io: Io, finish: Finish): Command {
     .option("--against <context>", "also validate by a dry run in the cluster of this kubeconfig context")
     .option("--kubeconfig <file>", "the kubeconfig for --against; also KUBECONFIG")
     .addOption(classOption())
+    .addOption(defaultsOption())
     .addOption(controllerOption())
     .addHelpText("after", examples)
     .action(async (paths: string[], options: CheckCommandOptions) => {

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import type { Finish, Io } from "./io.ts";
-import { classOption, collect, controllerOption, objectName, rootNamespace } from "./options.ts";
+import { classOption, collect, controllerOption, defaultsOption, objectName, rootNamespace } from "./options.ts";
 import type { ExplainCommandOptions } from "./run-explain.ts";
 
 export function explainCommand(io: Io, finish: Finish): Command {
@@ -60,6 +60,7 @@ export function explainCommand(io: Io, finish: Finish): Command {
     .option("--all", "list all routes that lose", false)
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"))
     .addOption(classOption())
+    .addOption(defaultsOption().conflicts("live"))
     .addOption(controllerOption())
     .addHelpText("after", examples)
     .action(async (first: string | undefined, rest: string[], options: ExplainCommandOptions) => {

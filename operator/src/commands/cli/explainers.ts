@@ -1,4 +1,5 @@
 // The sources of configuration that `explain` can ask.
+import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import {
   type CaseOptions,
   explain,
@@ -8,8 +9,8 @@ import {
   type Invalid,
   type Question,
 } from "../../inspect/explain/index.ts";
-import { createLogger } from "../../core/lib/index.ts";
-import { formatProblem, invalidObjects } from "../../inspect/overview/index.ts";
+import { createLogger, deepEqual } from "../../core/lib/index.ts";
+import { assumedDefaults, formatProblem, invalidObjects } from "../../inspect/overview/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { createAssumedModules } from "./assumed-modules.ts";
 import type { Io } from "./io.ts";
@@ -31,6 +32,7 @@ export type Explainer = {
 
 export type SourceOptions = ManifestOptions & {
   readonly operatorNamespace: string;
+  readonly defaults?: DefaultsName | undefined;
   readonly namespace?: string;
   readonly context?: string;
   readonly kubeconfig?: string;
@@ -46,16 +48,32 @@ export async function explainFiles(paths: readonly string[], options: SourceOpti
   const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatProblem);
   // The default GatewayClass is always added, so fewer than two objects means that the files gave none.
   if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
-  const explainer = await translate(
-    manifests.changes.map(withClusterIP),
-    { place: manifests.locate, invalid: invalidObjects(manifests.problems), isFiles: true },
-    options,
-    io,
-  );
-  const notes = [...explainer.notes, ...errors.slice(0, maxNamed).map((error) => `Left out as invalid: ${error}`)];
+  const open = (defaults: DefaultsName | undefined) =>
+    translate(
+      manifests.changes.map(withClusterIP),
+      { place: manifests.locate, invalid: invalidObjects(manifests.problems), isFiles: true },
+      { ...options, defaults },
+      io,
+    );
+  const explainer = await open(options.defaults);
+  const notes = [
+    ...explainer.notes,
+    ...errors.slice(0, maxNamed).map((error) => `Left out as invalid: ${error}`),
+    ...(errors.length > maxNamed ? [`gatewright check lists all ${errors.length} errors.`] : []),
+  ];
+  if (!manifests.lacksClass || options.defaults !== undefined) return { ...explainer, notes };
+  let latest: Explainer | undefined;
   return {
     ...explainer,
-    notes: errors.length > maxNamed ? [...notes, `gatewright check lists all ${errors.length} errors.`] : notes,
+    notes,
+    ask: async (question, maxLost) => {
+      const answer = await explainer.ask(question, maxLost);
+      if (notes.includes(assumedDefaults)) return answer;
+      latest ??= await open(latestDefaults);
+      if (!deepEqual(answer, await latest.ask(question, maxLost))) notes.push(assumedDefaults);
+      return answer;
+    },
+    close: () => explainer.close().finally(latest?.close),
   };
 }
 
@@ -110,13 +128,13 @@ async function translate(
     isFiles,
     ...known
   }: ExplainOptions & { readonly invalid?: ReadonlySet<string>; readonly isFiles?: true },
-  { controllerName, operatorNamespace, question: only }: SourceOptions,
+  { controllerName, operatorNamespace: rootNamespace, defaults, question: only }: SourceOptions,
   io: Io,
 ): Promise<Explainer> {
   const logger = createLogger({ level: "warn", format: "text", write: io.err });
   const modules = createAssumedModules();
   // As in standalone mode and `check`, no other controller is assumed to read objects that come from files.
-  const settings = { controllerName, rootNamespace: operatorNamespace, ...(isFiles && { isOnlyController: isFiles }) };
+  const settings = { controllerName, rootNamespace, defaults, ...(isFiles && { isOnlyController: isFiles }) };
   const { translation, store, xds, ir, close } = await translateObjects(changes, {
     invalid,
     settings,

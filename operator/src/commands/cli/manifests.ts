@@ -1,4 +1,5 @@
 import {
+  lacksClass,
   placeIn,
   type Problem,
   problemsOfFiles,
@@ -26,6 +27,8 @@ export type Manifests =
   | {
       readonly kind: "read";
       readonly changes: readonly Change[];
+      /** Whether the files have no class of ours. `changes` always has one. */
+      readonly lacksClass: boolean;
       readonly problems: readonly Problem[];
       readonly place: RowContext["place"];
       readonly locate: ReturnType<typeof createFieldLocator>;
@@ -54,12 +57,14 @@ export async function readManifests(paths: readonly string[], options: ManifestO
   const empty = texts.find(({ bytes }) => isBlank(bytes));
   if (empty !== undefined) return { kind: "unreadable", message: `no input from ${empty.name}` };
   parts.push(...texts.map(({ name, bytes }) => loadText(name, bytes)));
-  const tooMuch = memoryProblem(parts.flatMap(({ changes }) => changes));
+  const read = parts.flatMap(({ changes }) => changes);
+  const tooMuch = memoryProblem(read);
   if (tooMuch !== undefined) return { kind: "unreadable", message: tooMuch };
   const fallback = withDefaultClass(options.gatewayClass, options.controllerName);
   return {
     kind: "read",
-    changes: [fallback.initial, ...parts.flatMap(({ changes }) => changes)],
+    changes: [fallback.initial, ...read],
+    lacksClass: lacksClass(read, options.controllerName),
     problems: parts.flatMap(({ problems }) => problemsOfFiles(problems)),
     locate: createFieldLocator(
       (kind, key) => parts.map((part) => part.place(kind, key)).findLast(Boolean),

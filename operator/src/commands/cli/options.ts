@@ -1,4 +1,5 @@
 // Options that several subcommands have.
+import { defaultsNames } from "@gatewright/crd-types/internal";
 import { InvalidArgumentError, Option } from "commander";
 import { logFormats, logLevels } from "../../core/lib/index.ts";
 
@@ -13,6 +14,9 @@ export const controllerOption = (): Option =>
 
 export const classOption = (): Option =>
   new Option("--gateway-class <name>", "a GatewayClass that exists without a file").default(defaultClass);
+
+export const defaultsOption = (): Option =>
+  new Option("--defaults <name>", "the defaults of a GatewayClass that names none").choices(defaultsNames);
 
 export const logLevelOption = (byDefault = "info"): Option =>
   new Option("--log-level <level>", `the lowest level that is logged (default: ${byDefault})`).choices(logLevels);

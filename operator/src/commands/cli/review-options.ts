@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import { classOption, controllerOption, rootNamespace, valuesOption } from "./options.ts";
+import { classOption, controllerOption, defaultsOption, rootNamespace, valuesOption } from "./options.ts";
 
 /** Adds the options that `diff` and `exposure` share. `context` describes what a cluster is for. */
 export const addReviewOptions = (command: Command, context: string): Command =>
@@ -14,4 +14,5 @@ export const addReviewOptions = (command: Command, context: string): Command =>
     .option("--kubeconfig <file>", "the kubeconfig; without --context, its current context is read")
     .option("--operator-namespace <namespace>", "where the operator runs", rootNamespace)
     .addOption(classOption())
+    .addOption(defaultsOption())
     .addOption(controllerOption());

@@ -1,3 +1,4 @@
+import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import {
   arrange,
   type Channel,
@@ -7,12 +8,14 @@ import {
   compareWithCluster,
   formatFindings,
   type CheckOptions,
+  type CheckResult,
   type Input,
   type OutputFormat,
   summarize,
 } from "../../inspect/check/index.ts";
 import { type ApiServer, ApiUnreachableError, checkApiServer, ClusterError } from "../../cluster/kubernetes/index.ts";
-import { printable, printableLines } from "../../core/lib/index.ts";
+import { deepEqual, printable, printableLines } from "../../core/lib/index.ts";
+import { assumedDefaults } from "../../inspect/overview/index.ts";
 import { connectCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readValues } from "./option-files.ts";
@@ -32,6 +35,7 @@ export type CheckCommandOptions = {
   readonly against?: string;
   readonly kubeconfig?: string;
   readonly gatewayClass: string;
+  readonly defaults?: DefaultsName | undefined;
   readonly controllerName: string;
 };
 
@@ -74,6 +78,22 @@ async function withEnvoy(inputs: readonly Input[], options: CheckOptions, io: Io
   return await checkWithEnvoy(inputs, options, (config) => validateConfig(envoy.path, config));
 }
 
+/** Whatever the latest defaults refuse gets a warning without them, so files without warnings need no second run. */
+function dependsOnDefaults(
+  inputs: readonly Input[],
+  options: CheckOptions,
+  { objects, findings }: CheckResult,
+): boolean {
+  if (options.defaults !== undefined || objects.some(({ kind }) => kind === "GatewayClass")) return false;
+  const own = findings.filter(({ rule }) => rule !== "envoy");
+  if (!own.some(({ severity }) => severity === "warning")) return false;
+  const latest = check(inputs, { ...options, defaults: latestDefaults }).findings;
+  return !deepEqual(
+    own,
+    latest.filter(({ rule }) => rule !== "envoy"),
+  );
+}
+
 async function checkPaths(
   paths: readonly string[],
   options: CheckCommandOptions,
@@ -94,6 +114,7 @@ async function checkPaths(
     isComplete: complete,
     controllerName,
     gatewayClass,
+    defaults: options.defaults,
     rootNamespace,
     nowMs: Date.now(),
     values: await readValues(options.values, io),
@@ -110,6 +131,7 @@ async function checkPaths(
   const result = { ...checked, findings: arrange([...checked.findings, ...compared]) };
   const isColoured = io.terminal !== undefined && (io.env["NO_COLOR"] ?? "") === "";
   io.out(formatFindings(output, result, { isStrict: strict, isColoured, version: productVersion() }));
+  if (dependsOnDefaults(read.inputs, settings, checked)) io.err(`note: ${assumedDefaults}\n`);
   if (output === "text") io.err(`${summarize(result)}\n`);
   const fails = result.findings.some(({ severity }) => strict || severity === "error");
   return fails ? exitCodes.problems : exitCodes.ok;

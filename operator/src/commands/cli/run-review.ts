@@ -1,3 +1,4 @@
+import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableJson } from "../../core/lib/index.ts";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
@@ -24,6 +25,7 @@ import {
   translateVersion,
   translateVersions,
 } from "../../inspect/review/index.ts";
+import { notingDefaults } from "./assumed-defaults.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readAccepted, readDocuments, readValues } from "./option-files.ts";
 
@@ -37,6 +39,7 @@ type CommonOptions = {
   readonly kubeconfig?: string;
   readonly operatorNamespace: string;
   readonly gatewayClass: string;
+  readonly defaults?: DefaultsName | undefined;
   readonly controllerName: string;
 };
 
@@ -62,7 +65,12 @@ const settingsOf = async (options: CommonOptions, io: Io): Promise<ReviewOptions
 export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io): Promise<ExitCode> =>
   reporting(io, async () => {
     const settings = await settingsOf(options, io);
-    const result = diff(translateVersions(await sidesOf(paths, options, settings, io), settings), options.maxClasses);
+    const sides = await sidesOf(paths, options, settings, io);
+    const result = notingDefaults(
+      settings,
+      (each) => translateVersions(sides, each),
+      (versions) => diff(versions, options.maxClasses),
+    );
     const format = { text: diffAsText, markdown: diffAsMarkdown, json: printableJson }[options.output];
     io.out(format(withAdvice(result), options.all));
     const { failOn = ["any"] } = options;
@@ -105,7 +113,11 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
     const source = isCluster(options)
       ? fromCluster(await readCluster(options, io))
       : readSide(await readInputs(paths, io), settings);
-    const result = exposure(translateVersion(source, settings), options.maxClasses, allowed, options.strict);
+    const result = notingDefaults(
+      settings,
+      (each) => [translateVersion(source, each)] as const,
+      ([version]) => exposure(version, options.maxClasses, allowed, options.strict),
+    );
     io.out(
       { text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](withAdvice(result)),
     );

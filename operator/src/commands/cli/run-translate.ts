@@ -1,8 +1,15 @@
 import { isIP } from "node:net";
+import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { Document, visit } from "yaml";
 import { withInvalidObjects } from "../../gatewayapi/index.ts";
 import { createLogger, printable, printableLines } from "../../core/lib/index.ts";
-import { createDanglingReferences, formatProblem, invalidObjects, type Problem } from "../../inspect/overview/index.ts";
+import {
+  assumedDefaults,
+  createDanglingReferences,
+  formatProblem,
+  invalidObjects,
+  type Problem,
+} from "../../inspect/overview/index.ts";
 import type { ResourceType } from "../../xds/index.ts";
 import { envoyOutput } from "./envoy-output.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
@@ -19,6 +26,7 @@ export type TranslateOptions = {
   readonly bind: string;
   readonly showSecrets: boolean;
   readonly gatewayClass: string;
+  readonly defaults?: DefaultsName | undefined;
   readonly controllerName: string;
 };
 
@@ -33,7 +41,7 @@ export async function translate(paths: readonly string[], options: TranslateOpti
   const invalid = invalidObjects(manifests.problems);
   const translation = await translateObjects(manifests.changes, {
     invalid,
-    settings: { controllerName: options.controllerName, rootNamespace },
+    settings: { controllerName: options.controllerName, rootNamespace, defaults: options.defaults },
     bindAddress: options.bind,
     logger: createLogger({ level: "warn", format: "text", write: io.err }),
   });
@@ -52,6 +60,8 @@ export async function translate(paths: readonly string[], options: TranslateOpti
     const { kind, showSecrets } = options;
     const output = envoyOutput(translation.xds, { gateway: gateway.key, kind, showSecrets });
     io.out(format(showSecrets ? output : withoutSecretValues(output, translation.store), options.output));
+    // The defaults change every Gateway's configuration, so the note is only for a person at a terminal.
+    if (manifests.lacksClass && options.defaults === undefined && io.terminal) io.err(`note: ${assumedDefaults}\n`);
     return problems.some(({ isWarning }) => !isWarning) ? exitCodes.problems : exitCodes.ok;
   } finally {
     await translation.close();

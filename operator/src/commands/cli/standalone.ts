@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { Command, Option } from "commander";
 import { type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
 import type { StandaloneEnd } from "../standalone/index.ts";
@@ -6,6 +7,7 @@ import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
 import {
   classOption,
   controllerOption,
+  defaultsOption,
   logFormatOption,
   logLevelOption,
   rootNamespace,
@@ -24,6 +26,7 @@ type Options = {
   readonly concurrency: number;
   readonly drainSeconds: number;
   readonly gatewayClass: string;
+  readonly defaults?: DefaultsName | undefined;
   readonly controllerName: string;
   readonly strict: boolean;
   readonly plain: boolean;
@@ -47,6 +50,7 @@ export function standaloneCommand(io: Io, finish: Finish): Command {
     .addOption(concurrencyOption())
     .addOption(drainOption())
     .addOption(classOption())
+    .addOption(defaultsOption())
     .addOption(controllerOption())
     .option("--strict", "exit with code 1 if there are problems after reading all files", false)
     .option("--plain", "print lines instead of a table on a terminal", false)
@@ -107,6 +111,7 @@ async function run(io: Io, paths: readonly string[], options: Options): Promise<
     settings: {
       controllerName,
       rootNamespace,
+      defaults: options.defaults,
       isOnlyController: true,
       ...(accessLogPath === undefined ? {} : { accessLogPath }),
     },

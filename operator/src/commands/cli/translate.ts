@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import type { ResourceType } from "../../xds/index.ts";
 import type { Finish, Io } from "./io.ts";
-import { classOption, controllerOption, objectName } from "./options.ts";
+import { classOption, controllerOption, defaultsOption, objectName } from "./options.ts";
 import type { TranslateOptions } from "./run-translate.ts";
 
 // A copy of the list of resource types, so that help and usage errors need not load the code of translation.
@@ -25,6 +25,7 @@ export function translateCommand(io: Io, finish: Finish): Command {
     .option("--bind <address>", "the address of Gateways without spec.addresses", "0.0.0.0")
     .option("--show-secrets", "print private keys and other values of Secrets", false)
     .addOption(classOption())
+    .addOption(defaultsOption())
     .addOption(controllerOption())
     .addHelpText(
       "after",

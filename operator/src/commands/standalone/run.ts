@@ -19,6 +19,8 @@ import {
   type Problem,
   problemsOfFiles,
   withDefaultClass,
+  assumedDefaults,
+  lacksClass,
 } from "../../inspect/overview/index.ts";
 import { createFileSource, type FileSource, memoryProblem } from "../../cluster/source/index.ts";
 import type { Board } from "./board.ts";
@@ -133,6 +135,7 @@ async function serve(
   let tooMuch: string | undefined;
   let isServing = false;
   let hasForeignPolicy = false;
+  let assumesDefaults = settings.defaults === undefined;
   let dashboard: LocalDashboard | undefined;
   const source: FileSource = createFileSource({
     paths,
@@ -141,6 +144,7 @@ async function serve(
     onChanges: (changes) => {
       if (!isServing) tooMuch ??= memoryProblem(changes);
       if (tooMuch !== undefined) return;
+      assumesDefaults &&= lacksClass(changes, settings.controllerName);
       const all = fallback.apply(changes);
       session.reconciler.apply(all);
       dangling.apply(all);
@@ -206,6 +210,7 @@ async function serve(
       return { kind: "problems" };
     }
     isServing = true;
+    if (assumesDefaults) logger.info({}, assumedDefaults);
     reconciler.synced();
     void session.settled().then(() => {
       statusFiles?.open();

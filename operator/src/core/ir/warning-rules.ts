@@ -18,7 +18,8 @@ export const warningRules = {
   "session-affinity": "A Service has `sessionAffinity`, which Envoy does not apply.",
 
   // Settings of classes and Gateways
-  "dropped-protection": "A Gateway's own MeshConfig drops a protection of its class, such as source ranges.",
+  "dropped-protection":
+    "A Gateway's own MeshConfig, or a class's new one, drops a protection of the class, such as source ranges.",
   "over-budget":
     "The routes of a namespace cost Envoy more than a new installation allows, and the class sets no budget.",
   certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",

@@ -6,7 +6,7 @@ export type ListKeys = (list: string) => readonly string[] | undefined;
 
 /**
  * Applies a JSON merge patch (RFC 7386). With `keysOf`, it is a strategic merge patch, which also knows the directives
- * `$patch: delete` and `$patch: replace`. New items come last.
+ * `$patch: delete` and `$patch: replace`. New items come last, and are not merged with each other.
  */
 export function mergePatch(target: unknown, patch: unknown, keysOf?: ListKeys): unknown {
   if (!isFields(patch)) return patch;
@@ -30,6 +30,7 @@ function mergeItems(
 ): readonly unknown[] {
   const changes = patches.filter((patch) => fieldOf(patch, "$patch") !== "replace");
   let merged = changes.length < patches.length ? [] : items;
+  const added: unknown[] = [];
   for (const patch of changes) {
     const stated = keys.filter((key) => fieldOf(patch, key) !== undefined);
     const isMeant = (item: unknown) =>
@@ -37,7 +38,7 @@ function mergeItems(
     if (fieldOf(patch, "$patch") === "delete") merged = merged.filter((item) => !isMeant(item));
     else if (merged.some(isMeant))
       merged = merged.map((item) => (isMeant(item) ? mergePatch(item, patch, keysOf) : item));
-    else merged = merged.concat([mergePatch({}, patch, keysOf)]);
+    else added.push(mergePatch({}, patch, keysOf));
   }
-  return merged;
+  return [...merged, ...added];
 }

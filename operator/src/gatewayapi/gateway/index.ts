@@ -36,3 +36,4 @@ export { type CertificateView, parseTlsSecret } from "./certificate.ts";
 export { createGuardRequirements } from "./guard-requirements.ts";
 export { createGuardedRoutes } from "./guarded-routes.ts";
 export { createInFlight, type InFlight } from "./in-flight.ts";
+export { lostProtections } from "./overrides.ts";

@@ -1,6 +1,7 @@
-// Which protections of its class a Gateway's settings drop: docs/reference/meshconfig.md#for-one-gateway
+// Which protections are lost where settings take the place of others: docs/reference/meshconfig.md
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
-import { fieldAt, fieldOf, fieldsOf, removedFields } from "../../core/lib/index.ts";
+import { switchedOff } from "@gatewright/crd-types/internal";
+import { deepEqual, fieldAt, fieldOf, fieldsOf, removedFields } from "../../core/lib/index.ts";
 import { completed } from "../merge-settings.ts";
 import { type Problem, warningOf } from "../problem.ts";
 
@@ -14,6 +15,14 @@ const protections = [
   /^telemetry\.accessLog\.(format|json)/,
 ];
 
+/** The same for the fields of a whole MeshConfig. */
+const protectionsOfClass = [
+  ...protections,
+  /^(requireGuards|gatewayOverrides|defaultGateways|namespaceBudget|paths\.escapedSlashes|telemetry\.accessLog)/,
+  /^(mesh\.(enabled|failureMode)|modules\.(signatures|fetch\.blockedCIDRs)|backends\.externalNames)/,
+  /^(extensionFilters\.(allowed|ordering)|trafficExtensions\.atGateways)$/,
+];
+
 /** Nothing is lost where the class only states one of these defaults, or allows more than they do. */
 const harmless: Readonly<Record<string, readonly unknown[]>> = {
   "clients.tls.minVersion": ["1.0", "1.1", "1.2"],
@@ -21,7 +30,21 @@ const harmless: Readonly<Record<string, readonly unknown[]>> = {
   "proxy.service.type": ["LoadBalancer"],
   "proxy.service.externalTrafficPolicy": ["Cluster"],
   "proxy.service.allocateLoadBalancerNodePorts": [true],
+  requireGuards: [false],
+  "mesh.enabled": [false],
+  "mesh.failureMode": ["Open"],
+  "backends.externalNames": ["Allow"],
 };
+
+/** The protections that a class loses if it has the settings `after` in place of `before`. */
+export function lostProtections(before: MeshConfigSpec = {}, after: MeshConfigSpec = {}): readonly string[] {
+  const isHarmless = (path: readonly string[], value: unknown) =>
+    deepEqual(value, fieldAt(switchedOff, ...path)) || harmless[path.join(".")]?.includes(value);
+  return removedFields(before, after)
+    .filter((path) => protectionsOfClass.some((pattern) => pattern.test(path.join("."))))
+    .filter((path) => !isHarmless(path, fieldAt(before, ...path)))
+    .map((path) => `spec.${path.join(".")}`);
+}
 
 function replacedProtections(own: MeshConfigSpec, ofClass: MeshConfigSpec): readonly string[] {
   const merged = completed(own, ofClass);

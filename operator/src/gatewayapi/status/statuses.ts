@@ -1,7 +1,7 @@
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
 import { configurationOf, preferredListenersKey } from "../../core/ir/index.ts";
 import { databaseKinds, type Graph, type Table } from "../../core/lib/index.ts";
-import { isFalse, isTrue, observedAt } from "../conditions.ts";
+import { isFalse, isTrue, observedAt, withWarnings } from "../conditions.ts";
 import { listenerKeyOf, rulesWithin } from "../gateway/index.ts";
 import { keyOf, type OptionalField, type StoredKind, type StoredKinds } from "../../core/store/index.ts";
 import { namesDatabases } from "../databases.ts";
@@ -31,7 +31,7 @@ import { futileHttpsPorts } from "./futile-settings.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatuses } from "./http-filter.ts";
 import { createClosedRules } from "./order-gaps.ts";
-import { createUnusedSettings } from "./unused-settings.ts";
+import { createUnusedSettings, type UnusedSettings } from "./unused-settings.ts";
 import type { ListenerSurroundings } from "./listener.ts";
 import { createExtensionStatuses } from "../extensions/index.ts";
 import { listenerSetStatus } from "./listener-set.ts";
@@ -66,8 +66,9 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
   const routes = createRouteConditions(graph, { remarkable, warnings }, inputs, sources);
   const surround = createListenerSurroundings(graph, inputs, sources, routes);
   const ancestors = createAncestors(graph, sources, createPrimaries(graph, inputs.store, sources.servicePolicies));
+  const unused = createUnusedSettings(graph, inputs);
   const tables: StatusTables = {
-    GatewayClass: createClassStatuses(graph, inputs, sources.classes),
+    GatewayClass: createClassStatuses(graph, inputs, sources.classes, unused),
     XMesh: createXMeshStatuses(graph, inputs, sources.xmeshes),
     Gateway: createGatewayStatuses(graph, inputs, sources, surround),
     ListenerSet: createListenerSetStatuses(graph, sources.listenerSets, surround),
@@ -80,7 +81,7 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
     ServicePolicy: createServicePolicyStatuses(graph, inputs, sources, ancestors),
     HTTPFilter: createFilterStatuses(graph, inputs, { ...sources, warnings }, ancestors),
     ...createExtensionStatuses(graph, inputs, sources),
-    MeshConfig: createMeshConfigStatuses(graph, inputs, sources),
+    MeshConfig: createMeshConfigStatuses(graph, inputs, sources, unused),
     ...createBackendStatuses(graph, inputs, sources, ancestors),
     XTelemetryPolicy: createTelemetryPolicyStatuses(graph, inputs, sources.telemetry),
   };
@@ -110,6 +111,7 @@ function createClassStatuses(
   graph: Graph,
   { store, unavailable }: Inputs,
   classes: Table<ClassView>,
+  unused: UnusedSettings,
 ): Table<DesiredStatus> {
   const isAbsent = (what: StoredKind | OptionalField) => unavailable?.get(what)?.kind === "absent";
   return deriveStatuses(graph, "GatewayClass", {
@@ -118,7 +120,10 @@ function createClassStatuses(
       const object = store.objects.GatewayClass.get(name);
       if (object === undefined) return undefined;
       const features = [...featuresWhere(isAbsent), ...backendFeaturesWhere(isAbsent)].toSorted();
-      return statusOf(object, view.conditions, { supportedFeatures: features.map((feature) => ({ name: feature })) });
+      const conditions = view.conditions.map((each) =>
+        each.type === "Accepted" ? withWarnings(each, unused.ofClass(view)) : each,
+      );
+      return statusOf(object, conditions, { supportedFeatures: features.map((feature) => ({ name: feature })) });
     },
   });
 }
@@ -268,6 +273,7 @@ function createMeshConfigStatuses(
   graph: Graph,
   inputs: Inputs,
   { classes, mesh, telemetry, rateLimitService }: StatusSources,
+  unused: UnusedSettings,
 ): Table<DesiredStatus> {
   const fetching = graph.index("classesWithDatabases", classes, (view) =>
     view.mesh && namesDatabases(view.mesh) ? [keyOf(view.mesh)] : [],
@@ -283,7 +289,6 @@ function createMeshConfigStatuses(
   }
   const { store, settings, quarantine } = inputs;
   const { MeshConfig } = store.objects;
-  const ifUnused = createUnusedSettings(graph, inputs);
   return deriveStatuses(graph, "MeshConfig", {
     from: MeshConfig,
     compute: (object, key) => {
@@ -298,7 +303,7 @@ function createMeshConfigStatuses(
         return statusOf(object, [isFalse(MeshConfigConditionAccepted, problem), ...ofDatabases]);
       const conditions = [
         isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [
-          ...ifUnused(object),
+          ...unused.ofConfig(object),
           ...overriddenFields(object),
           ...ofTelemetry,
           ...peerBundleProblems(object, store),

@@ -1,20 +1,26 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Graph } from "../../core/lib/index.ts";
 import { keyOf, objectKey } from "../../core/store/index.ts";
+import { lostProtections } from "../gateway/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { type Problem, warningOf } from "../problem.ts";
+import type { ClassView } from "../views.ts";
 
 type Reference = { readonly kind: string; readonly name: string; readonly namespace?: string };
 
 const keysOf = (ref: Reference | undefined, namespace = ref?.namespace): readonly string[] =>
   ref?.kind === "MeshConfig" ? [objectKey(namespace ?? "", ref.name)] : [];
 
-/**
- * Returns a function that warns of a MeshConfig in the operator's namespace to which nothing refers, while our class
- * refers to another. Its author may believe that its guards apply.
- */
-export function createUnusedSettings(graph: Graph, inputs: Inputs): (mesh: MeshConfig) => readonly Problem[] {
-  const { GatewayClass, Gateway, XMesh } = inputs.store.objects;
+export type UnusedSettings = {
+  /** Warns of such a MeshConfig while our class refers to another. Its author may believe that its guards apply. */
+  readonly ofConfig: (mesh: MeshConfig) => readonly Problem[];
+  /** Warns of the protections that such a MeshConfig has and a class lacks, as after a change of its reference. */
+  readonly ofClass: (view: ClassView) => readonly Problem[];
+};
+
+/** The warnings about a MeshConfig in the operator's namespace to which nothing refers. */
+export function createUnusedSettings(graph: Graph, inputs: Inputs): UnusedSettings {
+  const { GatewayClass, Gateway, MeshConfig: configs, XMesh } = inputs.store.objects;
   const { controllerName, rootNamespace } = inputs.settings;
   const users = [
     graph.index("classesBySettings", GatewayClass, ({ spec }) => keysOf(spec.parametersRef)),
@@ -26,12 +32,28 @@ export function createUnusedSettings(graph: Graph, inputs: Inputs): (mesh: MeshC
   const configured = graph.index("classesWithSettings", GatewayClass, ({ spec }) =>
     spec.parametersRef ? [spec.controllerName] : [],
   );
-  return (mesh) => {
-    if (mesh.metadata.namespace !== rootNamespace || users.some((each) => each.get(keyOf(mesh)))) return [];
-    const [name] = [...(configured.get(controllerName) ?? [])].toSorted();
-    if (name === undefined) return [];
-    const other = GatewayClass.get(name)?.spec.parametersRef?.name;
-    const message = `nothing refers to this MeshConfig, so it has no effect; GatewayClass ${name} refers to ${other}`;
-    return [warningOf("unused-settings", message)];
+  const byNamespace = graph.index("settingsOfRoot", configs, ({ metadata }) =>
+    metadata.namespace === rootNamespace ? [rootNamespace] : [],
+  );
+  const isUnused = (key: string) => users.every((each) => each.get(key) === undefined);
+  return {
+    ofConfig: (mesh) => {
+      const isEmpty = Object.keys(mesh.spec ?? {}).length === 0;
+      if (mesh.metadata.namespace !== rootNamespace || isEmpty || !isUnused(keyOf(mesh))) return [];
+      const [name] = [...(configured.get(controllerName) ?? [])].toSorted();
+      if (name === undefined) return [];
+      const other = GatewayClass.get(name)?.spec.parametersRef?.name;
+      const message = `nothing refers to this MeshConfig, so it has no effect; GatewayClass ${name} refers to ${other}`;
+      return [warningOf("unused-settings", message)];
+    },
+    ofClass: ({ mesh }) =>
+      (mesh?.metadata.name ? [...(byNamespace.get(rootNamespace) ?? [])] : [])
+        .filter(isUnused)
+        .toSorted()
+        .flatMap((key) => {
+          const lost = lostProtections(configs.get(key)?.spec, mesh?.spec).join(", ");
+          const message = `MeshConfig ${mesh?.metadata.name} lacks ${lost} of MeshConfig ${key}, which is not in use; copy that, or delete the unused one`;
+          return lost === "" ? [] : warningOf("dropped-protection", message, "spec.parametersRef");
+        }),
   };
 }

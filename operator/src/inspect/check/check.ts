@@ -1,3 +1,4 @@
+import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { type Change, storedKinds } from "../../core/store/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import type { LateValues } from "./as-applied.ts";
@@ -27,6 +28,8 @@ export type CheckOptions = {
   readonly controllerName: string;
   /** The GatewayClass that is assumed to exist. */
   readonly gatewayClass: string;
+  /** The defaults of a class that names none. */
+  readonly defaults?: DefaultsName | undefined;
   readonly rootNamespace: string;
   /** The current time, for warnings about the validity of certificates. */
   readonly nowMs: number;
@@ -77,7 +80,7 @@ export function translateInputs(inputs: readonly Input[], options: CheckOptions)
 }
 
 function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules = false) {
-  const { controllerName, gatewayClass, rootNamespace, nowMs, isComplete } = options;
+  const { controllerName, gatewayClass, defaults, rootNamespace, nowMs, isComplete } = options;
   const served = { ...createServed(options.channel, options.kubernetesMinor), hasOverlay: options.hasOverlay === true };
   const tally = createTally();
   const { objects, changes, written, passedOver, skipped, foreign } = readInputs(inputs, served, tally, options);
@@ -107,17 +110,18 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
     translateOnce(some, {
       controllerName,
       rootNamespace,
+      defaults,
       nowMs,
       absent: served.absent,
       assumesModules,
       onError: (table, key, error) => tally.add(bugOf(table, key, error)),
     });
   const translated = translate(all);
-  const mayBeAsWritten = !changes.some(({ kind }) => kind === "GatewayClass");
+  const mayBeAsWritten = defaults === undefined && !changes.some(({ kind }) => kind === "GatewayClass");
   const conditions = { reporter, assumed: assumed.names, isWritten, isComplete, mayBeAsWritten };
   const standIns = tellWithStandIns(translated, conditions, controllerName);
   const rendered = { changes: [...all, ...standIns], translated, translate, reporter };
-  if (mayBeAsWritten) tellListenerOrder(rendered, rootNamespace);
+  if (mayBeAsWritten) tellListenerOrder(rendered);
   for (const finding of lostPolicies({ foreign, objects }, translated, assumed.names)) tally.add(finding);
   tellDanglingReferences(present, { reporter, controllerName, isComplete });
   return { result, written, rendered };

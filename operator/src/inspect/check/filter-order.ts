@@ -1,4 +1,5 @@
 // Reports the rules and listeners whose filters do not run as they are written: docs/reference/filter-order.md
+import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import type { Change } from "../../core/store/index.ts";
 import { misordersAt, misordersOf, parseRouteKey, swapsOf } from "../../gatewayapi/index.ts";
 import type { ConditionOptions } from "./conditions.ts";
@@ -42,15 +43,13 @@ type Rendered = {
 };
 
 /** For files without a class: the listeners that a new installation refuses, and the swaps of the others. */
-export function tellListenerOrder({ changes, translated, translate, reporter }: Rendered, rootNamespace: string): void {
+export function tellListenerOrder({ changes, translated, translate, reporter }: Rendered): void {
   const hasList = changes.some(
     ({ kind, object }) =>
       (kind === "Gateway" || kind === "ListenerSet") &&
       object?.spec.listeners.some(({ filters }) => (filters?.requests?.length ?? 0) > 1),
   );
-  const refusals = hasList
-    ? problemsFor(translate(asWritten(changes, rootNamespace)), "InvalidListenerFilterOrder")
-    : [];
+  const refusals = hasList ? problemsFor(translate(withLatestDefaults(changes)), "InvalidListenerFilterOrder") : [];
   for (const { kind, key, field, message } of refusals) {
     const told = `${newInstallation} does not accept this listener: ${message}`;
     reporter.tell({ kind, key, field, message: told, severity: "warning", rule: "filter-order", hint: classHint });
@@ -70,23 +69,11 @@ const problemsFor = ({ statuses }: Translated, reason: string) =>
       ),
     );
 
-/** The objects with the settings of a new installation for each class. Listeners do not depend on routes, so these are left out. */
-function asWritten(changes: readonly Change[], namespace: string): readonly Change[] {
-  const [group, name] = ["config.aether.io", "as-written"];
-  const parametersRef = { group, kind: "MeshConfig", name, namespace };
-  const spec = { extensionFilters: { ordering: "AsWritten" } } as const;
-  const object = {
-    apiVersion: "config.aether.io/v1",
-    kind: "MeshConfig",
-    metadata: { name, namespace },
-    spec,
-  } as const;
-  return [
-    { kind: "MeshConfig", key: `${namespace}/${name}`, object },
-    ...changes.flatMap((change): Change | [] => {
-      if (change.kind.endsWith("Route")) return [];
-      if (change.kind !== "GatewayClass" || change.object === undefined) return change;
-      return { ...change, object: { ...change.object, spec: { ...change.object.spec, parametersRef } } };
-    }),
-  ];
-}
+/** The objects with the defaults of a new installation for each class. Listeners do not depend on routes, so these are left out. */
+const withLatestDefaults = (changes: readonly Change[]): readonly Change[] =>
+  changes.flatMap((change): Change | [] => {
+    if (change.kind.endsWith("Route")) return [];
+    if (change.kind !== "GatewayClass" || change.object === undefined) return change;
+    const metadata = { ...change.object.metadata, annotations: { [defaultsAnnotation]: latestDefaults } };
+    return { ...change, object: { ...change.object, metadata } };
+  });

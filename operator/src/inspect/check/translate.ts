@@ -1,3 +1,4 @@
+import type { DefaultsName } from "@gatewright/crd-types/internal";
 import {
   assumedAddresses,
   createTranslation,
@@ -21,6 +22,7 @@ export type Extendable = Translated & { readonly add: (changes: readonly Change[
 export type TranslateOptions = {
   readonly controllerName: string;
   readonly rootNamespace: string;
+  readonly defaults?: DefaultsName | undefined;
   readonly nowMs: number;
   /** Kinds that the cluster does not have. */
   readonly absent: readonly StoredKind[];
@@ -32,7 +34,7 @@ export type TranslateOptions = {
 
 /** Translates objects once, assuming that all addresses are assigned and that Envoy accepts everything. */
 export function translateOnce(changes: readonly Change[], options: TranslateOptions): Extendable {
-  const { controllerName, rootNamespace, nowMs, absent, onError } = options;
+  const { controllerName, rootNamespace, defaults, nowMs, absent, onError } = options;
   const graph = createGraph({ onError });
   const store = createStore(graph);
   const placements = graph.source<Placement>("placements");
@@ -40,7 +42,7 @@ export function translateOnce(changes: readonly Change[], options: TranslateOpti
   const clock = graph.source<number>("clock");
   const unavailable = graph.source<Unavailability>("unavailable");
   const modules = graph.source<ReadonlyMap<string, ModuleState>>("modules");
-  const settings: Settings = { controllerName, rootNamespace, isOnlyController: true };
+  const settings: Settings = { controllerName, rootNamespace, defaults, isOnlyController: true };
   const translation = createTranslation(graph, {
     store,
     placements,

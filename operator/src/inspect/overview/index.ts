@@ -1,5 +1,5 @@
 export { namespaceOf } from "../../core/lib/index.ts";
-export { withDefaultClass } from "./default-class.ts";
+export { assumedDefaults, lacksClass, withDefaultClass } from "./default-class.ts";
 export { listenersOf } from "./listeners-of.ts";
 export { createDanglingReferences, type DanglingReferences } from "./dangling-references.ts";
 export { invalidObjects, placeIn, problemsOfFiles } from "./manifests.ts";

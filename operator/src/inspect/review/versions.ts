@@ -1,4 +1,5 @@
 // Turns files, or a cluster with files applied to it, into configurations.
+import { type DefaultsName, defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { memoryProblem } from "../../cluster/source/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
@@ -16,6 +17,8 @@ export type ReviewOptions = LateValues & {
   readonly controllerName: string;
   /** The GatewayClass that is assumed to exist. */
   readonly gatewayClass: string;
+  /** The defaults of a class that names none. */
+  readonly defaults?: DefaultsName | undefined;
   readonly rootNamespace: string;
   /** If true, files are taken to be all that the cluster has. */
   readonly isComplete: boolean;
@@ -64,7 +67,14 @@ export function applyTo(cluster: Cluster, files: Source): Source {
   const now = new Date().toISOString().replace(/\.\d+/, "");
   for (const change of files.changes) {
     const existing = objects.get(nameOf(change))?.object;
-    const metadata = { ...change.object?.metadata, creationTimestamp: existing?.metadata.creationTimestamp ?? now };
+    // A class keeps the name of its defaults.
+    const name = existing?.metadata.annotations?.[defaultsAnnotation];
+    const named = name && { annotations: { [defaultsAnnotation]: name, ...change.object?.metadata.annotations } };
+    const metadata = {
+      ...change.object?.metadata,
+      ...named,
+      creationTimestamp: existing?.metadata.creationTimestamp ?? now,
+    };
     const status = existing && "status" in existing && { status: existing.status };
     objects.set(nameOf(change), {
       ...change,
@@ -101,6 +111,7 @@ export function createTranslator(sources: readonly Source[], options: ReviewOpti
     const translated = translateOnce([...fallback, ...own, ...source.changes], {
       controllerName,
       rootNamespace,
+      defaults: options.defaults,
       nowMs: Date.now(),
       absent: [],
       assumesModules: true,

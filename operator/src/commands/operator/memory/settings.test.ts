@@ -8,6 +8,7 @@ import { fieldAt, fieldsOf, silentLogger } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
 import { meshSettingsOf } from "../../../gatewayapi/index.ts";
 import { createReconciler } from "../../../serve/reconcile/index.ts";
+import { tellDroppedProtections } from "../dropped-protections.ts";
 import { createKeptReferences } from "./references.ts";
 import { createSavedMemory } from "./saved-memory.ts";
 
@@ -85,10 +86,12 @@ describe("the settings of a class", () => {
       guards: () => assert.fail(),
       events: { tell: () => assert.fail() },
     });
+    const dropped: string[] = [];
     const references = createKeptReferences({
       ...common,
       events: { tell: (_, { reason }) => told.push(reason) },
     });
+    reconciler.onRound(tellDroppedProtections(reconciler, { tell: (_, { note }) => void dropped.push(note) }));
     replicas.defer(() => references.close().then(settings.close).then(reconciler.close));
     /** The failure mode of the mesh in each round, or "off". */
     const modes = new Set<string>();
@@ -112,6 +115,7 @@ describe("the settings of a class", () => {
       mode,
       lead: () => (settings.update(), references.update(), settled()),
       see: (...changes: readonly (readonly Change[])[]) => (observe(changes.flat()), settled()),
+      dropped,
       translation: reconciler.translation,
       says: () => JSON.stringify(reconciler.statuses.get("GatewayClass ours")?.status["conditions"]),
     };
@@ -219,6 +223,17 @@ describe("the settings of a class", () => {
       request: "5s",
       backendRequest: "2s",
     });
+  });
+
+  it("get an event if a new reference drops a protection, also if the former MeshConfig goes with it", async () => {
+    const guarding = meshConfig({ requireGuards: true });
+    const { see, dropped } = await start([namedClass("0.7", "default"), guarding]);
+    await see(namedClass("0.7", "values"), without(guarding));
+    await see(meshConfig({ proxy: { replicas: 2 } }, "values"));
+    await see(namedClass("0.7", "default"), guarding);
+    assert.deepEqual(dropped, [
+      "the class now refers to MeshConfig values, which lacks spec.requireGuards of MeshConfig default",
+    ]);
   });
 
   it("are not given to another controller's class of the same name", async () => {

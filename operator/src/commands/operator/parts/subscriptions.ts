@@ -1,5 +1,6 @@
 import type { Metrics } from "../../../core/telemetry/index.ts";
 import { logDiscardedExtensions } from "../discarded-extensions.ts";
+import { tellDroppedProtections } from "../dropped-protections.ts";
 import { tellLeavingPorts } from "../leaving-events.ts";
 import { createLostGuards } from "../lost-guards.ts";
 import { defineMetrics } from "../metrics.ts";
@@ -14,6 +15,7 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
   reconciler.onRound(endpointEvents.update);
   election.onChange(endpointEvents.update);
   reconciler.onRound(tellLeavingPorts(reconciler, events));
+  reconciler.onRound(tellDroppedProtections(reconciler, events));
   const lostGuards = createLostGuards(reconciler, events, parts.losses);
   reconciler.onRound(lostGuards.update);
   metrics.define(lostGuards.metric);

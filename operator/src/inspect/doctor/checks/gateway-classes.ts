@@ -18,7 +18,9 @@ function problemsOf({ metadata: { name }, spec, status }: GatewayClass): readonl
   if (accepted.status === "False") {
     const { parametersRef: ref } = spec;
     const advice =
-      ref === undefined ? describe : `create or correct ${ref.kind} ${ref.name}, or the class's spec.parametersRef`;
+      ref === undefined || accepted.message.startsWith("metadata.")
+        ? describe
+        : `create or correct ${ref.kind} ${ref.name}, or the class's spec.parametersRef`;
     return [error(`GatewayClass ${name} is not accepted: ${accepted.message}`, advice)];
   }
   return (status?.conditions ?? [])

@@ -1,6 +1,7 @@
 import type { Check } from "../cluster-facts.ts";
 import { checkBudgets } from "./budgets.ts";
 import { checkCrdOwners } from "./crd-owners.ts";
+import { checkDefaults } from "./defaults.ts";
 import { checkEnvoys } from "./envoys.ts";
 import { checkGatewayAddresses } from "./gateway-addresses.ts";
 import { checkGatewayApi } from "./gateway-api.ts";
@@ -39,6 +40,7 @@ export const checks: Readonly<Record<string, Check>> = {
   "operator-rights": checkOperatorRights,
   webhook: checkWebhook,
   "gateway-classes": checkGatewayClasses,
+  defaults: checkDefaults,
   "gateway-addresses": checkGatewayAddresses,
   gateways: checkGateways,
   "gateway-services": checkGatewayServices,

@@ -3,6 +3,7 @@ import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
 import { clusterFacts } from "../cluster-facts.ts";
 import { createReader } from "../reader.ts";
+import { checkDefaults } from "./defaults.ts";
 import { checkNetworkPolicies } from "./network-policies.ts";
 import { checkProduction } from "./production.ts";
 import { checkRateLimitService } from "./rate-limit-service.ts";
@@ -109,6 +110,24 @@ describe("the doctor's checklist for production", () => {
   });
 
   it("says nothing unless the user asks", async () => assert.equal(await diagnose(unguarded, false), ""));
+});
+
+describe("the doctor, about named defaults", () => {
+  const spec = { controllerName, parametersRef: { name: "default" } };
+  const metadata = { name: "ours", annotations: { "gatewright.dev/defaults": "0.7" } };
+  const named = {
+    gatewayclasses: list({ metadata, spec }),
+    "system/meshconfigs/default": { spec: { requireGuards: true } },
+  };
+
+  it("tells an older class what the name would add, and not what it states", async () => {
+    const said = await diagnose({}, false, checkDefaults);
+    assert.match(said, /^ok GatewayClass ours .*0.7, which would add extensionFilters.ordering: "AsWritten", /);
+    assert.doesNotMatch(said, /escapedSlashes/);
+    assert.equal(await diagnose(named, false, checkDefaults), "");
+  });
+
+  it("counts them for the checklist", async () => assert.match(await diagnose(named), /^ok .*$/));
 });
 
 describe("the doctor, about protections outside of Gatewright", () => {

@@ -4,6 +4,7 @@ import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
+import { settingsOf } from "../class-settings.ts";
 import type { Check, ClusterFacts } from "../cluster-facts.ts";
 import { pathOf } from "../reader.ts";
 import { orOk, type Result, warning } from "../result.ts";
@@ -73,10 +74,10 @@ async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, c
       ),
     );
 
-  const settingsAt = async (place: string, reference?: { readonly name: string }) =>
-    (reference && (await reader.get<MeshConfig>(pathOf(kinds.MeshConfig, place, reference.name)))?.spec) ?? {};
-  const inherited = await settingsAt(cluster.namespace, ofClass?.spec.parametersRef);
-  const own = await settingsAt(namespace, gateway.spec.infrastructure?.parametersRef);
+  const inherited = await settingsOf(ofClass, cluster);
+  const reference = gateway.spec.infrastructure?.parametersRef;
+  const own =
+    (reference && (await reader.get<MeshConfig>(pathOf(kinds.MeshConfig, namespace, reference.name)))?.spec) ?? {};
   const { escapedSlashes = "UnescapeAndRedirect" } = { ...inherited.paths, ...own.paths };
   if (escapedSlashes === "UnescapeAndRedirect")
     problems.push(
@@ -106,10 +107,7 @@ async function openEgress({ metadata, spec }: Gateway, ofClass: GatewayClass | u
   const { reader } = cluster;
   const admitted = [spec.allowedListeners, ...spec.listeners.map(({ allowedRoutes }) => allowedRoutes)];
   if (!admitted.some((each) => ["All", "Selector"].includes(each?.namespaces?.from ?? ""))) return [];
-  const reference = ofClass?.spec.parametersRef;
-  const settings =
-    reference && (await reader.get<MeshConfig>(pathOf(kinds.MeshConfig, cluster.namespace, reference.name)));
-  if (settings?.spec?.backends?.externalNames === "Deny") return [];
+  if ((await settingsOf(ofClass, cluster)).backends?.externalNames === "Deny") return [];
   const policies = await networkPoliciesIn(reader, metadata.namespace);
   if (policies.some((policy) => policy.spec?.policyTypes?.includes("Egress"))) return [];
   return [

@@ -1,0 +1,27 @@
+import { latestDefaults } from "@gatewright/crd-types/internal";
+import { assumedDefaults, lacksClass } from "../../inspect/overview/index.ts";
+import type { ReviewOptions, Version } from "../../inspect/review/index.ts";
+
+/** Runs a review. If it had to assume the defaults, and the latest ones give another result, a note says so. */
+export function notingDefaults<
+  Versions extends readonly Version[],
+  Result extends { readonly notes: readonly string[] },
+>(
+  options: ReviewOptions,
+  translate: (options: ReviewOptions) => Versions,
+  review: (versions: Versions) => Result,
+): Result {
+  const versions = translate(options);
+  const result = review(versions);
+  const assumes = (version: Version) => lacksClass(version.changes, options.controllerName) && mayDiffer(version);
+  if (options.defaults !== undefined || !versions.some(assumes)) return result;
+  const latest = review(translate({ ...options, defaults: latestDefaults }));
+  return JSON.stringify(latest) === JSON.stringify(result)
+    ? result
+    : { ...result, notes: [...result.notes, assumedDefaults] };
+}
+
+/** Without the latest defaults, whatever they would reorder or refuse has a warning, except for a default Gateway. */
+const mayDiffer = ({ changes, configuration: { statuses } }: Version): boolean =>
+  changes.some(({ object }) => object?.kind === "Gateway" && object.spec.defaultScope === "All") ||
+  [...statuses.keys()].some((key) => statuses.get(key)?.problems?.some(({ isWarning }) => isWarning));

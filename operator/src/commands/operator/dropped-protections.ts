@@ -1,0 +1,34 @@
+import type { MeshConfig } from "@gatewright/crd-types/config/v1";
+import type { EventRecorder } from "../../cluster/writer/kubernetes/index.ts";
+import { lostProtections } from "../../gatewayapi/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { regarding } from "./regarding.ts";
+
+/**
+ * Returns a listener for rounds, which reports a class whose new `parametersRef` drops protections. The class's status
+ * says so too, but only while the former MeshConfig exists.
+ */
+export function tellDroppedProtections(
+  { store, translation: { classes } }: Pick<Reconciler, "store" | "translation">,
+  events: Pick<EventRecorder, "tell">,
+): () => void {
+  const changed = classes.watch();
+  const known = new Map<string, MeshConfig>();
+  return () => {
+    for (const name of changed.take()) {
+      const [before, after, object] = [known.get(name), classes.get(name)?.mesh, store.objects.GatewayClass.get(name)];
+      if (after === undefined) known.delete(name);
+      else known.set(name, after);
+      if (!before || !after || !object || before.metadata.name === after.metadata.name) continue;
+      const lost = lostProtections(before.spec, after.spec).join(", ");
+      const note = `the class now refers to MeshConfig ${after.metadata.name}, which lacks ${lost} of MeshConfig ${before.metadata.name}`;
+      if (lost !== "")
+        events.tell(regarding(name, object), {
+          type: "Warning",
+          action: "ChangeParameters",
+          reason: "ProtectionDropped",
+          note,
+        });
+    }
+  };
+}
