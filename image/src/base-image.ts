@@ -73,9 +73,12 @@ function lacking(wanted: readonly string[], files: readonly Entry[]): string {
     .join(", ");
 }
 
-async function download(name: string, { architecture, downloads, isInsecure, env }: BaseOptions) {
+async function download(name: string, { architecture, downloads, isInsecure, env, report }: BaseOptions) {
   const reference = parseReference(name);
-  const repository = openRepository(reference, await createUserClient(reference, { env, isInsecure }));
+  const onLoginFailure = (error: unknown): undefined => {
+    report(`pulling without credentials, since ${messageOf(error)}`);
+  };
+  const repository = openRepository(reference, await createUserClient(reference, { env, isInsecure, onLoginFailure }));
   const image = await findImage(repository, reference.digest ?? reference.tag ?? "", { architecture, name });
   const read = (part: Descriptor) =>
     kept(downloads, { algorithm: "sha256", hex: part.digest.slice("sha256:".length) }, "one of its parts", () =>

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { pushImage } from "../../operator/src/modules/oci/index.ts";
@@ -83,6 +83,15 @@ describe("a base image in a real registry", () => {
 
   it("takes the place of a package that the mirror has lost", async () =>
     assert.equal((await find({ mirrors: { debian: `http://${host}/debian` } })).kind, "base"));
+
+  it("is pulled without credentials if Docker's credential helper fails", async () => {
+    const folder = await mkdtemp(path.join(work, "docker-"));
+    await writeFile(path.join(folder, "config.json"), '{"credsStore": "absent"}');
+    const lines: string[] = [];
+    const env = { DOCKER_CONFIG: folder };
+    assert.equal((await find({ base: `${host}/cc`, env, report: (line) => lines.push(line) })).kind, "base");
+    assert.match(lines.join("\n"), /pulling without credentials, since .* docker-credential-absent, which fails/);
+  });
 
   it("serves the mesh only if it has the mesh's programs", async () => {
     await assert.rejects(find({ needsMesh: true }), /the mesh needs Debian's packages, but no mirror .* Dockerfile/);

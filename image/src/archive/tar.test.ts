@@ -50,7 +50,7 @@ describe("tar archives", () => {
     tar("-xpf", "it.tar");
     spawnSync("ln", ["a/program", "z-second"], { cwd: work });
     for (const format of ["gnu", "pax"]) {
-      tar(`--format=${format}`, "--sort=name", "-cf", "other.tar", "./a", "./tmp", `./${long}`, "./b", "./z-second");
+      tar(`--format=${format}`, "-cf", "other.tar", "./a", "./tmp", `./${long}`, "./b", "./z-second");
       const read = readTar(await readFile(path.join(work, "other.tar")));
       const by = new Map(read.map((entry) => [entry.path, entry]));
       const contentOf = (name: string) => {

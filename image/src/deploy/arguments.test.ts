@@ -12,12 +12,21 @@ describe("the arguments of npm run deploy", () => {
       assert.equal(outcome(`--registry ${registry}/`), `${registry}/gatewright/operator`);
   });
 
+  it("name a repository of two parts on Docker Hub, or any whole repository", () => {
+    assert.equal(outcome("--registry docker.io/ann"), "docker.io/ann/gatewright-operator");
+    assert.equal(outcome("--repository registry.example/edge"), "registry.example/edge");
+    for (const name of ["registry.example", "ann/edge", "registry.example/edge:1"])
+      assert.match(outcome(`--repository ${name}`), /write a host and a lower-case path/);
+    assert.match(outcome("--repository localhost/a --registry localhost"), /either --registry or --repository/);
+  });
+
   it("make only one registry insecure", () => {
     const hostOf = (...args: readonly string[]) => {
       const command = parseArguments(["--insecure", ...args]);
       return command.kind === "deploy" && command.insecureHost;
     };
     assert.equal(hostOf("--registry=own.test/team", "--base=public.test/cc"), "own.test");
+    assert.equal(hostOf("--repository=own.test/edge", "--base=public.test/cc"), "own.test");
     assert.equal(hostOf("--load=kind", "--base=own.test:5000/cc"), "own.test:5000");
     assert.equal(hostOf("--load=kind"), undefined);
   });

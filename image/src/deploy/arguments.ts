@@ -4,13 +4,17 @@ import { parseSystemArguments, type SystemArguments, systemOptions, systemUsage 
 import { isLoader, type Loader, localRepository } from "./load.ts";
 
 export const usage = `Usage: npm run deploy -- --registry HOST[/PATH] [options]
+       npm run deploy -- --repository HOST/NAME [options]
        npm run deploy -- --load kind|k3d|minikube [options]
 
 Builds the operator's image without a container runtime, brings it to the cluster's nodes, and installs or upgrades Gatewright with
 kubectl. Prints the image, and the commands for a first request. See docs/guides/install.md.
 
   --registry HOST[/PATH]
-                        push the image to HOST/PATH/gatewright/operator, with the credentials of \`docker login\`
+                        push the image to HOST/PATH/gatewright/operator, with the credentials of \`docker login\`.
+                        On Docker Hub, docker.io/USER means docker.io/USER/gatewright-operator
+  --repository HOST/NAME
+                        push the image to exactly this repository
   --load PROGRAM        load the image into a local cluster of kind, k3d or minikube, which then needs no registry
   --insecure            the registry may use plain HTTP, or any certificate. With --load, this means that of --base
   --context NAME        kubectl's context (default: the current one)
@@ -28,6 +32,7 @@ Exit codes: 0 done, 1 failed, 2 wrong usage.
 
 const options = {
   registry: { type: "string" },
+  repository: { type: "string" },
   load: { type: "string" },
   ...systemOptions,
   context: { type: "string" },
@@ -60,6 +65,31 @@ export type DeployCommand =
 
 const wrong = (message: string): DeployCommand => ({ kind: "wrong", message });
 
+/** The host must be localhost, or have a dot or a port. Otherwise container tools would take it for a user of Docker Hub. */
+const hostAndPath = /^(localhost|[\w-]+(\.[\w-]+)+|[\w-]+(?=:)|\[[\da-f:]+\])(:\d+)?(\/[a-z\d]+([._-]+[a-z\d]+)*)*$/;
+
+/** Docker Hub denies names with more than two parts. */
+const repositoryBelow = (registry: string): string =>
+  `${registry}/gatewright${/^((index|registry-1)\.)?docker\.io\/[^/]+$/.test(registry) ? "-" : "/"}operator`;
+
+function parseTarget(
+  given: Partial<Record<"registry" | "repository" | "load", string>>,
+): Pick<Deployment, "repository" | "loader"> | string {
+  const [option, other] = (["registry", "repository", "load"] as const).filter((name) => given[name] !== undefined);
+  if (option === undefined) return "--registry is required, or --repository, or --load for a local cluster";
+  if (other !== undefined) return `give either --${option} or --${other}`;
+  const value = given[option] ?? "";
+  if (option === "load")
+    return isLoader(value)
+      ? { repository: localRepository, loader: value }
+      : `--load ${value}: it must be kind, k3d or minikube`;
+  const place = value.replace(/\/$/, "");
+  const repository = option === "registry" ? repositoryBelow(place) : place;
+  return hostAndPath.test(place) && repository.includes("/")
+    ? { repository, loader: undefined }
+    : `--${option} ${value}: write a host and a lower-case path, such as registry.example/team`;
+}
+
 function parseCrds(given: { channel?: string; overlay?: string }): Pick<Installation, "channel" | "overlay"> | string {
   const { overlay, channel = overlay === undefined ? "standard" : "experimental" } = given;
   if (channel !== "standard" && channel !== "experimental")
@@ -79,30 +109,20 @@ export function parseArguments(args: readonly string[]): DeployCommand {
     return wrong(messageOf(error));
   }
   if (given.help) return { kind: "help" };
-  const { registry, load: loader, context, namespace = "gatewright-system", values } = given;
-  if (registry === undefined && loader === undefined)
-    return wrong("--registry is required, or --load for a local cluster");
-  if (registry !== undefined && loader !== undefined) return wrong("give either --registry or --load");
-  if (loader !== undefined && !isLoader(loader)) return wrong(`--load ${loader}: it must be kind, k3d or minikube`);
-  // The host must be localhost, or have a dot or a port. Otherwise container tools would take it for a user of Docker
-  // Hub.
-  if (
-    registry !== undefined &&
-    !/^(localhost|[\w-]+(\.[\w-]+)+|[\w-]+(?=:)|\[[\da-f:]+\])(:\d+)?(\/[a-z\d]+([._-]+[a-z\d]+)*)*\/?$/.test(registry)
-  )
-    return wrong(`--registry ${registry}: write a host and a lower-case path, such as registry.example/team`);
+  const { context, namespace = "gatewright-system", values } = given;
+  const target = parseTarget(given);
+  if (typeof target === "string") return wrong(target);
   const crds = parseCrds(given);
   if (typeof crds === "string") return wrong(crds);
   const unused = (["load", "context", "channel", "overlay", "namespace", "values"] as const).find(
     (name) => given[name] !== undefined,
   );
   if (given["push-only"] && unused !== undefined) return wrong(`--${unused} has no effect with --push-only`);
-  const system = parseSystemArguments(given);
+  const system = parseSystemArguments(target.loader === undefined ? { ...given, registry: target.repository } : given);
   if (typeof system === "string") return wrong(system);
   return {
     kind: "deploy",
-    repository: registry === undefined ? localRepository : `${registry.replace(/\/$/, "")}/gatewright/operator`,
-    loader,
+    ...target,
     ...system,
     installation: given["push-only"] ? undefined : { context, ...crds, namespace, values },
   };

@@ -10,6 +10,7 @@ import { formatFirstRequest } from "./first-request.ts";
 import { type Kubectl, userFolder } from "./kubectl.ts";
 import { type Loader, localRepository } from "./load.ts";
 import { classOf, flagOf, lostOptions, type OperatorDeployment } from "./operator-options.ts";
+import { untilRolledOut } from "./rollout.ts";
 
 type Manifest = {
   readonly apiVersion: string;
@@ -131,15 +132,7 @@ export async function openCluster(kubectl: Kubectl, installation: Installation, 
       report(`applying the operator in namespace ${namespace}`);
       await apply(objects.filter((object) => !isCrd(object)));
       report("waiting until its pods are ready");
-      await kubectl(["rollout", "status", "deployment/gatewright", `--namespace=${namespace}`, "--timeout=5m"]).catch(
-        async () => {
-          const pods = await kubectl(["get", "pods", `--namespace=${namespace}`]);
-          const remedy = loader === undefined ? "set imagePullSecrets with --values" : `${loader} has not loaded it`;
-          throw new ImageError(
-            `the operator is not ready after five minutes:\n${pods}If nodes cannot pull the image, ${remedy}. Otherwise run \`gatewright doctor\`.`,
-          );
-        },
-      );
+      await untilRolledOut(kubectl, { namespace, image, loader });
       const name = classOf(next);
       if (name === undefined) return;
       await kubectl(["wait", "--for=condition=Accepted", `gatewayclass/${name}`, "--timeout=2m"]);

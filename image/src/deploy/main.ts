@@ -10,20 +10,22 @@ import { type Deployment, parseArguments, usage } from "./arguments.ts";
 import { openCluster } from "./cluster.ts";
 import { connect } from "./kubectl.ts";
 import { createCommand, openLoader } from "./load.ts";
-import { createPusher } from "./push.ts";
+import { openPusher } from "./push.ts";
 
 async function deploy({ repository, loader, installation, ...system }: Deployment): Promise<void> {
   const build = { ...system, output: defaultOutput, report };
-  const push = createPusher(repository, system.insecureHost !== undefined);
+  const openRegistry = () => openPusher(repository, system.insecureHost !== undefined);
   if (installation === undefined) {
+    const push = await openRegistry();
     const built = await buildImage({ ...build, architectures, needsMesh: false });
     process.stdout.write(`${await push(defaultOutput, built)}\n`);
     return;
   }
   const connection = await connect(installation.context, createCommand(loader ?? "kind"));
-  const deliver = loader === undefined ? push : await openLoader(loader, connection.context);
+  const load = loader && (await openLoader(loader, connection.context));
   generateCode();
   const cluster = await openCluster(connection.kubectl, installation, loader);
+  const deliver = load ?? (await openRegistry());
   const built = await buildImage({ ...build, architectures: connection.architectures, needsMesh: cluster.hasMesh });
   const image = await deliver(defaultOutput, built);
   await cluster.install(image);

@@ -1,4 +1,4 @@
-import { pushImage } from "../../../operator/src/modules/oci/index.ts";
+import { pushImage, requirePushAccess } from "../../../operator/src/modules/oci/index.ts";
 import type { BuiltImage } from "../assemble.ts";
 import { ImageError, messageOf } from "../image-error.ts";
 import { mediaTypes, readBlob } from "../layout.ts";
@@ -6,12 +6,13 @@ import { report } from "../progress.ts";
 import { readManifest } from "../project.ts";
 
 /**
- * A function that pushes an image, and returns its reference. That includes the digest: with only the tag, nodes would
- * not pull a new build of the same version.
+ * Checks the right to push. Returns a function that pushes an image, and returns its reference. That includes the
+ * digest: with only the tag, nodes would not pull a new build of the same version.
  */
-export const createPusher =
-  (repository: string, isInsecure: boolean) =>
-  async (layout: string, { digest, platforms }: BuiltImage): Promise<string> => {
+export async function openPusher(repository: string, isInsecure: boolean) {
+  const user = { env: process.env, isInsecure };
+  await requirePushAccess(repository, user).catch(fail);
+  return async (layout: string, { digest, platforms }: BuiltImage): Promise<string> => {
     const target = `${repository}:${(await readManifest()).version}`;
     const layers = platforms.flatMap((platform) => platform.layers);
     const read = (wanted: string) => {
@@ -21,8 +22,11 @@ export const createPusher =
     };
     report(`pushing ${target}`);
     const root = { mediaType: mediaTypes.index, digest };
-    await pushImage(target, { root, read }, { env: process.env, isInsecure }).catch((error: unknown) => {
-      throw new ImageError(`cannot push the image: ${messageOf(error)}`);
-    });
+    await pushImage(target, { root, read }, user).catch(fail);
     return `${target}@${digest}`;
   };
+}
+
+function fail(error: unknown): never {
+  throw new ImageError(`cannot push the image: ${messageOf(error)}`);
+}

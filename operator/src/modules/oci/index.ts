@@ -3,5 +3,5 @@ export { findImage, type Image, readConfig } from "./image.ts";
 export { formatReference, type ImageReference, parseReference } from "./reference.ts";
 export { parseManifest } from "./manifest.ts";
 export { type Descriptor, digestOf, openRepository, referrersTag, type Repository } from "./registry.ts";
-export { type LocalImage, pushImage, type PushOptions, type Referrer } from "./push.ts";
+export { type LocalImage, pushImage, type PushOptions, type Referrer, requirePushAccess } from "./push.ts";
 export { createUserClient } from "./user-client.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startHttpServer } from "../../../../test/support/http-server.ts";
 import { type Registry, startRegistry } from "../../../../test/support/registry.ts";
-import { type LocalImage, pushImage } from "./push.ts";
+import { type LocalImage, pushImage, requirePushAccess } from "./push.ts";
 import { digestOf } from "./registry.ts";
 
 function imageOf(content: string): LocalImage {
@@ -81,6 +81,23 @@ describe("pushImage", function () {
     } finally {
       tokens.close();
     }
+  });
+
+  it("tests the right to push without an image", async () => {
+    const test = async (config: string, host = registry.host) => {
+      await writeFile(join(folder, "config.json"), config);
+      await requirePushAccess(`${host}/team/new`, {
+        env: { DOCKER_CONFIG: folder },
+        authorities: [registry.authority],
+      });
+    };
+    await test(registry.dockerConfig);
+    await assert.rejects(test("{}"), /asks for credentials, and there are none/);
+    const storage = {
+      filesystem: { rootdirectory: registry.dataFolder },
+      maintenance: { readonly: { enabled: true } },
+    };
+    await assert.rejects(test("{}", `127.0.0.1:${await registry.serveOpenly({ storage })}`), /team\/new: .*HTTP 405/);
   });
 
   it("says why it cannot push", async () => {

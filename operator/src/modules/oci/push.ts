@@ -35,6 +35,15 @@ export type PushOptions = UserClientOptions & {
 const manifestType = "application/vnd.oci.image.manifest.v1+json";
 const indexType = "application/vnd.oci.image.index.v1+json";
 
+/** Throws a `ModuleFault` unless the user may push to `repository`. It starts an upload, which the registry later discards. */
+export async function requirePushAccess(repository: string, options: UserClientOptions): Promise<void> {
+  const reference = parseReference(repository);
+  const user = await createUserClient(reference, options);
+  const { send } = connect(reference, "pull,push", user);
+  const start = async () => expectOk(await send("blobs/uploads/", { method: "POST" }), repository, 202);
+  (await retried(start, user)).body.destroy();
+}
+
 /**
  * Pushes an image to `registry/repository:tag` with the user's Docker credentials. The tag is set last, when all parts
  * are there. Throws a `ModuleFault`.

@@ -12,12 +12,14 @@ export type UserClientOptions = {
   readonly authorities?: readonly string[];
   /** The registry may use any certificate, or plain HTTP. The command's option for this is `--insecure`. */
   readonly isInsecure?: boolean;
+  /** Gets the reason if the credentials cannot be read. The client then has none, which is enough for a public image. */
+  readonly onLoginFailure?: (error: unknown) => undefined;
 };
 
 /** A client with the user's Docker credentials. */
 export async function createUserClient(
   reference: ImageReference,
-  { env, authorities = [], isInsecure }: UserClientOptions,
+  { env, authorities = [], isInsecure, onLoginFailure }: UserClientOptions,
 ): Promise<RepositoryOptions> {
   const client = createHttpClient({
     addresses: { allowsLoopback: true },
@@ -27,6 +29,6 @@ export async function createUserClient(
     // The timeout is long, because a registry hashes and moves a layer before it answers.
     stallMs: 300_000,
   });
-  const credentials = await findDockerLogin(reference, env);
+  const credentials = await findDockerLogin(reference, env).catch(onLoginFailure);
   return { client, credentials, clock: commandClock, signal: new AbortController().signal };
 }
