@@ -177,7 +177,7 @@ describe("a TrafficExtension of a Service, at a Gateway", function () {
     ] as const) {
       await gateway.product.remove("helper.yaml");
       await gateway.apply(onHelper("early", spec));
-      await gateway.reports("early", "Accepted=False TargetNotFound", { namespace: "team-a" });
+      await gateway.reports("early", "Accepted=False TargetNotServed", { namespace: "team-a" });
       await gateway.when(({ echo }) => echo?.backend === "app", "/helper");
       await gateway.product.write("helper.yaml", routes);
       let answer = await get("/helper");

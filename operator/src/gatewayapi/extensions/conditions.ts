@@ -24,19 +24,26 @@ type MatchedSite = {
   readonly codes: () => readonly ExtensionCode["kind"][];
 };
 
+type Circumstances = {
+  readonly sites: readonly MatchedSite[];
+  readonly missed: readonly Problem[];
+  readonly needs: readonly Problem[];
+};
+
 /**
  * The conditions of a TrafficExtension. `sites` are the sites at which the extension matches a port; `missed` has the
- * problems of its other targets.
+ * problems of its other targets, and `needs` all that it lacks in the classes of its sites.
  */
 export function extensionConditions(
   object: TrafficExtension,
   plans: readonly ExtensionPlan[],
-  { sites, missed }: { readonly sites: readonly MatchedSite[]; readonly missed: readonly Problem[] },
+  { sites, missed, needs }: Circumstances,
   inputs: Inputs,
 ): readonly DesiredCondition[] {
   const { spec } = object;
   const problems = plans.flatMap((plan) => (plan.kind === "valid" ? [] : [plan.problem]));
-  const problem = joinProblems([...new Map(problems.map((each) => [each.message, each])).values()]);
+  const all = problems.length === 0 ? [] : [...problems, ...needs, ...missed];
+  const problem = joinProblems([...new Map(all.map((each) => [each.message, each])).values()]);
   if (problem !== undefined) {
     const fails = plans.some((plan) => plan.kind !== "valid" && !isOmitted(plan, spec));
     const effect = effects[fails ? fallbackOf(spec) : "allow"];

@@ -92,6 +92,29 @@ describe("translation of extensions", () => {
     assert.deepEqual(problemsOf("TrafficExtension b/x"), ["TargetNotFound spec.targetRefs[1]"]);
   });
 
+  it("names every obstacle of a module for Istio's sidecars, until none is left", () => {
+    const { apply, statuses } = openWorld();
+    const metadata = "metadata: {name: app, namespace: a}";
+    const dynamicModule = { url: "example.com/m", sha256: "a".repeat(64), filterName: "f", imagePullSecret: "pull" };
+    apply(`{apiVersion: v1, kind: Service, ${metadata}, spec: {ports: [{name: http, port: 80}]}}`);
+    apply(extension("x", { targetRefs: [{ kind: "Service", name: "app" }], phase: "AUTHZ", dynamicModule }, "a"));
+    const accepted = (settings: object) => {
+      apply(extensionClass({ trafficExtensions: { wasmNamespaces: ["a"] }, ...settings }));
+      return JSON.stringify(statuses.get("TrafficExtension a/x")?.status);
+    };
+    const cures = /must be created in root namespace.*set spec\.modules\.enabled.*Secret a\/pull does not exist/;
+    assert.match(accepted({}), /"TargetNotServed".*gets requests from no Gateway, and is not in the mesh/);
+    const rules = "rules: [{backendRefs: [{name: app, port: 80}]}]";
+    apply(`{apiVersion: ${group}/v1, kind: HTTPRoute, ${metadata}, spec: {parentRefs: [{name: gw}], ${rules}}}`);
+    assert.match(accepted({}), /"TargetNotServed".*a\/app is not in the mesh.*by Gateway a\/gw; set spec\.atGateways/);
+    assert.match(accepted({}), cures);
+    const trafficExtensions = { atGateways: true };
+    assert.match(accepted({ trafficExtensions }), /"NotAllowed".*traffic is denied/);
+    assert.match(accepted({ trafficExtensions }), cures);
+    const allowing = { trafficExtensions, rootNamespace: "a", modules: { enabled: true } };
+    assert.match(accepted(allowing), /"RefNotFound","message":"spec.dynamicModule.imagePullSecret: [^;"]*"/);
+  });
+
   it("gives a team's wasm no files, environment, calls or Secrets of others", () => {
     const { apply, at, problemsOf } = openWorld();
     apply(

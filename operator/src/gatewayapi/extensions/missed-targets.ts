@@ -1,10 +1,14 @@
-import type { PolicyTargetReference } from "@gatewright/crd-types/extensions/v1alpha1";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { absent, type Problem } from "../problem.ts";
 import { isSupportedTarget } from "../refs/index.ts";
+import type { Extensions } from "./extensions.ts";
+import { matchesPort } from "./of-services.ts";
 import { labelsOf, names, type Selecting, type Target } from "./selection.ts";
+import type { ServiceUse } from "./service-uses.ts";
 
 const reason = "TargetNotFound";
+/** The target exists, but no Envoy would run the extension for it. */
+export const notServed = "TargetNotServed";
 
 const unserved = {
   Gateway: "is not served by this controller",
@@ -14,21 +18,29 @@ const unserved = {
 };
 
 /** The entries of `targetRefs` that name none of the `sites` which the object selects. */
-export const missedTargets = (object: Selecting, sites: readonly Target[], store: Store): readonly Problem[] =>
+export const missedTargets = (
+  object: Selecting,
+  sites: readonly Target[],
+  store: Store,
+  uses: Extensions["uses"],
+): readonly Problem[] =>
   (object.spec.targetRefs ?? []).flatMap((ref, index) => {
     const { namespace = "" } = object.metadata;
     if (!isSupportedTarget(ref) || sites.some((site) => names(ref, namespace, site))) return [];
-    const atGateways = object.kind === "TrafficExtension" && object.spec.atGateways === true;
-    return [{ reason, field: `spec.targetRefs[${index}]`, ...missOf(ref, namespace, store, atGateways) }];
+    const kind = ref.kind === "Service" || ref.kind === "Gateway" ? ref.kind : "GatewayClass";
+    const key = kind === "GatewayClass" ? ref.name : objectKey(namespace, ref.name);
+    const field = `spec.targetRefs[${index}]`;
+    if (store.objects[kind].get(key) === undefined) return { reason, field, ...absent(kind, key) };
+    const unused =
+      kind === "Service" && lacksGateway(object, uses?.get(key)) ? "gets requests from no Gateway, and " : "";
+    return { reason: notServed, field, message: `${kind} ${key} ${unused}${unserved[kind]}` };
   });
 
-function missOf(ref: PolicyTargetReference, namespace: string, { objects }: Store, atGateways: boolean) {
-  const kind = ref.kind === "Service" || ref.kind === "Gateway" ? ref.kind : "GatewayClass";
-  const key = kind === "GatewayClass" ? ref.name : objectKey(namespace, ref.name);
-  if (objects[kind].get(key) === undefined) return absent(kind, key);
-  const unused = atGateways && kind === "Service" ? "gets requests from no Gateway, and " : "";
-  return { message: `${kind} ${key} ${unused}${unserved[kind]}` };
-}
+/** Whether a route from a Gateway to the Service would help the extension, but there is none. */
+const lacksGateway = ({ kind, spec }: Selecting, uses: readonly ServiceUse[] = []): boolean =>
+  kind === "TrafficExtension" &&
+  spec.atGateways !== false &&
+  !uses.some(({ port, hasRequests }) => hasRequests && matchesPort(spec, port));
 
 /** Why an object selects nothing, for the case that no entry of `targetRefs` has a problem that explains it. */
 export function noTarget(object: Selecting): Problem {

@@ -5,6 +5,7 @@ import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { targetedServices } from "../refs/index.ts";
 import type { Extensions } from "./extensions.ts";
+import { notServed } from "./missed-targets.ts";
 import { isOfConnections, matchesPort } from "./of-services.ts";
 import type { ServiceUse } from "./service-uses.ts";
 
@@ -31,7 +32,7 @@ export function skippingGateways(
     return [...Map.groupBy(skipping, remedyFor)].map(([remedy, own]): Problem => {
       const gateways = listed([...new Set(own.map(({ gateway }) => `Gateway ${gateway}`))]);
       const message = `Service ${service} is reached without this extension by ${gateways}; ${remedy}`;
-      return { reason: "TargetNotFound", field: "spec.targetRefs", message, isWarning: true };
+      return { reason: notServed, field: "spec.targetRefs", message, isWarning: true };
     });
   });
 }

@@ -12,6 +12,7 @@ import { isGuard } from "./phase.ts";
 import { matchedPorts, portsForServices, selectedServices, type Selecting } from "./selection.ts";
 import { siteOf } from "./sites.ts";
 import { skippingGateways } from "./skipping-gateways.ts";
+import { unmetNeeds } from "./unmet-needs.ts";
 
 type Kind = "TrafficExtension" | "EnvoyFilter";
 
@@ -74,6 +75,26 @@ export function createExtensionStatuses(
       : conditions.some(({ message }) => message.endsWith(signature));
   }
 
+  const classNames = graph.index("classes for extensions", classes, () => ["any"]);
+  const needsIn = (object: StoredKinds["TrafficExtension"], names: Iterable<string>) =>
+    [...names]
+      .toSorted()
+      .map((className) => unmetNeeds(object, { className, mesh: classes.get(className)?.mesh }, inputs));
+
+  /**
+   * The condition of an object that selects nothing. It also names what would keep an extension from running once it
+   * has a target, under the class that asks the least: the extension is most likely meant for that one.
+   */
+  function withoutTarget(object: Selecting, missed: readonly Problem[]): DesiredCondition {
+    const byClass = object.kind === "TrafficExtension" ? needsIn(object, classNames.get("any") ?? []) : [];
+    const [fewest = []] = byClass.toSorted((one, other) => one.length - other.length);
+    const needs = fewest.map(
+      (need): Problem => (need.subject?.trouble === "missing" ? need : { ...need, isWarning: true }),
+    );
+    const [first = noTarget(object), ...rest] = missed;
+    return isFalse("Accepted", joinProblems([first, ...rest, ...needs]) ?? first);
+  }
+
   const statuses = (kind: Kind, conditionsOf: ConditionsOf) =>
     graph.map<DesiredStatus, StoredKinds[typeof kind]>(`statusOf${kind}`, {
       from: store.objects[kind],
@@ -82,12 +103,10 @@ export function createExtensionStatuses(
         const selected = [...selectedBy(kind, key)].flatMap((site) => sites.get(site) ?? []);
         const targets = selected.flatMap((site) => [site, ...selectedServices(object, site)]);
         const missed = [
-          ...missedTargets(object, targets, store),
+          ...missedTargets(object, targets, store, translated.uses),
           ...(object.kind === "TrafficExtension" ? skippingGateways(object, translated) : []),
         ];
-        const conditions =
-          conditionsOf(key, missed) ??
-          (isOurs(object) ? [isFalse("Accepted", joinProblems(missed) ?? noTarget(object))] : undefined);
+        const conditions = conditionsOf(key, missed) ?? (isOurs(object) ? [withoutTarget(object, missed)] : undefined);
         if (conditions === undefined) return undefined;
         return {
           kind,
@@ -121,7 +140,11 @@ export function createExtensionStatuses(
         };
         return [{ name, gateway: gatewayOf(site.proxy), hasListener: acted !== undefined, codes }];
       });
-      return extensionConditions(object, [...byClass.values()], { sites: matched, missed }, inputs);
+      const needs = needsIn(
+        object,
+        [...byClass.keys()].filter((name) => byClass.get(name)?.kind !== "valid"),
+      ).flat();
+      return extensionConditions(object, [...byClass.values()], { sites: matched, missed, needs }, inputs);
     }),
     EnvoyFilter: statuses("EnvoyFilter", (key, missed) => {
       const view = envoyFilters.get(key);

@@ -8,10 +8,7 @@ import { prohibitions } from "./permission.ts";
 import { policyOf } from "./sites.ts";
 import { wantedModule } from "./wanted-module.ts";
 
-/**
- * All that an extension lacks in a class, whether or not it selects anything there: permissions, and its pull Secret.
- * The extension's status names only the first of these problems.
- */
+/** All that an extension lacks in a class, whether or not it selects anything there: permissions, and its pull Secret. */
 export function unmetNeeds(
   object: TrafficExtension,
   { className, mesh }: { readonly className: string; readonly mesh: MeshConfig | undefined },
