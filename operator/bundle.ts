@@ -64,8 +64,13 @@ const kubeconfigsOnly: Plugin = {
 
 const { metafile } = await build({
   absWorkingDir: import.meta.dirname,
-  // The second is loaded by its path, for the first HTTPFilter. The third has libraries that users do not install.
-  entryPoints: ["./src/run.ts", "./src/xds/validate/rules.ts", "./src/modules/signatures/sigstore.ts"],
+  // The two with rules are loaded by their paths, on first use. The last has libraries that users do not install.
+  entryPoints: [
+    "./src/run.ts",
+    "./src/xds/validate/rules.ts",
+    "./src/gatewayapi/crd-rules.ts",
+    "./src/modules/signatures/sigstore.ts",
+  ],
   outdir: "dist",
   chunkNames: "bundled/[name]-[hash]",
   bundle: true,

@@ -27,7 +27,7 @@ export class Installation extends Chart {
   constructor(scope: Construct, id: string, props: InstallationProps) {
     super(scope, id);
     // cdk8s writes a file for each chart, also for a nested one. So the parts are drafted in an app of their own.
-    for (const object of objectsOf(props, { operatorCreatesClass: !isSet(props.defaults) })) {
+    for (const object of objectsOf(props, { operatorCreatesClass: true })) {
       const { namespace, name } = object.metadata;
       const added = new ApiObject(
         this,

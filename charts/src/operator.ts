@@ -50,7 +50,8 @@ export const defaultAffinity = {
 export class Operator extends Chart {
   constructor(scope: Construct, id: string, options: OperatorOptions) {
     super(scope, id);
-    const { namespace, replicas, controllerName, gatewayClass, podDisruptionBudget, meshConfig }: Options = options;
+    const { namespace, replicas, controllerName, gatewayClass, podDisruptionBudget, defaults, meshConfig }: Options =
+      options;
     const metadata = { name, namespace, labels };
     new Service(this, "service", {
       metadata,
@@ -89,7 +90,8 @@ export class Operator extends Chart {
         },
       });
     // With `meshConfig`, the chart `ClassSettings` has the class.
-    if (gatewayClass !== undefined && !isSet(meshConfig) && classToCreate(options) === undefined)
+    const hasClass = !isSet(meshConfig) && (isSet(defaults) || classToCreate(options) === undefined);
+    if (gatewayClass !== undefined && hasClass)
       new GatewayClass(this, "gateway-class", {
         metadata: { name: gatewayClass, labels },
         spec: { controllerName, description: classDescription },

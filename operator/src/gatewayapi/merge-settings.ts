@@ -1,9 +1,11 @@
 // How the named defaults, a class's MeshConfig and a Gateway's combine: docs/reference/meshconfig.md
+import { createRequire } from "node:module";
+import { extname } from "node:path";
 import type { AccessLog, MeshConfigSpec, ProxyService, TrustedProxies } from "@gatewright/crd-types/config/v1";
 import { type DefaultsName, namedDefaults } from "@gatewright/crd-types/internal";
-import { ruleProblems } from "@gatewright/crd-types/rules";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { fieldAt, fieldsOf, isFields, mergePatch, parseQuantity } from "../core/lib/index.ts";
+import { deepEqual, fieldAt, fieldsOf, isFields, mergePatch, parseQuantity } from "../core/lib/index.ts";
+import type * as CrdRules from "./crd-rules.ts";
 import { classFieldsOfLog } from "./mesh-config.ts";
 
 export type Layers = {
@@ -23,20 +25,32 @@ export type MergedSettings = {
 export function mergeSettings({ defaults = "none", ofClass = {}, ofGateway }: Layers): MergedSettings {
   const named = yielding(namedDefaults[defaults], mergePatch(ofClass, ofGateway ?? {}));
   const base: MeshConfigSpec = fieldsOf(mergePatch(named, ofClass));
-  if (ofGateway === undefined) return defaults === "none" ? { spec: ofClass } : judged(base, [ofClass]);
+  if (ofGateway === undefined) return defaults === "none" ? { spec: ofClass } : judged(base, [named, ofClass]);
   return base.gatewayOverrides === "Merge"
-    ? judged(completed(ofGateway, base), [ofClass, ofGateway])
+    ? judged(completed(ofGateway, base), [base, ofGateway])
     : { spec: ofGateway };
 }
 
 /** An object can be older than a rule, so a rule counts only if no layer breaks it by itself. */
 function judged(spec: MeshConfigSpec, layers: readonly MeshConfigSpec[]): MergedSettings {
+  if (layers.some((layer) => deepEqual(layer, spec))) return { spec };
   const contradiction = brokenRules(spec).find((rule) => !layers.flatMap(brokenRules).includes(rule));
   return { spec, ...(contradiction !== undefined && { contradiction }) };
 }
 
+/** Defined only in the bundle of `@gatewright/check`, which is a single file. */
+declare const bundledCrdRules: (() => typeof CrdRules) | undefined;
+
+/** An operator starts without the CEL library. Translation is synchronous, so it cannot use `import()`. */
+const crdRules = (): typeof CrdRules =>
+  typeof bundledCrdRules === "function"
+    ? bundledCrdRules()
+    : (createRequire(import.meta.url)(`./crd-rules${extname(import.meta.url)}`) as typeof CrdRules);
+
 const brokenRules = (spec: MeshConfigSpec): readonly string[] => [
-  ...ruleProblems(schemas.MeshConfig, { spec }).map(({ message }) => message.replace("Invalid value: ", "")),
+  ...crdRules()
+    .ruleProblems(schemas.MeshConfig, { spec })
+    .map(({ message }) => message.replace("Invalid value: ", "")),
   // Kubernetes has this rule for pods.
   ...Object.keys(spec.proxy?.resources?.requests ?? {})
     .filter((name) => exceeds(spec, spec, name))
@@ -51,8 +65,8 @@ const exceeds = (requesting: unknown, limiting: unknown, name: string): boolean 
   amountIn(requesting, "requests", name) > (amountIn(limiting, "limits", name) || Number.POSITIVE_INFINITY);
 
 /** A set without the request or limit of memory that a stated one contradicts. */
-function yielding(named: MeshConfigSpec, stated: unknown): unknown {
-  const without = (side: string) => mergePatch(named, { proxy: { resources: { [side]: { memory: null } } } });
+function yielding(named: MeshConfigSpec, stated: unknown): MeshConfigSpec {
+  const without = (side: string) => fieldsOf(mergePatch(named, { proxy: { resources: { [side]: { memory: null } } } }));
   if (exceeds(stated, named, "memory")) return without("limits");
   return exceeds(named, stated, "memory") ? without("requests") : named;
 }
