@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { exposeObjects } from "@gatewright/check";
 import { freePort } from "../../support/free-port.ts";
 import { startHttpServer } from "../../support/http-server.ts";
+import { logins } from "../support/combination-gateway.ts";
 import { allFeatures } from "../support/features.ts";
 import { assertNone, numberedInputs, startGateway } from "../support/law-gateway.ts";
 import { startApplication } from "./application.ts";
@@ -52,7 +53,8 @@ describe(`a stranger (seed ${seed})`, function () {
   this.timeout(300_000 + numbers.length * 5_000);
   const passed: string[] = [];
   const unlike: string[] = [];
-  const sites = { all: 0, guardedBesideOpenPage: 0, reached: 0 };
+  const refused: string[] = [];
+  const sites = { all: 0, guardedBesideOpenPage: 0, reached: 0, withUser: 0 };
   const guardedShapes = new Set<string>();
 
   before(async () => {
@@ -86,26 +88,22 @@ describe(`a stranger (seed ${seed})`, function () {
         const through = attemptsAt(site).filter((_, index) => application.reached.has(`${name}.test ${index}`));
         const faults = through.filter((each) => covers(claim, each, input));
         if (faults.length > 0)
-          passed.push(
-            report(`${shape?.name ?? "usual"}, ${way}, ${isGuarded ? "guarded" : "required"}: ${describeSome(faults)}`),
-          );
+          passed.push(report(`${describeSite(site)}, ${isGuarded ? "guarded" : "required"}: ${describeSome(faults)}`));
         if (shape && isGuarded && input.broken === undefined) guardedShapes.add(shape.name);
         if (shape) continue;
         sites.all++;
         sites.reached += Number(through.length > 0);
-        sites.guardedBesideOpenPage += Number(isGuarded && answers[at]?.[attempts.indexOf(openPage)] === 200);
+        if (!isGuarded || answers[at]?.[attempts.indexOf(openPage)] !== 200) continue;
+        sites.guardedBesideOpenPage++;
+        const headers = logins[Object.keys(input.guard).join()];
+        if (headers === undefined || input.broken !== undefined) continue;
+        const [status] = await tryAll(input, place.port, `${name}.test`, [{ states: "a user", headers }]);
+        sites.withUser++;
+        if (status !== 200) refused.push(report(`${way}: ${status}`));
       }
       // A broken part closes all that it was attached to, and that differs from way to way.
       if (input.broken !== undefined || !claims.slice(0, 2).every(({ isGuarded }) => isGuarded)) continue;
-      const [one = [], other = []] = answers;
-      // A guard ignores its exception of a route that rewrites to its paths. Without the guard, only these paths close.
-      const isRewritten = ({ path = "" }: Attempt) => input.open.includes("rewritten") && /^\/open/i.test(path);
-      // A listener's guard also refuses the requests that no rule takes.
-      const differing = attempts.flatMap((each, index) =>
-        one[index] === other[index] || isRewritten(each) || isUnrouted(one[index], other[index])
-          ? []
-          : { ...each, statuses: [one[index], other[index]] },
-      );
+      const differing = differencesBetween(answers, input);
       if (differing.length > 0) unlike.push(report(describeSome(differing)));
     }
   });
@@ -114,6 +112,11 @@ describe(`a stranger (seed ${seed})`, function () {
 
   it("gets the same answers from a list, a target, a selector, and an exception of the other routes", () =>
     assertNone(unlike));
+
+  it("gets the page once it has the credentials", () => {
+    assertNone(refused);
+    assert.ok(sites.withUser > sites.all / 20, JSON.stringify(sites));
+  });
 
   it("meets a working guard in each shape", () =>
     assert.deepEqual(
@@ -125,8 +128,21 @@ describe(`a stranger (seed ${seed})`, function () {
     assert.ok(sites.guardedBesideOpenPage > sites.all / 4 && sites.reached > sites.all / 50, JSON.stringify(sites)));
 });
 
+function differencesBetween([one = [], other = []]: readonly (readonly number[])[], input: Input) {
+  // A guard ignores its exception of a route that rewrites to its paths. Without the guard, only these paths close.
+  const isRewritten = ({ path = "" }: Attempt) => input.open.includes("rewritten") && /^\/open/i.test(path);
+  // A listener's guard also refuses the requests that no rule takes.
+  return attempts.flatMap((each, index) =>
+    one[index] === other[index] || isRewritten(each) || isUnrouted(one[index], other[index])
+      ? []
+      : { ...each, statuses: [one[index], other[index]] },
+  );
+}
+
 const isUnrouted = (...statuses: readonly (number | undefined)[]) =>
   !statuses.includes(200) && (statuses.includes(404) || statuses.includes(400));
+
+const describeSite = ({ way, shape }: Site) => (shape ? `${shape.name}, ${way}` : way);
 
 const describeSome = (some: readonly Attempt[]) =>
   `${some.length} attempts, such as ${JSON.stringify(some.slice(0, 2), (key, value) => (key === "cert" || key === "key" ? undefined : value))}`;
