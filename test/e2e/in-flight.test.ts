@@ -4,9 +4,10 @@ import type { ServerResponse } from "node:http";
 import { until } from "../lab/testing/until.ts";
 import { send } from "../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../support/http-server.ts";
+import { manifest } from "../explain/support/tables.ts";
 import { type ExtendedGateway, startExtendedGateway } from "./support/extensions.ts";
 import { atPath, filterRef, httpFilter, rules } from "./support/filters.ts";
-import { httpRoute, service } from "./support/manifests.ts";
+import { httpRoute, joinDocuments, service } from "./support/manifests.ts";
 
 const to = (name: string, ...filters: readonly object[]) => ({
   ...atPath(`/${name}`),
@@ -20,6 +21,37 @@ kind: ServicePolicy
 metadata: {name: roomy, namespace: team-a}
 spec: {targetRefs: [{name: roomy}], bufferSize: 64Mi}`;
 
+/** Rules without a buffer, and with a smaller one, to the backend of `/whole`. */
+const besideWhole = [
+  { ...to("whole"), ...atPath("/beside") },
+  { ...to("whole", filterRef("half")), ...atPath("/half"), retry: { attempts: 1, codes: [502] } },
+];
+
+/** Another team's rules with large buffers: by its own script, and by the policy of the Service. */
+const guest = [
+  manifest("ReferenceGrant", "team-a/guest", {
+    from: [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "team-b" }],
+    to: [{ group: "", kind: "Service" }],
+  }),
+  manifest("HTTPFilter", "team-b/scan", { lua: { bufferSize: "64Mi", inlineCode: "function envoy_on_request() end" } }),
+  manifest("HTTPRoute", "team-b/guest", {
+    parentRefs: [{ name: "gw", namespace: "team-a" }],
+    hostnames: ["app.example"],
+    rules: [
+      {
+        ...atPath("/guest"),
+        filters: [filterRef("scan")],
+        backendRefs: [{ name: "plain", namespace: "team-a", port: 80 }],
+      },
+      {
+        ...atPath("/guest-roomy"),
+        retry: { attempts: 1 },
+        backendRefs: [{ name: "roomy", namespace: "team-a", port: 80 }],
+      },
+    ],
+  }),
+];
+
 const brotli = { "@type": "type.googleapis.com/envoy.extensions.compression.brotli.compressor.v3.Brotli", quality: 11 };
 
 describe("the requests of one namespace", function () {
@@ -28,7 +60,11 @@ describe("the requests of one namespace", function () {
   let slow: HttpServer;
   const held: ServerResponse[] = [];
   const budget = (namespaceBudget: object) =>
-    gateway.configure({ namespaceBudget, extensionFilters: { alsoAllowed: ["envoy.filters.http.buffer"] } });
+    gateway.configure({
+      namespaceBudget,
+      trafficExtensions: { luaNamespaces: ["team-b"] },
+      extensionFilters: { alsoAllowed: ["envoy.filters.http.buffer"] },
+    });
 
   before(async () => {
     gateway = await startExtendedGateway();
@@ -102,5 +138,36 @@ describe("the requests of one namespace", function () {
   it("share the budget of requests among all five backends", async () => {
     await budget({ requests: 15 });
     for (const path of ["/roomy", "/plain"]) await admits(path, 3);
+  });
+
+  it("count against the budget of bytes only with their own rule's buffer", async () => {
+    await budget({ bufferedBytes: "192Mi" });
+    await gateway.product.write(
+      "beside.yaml",
+      joinDocuments(
+        httpFilter("half", ["buffer", "BufferPerRoute", { buffer: { maxRequestBytes: 2 ** 24 } }]),
+        httpRoute("beside", "app.example", rules(...besideWhole)),
+      ),
+    );
+    await gateway.product.statusWhen("HTTPFilter", "team-a", "half", (file) =>
+      JSON.stringify(file).includes("4 at a time"),
+    );
+    for (const [path, count] of Object.entries({ "/whole": 2, "/half": 4, "/beside": 10 })) await admits(path, count);
+  });
+
+  it("are not limited by the buffers of another namespace's rules", async () => {
+    await budget({ bufferedBytes: "384Mi" });
+    await gateway.product.write("guest.yaml", joinDocuments(...guest));
+    await gateway.product.statusWhen("HTTPFilter", "team-b", "scan", (file) =>
+      JSON.stringify(file).includes("3 at a time"),
+    );
+    for (const [path, count] of Object.entries({ "/guest": 3, "/guest-roomy": 3, "/roomy": 2, "/plain": 10 }))
+      await admits(path, count);
+  });
+
+  it("gain nothing against a circuit breaker by further sizes of buffers", async () => {
+    const spec = { targetRefs: [{ name: "whole" }], circuitBreaker: { maxRequests: 6 } };
+    await gateway.product.write("breaker.yaml", manifest("ServicePolicy", "team-a/whole", spec));
+    for (const [path, count] of Object.entries({ "/beside": 6, "/whole": 3, "/half": 3 })) await admits(path, count);
   });
 });

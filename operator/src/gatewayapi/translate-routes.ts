@@ -190,7 +190,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     filters,
     serviceFilters,
   });
-  const routeDefaults = createRouteDefaults(graph, gatewaySide.clientSettings);
+  const routeDefaults = createRouteDefaults(graph, gatewaySide.clientSettings, proxies);
   // Clusters come after rules: a Gateway's client certificate creates a variant of a cluster.
   const routeClusters = createRouteClusters(graph, { attachments, clientCertificates }, rules, routeDefaults);
   const { clusters, endpoints } = createClusters(

@@ -82,6 +82,8 @@ export type RuleDefaults = {
   readonly retry?: RetryPolicy;
   /** How much Envoy reads from a client at once, if that is not the default. A rule's buffer must grow with it. */
   readonly connectionBytes?: number;
+  /** Set if large buffers count against a budget. The rules that have them then get clusters of their own. */
+  readonly countsBuffers?: true;
 };
 
 export type SessionCookies = {

@@ -106,11 +106,25 @@ const namespaceMark = "for-";
 export const forNamespace = (cluster: string, namespace: string): string =>
   withMark(cluster, namespaceMark + namespace);
 
-/** The namespace whose copy a cluster is, if it is one. */
-export const namespaceOfCopy = (cluster: string): string | undefined =>
-  parseClusterName(cluster)
-    .marks.find((mark) => mark.startsWith(namespaceMark))
-    ?.slice(namespaceMark.length);
+const bufferMark = "buffer-";
+
+/** The rules of one namespace whose filters can buffer so many bytes of a request. */
+export type BufferUse = { readonly namespace: string; readonly bytes: number };
+
+/**
+ * Names the variant of a cluster in which only the requests of these rules count. It may follow `withRuleRetries` and
+ * `upgradeClustersOf`, and gives the same name as before them.
+ */
+export function withBuffer(cluster: string, { namespace, bytes }: BufferUse): string {
+  const { port, marks } = parseClusterName(cluster);
+  const at = marks.findIndex((mark) => mark === ruleRetriesMark || upgradeMarks.some((each) => each === mark));
+  return `${port}|${joinMarks(...marks.toSpliced(at === -1 ? marks.length : at, 0, `${bufferMark}${bytes}-${namespace}`))}`;
+}
+
+function parseBufferMark(mark: string): BufferUse {
+  const [, bytes, ...namespace] = mark.split("-");
+  return { namespace: namespace.join("-"), bytes: Number(bytes) };
+}
 
 const tokensMark = "tokens";
 
@@ -178,6 +192,7 @@ export type ClusterVariant = {
   readonly ruleRetries: boolean;
   /** Set for a copy that only this namespace uses. */
   readonly namespace?: string;
+  readonly buffer?: BufferUse;
   readonly upgrade?: (typeof upgradeMarks)[number];
   readonly servesTokens?: true;
   readonly anyTls?: true;
@@ -186,21 +201,23 @@ export type ClusterVariant = {
 };
 
 /**
- * The inverse of `forNamespace`, `withRuleRetries`, `upgradeClustersOf`, `asMember`, `forTokens`, `pickerCluster` and
- * `presenting`.
+ * The inverse of `forNamespace`, `withBuffer`, `withRuleRetries`, `upgradeClustersOf`, `asMember`, `forTokens`,
+ * `pickerCluster` and `presenting`.
  */
 export function parseVariant(cluster: string): ClusterVariant {
   const { port, marks, certificate } = parseClusterName(cluster);
   const upgrade = upgradeMarks.find((mark) => marks.includes(mark));
   const member = memberMarks.find((mark) => marks.includes(mark));
   const copy = marks.find((mark) => mark.startsWith(namespaceMark));
-  const ofVariants = [ruleRetriesMark, tokensMark, upgrade, member, copy, ...Object.values(pickerMarks)];
+  const buffer = marks.find((mark) => mark.startsWith(bufferMark));
+  const ofVariants = [ruleRetriesMark, tokensMark, upgrade, member, copy, buffer, ...Object.values(pickerMarks)];
   const own = marks.filter((mark) => !ofVariants.includes(mark));
   return {
     base: own.length === 0 ? port : `${port}|${own.join("+")}`,
     certificate,
     ruleRetries: marks.includes(ruleRetriesMark),
     ...(copy && { namespace: copy.slice(namespaceMark.length) }),
+    ...(buffer && { buffer: parseBufferMark(buffer) }),
     ...(upgrade && { upgrade }),
     ...(member && { member }),
     ...(marks.includes(tokensMark) && { servesTokens: true }),

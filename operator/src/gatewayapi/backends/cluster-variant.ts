@@ -10,14 +10,15 @@ import {
   upgradeClustersOf,
 } from "./cluster-name.ts";
 import { memberCluster, membersFor } from "./failover-cluster.ts";
-import { copyFor } from "./namespace-copies.ts";
+import { copyFor, copyForBuffer } from "./namespace-copies.ts";
 
 /** Derives the named variant from a backend's cluster. Undefined if the name belongs to another backend. */
 export function clusterVariant(own: Cluster, name: string): Cluster | undefined {
   if (own.name === name) return own;
   const variant = parseVariant(name);
   if (own.name !== variant.base) return undefined;
-  return derive(variant.namespace === undefined ? own : copyFor(own, variant.namespace), name, variant);
+  const used = variant.namespace === undefined ? own : copyFor(own, variant.namespace);
+  return derive(variant.buffer === undefined ? used : copyForBuffer(used, variant.buffer), name, variant);
 }
 
 function derive(own: Cluster, name: string, variant: ClusterVariant): Cluster {

@@ -15,7 +15,6 @@ export {
   forTokens,
   isSameDestination,
   namespaceOfCluster,
-  namespaceOfCopy,
   isUnverified,
   overMtls,
   parseVariant,
@@ -24,13 +23,14 @@ export {
   toPod,
   unverified,
   weightedClusterName,
+  withBuffer,
   withCredentials,
   withoutCertificate,
   upgradeClustersOf,
   withRuleRetries,
 } from "./cluster-name.ts";
 export { clusterVariant } from "./cluster-variant.ts";
-export { usedBy } from "./namespace-copies.ts";
+export { isLargeBuffer, ownBufferBytes, usedBy } from "./namespace-copies.ts";
 export { hasPortOf } from "./endpoint-port.ts";
 export {
   backendKeyOf,

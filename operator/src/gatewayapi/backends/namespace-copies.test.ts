@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Cluster, membersOf, type TrafficPolicy } from "../../core/ir/index.ts";
-import { upgradeClustersOf, withRuleRetries } from "./cluster-name.ts";
+import { upgradeClustersOf, withBuffer, withRuleRetries } from "./cluster-name.ts";
 import { clusterVariant } from "./cluster-variant.ts";
 import { failoverCluster } from "./failover-cluster.ts";
 import { usedBy } from "./namespace-copies.ts";
@@ -19,6 +19,7 @@ const limits = { maxRequests: 1 };
 describe("usedBy()", () => {
   for (const traffic of [
     { limits },
+    { buffers: { connectionBytes: 2 ** 20 } },
     { outliers: { errors: 1, ejectionMs: 1, maxPercent: 1 } },
     { shedding: { windowMs: 1, minRequestsPerSecond: 1, maxPercent: 1 } },
     { retryBudget: { percent: 1, minRetries: 1 } },
@@ -50,5 +51,23 @@ describe("usedBy()", () => {
     assert.deepEqual(clusterVariant(own, withRuleRetries(name))?.ruleRetries, { statsName: name });
     const [upgrades, http1] = upgradeClustersOf(name);
     assert.deepEqual(clusterVariant(own, upgrades)?.endpoints, { kind: "attempts", clusters: [http1, name, http1] });
+  });
+});
+
+describe("the cluster of rules with a large buffer", () => {
+  const buffered = (name: string) => withBuffer(name, { namespace: "b-c", bytes: 2 ** 20 });
+  const own = { ...clusterOf("a"), protocol: "http2" } as const;
+
+  it("sends upgrades through the clusters that the rule names", () => {
+    const [upgrades = "", http1, http2] = upgradeClustersOf(own.name).map(buffered);
+    assert.deepEqual(clusterVariant(own, upgrades)?.endpoints, { kind: "attempts", clusters: [http1, http2, http1] });
+  });
+
+  it("tries the standbys that the rule names", () => {
+    const failover = failoverCluster([own, clusterOf("c")]);
+    const membersAt = (name: string) => membersOf(clusterVariant(failover, name) ?? own);
+    for (const name of [failover.name, withRuleRetries(failover.name), upgradeClustersOf(failover.name)[0]])
+      assert.deepEqual(membersAt(buffered(name)), membersAt(name).map(buffered));
+    assert.equal(membersAt(buffered(failover.name)).length, 2);
   });
 });

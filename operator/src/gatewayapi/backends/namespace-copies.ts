@@ -5,25 +5,54 @@
 // failed connections, and rewrites, headers and mirrors cause failures too. With a copy for each route, clusters and
 // health checks would multiply, and a limit would lose its meaning.
 import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
-import { backendOfCluster, forNamespace } from "./cluster-name.ts";
+import { backendOfCluster, type BufferUse, forNamespace, withBuffer } from "./cluster-name.ts";
+
+/** Whether a buffer counts against a budget. Any request can take the default window of an HTTP/2 stream. */
+export const isLargeBuffer = (bytes: number): boolean => bytes > 2 ** 19;
+
+/** What each request to a cluster can buffer by the cluster's own settings. */
+export const ownBufferBytes = ({ traffic: { buffers } = {} }: Cluster): number =>
+  Math.max(buffers?.connectionBytes ?? 0, buffers?.http2?.initialStreamWindowSize ?? 0);
 
 /** Whether what happens to one request can make the cluster refuse another, or send it elsewhere. */
-export const countsRequests = ({ traffic: { outliers, limits, shedding, retryBudget } = {} }: Cluster): boolean =>
-  (outliers ?? limits ?? shedding ?? retryBudget) !== undefined;
+export function countsRequests(cluster: Cluster): boolean {
+  const { outliers, limits, shedding, retryBudget } = cluster.traffic ?? {};
+  return (outliers ?? limits ?? shedding ?? retryBudget) !== undefined || isLargeBuffer(ownBufferBytes(cluster));
+}
 
 const needsCopy = (member: FailoverMember, namespace: string): boolean =>
   member.countsRequests === true && backendOfCluster(member.cluster)?.key.startsWith(`${namespace}/`) !== true;
 
-/** The copy of a backend's cluster for a namespace. That of a failover cluster tries the copies of its members. */
-export function copyFor(cluster: Cluster, namespace: string): Cluster {
+/** A copy of a cluster under another name. That of a failover cluster tries the copies of the members that `need` one. */
+function copyOf(
+  cluster: Cluster,
+  rename: (name: string) => string,
+  need: (member: FailoverMember) => boolean,
+): Cluster {
   const { endpoints } = cluster;
-  const copy = { ...cluster, name: forNamespace(cluster.name, namespace) };
+  const copy = { ...cluster, name: rename(cluster.name) };
   if (endpoints.kind !== "failover") return copy;
   const members = endpoints.members.map((member) =>
-    needsCopy(member, namespace) ? { ...member, cluster: forNamespace(member.cluster, namespace) } : member,
+    need(member) ? { ...member, cluster: rename(member.cluster) } : member,
   );
   return { ...copy, endpoints: { ...endpoints, members } };
 }
+
+/** The copy of a backend's cluster for a namespace. */
+export const copyFor = (cluster: Cluster, namespace: string): Cluster =>
+  copyOf(
+    cluster,
+    (name) => forNamespace(name, namespace),
+    (member) => needsCopy(member, namespace),
+  );
+
+/** The copy for the rules that have a large buffer, whose requests alone count against the budget for it. */
+export const copyForBuffer = (cluster: Cluster, use: BufferUse): Cluster =>
+  copyOf(
+    cluster,
+    (name) => withBuffer(name, use),
+    () => true,
+  );
 
 /** The cluster by which the objects of a namespace reach a backend: the backend's own, or a copy. */
 export function usedBy(cluster: Cluster, namespace: string): Cluster {

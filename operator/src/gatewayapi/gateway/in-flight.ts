@@ -1,7 +1,8 @@
 // Bounds what each namespace has in flight: docs/reference/budgets.md
 //
 // Envoy counts requests only by cluster, and bytes not at all. So a namespace's budget is divided among its clusters,
-// whose circuit breakers cost a request nothing, and a request counts as the largest buffer that it can fill.
+// whose circuit breakers cost a request nothing, and a request counts as the largest buffer that it can fill. Rules
+// whose filters have large buffers use clusters of their own (`routes/defaults.ts`), so other requests do not count.
 import {
   type Cluster,
   type ClusterBounds,
@@ -16,7 +17,7 @@ import {
 } from "../../core/ir/index.ts";
 import { formatMebibytes, type Graph, type Table } from "../../core/lib/index.ts";
 import { traitsOf } from "../../filters/index.ts";
-import { namespaceOfCopy } from "../backends/index.ts";
+import { isLargeBuffer, ownBufferBytes, parseVariant } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { initialBudget } from "../namespace-budget.ts";
 import { type Problem, warningOf } from "../problem.ts";
@@ -30,8 +31,6 @@ export type InFlight = {
 };
 
 const mebibyte = 2 ** 20;
-/** What any request can take: the default window of an HTTP/2 stream. */
-const usualBytes = mebibyte / 2;
 /** Without a budget, buffers beyond `bytes` get a warning if they can exceed `budget`. */
 const advised = { bytes: 8 * mebibyte, budget: initialBudget("bufferedBytes") };
 const maxLoopingConnections = 1_000;
@@ -46,6 +45,8 @@ type Demand = {
   /** The buffers that are larger than usual. */
   readonly buffers: readonly RequestBuffer[];
   readonly loop?: ClusterBounds;
+  /** Set for a buffer's variant of a cluster that has a circuit breaker. All sizes of one namespace form a `group`. */
+  readonly breaker?: { readonly group: string; readonly bytes: number; readonly limit: number };
 };
 
 export function createInFlight(
@@ -70,6 +71,14 @@ export function createInFlight(
       ),
   );
   const ruleBuffersAt = graph.index("ruleBuffersAt", ruleBuffers, (_, key) => key.split("\n", 1));
+  /** A rule's buffer must not limit a cluster that other rules share. Without a budget, it only gets a warning. */
+  function ofRules(use: string, isApart: boolean): readonly RequestBuffer[] {
+    if (!isApart && budgetAt(use).bufferedBytes !== undefined) return [];
+    return [...(ruleBuffersAt.get(use) ?? [])].toSorted().map((key) => {
+      const [, owner = "", bytes] = key.split("\n");
+      return { owner, bytes: Number(bytes) };
+    });
+  }
   /** The servers that filters call have no share, since they may work for all namespaces. */
   const isBackend = (name: string, hosts: ReadonlySet<string>) =>
     hosts.values().some((key) =>
@@ -86,20 +95,18 @@ export function createInFlight(
       const cluster = ir.clusters.get(name);
       if (cluster === undefined || cluster.protocol === "udp") return undefined;
       const isTcp = cluster.protocol === "tcp";
-      const ofRules = [...(ruleBuffersAt.get(use) ?? [])].toSorted().map((key) => {
-        const [, owner = "", bytes] = key.split("\n");
-        return { owner, bytes: Number(bytes) };
-      });
+      const { buffer, namespace = cluster.origin.namespace } = parseVariant(name);
       const connects = cluster.endpoints.kind === "eds" || cluster.endpoints.kind === "dns";
-      const buffers = connects ? [bufferOf(cluster), ...ofRules].filter(isLarge) : [];
+      const buffers = connects ? [bufferOf(cluster), ...ofRules(use, buffer !== undefined)].filter(isLarge) : [];
       const isCounted = connects && budgetAt(use).requests !== undefined && (isTcp || isBackend(name, users));
       const loops = mayLoop(gatewayOf(proxy), cluster, users) && (isTcp || isBackend(name, users));
       if (!isCounted && !loops && buffers.length === 0) return undefined;
-      const account = useKey(proxy, namespaceOfCopy(name) ?? cluster.origin.namespace);
+      const account = useKey(proxy, buffer?.namespace ?? namespace);
       return {
         account,
         isCounted,
         buffers,
+        ...breakerOf(cluster, account),
         ...(loops && { loop: isTcp ? { maxInFlight: maxLoopingConnections } : { countsRounds: true } }),
       };
     },
@@ -114,6 +121,14 @@ export function createInFlight(
   const requestShares = sharesOf("request", ({ isCounted }) => isCounted);
   const bufferShares = sharesOf("buffer", ({ buffers }) => buffers.length > 0);
 
+  // Further sizes must not give a namespace more than the backend's owner allows.
+  const sizes = graph.index("bufferSizes", demands, ({ breaker }) =>
+    breaker ? [`${breaker.group}\n${breaker.bytes}`] : [],
+  );
+  const sizesOf = graph.index("bufferSizesOf", sizes, (_, key) => key.split("\n", 1));
+  const allowed = ({ breaker }: Demand) =>
+    breaker ? atLeastOne(breaker.limit / (sizesOf.get(breaker.group)?.size ?? 1)) : Infinity;
+
   const fitting = (budget: number, { account, buffers }: Demand) =>
     atLeastOne(budget / (bufferShares.get(account) ?? 1) / largestOf(buffers));
 
@@ -122,7 +137,12 @@ export function createInFlight(
     compute: (demand, use): ClusterBounds | undefined => {
       const { requests = Infinity, bufferedBytes = Infinity } = budgetAt(use);
       const share = demand.isCounted ? atLeastOne(requests / (requestShares.get(demand.account) ?? 1)) : Infinity;
-      const maxInFlight = Math.min(share, fitting(bufferedBytes, demand), demand.loop?.maxInFlight ?? Infinity);
+      const maxInFlight = Math.min(
+        share,
+        fitting(bufferedBytes, demand),
+        allowed(demand),
+        demand.loop?.maxInFlight ?? Infinity,
+      );
       return maxInFlight < 2 ** 32 ? { ...demand.loop, maxInFlight } : demand.loop;
     },
   });
@@ -135,7 +155,9 @@ export function createInFlight(
     const most = fitting(budget, demand);
     const field = cluster.protocol === "tcp" ? "maxConnections" : "maxRequests";
     if ((cluster.traffic?.limits?.[field] ?? Infinity) <= most || (!bufferedBytes && bytes <= advised.bytes)) return [];
-    const cost = `at ${proxy}, each request to ${bufferOf(cluster).owner} can buffer ${formatMebibytes(bytes)}`;
+    const { buffer } = parseVariant(name);
+    const which = buffer ? ` with this buffer from a rule of ${buffer.namespace}` : "";
+    const cost = `at ${proxy}, each request${which} to ${bufferOf(cluster).owner} can buffer ${formatMebibytes(bytes)}`;
     const effect = bufferedBytes
       ? "further ones are answered 503"
       : "the class sets no budget, so further ones can overload Envoy for all namespaces";
@@ -153,12 +175,19 @@ export function createInFlight(
   return { bounds, warningsOf };
 }
 
-const isLarge = ({ bytes }: RequestBuffer): boolean => bytes > usualBytes;
+function breakerOf({ name, protocol, traffic }: Cluster, account: string): Pick<Demand, "breaker"> {
+  const { base, buffer } = parseVariant(name);
+  const { maxRequests = Infinity, maxConnections = Infinity } = traffic?.limits ?? {};
+  const limit = Math.min(maxRequests, protocol === "http2" ? Infinity : maxConnections);
+  return buffer && limit < Infinity ? { breaker: { group: `${account} ${base}`, bytes: buffer.bytes, limit } } : {};
+}
+
+const isLarge = ({ bytes }: RequestBuffer): boolean => isLargeBuffer(bytes);
 const largestOf = (buffers: readonly RequestBuffer[]): number => Math.max(0, ...buffers.map(({ bytes }) => bytes));
 const atLeastOne = (count: number): number => Math.max(1, Math.floor(count));
-const bufferOf = ({ origin, traffic: { buffers } = {} }: Cluster): RequestBuffer => ({
-  owner: `${origin.kind} ${keyOfOrigin(origin)}`,
-  bytes: Math.max(buffers?.connectionBytes ?? 0, buffers?.http2?.initialStreamWindowSize ?? 0),
+const bufferOf = (cluster: Cluster): RequestBuffer => ({
+  owner: `${cluster.origin.kind} ${keyOfOrigin(cluster.origin)}`,
+  bytes: ownBufferBytes(cluster),
 });
 
 /** The clusters that get a route's requests, each with the large buffers of the filters on the way. */

@@ -9,7 +9,7 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import { type NamedClusters, presenting } from "../backends/index.ts";
 import type { GatewaySide, RulesView } from "../views.ts";
-import { clusterNamesOf, clustersWithSessions } from "./clusters-of.ts";
+import { clusterNamesOf, clustersWithSessions, withClusters } from "./clusters-of.ts";
 import { withDefaults } from "./defaults.ts";
 
 // A Gateway may present a client certificate to backends, which needs a separate cluster. Rules are translated without
@@ -20,14 +20,7 @@ import { withDefaults } from "./defaults.ts";
 export const presentingTarget = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(
   target: T,
   certificate: string | undefined,
-): T => ({
-  ...target,
-  cluster: presenting(target.cluster, certificate),
-  ...(target.upgradeClusters && {
-    upgradeClusters: target.upgradeClusters.map((name) => presenting(name, certificate)),
-  }),
-  ...(target.members && { members: target.members.map((name) => presenting(name, certificate)) }),
-});
+): T => withClusters(target, (name) => presenting(name, certificate));
 
 /** A route for a proxy that presents this certificate to backends. */
 export function presentingRoute(route: Route, certificate: string | undefined): Route {
@@ -74,7 +67,7 @@ export const createRouteClusters = (
         ...new Set(names.flatMap((name) => [...certificates].map((each) => presenting(name, each)))),
       ];
       const stated = view.rules.flatMap(({ routes }) => routes.map(({ route }) => route));
-      // A default retry makes a rule use another variant of its clusters.
+      // A default retry, or a budget for buffers, makes a rule use another variant of its clusters.
       const inheriting = parents.flatMap(({ gateway }) => {
         const ofGateway = defaults?.get(gateway);
         return ofGateway ? stated.map((route) => withDefaults(route, ofGateway)) : [];

@@ -17,6 +17,17 @@ export function namesOf(cluster: Cluster): Pick<WeightedBackend, "cluster" | "me
   return { cluster: cluster.name, ...(members.length > 0 && { members }) };
 }
 
+/** A backend or mirror whose clusters all have other names. */
+export const withClusters = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(
+  target: T,
+  rename: (cluster: string) => string,
+): T => ({
+  ...target,
+  cluster: rename(target.cluster),
+  ...(target.upgradeClusters && { upgradeClusters: target.upgradeClusters.map(rename) }),
+  ...(target.members && { members: target.members.map(rename) }),
+});
+
 /** Names of the clusters that a route sends requests to, and that its filters call. */
 export const clusterNamesOf = ({ action, ...rule }: Route): readonly string[] => [
   ...(action.kind === "forward" ? [...action.backends, ...action.mirrors].flatMap(clustersOfBackend) : []),

@@ -1,8 +1,25 @@
 // Rules are translated without regard to Gateways. A rule gets a Gateway's default timeouts and retry when it is attached there.
 import type * as api from "@gatewright/crd-types/config/v1";
-import type { ClientSettings, Route, RouteDefaults, RuleDefaults } from "../../core/ir/index.ts";
+import {
+  type ClientSettings,
+  filtersOfBackend,
+  filtersOfRule,
+  type GatewayKey,
+  type Proxy,
+  type Route,
+  type RouteDefaults,
+  type RuleDefaults,
+} from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { connectionBufferBytes, failoverBufferBytes, maxBufferBytes, routeBufferBytes } from "../../filters/index.ts";
+import {
+  connectionBufferBytes,
+  failoverBufferBytes,
+  maxBufferBytes,
+  routeBufferBytes,
+  traitsOf,
+} from "../../filters/index.ts";
+import { isLargeBuffer, withBuffer } from "../backends/index.ts";
+import { withClusters } from "./clusters-of.ts";
 import { retriedByRule } from "./forward.ts";
 import { createRuleReport } from "./report.ts";
 import { translateRetry, translateTimeouts } from "./timeouts.ts";
@@ -21,21 +38,48 @@ function translateRuleDefaults(stated: api.RuleDefaults): RuleDefaults {
 }
 
 /** A table of these few settings, by Gateway key, so that edits of other settings do not recompute all routes. */
-export const createRouteDefaults = (graph: Graph, settings: Table<ClientSettings>): Table<RouteDefaults> =>
-  graph.map("routeDefaults", {
-    from: settings,
-    compute: ({ routeDefaults, buffers: { connectionBytes = connectionBufferBytes } = {} }) =>
-      connectionBytes <= connectionBufferBytes
-        ? routeDefaults
-        : Object.fromEntries(
-            ["HTTPRoute", "GRPCRoute"].map((kind) => [kind, { ...routeDefaults?.[kind], connectionBytes }]),
-          ),
+export const createRouteDefaults = (
+  graph: Graph,
+  settings: Table<ClientSettings>,
+  proxies: Table<Proxy, GatewayKey>,
+): Table<RouteDefaults> =>
+  graph.join<RouteDefaults>("routeDefaults", {
+    keysOf: [settings, proxies],
+    compute: (key) => {
+      const { routeDefaults, buffers: { connectionBytes = connectionBufferBytes } = {} } = settings.get(key) ?? {};
+      const ofAll: RuleDefaults = {
+        ...(connectionBytes > connectionBufferBytes && { connectionBytes }),
+        ...(proxies.get(key)?.namespaceBudget?.bufferedBytes !== undefined && { countsBuffers: true }),
+      };
+      if (Object.keys(ofAll).length === 0) return routeDefaults;
+      return Object.fromEntries(
+        ["HTTPRoute", "GRPCRoute"].map((kind) => [kind, { ...routeDefaults?.[kind], ...ofAll }]),
+      );
+    },
   });
 
 /** Gives a route the defaults for which it has nothing of its own. Apply it before `presentingRoute`. */
 export function withDefaults(route: Route, defaults: RouteDefaults | undefined): Route {
   const ofKind = defaults?.[route.origin.kind];
-  return ofKind === undefined ? route : withBufferFor(inheriting(route, ofKind), ofKind);
+  if (ofKind === undefined) return route;
+  const own = withBufferFor(inheriting(route, ofKind), ofKind);
+  return ofKind.countsBuffers ? countedApart(own) : own;
+}
+
+/** Envoy counts requests only by cluster. So those that can fill a filter's large buffer get a variant of it. */
+function countedApart(route: Route): Route {
+  const { action, origin } = route;
+  if (action.kind !== "forward") return route;
+  const backends = action.backends.map((backend) => {
+    const filters = [...filtersOfRule(route), ...filtersOfBackend(backend.filters)];
+    const bytes = Math.ceil(Math.max(0, ...filters.map((filter) => traitsOf(filter).bufferBytes ?? 0)));
+    return isLargeBuffer(bytes)
+      ? withClusters(backend, (name) => withBuffer(name, { namespace: origin.namespace, bytes }))
+      : backend;
+  });
+  return backends.every((each, at) => each === action.backends[at])
+    ? route
+    : { ...route, action: { ...action, backends } };
 }
 
 /**

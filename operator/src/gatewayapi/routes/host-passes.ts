@@ -47,7 +47,7 @@ const forEachRoute =
 const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
   {
     apply: forEachRoute((route, { defaults }) => withDefaults(route, defaults)),
-    reason: "a default retry selects other clusters, which the next passes must see",
+    reason: "a default retry and a large buffer select other clusters, which the next passes must see",
   },
   {
     apply: forEachRoute((route, { listener, cookies, idleMs }) =>

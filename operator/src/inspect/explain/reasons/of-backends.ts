@@ -31,7 +31,7 @@ export const ofBackends = {
   "circuit-open": {
     text: "the backend has reached its limit of requests",
     field: "`circuitBreaker` of the ServicePolicy, or the class's `namespaceBudget`",
-    cure: "Add pods, or raise the limit.",
+    cure: "Raise the limit, or use a smaller buffer if a status warns of one.",
     page: "service-policy.md#circuit-breakers",
     symptom: "503 `reset reason: overflow`",
     details: ["{overflow"],
