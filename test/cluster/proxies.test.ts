@@ -75,11 +75,13 @@ function describeProxies(): void {
     await installGatewright(lab, { folder, replicas: 1, version: "0.1.0" });
     await grant();
     const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "class", namespace: systemNamespace };
+    // Without the memory limit of the named defaults, a LimitRange can give one.
+    const metadata = { annotations: { "gatewright.dev/defaults": "none" } };
     await lab.kubectl([
       "patch",
       "gatewayclass/gatewright",
       "--type=merge",
-      `--patch=${JSON.stringify({ spec: { parametersRef } })}`,
+      `--patch=${JSON.stringify({ metadata, spec: { parametersRef } })}`,
     ]);
     place = await makePlace({ lab }, "shop");
     nodes = await words(
