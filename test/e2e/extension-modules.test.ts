@@ -108,6 +108,32 @@ describe("a TrafficExtension with a dynamic module", function () {
     }
   });
 
+  it("is fetched again after an edit, if its image was missing or had the wrong label", async () => {
+    const registry = await startRegistry();
+    try {
+      const { bytes, sha256 } = await buildModule("http", { GREETING: "corrected" });
+      const host = `127.0.0.1:${await registry.serveOpenly({})}`;
+      const push = (version: string) =>
+        pushImage(registry, "hello", "1", {
+          layers: [{ files: { "libhello.so": bytes } }],
+          labels: { "io.envoyproxy.envoy.version": version },
+        });
+      const edit = (count: number) =>
+        gateway.apply(module({ url: `oci://${host}/hello:1`, sha256, filterConfig: { count } }));
+      await gateway.configure({ modules: { enabled: true, fetch: { insecureHosts: [host] } } });
+      await edit(1);
+      await gateway.reports("module", "Programmed=False NotFound");
+      await push("1.38");
+      await edit(2);
+      await gateway.reports("module", "Programmed=False IncompatibleVersion");
+      await push("1.40");
+      await edit(3);
+      await gateway.stamps("x-greeting", "corrected");
+    } finally {
+      await registry.remove();
+    }
+  });
+
   it("names the proxies that cannot load it", async () => {
     await gateway.apply(extension("module", { dynamicModule: hello }, root, "1.38"));
     assert.match(

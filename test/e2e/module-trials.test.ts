@@ -123,6 +123,23 @@ describe("a bad module in standalone mode", function () {
     assert.match(await gateway.reports("door", "Programmed=True"), /no trial: it needs a backend to start/);
   });
 
+  it("does not bring back the code of an extension that was deleted while standalone mode was stopped", async () => {
+    const good = await build({ GREETING: "good" });
+    for (const restarts of [false, true]) {
+      await use(good);
+      await gateway.stamps("x-greeting", "good");
+      await gateway.product.stop();
+      await gateway.apply();
+      await gateway.product.start();
+      await gateway.answers(200);
+      if (restarts) await gateway.product.stop();
+      await use({ ...good, sha256: "a".repeat(64) });
+      if (restarts) await gateway.product.start();
+      assert.match(await reports("ChecksumMismatch"), /; traffic is denied$/);
+      await gateway.answers(403);
+    }
+  });
+
   it("is withdrawn after a request has crashed Envoy, until the next edit", async () => {
     const good = await build({ GREETING: "good" });
     await use(good);

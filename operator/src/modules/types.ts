@@ -62,6 +62,8 @@ export type WantedModule = {
   readonly proxies?: readonly string[];
   /** A value that changes with each edit of the extension. */
   readonly edition?: string;
+  /** Tells the extension from an earlier one of the same name. */
+  readonly uid?: string;
   /** How the GatewayClass runs its Envoys. The Envoy of the module's trial runs in the same way. */
   readonly envoy?: {
     readonly image?: string;

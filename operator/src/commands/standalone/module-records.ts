@@ -7,27 +7,34 @@ import { type Delivery, readTrialRecord, type TrialRecord } from "../../serve/de
  * Keeps each extension's last good revisions and its withdrawal in a file, and restores those of the last run. Call it
  * before any module is wanted. Runs share their records if they have the same `identity`, such as their paths and
  * version of Envoy.
+ *
+ * Call the result once the manifests are translated. It forgets the records that no extension has taken over, so that the
+ * code of a deleted extension cannot come back under its name.
  */
 export function keepModuleRecords(
   { trials, onReports }: Pick<Delivery, "trials" | "onReports">,
   cacheFolder: string,
   identity: readonly string[],
   logger: Logger,
-): void {
+): () => void {
   const warning = "a restart will forget the last good builds of modules";
   const memory = createFileMemory(join(cacheFolder, "module-records"), logger, warning);
   const id = hash("sha256", JSON.stringify(identity));
-  const stored = Object.entries(fieldsOf(parseJson(memory.read(id) ?? "")));
+  let saved = memory.read(id) ?? "";
+  const stored = Object.entries(fieldsOf(parseJson(saved)));
   trials.restore(new Map(stored.map(([key, record]) => [key, readTrialRecord(record)])));
-  // The file stays as it is until there are records, because the manifests may not have been read yet.
-  let saved = "";
-  onReports(() => {
+  function save(): void {
     const records = [...trials.records()].map(([key, record]) => [key, lasting(record)]);
     const text = records.length === 0 ? "" : JSON.stringify(Object.fromEntries(records));
     if (text === saved) return;
     saved = text;
     memory.write(id, text);
-  });
+  }
+  return () => {
+    trials.restore(new Map());
+    onReports(save);
+    save();
+  };
 }
 
 /** The part of a record that outlasts a run. Edits do not, because each run counts the generations of objects anew. */

@@ -102,7 +102,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     for (const [name, bytes] of files) if (!existsSync(join(folder, name))) writeFileSync(join(folder, name), bytes);
   });
   const cache = userCacheFolder(options.env ?? process.env);
-  if (options.identity) keepModuleRecords(modules, cache, options.identity, logger);
+  const renewRecords = options.identity && keepModuleRecords(modules, cache, options.identity, logger);
   const sessionKey = findSessionKey(cache, logger);
   const memory = createFileMemory(join(cache, "keys"), logger, "keys cannot be saved");
   const providers = createProviderStore({ logger: quietly(logger), memory, allowsLoopback: true });
@@ -124,6 +124,10 @@ export async function startSession(options: SessionOptions): Promise<Session> {
       const socketPath = fleet.members().get(gatewayOf(proxy))?.adminSocketPath;
       return socketPath === undefined ? [] : [askAdmin({ socketPath }, "GET", path).then((answer) => answer?.body)];
     },
+  });
+  const stopRenewing = reconciler.onRound(() => {
+    stopRenewing();
+    renewRecords?.();
   });
   reconciler.countMeshNodes({ kind: "none", message: "standalone mode has no mesh" });
   const board = createBoard(rowContext(reconciler, () => fleet, options.place));

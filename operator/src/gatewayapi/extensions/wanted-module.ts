@@ -47,6 +47,7 @@ export function wantedModule(
     },
     policy: policy.delivery,
     edition: `${object.metadata.uid ?? ""} ${contentOf(object)}`,
+    ...(object.metadata.uid !== undefined && { uid: object.metadata.uid }),
     ...(object.spec.dynamicModule && { firstEnvoyMs: firstEnvoyMsOf(object, policy) }),
     ...(policy.envoy && { envoy: policy.envoy }),
     settings: JSON.stringify(source.settings),

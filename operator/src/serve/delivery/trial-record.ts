@@ -54,6 +54,8 @@ export type Verdict = { readonly failure?: ModuleFailure; readonly untried?: str
 export type TrialRecord = {
   /** The edit of the extension that the writer of this record knew. */
   readonly edit?: string;
+  /** The extension's uid. Earlier releases did not record it. */
+  readonly uid?: string;
   /** Whether the writer of this record runs a trial, or has queued one. */
   readonly isTrying?: boolean;
   /** The revisions that Envoys were given, the latest first. The first one serves now. */
@@ -64,9 +66,10 @@ export type TrialRecord = {
 };
 
 export function readTrialRecord(value: unknown): TrialRecord {
-  const { edit, isTrying, served, withdrawal, verdicts } = fieldsOf(value);
+  const { edit, uid, isTrying, served, withdrawal, verdicts } = fieldsOf(value);
   return {
     ...(typeof edit === "string" && { edit, isTrying: isTrying === true }),
+    ...(typeof uid === "string" && { uid }),
     served: listOf(served).map(readServed),
     withdrawal: readWithdrawal(withdrawal),
     verdicts: readVerdicts(verdicts),

@@ -291,6 +291,22 @@ describe("the trials of modules", function () {
     assert.equal(stateOf(delivery), "CrashedInTraffic none");
   });
 
+  it("give no code of a deleted extension to a new one of its name, with or without a restart", async () => {
+    const [first, next] = [open(), open()];
+    const run = async (delivery: Delivery, config: string, uid: string) => {
+      delivery.want(new Map([["0", { ...wanted(config), uid }]]));
+      await delivery.settled();
+      return stateOf(delivery);
+    };
+    await run(first, "one", "a");
+    assert.equal(await run(first, "bad", "a"), "Crashed one");
+    next.trials.restore(new Map([["0", readTrialRecord(first.trials.records().get("0"))]]));
+    assert.deepEqual(
+      [await run(first, "bad", "b"), await run(next, "bad", "b")],
+      ["Crashed none", "Crashed none"],
+    );
+  });
+
   it("leave alone what an earlier release has served", async () => {
     const [earlier, next] = [open(), open()];
     await use(earlier, "one");

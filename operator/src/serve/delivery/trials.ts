@@ -93,6 +93,9 @@ export class Trials {
   }
 
   want(modules: ReadonlyMap<string, WantedModule>): void {
+    // We may never see the deletion of an extension that is created again at once, but its code must go all the same.
+    const isSame = ([key, { uid }]: readonly [string, WantedModule]) => (this.#wanted.get(key) ?? { uid }).uid === uid;
+    if (!modules.entries().every(isSame)) this.want(new Map(modules.entries().filter(isSame)));
     this.#wanted = modules;
     for (const [key, { jobs }] of this.#entries) {
       if (modules.has(key)) continue;
@@ -115,6 +118,7 @@ export class Trials {
 
   #inherited({ key, life }: Entry): TrialRecord | undefined {
     const record = this.#records.get(key);
+    if (record?.uid !== undefined && record.uid !== life.wanted.uid) return undefined;
     if (record?.withdrawal?.edit === "") return { ...record, withdrawal: { ...record.withdrawal, edit: life.edit } };
     if (record !== undefined || !this.#assignments.wasServed(key, life.wanted)) return record;
     // Earlier releases stored no trial records, only the hashes of what they served. Treat such a module as having
@@ -358,7 +362,8 @@ export class Trials {
     return new Map(
       this.#entries.values().map((entry) => {
         const { edit, served, withdrawal, verdicts } = entry.life;
-        return [entry.key, { edit, served, withdrawal, verdicts, isTrying: isTrying(entry) }];
+        const { uid } = entry.life.wanted;
+        return [entry.key, { edit, ...(uid && { uid }), served, withdrawal, verdicts, isTrying: isTrying(entry) }];
       }),
     );
   }
