@@ -17,10 +17,23 @@ export function backendRef(scope: Scope, backend: Backend, kind = "HTTPRoute") {
     typeof port === "number"
       ? port
       : Number(block(scope, `port-${name}-${port}`, why, { PORT: "the number of the port" }) ?? 80);
+  checkTargetPort(scope, backend);
   return {
     ...scope.output.refer({ kind, namespace: scope.location.settings.ingress.namespace }, "Service", backend),
     port: number,
   };
+}
+
+/** nginx connects to the `targetPort` of an external name. Kubernetes ignores that field, and so does Gatewright. */
+function checkTargetPort(scope: Scope, backend: Backend): void {
+  const spec = dig(scope.controller.lookup("Service", keyOf(backend))?.value, "spec");
+  const stated = listOf(dig(spec, "ports")).find((each) => dig(each, "port") === backend.port);
+  const targetPort = dig(stated, "targetPort");
+  if (dig(spec, "type") === "ExternalName" && typeof targetPort === "number" && targetPort !== backend.port)
+    scope.notes.confirm(
+      about(scope, `target-port-${backend.name}`),
+      `nginx connects to the targetPort ${targetPort} of the ExternalName Service ${keyOf(backend)}, and Envoy to its port ${backend.port}: set that port to ${targetPort} in the Service and the Ingress, and import again`,
+    );
 }
 
 /** The target of a backend's policy: one port if the port's name is known, and otherwise the whole Service. */

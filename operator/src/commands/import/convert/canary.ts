@@ -1,12 +1,41 @@
 import type { HTTPBackendRef, HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
-import { isToken } from "../../../core/lib/index.ts";
+import { deepEqual, isToken } from "../../../core/lib/index.ts";
+import { keyOf } from "../input/objects.ts";
 import type { Backend } from "../nginx/ingress.ts";
 import { escapeRegex, re2Groups, wholeMatch } from "../nginx/patterns.ts";
+import type { Location } from "../nginx/servers.ts";
 import { canaryShare } from "../nginx/settings.ts";
-import { addBackendPolicies, backendRef } from "./backends.ts";
+import { addBackendPolicies, addPolicy, backendRef } from "./backends.ts";
 import type { Scope } from "./scope.ts";
 
 export type Branch = { readonly header?: HTTPHeaderMatch; readonly backendRefs: HTTPBackendRef[] };
+
+/**
+ * nginx skips a canary without ready pods. `failover` does the same, but for all routes to the canary's Service. Other
+ * routes would then reach the main Service without the guards of its own routes.
+ */
+function addFailover(scope: Scope, canary: NonNullable<Location["canary"]>, main: Backend & { port: number }): void {
+  const key = keyOf(canary.backend);
+  if (key === keyOf(main)) return;
+  const isUsedOtherwise = ({ backend, canary: other }: Location) =>
+    backend !== undefined &&
+    (keyOf(backend) === key ||
+      (other !== undefined && keyOf(other.backend) === key && !deepEqual(backend, scope.location.backend)));
+  const { get, isOn } = scope.location.settings;
+  const obstacle = [...scope.servers.values()].some(({ locations }) => locations.some(isUsedOtherwise))
+    ? "other paths use that Service too"
+    : get("affinity") !== undefined || isOn("service-upstream")
+      ? "the Ingress has affinity or service-upstream"
+      : undefined;
+  if (obstacle === undefined) {
+    const from = { kind: "ServicePolicy", namespace: canary.backend.namespace };
+    addPolicy(scope, canary.backend, { failover: [{ ...scope.output.refer(from, "Service", main), port: main.port }] });
+  } else
+    scope.notes.confirm(
+      { source: canary.settings.ingress, topic: "canary", hosts: [scope.server.host] },
+      `while Service ${key} has no ready pod, its requests get 503. nginx sends them to Service ${keyOf(main)}, which failover cannot do because ${obstacle}`,
+    );
+}
 
 /**
  * Splits a location between its main backend and its canary, in the order in which ingress-nginx decides: by header, by
@@ -19,6 +48,7 @@ export function branchesOf(scope: Scope, backend: Backend): readonly Branch[] {
   if (canary === undefined) return [{ backendRefs: [main] }];
   const other = backendRef(scope, canary.backend);
   addBackendPolicies(scope, canary.backend);
+  addFailover(scope, canary, { ...backend, port: main.port });
   const { get, ingress } = canary.settings;
   const [name, value, pattern, cookie] = ["header", "header-value", "header-pattern", "cookie"].map((by) =>
     get(`canary-by-${by}`),

@@ -20,6 +20,7 @@ const commands: ReadonlyMap<string, string> = new Map([
   ...hostVariables.map((name) => [name, "%REQ(:authority)%"] as const),
   ...schemeVariables.map((name) => [name, "%REQ(x-forwarded-proto)%"] as const),
   ["forwarded_host", "%REQ(x-forwarded-host?:authority)%"],
+  ["literal_dollar", "$"],
   ["remote_addr", "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%"],
   ["proxy_add_x_forwarded_for", "%REQ(x-forwarded-for)%"],
   ["request_uri", "%REQ(:path)%"],
@@ -101,7 +102,7 @@ function mergeEdits(scope: Scope, of: HeaderEdit["of"], usual: Usual, final: Usu
     )
       continue;
     const value = withConstants(scope, edit.value);
-    const isKnown = !hasVariables(expand(value, commandOf));
+    const isKnown = !hasVariables(expand(value, (variable) => commandOf(variable) && ""));
     if (!isKnown)
       notes.confirm(about(scope, topic), `the header ${name} is removed, because Envoy has no value for ${value}`);
     const earlier = edits.get(name);

@@ -1,6 +1,7 @@
 // Envoy Gateway runs Envoy's commands, such as `%REQ(host)%`, in the values of a route's header modifiers. Gatewright's
 // modifiers send values as text, so such a modifier of a rule becomes an HTTPFilter with `headerMutation`.
 import { manifest } from "../convert/output.ts";
+import { noteClaimHeader, withOurClaimsKey } from "./claim-readers.ts";
 import { type Conversion, type Filter, filterOf, rejectionOf } from "./conversion.ts";
 import type { Field } from "./field.ts";
 
@@ -18,20 +19,25 @@ export function mutationFor(filter: Field): Filter | undefined {
   // The filters of a backendRef run at another point than its modifiers do.
   if (direction === undefined || filter.path.includes("backendRefs") || headersWithCommands(filter).length === 0)
     return undefined;
-  const headerMutation = { [direction]: filter.at(`${direction}HeaderModifier`).value };
+  const changes: unknown = JSON.parse(JSON.stringify(filter.at(`${direction}HeaderModifier`).value), (key, value) =>
+    key === "value" && typeof value === "string" ? withOurClaimsKey(value) : value,
+  );
+  const headerMutation = { [direction]: changes };
   const mutation = filterOf(filter, `${direction}-headers`, { headerMutation });
   return rejectionOf(manifest("HTTPFilter", { name: "imported" }, mutation.spec)) === undefined ? mutation : undefined;
 }
 
-/** Asks about the headers whose commands stay text. */
-export function noteHeaderCommands({ notes }: Conversion, rules: readonly Field[]): void {
-  const headers = rules
+/** Asks about the headers whose commands stay text, or can give another value. */
+export function noteHeaderCommands(conversion: Conversion, rules: readonly Field[]): void {
+  const filters = rules
     .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
-    .flatMap((holder) => holder.at("filters").items)
-    .flatMap((filter) => (mutationFor(filter) ? [] : headersWithCommands(filter)));
-  for (const header of headers)
-    notes.confirm(
-      header.at("value").subject,
-      `the header ${header.at("name").text} gets this value as text: write a headerMutation if it needs Envoy's commands`,
-    );
+    .flatMap((holder) => holder.at("filters").items);
+  for (const filter of filters)
+    for (const header of headersWithCommands(filter))
+      if (mutationFor(filter)) noteClaimHeader(conversion, header);
+      else
+        conversion.notes.confirm(
+          header.at("value").subject,
+          `the header ${header.at("name").text} gets this value as text: write a headerMutation if it needs Envoy's commands`,
+        );
 }

@@ -3,6 +3,7 @@ import { parseQuantity } from "../../../core/lib/index.ts";
 import { manifest, nameOf } from "../convert/output.ts";
 import { serverIn } from "./backends.ts";
 import { addObject, type Conversion, filterOf, inSeconds, metadataFor, newName, opaque, textIn } from "./conversion.ts";
+import { checkClaimReader } from "./claim-readers.ts";
 import { type Field, specOf, unlessEmpty } from "./field.ts";
 import type { Converters } from "./policies.ts";
 import { rateLimit } from "./rate-limits.ts";
@@ -175,6 +176,13 @@ function processor(conversion: Conversion, field: Field) {
       [`${side}TrailerMode`]: body === "FULL_DUPLEX_STREAMED" ? "SEND" : undefined,
     };
   };
+  const accessible = field.at("metadata.accessibleNamespaces");
+  checkClaimReader(conversion, accessible, accessible.texts);
+  for (const attributes of ["request", "response"].map((side) => field.at(`processingMode.${side}.attributes`)))
+    if (attributes.texts.some((name) => /^xds\.\w+_name$/.test(name)))
+      conversion.verdicts.refuse(attributes, "Gatewright names routes, hosts and clusters differently", {
+        ignore: "convert it as it is, because the processor knows the new names",
+      });
   const namespaces = (name: string) =>
     field.at(name).texts.length > 0 ? { untyped: field.at(name).texts } : undefined;
   const config = {
@@ -243,9 +251,11 @@ function wasm(conversion: Conversion, field: Field) {
 
 export const extensionConverters: Converters = {
   lua: (conversion, field) =>
-    field.items.map((each, index) =>
-      filterOf(field, `lua-${index + 1}`, { lua: { inlineCode: textIn(conversion, each, "lua") } }),
-    ),
+    field.items.map((each, index) => {
+      const inlineCode = textIn(conversion, each, "lua");
+      checkClaimReader(conversion, each, [inlineCode]);
+      return filterOf(field, `lua-${index + 1}`, { lua: { inlineCode } });
+    }),
   extProc: (conversion, field) =>
     field.items.map((each, index) => filterOf(field, `ext-proc-${index + 1}`, processor(conversion, each))),
   wasm,

@@ -154,11 +154,13 @@ function headerMap(
 function customHeaders(name: string | undefined, { namespace }: Ingress, controller: Controller): readonly Statement[] {
   const allowed = parseList(controller.config.get("global-allowed-response-headers")?.toLowerCase());
   const advice = "nginx answers 503, because global-allowed-response-headers lacks this header";
-  return headerMap("custom-headers", "response", name && keyOf(qualified(name, namespace)), controller).map((each) =>
-    each.kind === "header" && !allowed.includes(each.name)
-      ? { kind: "unknown", topic: each.topic, text: each.name, mayGuard: true, advice }
-      : each,
-  );
+  return headerMap("custom-headers", "response", name && keyOf(qualified(name, namespace)), controller).map((each) => {
+    if (each.kind !== "header") return each;
+    if (!allowed.includes(each.name))
+      return { kind: "unknown", topic: each.topic, text: each.name, mayGuard: true, advice };
+    // The controller escapes the variables of these values, by this variable of its own.
+    return { ...each, value: each.value.replaceAll("$", "${literal_dollar}") };
+  });
 }
 
 function redirect(get: Setting): readonly Statement[] {

@@ -134,7 +134,11 @@ const annotations = table([
   [`service-upstream=${off}`, "same", "Envoy connects to the pods"],
   ["service-upstream", "differs", "routeTo: ClusterIP, for all routes of the Service"],
   ["server-alias", "same", "routes for these names"],
-  ["canary", "differs", "it gets requests for its own paths; in nginx, also for other paths to the same main Service"],
+  [
+    "canary",
+    "differs",
+    "it gets requests for its own paths, and fails over to the main Service; in nginx, it also gets those for other paths to that Service",
+  ],
   ["relative-redirects|use-port-in-redirects", "differs", "redirects are absolute and have no port"],
   ["canary(-by-(header(-value|-pattern)?|cookie)|-weight(-total)?)?", "same", "rules in the route of the main Ingress"],
   ["x-forwarded-prefix|custom-headers", "same", "header changes"],

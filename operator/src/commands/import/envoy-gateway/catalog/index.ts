@@ -30,6 +30,8 @@ export const generalDifferences = {
     "a backend with TLS gets HTTP/1.1 unless the appProtocol of its port asks for HTTP/2; Envoy Gateway offers both",
   "overlapping-certificates":
     "listeners whose certificates share a name keep HTTP/2; Envoy Gateway offers only HTTP/1.1 for them",
+  "misdirected-requests":
+    "a request with the SNI of one HTTPS listener and the Host of another gets 421; Envoy Gateway routes it by the SNI's listener",
   "idle-streams": "a stream may be silent for an hour, not for 5 minutes",
   "client-state": "a password has one realm in WWW-Authenticate, not one for each URL; compression keeps a weak ETag",
   "grpc-web": "a GRPCRoute serves gRPC-Web only with the filter grpc_web; Envoy Gateway adds that by itself",

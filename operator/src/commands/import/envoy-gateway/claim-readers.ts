@@ -1,0 +1,40 @@
+// Envoy Gateway stores a token's claims in Envoy's metadata under the name of its provider. Gatewright stores those of
+// all providers under one key, so whatever reads them must change.
+import { claimsKey, claimsNamespace } from "../../../filters/index.ts";
+import type { Conversion } from "./conversion.ts";
+import { type Field, specOf } from "./field.ts";
+
+const command = new RegExp(String.raw`(?<=%DYNAMIC_METADATA\(${claimsNamespace.replaceAll(".", "\\.")}:)[^:)]+`, "g");
+
+/** A header's value, whose commands read the claims from our key. */
+export const withOurClaimsKey = (value: string): string => value.replaceAll(command, claimsKey);
+
+const providerNames = ({ all }: Conversion): ReadonlySet<string | undefined> =>
+  new Set(
+    all("SecurityPolicy")
+      .flatMap((policy) => specOf(policy).at("jwt.providers").items)
+      .map((provider) => provider.at("name").text),
+  );
+
+/** Asks about a header that read the claims of one provider, if it could now get those of another. */
+export function noteClaimHeader(conversion: Conversion, header: Field): void {
+  const value = header.at("value");
+  const [provider] = value.text?.match(command) ?? [];
+  if (provider !== undefined && [...providerNames(conversion)].some((name) => name !== provider))
+    conversion.notes.confirm(
+      value.subject,
+      `the header ${header.at("name").text} gets this claim from any JWT provider of its rule, not only from ${provider}`,
+    );
+}
+
+/** Closes the targets of a script or processor that reads the claims. It would find none, and a guard would open. */
+export function checkClaimReader(conversion: Conversion, field: Field, texts: readonly (string | undefined)[]): void {
+  const names = [...providerNames(conversion)];
+  const isMoved = names.length === 0 || names.some((name) => name !== claimsKey);
+  if (isMoved && texts.some((text) => text?.includes("jwt_authn")))
+    conversion.verdicts.refuse(
+      field,
+      `it reads the metadata ${claimsNamespace}, where a JWT's claims are now under the key "${claimsKey}" and not under the provider's name: make it read that key`,
+      { ignore: `convert it as it is, because it reads the key "${claimsKey}"` },
+    );
+}
