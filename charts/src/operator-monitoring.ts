@@ -113,6 +113,22 @@ const alerts: readonly Alert[] = [
     description: "Renew it. Envoys take the new one without a restart.",
   },
   {
+    name: "GatewrightAuthorityExpires",
+    severity: "warning",
+    for: "5m",
+    expression: "min by (object, subject) (gatewright_ca_expiry_timestamp_seconds{OF}) - time() < 7 * 86400",
+    summary: "The CA {{ $labels.subject }} in the {{ $labels.object }} expires within a week, or has expired",
+    description: "Add its renewed certificate, or remove the CA if nothing uses it.",
+  },
+  {
+    name: "GatewrightRevocationListExpires",
+    severity: "warning",
+    for: "5m",
+    expression: "min by (object) (gatewright_revocation_list_overdue_timestamp_seconds{OF}) - time() < 0",
+    summary: "A revocation list in the {{ $labels.object }} expires soon, or has expired",
+    description: "Replace it. Without a valid list, Envoys reject all clients of its CA.",
+  },
+  {
     name: "GatewrightKeysStale",
     severity: "warning",
     for: "5m",

@@ -416,7 +416,7 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
     once("renews the keys without failing a request", async () => {
       const load = startLoad(() => send("web"));
       const before = await hashOf();
-      node.ageKeys(8 * 3_600_000);
+      node.backdateKeys(2 * 3_600_000);
       await node.untilApplied();
       // More requests at once than there are connections make Envoy open new ones.
       const slowly = () => send("web", { url, headers: { "x-delay-ms": "500" }, timeoutMs: 60_000 });

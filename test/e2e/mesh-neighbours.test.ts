@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { issueCertificate, lifetimeFrom } from "../../operator/src/cluster/identity/index.ts";
 import { needNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
-import { lifetimeMs, renewalMs } from "../../operator/src/mesh/keys/issued-keys.ts";
+import { lifetimeMs } from "../../operator/src/mesh/keys/issued-keys.ts";
 import { until } from "../lab/testing/until.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { account, createRoot, type MtlsNode, openMtlsNode, type PodName, type Root } from "./support/mesh-mtls.ts";
@@ -198,7 +198,6 @@ describe("mTLS on a node that two teams share", function () {
         [0, "hello bye"],
       ] as const) {
         node.backdateKeys(backdatedMs);
-        node.ageKeys(renewalMs);
         await node.untilApplied();
         await until(`the answer "${expected}"`, async () => (await exchange("web")) === expected || undefined);
       }

@@ -18,7 +18,7 @@ import {
   authorizeProxy,
   type SecretData,
 } from "../../operator/src/cluster/identity/index.ts";
-import { createFakeApiServer } from "../../operator/src/cluster/kubernetes/testing/index.ts";
+import { createFakeApiServer, createRecorder } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { silentLogger } from "../../operator/src/core/lib/index.ts";
 import { receiveRequests } from "../../operator/src/inspect/dashboard/kubernetes/requests.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
@@ -242,6 +242,37 @@ describe("operator and proxy", function () {
       /^envoy_cluster_ssl_fail_verify_error\{envoy_cluster_name="gatewright-ads"\} [1-9]/m.test(await adminStats()),
     );
     assert.equal(ads.counters.streams.total, total, "nothing was said to a proxy that does not believe the operator");
+  });
+
+  it("log and count a failed handshake with its cause", async () => {
+    const dayMs = 86_400_000;
+    let aheadMs = -100 * dayMs;
+    const { logger, lines } = createRecorder();
+    const now = () => Date.now() + aheadMs;
+    const options = { logger: silentLogger, namespace: "a", secretName: "ca", serverNames: [serverName], now };
+    const identityOf = () => createIdentity({ ...options, api: createFakeApiServer() });
+    const [identity, stranger] = [await identityOf(), await identityOf()];
+    const issue = (days: number, by = identity) => {
+      aheadMs = days * dayMs;
+      return by.proxySecretData(proxy, undefined);
+    };
+    const proofs = {
+      ClientCertificateExpired: await issue(-31),
+      ClientCertificateNotYetValid: await issue(1),
+      ClientCertificateUntrusted: { ...(await issue(0, stranger)), "ca.crt": btoa(identity.bundle()) },
+      ServerCertificateRejected: await issue(0, stranger),
+    };
+    await identity.renew(false);
+    const ads = createAdsServer({ logger, authorize: authorizeProxy });
+    await using started = new AsyncDisposableStack();
+    started.defer(() => ads.close(0));
+    const port = await ads.listen("127.0.0.1:0", identity.credentials);
+    for (const [cause, proof] of Object.entries(proofs)) {
+      await startEnvoy(proof, port);
+      await until(cause, () => (ads.counters.failedHandshakes?.get(cause) ?? 0) > 1);
+      await stopEnvoy();
+    }
+    assert.equal(lines("warn").length, 4, "each cause is logged once");
   });
 
   const adminStats = (): Promise<string> =>

@@ -536,6 +536,7 @@ describe("a ServicePolicy with mtls", () => {
       (path) => `spiffe://cluster.local${path}`,
     );
     let keys: ReturnType<typeof createIssuedKeys>;
+    let aheadMs: number;
     const open = (proxy: string, node?: string) => keys.open({ proxy, node, onChange: () => undefined });
 
     function certificateOf(secrets: OwnSecrets, name = ""): X509Certificate | undefined {
@@ -557,7 +558,8 @@ describe("a ServicePolicy with mtls", () => {
 
     beforeEach(async () => {
       await start();
-      keys = createIssuedKeys({ logger: silentLogger, clock });
+      aheadMs = 0;
+      keys = createIssuedKeys({ logger: silentLogger, clock, now: () => Date.now() + aheadMs });
       keys.follow(reconciler);
       keys.signWith(await createAuthority(lifetimeFrom(Date.now(), 7 * 86_400_000)));
       await apply(enrol("cart"));
@@ -592,12 +594,13 @@ describe("a ServicePolicy with mtls", () => {
         assert.deepEqual(certificateOf(secrets, name)?.keyUsage, ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"], name);
     });
 
-    it("last 24 hours, and are renewed after 8", async () => {
+    it("last 24 hours, and are renewed after 8 by the wall clock, or when that is set back", async () => {
       const secrets = open("nodes", "two");
       const hourMs = 3_600_000;
       const after = async (hours: number) => {
         await keys.issued();
-        await pass(hours * hourMs, hourMs);
+        aheadMs += hours * hourMs;
+        await pass(10_000, 10_000);
         await keys.issued();
         return certificateOf(secrets, web);
       };
@@ -605,6 +608,7 @@ describe("a ServicePolicy with mtls", () => {
       assert.equal(Math.round(((first?.validToDate.getTime() ?? 0) - Date.now()) / hourMs), 24);
       assert.equal((await after(7))?.serialNumber, first?.serialNumber);
       assert.notEqual((await after(1))?.serialNumber, first?.serialNumber);
+      assert.ok(Number((await after(-8))?.validFromDate) <= Date.now());
     });
   });
 });

@@ -78,6 +78,13 @@ export function makeCertificate(options: CertificateOptions): Certificate {
 
 const serialOf = (commonName: string): Buffer => integer([1, ...Buffer.from(commonName).subarray(0, 8)]);
 
+/** A certificate in PEM that claims version 1 but has extensions. Node reads it, and Envoy does not. */
+export function withWrongVersion({ certificate }: Certificate): string {
+  const hex = Buffer.from(certificate.replaceAll(/-----.*/g, ""), "base64").toString("hex");
+  const text = Buffer.from(hex.replace("a003020102", "a003020100"), "hex").toString("base64");
+  return `-----BEGIN CERTIFICATE-----\n${text.replaceAll(/.{1,64}/g, "$&\n")}-----END CERTIFICATE-----\n`;
+}
+
 /** A revocation list in PEM, by default valid from yesterday for a year. */
 export function makeRevocationList(
   issuer: Certificate,

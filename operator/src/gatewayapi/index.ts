@@ -88,7 +88,7 @@ export {
 export { meshSettingsOf } from "./mesh/index.ts";
 export { validateMeshConfig } from "./mesh-config.ts";
 export { patchRefusal } from "./proxy-patches.ts";
-export { addressRequest, assumedAddresses, authorityDataOf, parseTlsSecret } from "./gateway/index.ts";
+export { addressRequest, assumedAddresses, authorityDataOf, firstToExpire, parseTlsSecret } from "./gateway/index.ts";
 export { problemsIn } from "./conditions.ts";
 export { describeProblem, type Problem, type Subject } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";
@@ -131,3 +131,4 @@ export { publicLabel, type RuleAccess } from "./routes/index.ts";
 export { isDeclaredGuard } from "./extensions/index.ts";
 export { standInUid } from "./route-objects.ts";
 export { identityOfMatch } from "./warnings/index.ts";
+export { titleOf } from "./trust/index.ts";

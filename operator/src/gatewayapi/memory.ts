@@ -11,7 +11,9 @@ export type UsableCertificate = {
   readonly kind: "usable";
   readonly certificate: TlsCertificate;
   readonly notBeforeMs: number;
+  /** When the certificate expires, or the intermediate CA `endingIssuer` in its chain, if that ends sooner. */
   readonly notAfterMs: number;
+  readonly endingIssuer?: string;
   /** The `uid` of the Secret. */
   readonly uid?: string;
   /** A resourceVersion at which the Secret had this certificate. */

@@ -23,6 +23,7 @@ import {
   createBackendGuards,
   createClassFilters,
   createFetchAuthorities,
+  createUrlDeadlines,
   createFilters,
   createFilterServers,
   createFilterTargets,
@@ -40,6 +41,7 @@ import {
   backendLimitsOf,
   type CertificateTables,
   clientCertificateOf,
+  clientCertificateWarnings,
   createAdmissions,
   createAttachedFilters,
   createCertificates,
@@ -94,11 +96,11 @@ import { type Authorities, authorityKey, createAuthorities } from "./trust/index
 import type { RouteSources } from "./translate-routes.ts";
 import type { ClassView, GatewaySide, ListenerSetView, TelemetryView } from "./views.ts";
 
-/** Merges tables of deadlines, which must have no key in common. */
+/** Merges tables of deadlines. */
 const allDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<number> =>
   graph.join<number>("deadlines", {
     keysOf: tables,
-    compute: (key) => tables.map((table) => table.get(key)).find((ms) => ms !== undefined),
+    compute: (key) => Math.min(...tables.map((table) => table.get(key) ?? Infinity)),
   });
 
 /** Translates classes, Gateways and attachments, without reading the rules of routes. */
@@ -125,6 +127,7 @@ export function createGatewaySide(
     readonly xmeshes: Table<XMeshView>;
     readonly rateLimitService: RateLimitService;
     readonly authorityDates: Authorities["dates"];
+    readonly listDates: Authorities["listDates"];
   } {
   // Classes first: they say which Gateways are ours, and nothing is computed for others.
   const { rootNamespace } = inputs.settings;
@@ -253,7 +256,15 @@ export function createGatewaySide(
     overlapsOf: createOverlaps(listenerGroups, served),
     ...certificates,
     authorityDates: authorities.dates,
-    deadlines: allDeadlines(graph, [certificates.deadlines, authorities.deadlines ?? []].flat()),
+    listDates: authorities.listDates,
+    deadlines: allDeadlines(
+      graph,
+      [
+        certificates.deadlines,
+        authorities.deadlines ?? [],
+        createUrlDeadlines(graph, { ...inputs, fetchAuthorities }, filters),
+      ].flat(),
+    ),
     clientCertificates,
     clientSettings,
     guardRequirements,
@@ -324,6 +335,8 @@ function createBackendSide(
       guards,
       certificateOf: (namespace, ref) =>
         clientCertificateOf({ kind: "XBackend", namespace }, ref, grants, certificates),
+      certificateWarningsOf: (namespace, ref) =>
+        clientCertificateWarnings({ kind: "XBackend", namespace }, ref, grants, certificates),
       bypasses: withReceivedImports(createBypasses(graph, store, guards, podsOf), enrolments),
       withMtls: (plain) => withMtls(plain, enrolments),
       isFromFiles: settings.isOnlyController === true,

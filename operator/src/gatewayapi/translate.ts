@@ -99,6 +99,7 @@ export type Translation = {
   readonly certificates?: Table<CertificateView>;
   /** The CA certificates of each object in use, by a key such as `ConfigMap infra/ca`. */
   readonly authorityDates?: Authorities["dates"];
+  readonly listDates?: Authorities["listDates"];
   /** The times at which statuses change without an edit, in milliseconds. */
   readonly deadlines: Table<number>;
 };
@@ -208,6 +209,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     ...(routes.budgets && { budgets: routes.budgets }),
     certificates: side.certificates,
     authorityDates: side.authorityDates,
+    listDates: side.listDates,
     deadlines: side.deadlines,
   };
 }

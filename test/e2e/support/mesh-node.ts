@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type AdsServer, createAdsServer } from "../../../operator/src/serve/ads/index.ts";
 import { createManualClock } from "../../../operator/src/serve/ads/testing/index.ts";
 import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
-import { silentLogger } from "../../../operator/src/core/lib/index.ts";
+import { silentLogger, tickMs } from "../../../operator/src/core/lib/index.ts";
 import {
   createNodeNetwork,
   type NodeNetwork,
@@ -32,9 +32,7 @@ export type MeshNode = {
   readonly network: NodeNetwork;
   readonly reconciler: Reconciler;
   readonly keys: IssuedKeys;
-  /** Lets time pass for the renewal of keys. */
-  readonly ageKeys: (durationMs: number) => void;
-  /** Dates the keys that are issued from now on back, so that they expire sooner. */
+  /** Sets the clock that issues keys back, so that they are issued again and expire sooner. */
   readonly backdateKeys: (durationMs: number) => void;
   /** Waits until Envoy has accepted all that follows from the calls so far. */
   readonly untilApplied: () => Promise<unknown>;
@@ -112,8 +110,10 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     network,
     reconciler,
     keys,
-    ageKeys: keyClock.advance,
-    backdateKeys: (durationMs) => void (backdatedMs = durationMs),
+    backdateKeys: (durationMs) => {
+      backdatedMs = durationMs;
+      keyClock.advance(tickMs);
+    },
     untilApplied: async () => {
       await reconciler.settled();
       await keys.issued();

@@ -12,7 +12,7 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from "@peculiar/x509";
-import { Sensitive } from "../../core/lib/index.ts";
+import { Sensitive, type Term, termOf } from "../../core/lib/index.ts";
 
 export type KeyPair = {
   readonly certificate: string;
@@ -31,13 +31,22 @@ export type Subject = {
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 
-/** Certificates are valid from a little earlier on, since clocks of different machines differ. */
-const skewMs = 300_000;
+/** Clocks differ, so a certificate is valid from earlier on: by an hour for each day that it lasts, from 5 minutes to 6 hours. */
+export const backdatingOf = (durationMs: number): number => Math.min(Math.max(durationMs / 24, 300_000), 6 * 3_600_000);
 
 export const lifetimeFrom = (now: number, durationMs: number): Lifetime => ({
-  notBefore: new Date(now - skewMs),
+  notBefore: new Date(now - backdatingOf(durationMs)),
   notAfter: new Date(now + durationMs),
 });
+
+/**
+ * The term of a certificate that `authority` renews after `share` of its lifetime. One that ends with that CA is never
+ * too old, since a new one would last no longer.
+ */
+export function renewalTermOf(pem: string, share: number, authority: string): Term {
+  const term = termOf(pem, share);
+  return termOf(pem).untilMs < termOf(authority).untilMs ? term : { ...term, untilMs: Infinity };
+}
 
 /** Creates a self-signed CA that may sign end-entity certificates only. */
 export async function createAuthority(lifetime: Lifetime): Promise<KeyPair> {

@@ -1,6 +1,6 @@
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import { ageOf } from "../../core/lib/index.ts";
-import { issueCertificate, type KeyPair, lifetimeFrom } from "./authority.ts";
+import { isDue, type Term } from "../../core/lib/index.ts";
+import { issueCertificate, type KeyPair, lifetimeFrom, renewalTermOf } from "./authority.ts";
 import { certifyProxy, proxySecretData, type ProxySubject } from "./proxy-identity.ts";
 import { replicaCertificate } from "./replica-identity.ts";
 import { createReloadableCredentials, type ServerCredentials } from "./server-credentials.ts";
@@ -41,7 +41,7 @@ export async function createIdentity(options: IdentityOptions): Promise<Identity
   const { serverNames, now = Date.now } = options;
   const listeners = new Set<() => void>();
   const reloadable = createReloadableCredentials();
-  let serverCertificate = "";
+  let serverTerm: Term;
   let asReplica: KeyPair | undefined;
   const { current, ...upkeep } = await openStoredTrust(options, {
     purpose: "operator and proxies",
@@ -55,7 +55,7 @@ export async function createIdentity(options: IdentityOptions): Promise<Identity
     const trust = current();
     const subject = { commonName: serverNames[0] ?? "gatewright", dnsNames: serverNames, use: "server" } as const;
     const pair = await issueCertificate(trust.authority, subject, lifetimeFrom(now(), serverCertificateMs));
-    serverCertificate = pair.certificate;
+    serverTerm = renewalTermOf(pair.certificate, renewAt, trust.authority.certificate);
     reloadable.reload(pair, trust.bundle);
   }
 
@@ -69,8 +69,9 @@ export async function createIdentity(options: IdentityOptions): Promise<Identity
     certifyProxy: (subject, durationMs) => certifyProxy(subject, current(), now(), durationMs),
     replicaCertificate: async () => (asReplica = await replicaCertificate(current(), asReplica, now())),
     renew: async (mayWrite) => {
+      // This comes first, because it needs no API server.
+      if (isDue(serverTerm, now())) await issueServerCertificate();
       await upkeep.renew(mayWrite);
-      if (ageOf(serverCertificate, now()) >= renewAt) await issueServerCertificate();
     },
     onChange: (listener) => {
       listeners.add(listener);

@@ -2,7 +2,7 @@ export { createAuthority, issueCertificate, type KeyPair, lifetimeFrom } from ".
 export { nodeClusterOf } from "../../core/ir/index.ts";
 export { authorizeProxy, type ConnectingProxy } from "./authorize-proxy.ts";
 export { createIdentity, type Identity, type IdentityOptions } from "./identity.ts";
-export { isProxy } from "./proxy-identity.ts";
+export { isProxy, proxyTermOf } from "./proxy-identity.ts";
 export { isReplica } from "./replica-identity.ts";
 export type { ServerCredentials, ServerMaterial } from "./server-credentials.ts";
 export { ageOf, certificatesIn, isIssuedBy } from "../../core/lib/index.ts";

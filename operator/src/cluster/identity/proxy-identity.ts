@@ -1,8 +1,8 @@
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { type ConfigurationKey, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
-import { ageOf, isIssuedBy } from "../../core/lib/index.ts";
-import { issueCertificate, lifetimeFrom, signCertificate } from "./authority.ts";
-import { readPair, type SecretData, toBase64, type Trust } from "./trust.ts";
+import { isDue, type Term } from "../../core/lib/index.ts";
+import { issueCertificate, lifetimeFrom, renewalTermOf, signCertificate } from "./authority.ts";
+import { fromBase64, isTrusted, readPair, type SecretData, toBase64, type Trust } from "./trust.ts";
 
 const proxyCertificateMs = 30 * 86_400_000;
 
@@ -41,6 +41,10 @@ export async function proxySecretData(
   return { ...believed, "tls.crt": toBase64(pair.certificate), "tls.key": toBase64(pair.privateKey.reveal()) };
 }
 
+/** The term of what `proxySecretData` has returned. The first of its CAs is the one that signs. */
+export const proxyTermOf = (data: SecretData): Term =>
+  renewalTermOf(fromBase64(data["tls.crt"] ?? ""), renewAt, fromBase64(data["ca.crt"] ?? ""));
+
 /** A single Envoy that asks for a certificate. It sends only its public key. */
 export type ProxySubject = {
   readonly configuration: ConfigurationKey;
@@ -64,7 +68,8 @@ export const certifyProxy = (
 
 function isGood(key: ConfigurationKey, trust: Trust, existing: SecretData, now: number): boolean {
   const pair = readPair(existing, "tls");
-  if (typeof pair === "string" || ageOf(pair.certificate, now) >= renewAt) return false;
+  if (typeof pair === "string") return false;
+  if (isDue(renewalTermOf(pair.certificate, renewAt, trust.authority.certificate), now)) return false;
   const { subjectAltName } = new X509Certificate(pair.certificate);
-  return isProxy(key, subjectAltName) && isIssuedBy(pair.certificate, trust.bundle);
+  return isProxy(key, subjectAltName) && isTrusted(pair.certificate, trust, now);
 }

@@ -1,6 +1,6 @@
-import { ageOf, isIssuedBy } from "../../core/lib/index.ts";
+import { isDue, termOf } from "../../core/lib/index.ts";
 import { issueCertificate, type KeyPair, lifetimeFrom } from "./authority.ts";
-import type { Trust } from "./trust.ts";
+import { isTrusted, type Trust } from "./trust.ts";
 
 const replicaUri = "spiffe://gatewright.dev/operator";
 const certificateMs = 86_400_000;
@@ -13,7 +13,7 @@ export const isReplica = (subjectAltName: string | undefined): boolean => subjec
  * over, otherwise a new one.
  */
 export async function replicaCertificate(trust: Trust, existing: KeyPair | undefined, now: number): Promise<KeyPair> {
-  if (existing && ageOf(existing.certificate, now) < 1 / 2 && isIssuedBy(existing.certificate, trust.bundle))
+  if (existing && !isDue(termOf(existing.certificate, 1 / 2), now) && isTrusted(existing.certificate, trust, now))
     return existing;
   const subject = { commonName: "gatewright", uris: [replicaUri], use: "client" } as const;
   return issueCertificate(trust.authority, subject, lifetimeFrom(now, certificateMs));

@@ -1,6 +1,6 @@
 import { apiFailure, type ApiResponse, type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
-import { ageOf, type Logger } from "../../core/lib/index.ts";
-import { createTrust, formatTrust, parseTrust, renewTrust, type SecretData, type Trust } from "./trust.ts";
+import { ageOf, isValidAt, type Logger, termOf } from "../../core/lib/index.ts";
+import { createTrust, formatTrust, parseTrust, renewTrust, type SecretData, takeOverAt, type Trust } from "./trust.ts";
 
 export type StoredTrustOptions = {
   readonly api: ApiServer;
@@ -28,7 +28,7 @@ export type TrustUpkeep = {
    */
   readonly mend: (mayWrite: boolean) => Promise<ObservedSecret | undefined>;
   /**
-   * Renews certificates that expire soon, and the CA only if `mayWrite`. Call it regularly and after a change of
+   * Renews the certificates that are due, and the CA only if `mayWrite`. Call it at each tick and after a change of
    * leader.
    */
   readonly renew: (mayWrite: boolean) => Promise<void>;
@@ -54,6 +54,17 @@ export type SecretDamage = {
   readonly secret?: ObservedSecret;
 };
 
+type Read = { readonly trust: Trust; readonly version: string | undefined; readonly isOurs: boolean };
+
+const formatDate = (ms: number): string => new Date(ms).toISOString();
+
+/** Why the signing CA is not valid now, if it is not. */
+function invalidityOf({ authority }: Trust, nowMs: number): string | undefined {
+  const { fromMs, untilMs } = termOf(authority.certificate);
+  if (nowMs < fromMs) return `its CA is not valid before ${formatDate(fromMs)}`;
+  return nowMs >= untilMs ? `its CA expired at ${formatDate(untilMs)}` : undefined;
+}
+
 const isSecret = (body: unknown): body is ObservedSecret =>
   typeof body === "object" && body !== null && "metadata" in body && typeof body.metadata === "object";
 
@@ -71,8 +82,10 @@ export async function openStoredTrust(
 ): Promise<StoredTrust> {
   const { api, apiAtStart = api, logger, namespace, secretName, now = Date.now } = options;
   const secretKey = `Secret ${namespace}/${secretName}`;
-  let { trust, version, isOurs } = await load();
+  let { trust, version, isOurs } = await load().then(withValidAuthority);
   let damage: SecretDamage | undefined;
+  let warned: string | undefined;
+  warnOfDates();
 
   function pathOf(name?: string): string {
     return resourcePath({
@@ -103,6 +116,25 @@ export async function openStoredTrust(
     return readAnswer(again);
   }
 
+  /**
+   * Replaces a CA of ours that is not valid, as after an old backup was restored, before it signs anything. If that
+   * fails, the leader tries again.
+   */
+  async function withValidAuthority(read: Read): Promise<Read> {
+    if (!read.isOurs || isValidAt(read.trust.authority.certificate, now())) return read;
+    const answer = await replace(apiAtStart, read, await renewTrust(read.trust, now()));
+    return isSuccess(answer) ? readAnswer(answer) : load();
+  }
+
+  async function replace(through: ApiServer, before: Omit<Read, "isOurs">, renewed: Trust): Promise<ApiResponse> {
+    const body = secretOf(renewed, before.version);
+    const answer = await through.request({ method: "PUT", path: pathOf(secretName), body });
+    const problem = invalidityOf(before.trust, now());
+    if (isSuccess(answer) && problem !== undefined)
+      logger.warn({ secret: `${namespace}/${secretName}`, problem }, `replaced the CA for ${purpose}`);
+    return answer;
+  }
+
   function secretOf(wanted: Trust, resourceVersion?: string, type = "kubernetes.io/tls") {
     return {
       apiVersion: "v1",
@@ -120,10 +152,17 @@ export async function openStoredTrust(
     return result;
   }
 
-  function readSecret(secret: ObservedSecret) {
+  function readSecret(secret: ObservedSecret): Read | string {
     const reading = parseTrust(secret.data ?? {});
     if (reading.kind === "unusable") return reading.message;
     return { trust: reading.trust, version: secret.metadata.resourceVersion, isOurs: carriesOurLabel(secret) };
+  }
+
+  /** A CA that is not valid now, as that of an old backup, does not replace one that is. */
+  function readUpdate(secret: ObservedSecret): Read | string {
+    const read = readSecret(secret);
+    if (typeof read === "string" || !isValidAt(trust.authority.certificate, now())) return read;
+    return invalidityOf(read.trust, now()) ?? read;
   }
 
   /** Records the damage. The CA in memory stays in use. */
@@ -160,7 +199,7 @@ export async function openStoredTrust(
     return answer.body;
   }
 
-  async function believe(read: Exclude<ReturnType<typeof readSecret>, string>): Promise<void> {
+  async function believe(read: Read): Promise<void> {
     const before = trust;
     ({ trust, version, isOurs } = read);
     if (before.bundle === trust.bundle && before.authority.certificate === trust.authority.certificate) return;
@@ -171,17 +210,34 @@ export async function openStoredTrust(
   async function renewAuthority(): Promise<void> {
     const renewed = await renewTrust(trust, now());
     if (renewed === trust) return;
-    const answer = await api.request({ method: "PUT", path: pathOf(secretName), body: secretOf(renewed, version) });
+    const answer = await replace(api, { trust, version }, renewed);
     // On a conflict another replica has renewed the CA, which `observe` will report.
     if (isSuccess(answer)) await believe(readAnswer(answer));
     else if (answer.status !== 409)
       logger.warn({ secret: `${namespace}/${secretName}`, failure: apiFailure(answer) }, "the CA cannot be renewed");
   }
 
+  /** Logs each problem with the dates of an admin's CA once. */
+  function warnOfDates(): void {
+    if (isOurs) return;
+    const { certificate } = trust.authority;
+    const ending =
+      ageOf(certificate, now()) > takeOverAt
+        ? `its CA expires at ${formatDate(termOf(certificate).untilMs)}`
+        : undefined;
+    const problem = invalidityOf(trust, now()) ?? ending;
+    if (problem !== undefined && problem !== warned)
+      logger.warn(
+        { secret: `${namespace}/${secretName}`, problem },
+        `the owner of the CA for ${purpose} must renew it`,
+      );
+    warned = problem;
+  }
+
   return {
     current: () => trust,
     observe: async (secret) => {
-      const read = secret === undefined ? "it was deleted" : readSecret(secret);
+      const read = secret === undefined ? "it was deleted" : readUpdate(secret);
       if (typeof read === "string") return noteDamage(read, secret);
       damage = undefined;
       if (read.version !== version) await believe(read);
@@ -189,9 +245,14 @@ export async function openStoredTrust(
     damage: () => damage,
     mend: async (mayWrite) => (mayWrite && damage?.isOurs === true ? await storeAgain(damage) : undefined),
     renew: async (mayWrite) => {
+      // Time alone can make a refused Secret the better one.
+      const read = damage?.secret && readUpdate(damage.secret);
+      if (typeof read === "object") {
+        damage = undefined;
+        await believe(read);
+      }
       if (mayWrite && isOurs && damage === undefined) await renewAuthority();
-      if (!isOurs && ageOf(trust.authority.certificate, now()) > 5 / 6)
-        logger.warn({ secret: `${namespace}/${secretName}` }, "the CA expires soon: its owner must renew it");
+      warnOfDates();
     },
   };
 }

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { ageOf, certificatesIn, Sensitive } from "../../core/lib/index.ts";
-import { createAuthority, type KeyPair, lifetimeFrom } from "./authority.ts";
+import { ageOf, certificatesIn, isIssuedBy, isValidAt, Sensitive, termOf } from "../../core/lib/index.ts";
+import { backdatingOf, createAuthority, type KeyPair, lifetimeFrom } from "./authority.ts";
 
 /** The CA of the operator and its proxies, with the next one while it is rotated. */
 export type Trust = {
@@ -19,7 +19,9 @@ const authorityMs = 365 * 86_400_000;
  * CA starts to sign.
  */
 const announceAt = 2 / 3;
-const takeOverAt = 5 / 6;
+export const takeOverAt = 5 / 6;
+/** Even a CA that is announced late is trusted for this long before it signs, so that each pod and replica knows it. */
+const noticeMs = 3_600_000;
 
 export async function createTrust(now: number, durationMs = authorityMs): Promise<Trust> {
   const authority = await createAuthority(lifetimeFrom(now, durationMs));
@@ -28,18 +30,34 @@ export async function createTrust(now: number, durationMs = authorityMs): Promis
 
 /** Rotates the CA if necessary; otherwise returns the same object. */
 export async function renewTrust(trust: Trust, now: number, durationMs = authorityMs): Promise<Trust> {
-  const age = ageOf(trust.authority.certificate, now);
-  if (age >= takeOverAt && trust.next !== undefined) {
-    const { authority, next } = trust;
-    return { authority: next, bundle: bundleOf([next.certificate, authority.certificate], trust.bundle, now) };
+  const { authority } = trust;
+  const next = trust.next && isValidAt(trust.next.certificate, now) ? trust.next : undefined;
+  const create = () => createAuthority(lifetimeFrom(now, durationMs));
+  if (!isValidAt(authority.certificate, now)) {
+    // An old backup, a long pause or a wrong clock. It may be this clock that is wrong, so no CA loses its trust.
+    const successor = next ?? (await create());
+    const bundle = [...new Set([successor.certificate, ...certificatesIn(trust.bundle)])].join("");
+    return { authority: successor, bundle };
   }
-  if (age < announceAt || trust.next !== undefined) return trust;
-  const next = await createAuthority(lifetimeFrom(now, durationMs));
-  return {
-    authority: trust.authority,
-    next,
-    bundle: bundleOf([trust.authority.certificate, next.certificate], trust.bundle, now),
-  };
+  const age = ageOf(authority.certificate, now);
+  if (age < announceAt) return trust;
+  if (next === undefined) {
+    const announced = await create();
+    return {
+      authority,
+      next: announced,
+      bundle: bundleOf([authority.certificate, announced.certificate], trust.bundle, now),
+    };
+  }
+  const announcedMs = termOf(next.certificate).fromMs + backdatingOf(durationMs);
+  if (age < takeOverAt || now < announcedMs + noticeMs) return trust;
+  return { authority: next, bundle: bundleOf([next.certificate, authority.certificate], trust.bundle, now) };
+}
+
+/** Whether a certificate is from the signing CA, or from another trusted one that is valid now. */
+export function isTrusted(pem: string, { authority, bundle }: Trust, now: number): boolean {
+  const others = () => certificatesIn(bundle).filter((each) => isValidAt(each, now));
+  return isIssuedBy(pem, authority.certificate) || isIssuedBy(pem, others().join(""));
 }
 
 const bundleOf = (first: readonly string[], previous: string, now: number): string =>

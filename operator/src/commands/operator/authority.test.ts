@@ -8,7 +8,7 @@ import {
   failure,
   until,
 } from "../../cluster/kubernetes/testing/index.ts";
-import { silentLogger } from "../../core/lib/index.ts";
+import { isValidAt, silentLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { createAuthorityKeeper } from "./authority.ts";
 
@@ -129,6 +129,40 @@ describe("the authority's Secret in a cluster", () => {
       api.put(path, { metadata: { name: secretName, namespace }, data });
       await until(() => leader.identity.damage() === undefined);
     }
+  });
+
+  const expired = () => {
+    const pair = makeCertificate({ dnsNames: ["old CA"], authority: true, notAfter: new Date(Date.now() - 1_000) });
+    return { "tls.crt": btoa(pair.certificate), "tls.key": btoa(pair.privateKey) };
+  };
+
+  it("gets a new CA before anything is issued, if ours has expired", async () => {
+    const api = createFakeApiServer();
+    api.put(path, { metadata: { name: secretName, namespace, labels: ourLabel }, data: expired() });
+    const [first, second] = await Promise.all([replicaOf(api, false), replicaOf(api, false)]);
+    assert.equal(first.identity.bundle(), second.identity.bundle());
+    assert.ok(isValidAt(first.identity.credentials.material().certificate, Date.now()));
+    assert.deepEqual([...first.log("warn"), ...second.log("warn")], ["replaced the CA for operator and proxies"]);
+  });
+
+  it("keeps a valid CA if an old backup overwrites it", async () => {
+    const api = createFakeApiServer();
+    await replicaOf(api, true);
+    const before = stored(api)?.data;
+    api.put(path, { metadata: { name: secretName, namespace, labels: ourLabel }, data: expired() });
+    await until(() => isBack(api, before));
+  });
+
+  it("is named once in the log if an admin's CA has expired, and nothing is issued in vain", async () => {
+    const api = createFakeApiServer();
+    api.put(path, { metadata: { name: secretName, namespace }, data: expired() });
+    const { identity, time, log } = await replicaOf(api, true);
+    const [own, proof] = [identity.credentials.material(), await identity.proxySecretData("a/gw", undefined)];
+    await identity.renew(true);
+    await time.advance(60_000);
+    assert.deepEqual(log("warn"), ["the owner of the CA for operator and proxies must renew it"]);
+    assert.equal(identity.credentials.material(), own);
+    assert.deepEqual(await identity.proxySecretData("a/gw", proof), proof);
   });
 
   it("may be replaced by another CA, which is then trusted", async () => {

@@ -1,6 +1,6 @@
 import { createIdentity, type Identity, type ObservedSecret, type TrustUpkeep } from "../../cluster/identity/index.ts";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
-import { type Clock, type Logger, messageOf } from "../../core/lib/index.ts";
+import { type Clock, type Logger, messageOf, onEachTick } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { type OperatorOptions, StartError } from "./options.ts";
@@ -29,7 +29,7 @@ export type AuthorityKeeperOptions = {
   readonly events: Pick<EventRecorder, "tell">;
   readonly logger: Logger;
   readonly clock: Clock;
-  /** Called when certificates of proxies may have to be renewed. */
+  /** Called at each tick, once the CA is up to date. */
   readonly onRenewed: () => void;
 };
 
@@ -45,25 +45,30 @@ export type AuthorityKeeper = {
   readonly close: () => void;
 };
 
-const renewalMs = 3_600_000;
 const retryMs = 5_000;
 
 export function createAuthorityKeeper(options: AuthorityKeeperOptions): AuthorityKeeper {
   const { identity, secret, isLeader, events, logger, clock } = options;
   let work: Promise<void> = Promise.resolve();
   let cancelRetry: (() => void) | undefined;
-  let cancelRenewal = renewLater();
+  let isRenewing = false;
+  const stopTicks = onEachTick(clock, renew);
 
   /** Runs jobs sequentially. */
   function enqueue(what: string, job: () => Promise<void>): void {
     work = work.then(job).catch((error: unknown) => logger.error({ secret, err: error }, what));
   }
 
-  function renewLater(): () => void {
-    return clock.after(renewalMs, () => {
-      enqueue("renewing certificates failed", () => identity.renew(isLeader()).finally(options.onRenewed));
-      cancelRenewal = renewLater();
-    });
+  function renew(): void {
+    // Ticks must not pile up behind an API server that does not answer.
+    if (isRenewing) return;
+    isRenewing = true;
+    enqueue("renewing certificates failed", () =>
+      identity.renew(isLeader()).finally(() => {
+        isRenewing = false;
+        options.onRenewed();
+      }),
+    );
   }
 
   function mendNow(): void {
@@ -106,10 +111,13 @@ export function createAuthorityKeeper(options: AuthorityKeeperOptions): Authorit
         mendNow();
       }
     },
-    update: mendNow,
+    update: () => {
+      mendNow();
+      renew();
+    },
     close: () => {
       cancelRetry?.();
-      cancelRenewal();
+      stopTicks();
     },
   };
 }

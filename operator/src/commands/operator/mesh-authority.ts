@@ -34,7 +34,7 @@ export type MeshAuthority = {
   readonly close: () => void;
 };
 
-const secretName = "gatewright-mesh-ca";
+export const meshSecretName = "gatewright-mesh-ca";
 const retryMs = 5_000;
 
 /**
@@ -43,7 +43,7 @@ const retryMs = 5_000;
  */
 export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority {
   const { namespace, discovery, election, logger, clock } = options;
-  const secret = objectKey(namespace, secretName);
+  const secret = objectKey(namespace, meshSecretName);
   const listeners = new Set<() => void>();
   let opened: { readonly current: () => Trust; readonly keeper: AuthorityKeeper } | undefined;
   /** What the watch has reported while the Secret was being opened. */
@@ -67,7 +67,10 @@ export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority 
   async function open(): Promise<void> {
     missed = [];
     try {
-      const identity = await openStoredTrust({ ...options, secretName }, { purpose: "the mesh", onChange });
+      const identity = await openStoredTrust(
+        { ...options, secretName: meshSecretName },
+        { purpose: "the mesh", onChange },
+      );
       if (isClosed) return;
       const { isLeader } = election;
       const keeper = createAuthorityKeeper({ ...options, identity, secret, isLeader, onRenewed: () => undefined });

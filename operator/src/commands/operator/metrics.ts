@@ -104,7 +104,7 @@ function sourceMetrics({ source }: MetricSources): readonly MetricDefinition[] {
 }
 
 function adsMetrics({ ads }: MetricSources): readonly MetricDefinition[] {
-  const { streams, types } = ads.counters;
+  const { streams, types, failedHandshakes = [] } = ads.counters;
   type Counters = (typeof types)[keyof typeof types];
   const ofTypes = (name: string, help: string, read: (counters: Counters) => number): MetricDefinition => ({
     name,
@@ -131,6 +131,13 @@ function adsMetrics({ ads }: MetricSources): readonly MetricDefinition[] {
       help: "Rejected xDS streams.",
       kind: "counter",
       read: () => one(streams.refused),
+    },
+    {
+      name: "gatewright_ads_handshakes_failed_total",
+      help: "Failed TLS handshakes with xDS clients.",
+      kind: "counter",
+      labels: ["cause"],
+      read: () => [...failedHandshakes].map(([cause, value]) => ({ labels: { cause }, value })),
     },
     {
       name: "gatewright_ads_streams_stuck_total",

@@ -3,6 +3,7 @@ import { gatewayClass, httpRoute, joinDocuments } from "../../../../test/e2e/sup
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
 import { createTranslation } from "../../gatewayapi/index.ts";
+import { expiryMetrics } from "./expiry-metrics.ts";
 import { objectMetrics } from "./object-metrics.ts";
 
 const gateway = `
@@ -25,7 +26,7 @@ function secret(notAfter: Date): string {
 describe("objectMetrics()", () => {
   it("names objects until they are served, and follows the renewal of a certificate", () => {
     const world = createWorld(createTranslation);
-    const metrics = objectMetrics(world);
+    const metrics = [...objectMetrics(world), ...expiryMetrics({ ...world, translation: world }, () => new Map())];
     const samples = () =>
       metrics
         .flatMap(({ read }) => read())
@@ -56,8 +57,14 @@ describe("objectMetrics()", () => {
       { apiVersion: "gateway.networking.k8s.io/v1", kind: "BackendTLSPolicy", metadata, spec },
     ]);
     assert.deepEqual(
-      objectMetrics({ ...world, translation: world }).flatMap(({ read }) => read()),
-      [{ labels: { object: "ConfigMap team-a/ca", subject: "CN=root" }, value: 2_500_000_000 }],
+      expiryMetrics(
+        { ...world, translation: world },
+        () => new Map([["system/own", copies.toReversed().join("")]]),
+      ).flatMap(({ read }) => read()),
+      [
+        { labels: { object: "ConfigMap team-a/ca", subject: "CN=root" }, value: 2_500_000_000 },
+        { labels: { object: "Secret system/own", subject: "CN=root" }, value: 2_400_000_000 },
+      ],
     );
   });
 });

@@ -1,18 +1,14 @@
-import { X509Certificate } from "node:crypto";
-import { secretOfCertificate, type TlsCertificate } from "../../core/ir/index.ts";
 import { fieldOf } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
-type Tables = Pick<Reconciler, "statuses" | "ir"> & { readonly translation?: Reconciler["translation"] };
+type Tables = Pick<Reconciler, "statuses"> & { readonly translation?: Reconciler["translation"] };
 
 /** Metrics that name the objects which need attention. */
 export const objectMetrics = (tables: Tables): readonly MetricDefinition[] => [
   notServed(tables),
   staleKeys(tables),
   ...namespaceCosts(tables),
-  certificateExpiry(tables),
-  authorityExpiry(tables.translation?.authorityDates),
 ];
 
 const notServed = ({ statuses }: Tables): MetricDefinition => ({
@@ -92,35 +88,3 @@ const failures: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 const isFailure = (condition: unknown) => failures.get(fieldOf(condition, "type")) === fieldOf(condition, "status");
-
-function certificateExpiry({ ir: { secrets } }: Tables): MetricDefinition {
-  const parsed = new WeakMap<TlsCertificate, number>();
-  return {
-    name: "gatewright_certificate_expiry_timestamp_seconds",
-    help: "When the certificate of a Secret that Envoys present expires.",
-    kind: "gauge",
-    labels: ["secret"],
-    read: () =>
-      [...secrets.keys()].flatMap((name) => {
-        const secret = secrets.get(name);
-        if (secret === undefined) return [];
-        const value = parsed.get(secret) ?? new X509Certificate(secret.certificateChain).validToDate.getTime() / 1000;
-        parsed.set(secret, value);
-        return [{ labels: { secret: secretOfCertificate(name) }, value }];
-      }),
-  };
-}
-
-const authorityExpiry = (authorityDates: Reconciler["translation"]["authorityDates"]): MetricDefinition => ({
-  name: "gatewright_ca_expiry_timestamp_seconds",
-  help: "When a CA expires by which Envoys verify backends or clients. Of the certificates with one subject, the last counts.",
-  kind: "gauge",
-  labels: ["object", "subject"],
-  read: () =>
-    [...(authorityDates?.keys() ?? [])].flatMap((object) =>
-      [...Map.groupBy(authorityDates?.get(object) ?? [], ({ title }) => title)].map(([subject, copies]) => ({
-        labels: { object, subject },
-        value: Math.max(...copies.map(({ notAfterMs }) => notAfterMs)) / 1000,
-      })),
-    ),
-});

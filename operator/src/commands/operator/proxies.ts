@@ -1,4 +1,4 @@
-import type { Identity, SecretData } from "../../cluster/identity/index.ts";
+import { type Identity, proxyTermOf, type SecretData } from "../../cluster/identity/index.ts";
 import {
   addressServices,
   infraName,
@@ -10,7 +10,7 @@ import {
   withSafeHttp3,
 } from "../../cluster/infra/index.ts";
 import { configurationOf, type GatewayKey, type Proxy } from "../../core/ir/index.ts";
-import { deepEqual, type DesiredObject, type Logger } from "../../core/lib/index.ts";
+import { deepEqual, type DesiredObject, isDue, type Logger, type Term } from "../../core/lib/index.ts";
 import { patchRefusal } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { Applier } from "../../cluster/writer/index.ts";
@@ -43,6 +43,10 @@ export type Proxies = {
   readonly update: (keys: Iterable<GatewayKey>) => void;
   /** Applies everything again: the leader or the proxies' credentials have changed. */
   readonly updateAll: () => void;
+  /** Renews the certificates that are due. Call it at each tick. */
+  readonly renew: () => void;
+  /** Gives a Gateway a new key, since its Secret was deleted. */
+  readonly replaceKey: (key: GatewayKey) => void;
   /**
    * The image and environment of a pod's Envoy. Undefined if the pod differs in anything else from what the operator
    * deploys for its Gateway.
@@ -56,7 +60,7 @@ export function createProxies(options: ProxiesOptions): Proxies {
   /** A sequence number for each Gateway. Issuing certificates is asynchronous, and only the latest update may apply. */
   const asked = new Map<GatewayKey, number>();
   /** Issued certificates that may not be stored yet. */
-  const issued = new Map<GatewayKey, SecretData>();
+  const issued = new Map<GatewayKey, { readonly data: SecretData; term?: Term }>();
 
   function update(key: GatewayKey): void {
     if (proxies.get(key) === undefined) {
@@ -86,10 +90,10 @@ export function createProxies(options: ProxiesOptions): Proxies {
     // computed.
     applier.want(key, { kind: "keep" });
     const [{ desiredInfra }] = await Promise.all([loadDesiredInfra(), applier.synced]);
-    const data = await identity.proxySecretData(configurationOf(key), applier.secretData(key) ?? issued.get(key));
+    const data = await identity.proxySecretData(configurationOf(key), applier.secretData(key) ?? issued.get(key)?.data);
     const translated = proxies.get(key);
     if (translated === undefined || !isLast()) return;
-    issued.set(key, data);
+    issued.set(key, { data });
     const serviceOf = (name: string) => applier.service(`${translated.namespace}/${name}`);
     const main = serviceOf(infraName(translated));
     const proxy = withSafeHttp3(await keepInternal(translated, main, options.crdHasRoutability), main);
@@ -135,6 +139,13 @@ export function createProxies(options: ProxiesOptions): Proxies {
     updateAll: () => {
       for (const key of proxies.keys()) update(key);
       applier.compareAll();
+    },
+    renew: () => {
+      if (!isLeader()) return;
+      for (const [key, each] of issued) if (isDue((each.term ??= proxyTermOf(each.data)), Date.now())) update(key);
+    },
+    replaceKey: (key) => {
+      if (issued.delete(key)) update(key);
     },
     runtimeOf: (key, spec) => {
       const proxy = proxies.get(key);

@@ -53,6 +53,7 @@ export async function startOperator(
     isServing: () => isServing,
     isLeader: () => replica.election.isLeader(),
     runtimeOf: (gateway, spec) => workloads.proxies.runtimeOf(gateway, spec),
+    replaceKey: (gateway) => workloads.proxies.replaceKey(gateway),
     tryModule: (...trial) => workloads.tryInPod(...trial),
     isViewCurrent: () => input.source.freshness.view().kind === "current",
     isViewUntroubled: () => input.source.freshness.isUntroubled(),

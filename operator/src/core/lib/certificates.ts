@@ -1,10 +1,19 @@
 import { X509Certificate } from "node:crypto";
+import { isDue, type Term } from "./tick.ts";
+
+/** The first `share` of a certificate's lifetime. */
+export function termOf(pem: string, share = 1): Term {
+  const { validFromDate, validToDate } = new X509Certificate(pem);
+  const fromMs = validFromDate.getTime();
+  return { fromMs, untilMs: fromMs + share * (validToDate.getTime() - fromMs) };
+}
+
+export const isValidAt = (pem: string, nowMs: number): boolean => !isDue(termOf(pem), nowMs);
 
 /** The elapsed part of a certificate's lifetime: 1 when it expires. */
 export function ageOf(pem: string, now: number): number {
-  const { validFromDate, validToDate } = new X509Certificate(pem);
-  const from = validFromDate.getTime();
-  return (now - from) / (validToDate.getTime() - from);
+  const { fromMs, untilMs } = termOf(pem);
+  return (now - fromMs) / (untilMs - fromMs);
 }
 
 /** The certificates of a bundle, each in PEM with a final line break. */

@@ -6,11 +6,19 @@ export type Clock = {
   readonly now?: () => number;
 };
 
+/** Node runs a timer with a longer delay at once. */
+const maxTimerMs = 2 ** 31 - 1;
+
 export const systemClock: Clock = {
   after: (delayMs, action) => {
-    const timer = setTimeout(action, delayMs);
-    // A pending action must not keep the process alive.
-    timer.unref();
+    let timer: NodeJS.Timeout;
+    function wait(restMs: number): void {
+      timer =
+        restMs > maxTimerMs ? setTimeout(() => wait(restMs - maxTimerMs), maxTimerMs) : setTimeout(action, restMs);
+      // A pending action must not keep the process alive.
+      timer.unref();
+    }
+    wait(delayMs);
     return () => clearTimeout(timer);
   },
   now: () => performance.now(),

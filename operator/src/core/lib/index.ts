@@ -1,5 +1,6 @@
 export { type AddressRules, createAddressGuard, loopbackDomains, metadataServers } from "./address-guard.ts";
-export { ageOf, certificatesIn, isIssuedBy } from "./certificates.ts";
+export { ageOf, certificatesIn, isIssuedBy, isValidAt, termOf } from "./certificates.ts";
+export { isDue, onEachTick, type Term, tickMs } from "./tick.ts";
 export { claimPaths } from "./claim-paths.ts";
 export { isAnyAddress } from "./any-address.ts";
 export { userCacheFolder } from "./cache-folder.ts";
@@ -37,7 +38,7 @@ export { controlHeaders, framingHeaders, isFraming, isHeaderValue, isToken, whyL
 export { type Backoff, type BackoffOptions, createBackoff, growingPause, pause, retry } from "./retry.ts";
 export { createFileMemory } from "./file-memory.ts";
 export { chooseProxy, coversServer, type ForwardProxy, type ProxyChoice, proxyFor, serverOf } from "./forward-proxy.ts";
-export { machineAuthorities, usualCaFile } from "./machine-authorities.ts";
+export { machineAuthorities, trusting, usualCaFile } from "./machine-authorities.ts";
 export { findOutbound, type Outbound } from "./outbound.ts";
 export { halves } from "./halves.ts";
 export { GrowingBuffer } from "./growing-buffer.ts";

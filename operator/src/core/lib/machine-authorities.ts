@@ -20,6 +20,10 @@ export function machineAuthorities(): string {
   return bundle;
 }
 
+/** A context that verifies servers as Envoy does: a chain may end at any of these CAs, also at an intermediate one. */
+export const trusting = (authorities: readonly string[]): tls.SecureContext =>
+  tls.createSecureContext({ ca: [...authorities], allowPartialTrustChain: true });
+
 /** Whether this machine has its CAs in `usualCaFile`, and the environment names no others. */
 export const hasUsualAuthorities = (env = process.env): boolean =>
   existsSync(usualCaFile) &&

@@ -21,7 +21,7 @@ export const clusterNamesIn = ({ objects }: Store, domain: string = usualDomain)
 });
 
 type ReaderSources = Pick<KindContext, "policyFor" | "settingsFor"> &
-  Partial<Pick<KindContext, "authorities" | "certificateOf" | "bypasses" | "isFromFiles">> & {
+  Partial<Pick<KindContext, "authorities" | "certificateOf" | "certificateWarningsOf" | "bypasses" | "isFromFiles">> & {
     /** Keyed by the name of the backend. */
     readonly guards?: Table<readonly BackendGuard[]>;
     readonly trafficFor?: BackendTrafficPolicies["trafficFor"];

@@ -1,6 +1,8 @@
-import { X509Certificate } from "node:crypto";
+import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { certificatesIn, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
+import type { Problem } from "../problem.ts";
+import { faultsOfBundle } from "../trust/index.ts";
 import type { ClassView } from "../views.ts";
 
 /** Returns the CAs in PEM that classes add for fetches. A table that calls this function follows their changes. */
@@ -13,20 +15,19 @@ export function createFetchAuthorities(graph: Graph, classes: Table<ClassView>):
   const statedBy = (view: ClassView | undefined) => view?.mesh?.spec?.modules?.fetch?.caCertificates ?? "";
   const joined = graph.map("fetchAuthorities", {
     from: graph.index("classesWithAuthorities", classes, (view) => (statedBy(view) === "" ? [] : ["all"])),
-    // Envoy would reject the whole bundle for one certificate that it cannot parse.
     compute: (names) =>
       [...names]
         .toSorted()
-        .flatMap((name) => certificatesIn(statedBy(classes.get(name))).filter(isReadable))
+        .flatMap((name) => certificatesIn(statedBy(classes.get(name))))
         .join(""),
   });
   return () => joined.get("all") ?? "";
 }
 
-function isReadable(pem: string): boolean {
-  try {
-    return new X509Certificate(pem).raw.length > 0;
-  } catch {
-    return false;
-  }
-}
+/** Warns of the CAs that a MeshConfig adds for fetches, but that Envoy cannot load. */
+export const unusableFetchAuthorities = ({ spec }: MeshConfig): readonly Problem[] =>
+  faultsOfBundle(spec?.modules?.fetch?.caCertificates ?? "").map((message) => ({
+    reason: "certificate",
+    field: "spec.modules.fetch.caCertificates",
+    message,
+  }));

@@ -12,6 +12,7 @@ import {
   urlBackendKey,
 } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
+import { currentBundle } from "../trust/index.ts";
 import type { FilterView } from "../views.ts";
 import type { FilterInputs } from "./fetch-authorities.ts";
 
@@ -40,7 +41,8 @@ export function translateUrlServer(
   if (!isLocal && !isTls) return problem("Invalid", "it has no TLS; use https, or name a Service in backendRef");
   const proxy = settings.outbound?.proxyOf(parsed) ?? { kind: "direct" };
   if (proxy.kind === "invalid") return problem("Invalid", `the operator's ${proxy.message}`);
-  const trusted = operatorTrust(inputs, proxy);
+  const current = (bundle: string | undefined) => bundle && currentBundle(bundle, inputs.clock?.get("now"));
+  const trusted = current(operatorTrust(inputs, proxy));
   return {
     name: `${backend}|${parsed.host}`,
     origin: originAt("HTTPFilter", key),
@@ -49,7 +51,7 @@ export function translateUrlServer(
     connectTimeoutMs: 5_000,
     // A tunnel begins at a Unix socket, which has no TCP keepalive.
     ...(proxy.kind === "proxy" && { keepaliveMs: 0 }),
-    ...(isTls && { tls: tlsTo(hostname, authorities ?? trusted) }),
+    ...(isTls && { tls: tlsTo(hostname, current(authorities) ?? trusted) }),
   };
 }
 

@@ -7,7 +7,7 @@ import { coreGroup, isSecret, keyOfRef, secretKind } from "./secret-refs.ts";
 import { storedKinds } from "../../core/store/index.ts";
 
 export type ListenerCertificates = {
-  /** The names of the usable certificates, in the listener's order, each once. */
+  /** The names of the usable certificates, each once: those that are valid now first, in the listener's order. */
   readonly names: readonly string[];
   /** Set if any reference is invalid, even if others are served. */
   readonly problem?: Problem;
@@ -20,9 +20,10 @@ export function resolveCertificates(
   owner: { readonly kind: "Gateway" | "ListenerSet" | "XBackend"; readonly namespace: string },
   refs: readonly SecretObjectReference[],
   grants: Grants,
-  { certificates, ages }: CertificateTables,
+  { certificates, ages, lapsed }: CertificateTables,
 ): ListenerCertificates {
-  const names = new Set<string>();
+  // Of the certificates for a name and key type, Envoy presents the first, even if that has expired.
+  const [valid, others] = [new Set<string>(), new Set<string>()];
   const problems: Problem[] = [];
   const warnings: Problem[] = [];
   if (refs.length === 0)
@@ -53,7 +54,7 @@ export function resolveCertificates(
     if (view === undefined) invalid(`Secret ${key} does not exist`, "missing");
     else if (view.kind === "unusable") invalid(`Secret ${key}: ${view.message}`, "invalid");
     else {
-      names.add(view.certificate.name);
+      (lapsed?.get(key) ? others : valid).add(view.certificate.name);
       if (view.fault !== undefined)
         invalid(`Secret ${key}: ${view.fault}; its last usable certificate stays in effect`, "invalid");
       const age = ages.get(key);
@@ -62,5 +63,5 @@ export function resolveCertificates(
   }
 
   const problem = joinProblems(problems);
-  return { names: [...names], ...(problem && { problem }), warnings };
+  return { names: [...valid, ...others], ...(problem && { problem }), warnings };
 }

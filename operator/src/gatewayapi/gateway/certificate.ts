@@ -5,8 +5,8 @@ import { derElements, parsePem, Sensitive } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
 import { parseRevision, type UsableCertificate } from "../memory.ts";
-import { describeMissingPem, readCertificates, strictPem } from "../trust/index.ts";
-import { orderChain } from "./chain-order.ts";
+import { describeMissingPem, readCertificates, strictPem, titleOf } from "../trust/index.ts";
+import { firstToExpire, orderChain } from "./chain-order.ts";
 
 /** A Secret, read as a server certificate. */
 export type CertificateView =
@@ -33,6 +33,7 @@ export function parseTlsSecret(secret: Secret): CertificateView {
   const weakness = weaknessOf(leaf ?? chain.certificates[0]);
   if (weakness !== undefined || leaf === undefined)
     return unusable(weakness ?? `${keyField} does not match the certificate`);
+  const ending = firstToExpire(leaf, chain.certificates);
   const { uid, resourceVersion } = secret.metadata;
   return {
     kind: "usable",
@@ -42,7 +43,8 @@ export function parseTlsSecret(secret: Secret): CertificateView {
       privateKey: new Sensitive(key.key.export({ type: "pkcs8", format: "pem" }).toString()),
     },
     notBeforeMs: leaf.validFromDate.getTime(),
-    notAfterMs: leaf.validToDate.getTime(),
+    notAfterMs: ending.validToDate.getTime(),
+    ...(ending !== leaf && { endingIssuer: titleOf(ending) }),
     ...(uid !== undefined && { uid }),
     ...parseRevision(resourceVersion),
   };

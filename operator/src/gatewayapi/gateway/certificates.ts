@@ -2,8 +2,9 @@ import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { indexTlsRefs } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
-import { recall } from "../memory.ts";
+import { recall, type UsableCertificate } from "../memory.ts";
 import { formatTime } from "../messages.ts";
+import { warningMs } from "../trust/index.ts";
 import type { Admission } from "./admissions.ts";
 import { type CertificateView, parseTlsSecret } from "./certificate.ts";
 import { secretsOf } from "./secret-refs.ts";
@@ -13,6 +14,8 @@ export type CertificateTables = {
   readonly certificates: Table<CertificateView>;
   /** Warnings about a certificate's validity period, by Secret key. */
   readonly ages: Table<string>;
+  /** The keys of the Secrets whose certificate is not valid now. */
+  readonly lapsed?: Table<true>;
   /** When each of these warnings next begins or ends, in milliseconds. */
   readonly deadlines?: Table<number>;
 };
@@ -59,26 +62,36 @@ export function createCertificates(
       return last !== undefined && last.uid === secret?.metadata.uid ? { ...last, fault: view.message } : view;
     },
   });
-  const ages = graph.map("certificateAges", {
-    from: certificates,
-    compute: (view): string | undefined => {
-      const nowMs = clock?.get("now");
-      return view.kind === "usable" && nowMs !== undefined ? ageOf(view, nowMs) : undefined;
-    },
-  });
-  const deadlines = graph.map("certificateDeadlines", {
-    from: certificates,
-    compute: (view): number | undefined => {
-      const nowMs = clock?.get("now") ?? Infinity;
-      return view.kind === "usable" ? [view.notBeforeMs, view.notAfterMs + 1].find((ms) => ms > nowMs) : undefined;
-    },
-  });
-  return { certificates, ages, deadlines };
+  // Only these tables read the time, so that its passing recomputes a referrer only if a result changes.
+  const byTime = <T>(name: string, compute: (view: UsableCertificate, nowMs: number) => T | undefined) =>
+    graph.map(name, {
+      from: certificates,
+      compute: (view) => {
+        const nowMs = clock?.get("now");
+        return view.kind === "usable" && nowMs !== undefined ? compute(view, nowMs) : undefined;
+      },
+    });
+  return {
+    certificates,
+    ages: byTime("certificateAges", ageOf),
+    lapsed: byTime(
+      "lapsedCertificates",
+      (view, nowMs) => nowMs < view.notBeforeMs || nowMs > view.notAfterMs || undefined,
+    ),
+    deadlines: byTime("certificateDeadlines", (view, nowMs) =>
+      [view.notBeforeMs, warningTimeOf(view), view.notAfterMs + 1].find((ms) => ms > nowMs),
+    ),
+  };
 }
 
-type Dates = { readonly notBeforeMs: number; readonly notAfterMs: number };
+/** Clients of ACME and cert-manager renew well before the last sixth of a lifetime, however short that is. */
+const warningTimeOf = ({ notBeforeMs, notAfterMs, endingIssuer }: UsableCertificate): number =>
+  notAfterMs - Math.min(warningMs, endingIssuer === undefined ? Math.floor((notAfterMs - notBeforeMs) / 6) : Infinity);
 
-function ageOf({ notBeforeMs, notAfterMs }: Dates, nowMs: number): string | undefined {
-  if (nowMs > notAfterMs) return `the certificate expired at ${formatTime(notAfterMs)}`;
-  return nowMs < notBeforeMs ? `the certificate is not valid before ${formatTime(notBeforeMs)}` : undefined;
+function ageOf(view: UsableCertificate, nowMs: number): string | undefined {
+  const { notBeforeMs, notAfterMs, endingIssuer } = view;
+  const what = endingIssuer === undefined ? "the certificate" : `the intermediate CA ${endingIssuer} in its chain`;
+  if (nowMs > notAfterMs) return `${what} expired at ${formatTime(notAfterMs)}`;
+  if (nowMs < notBeforeMs) return `the certificate is not valid before ${formatTime(notBeforeMs)}`;
+  return nowMs >= warningTimeOf(view) ? `${what} expires at ${formatTime(notAfterMs)}` : undefined;
 }

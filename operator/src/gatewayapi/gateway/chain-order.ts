@@ -12,3 +12,16 @@ export function orderChain(leaf: X509Certificate, all: readonly X509Certificate[
     chain.add(next);
   return [...chain.union(new Set(others))];
 }
+
+/**
+ * The certificate with which a chain expires: the leaf, or an intermediate CA on its path that ends sooner. Of several
+ * copies of a CA, the last to end counts. A root does not, since peers use their own copy.
+ */
+export function firstToExpire(leaf: X509Certificate, all: readonly X509Certificate[]): X509Certificate {
+  const byEnd = (left: X509Certificate, right: X509Certificate) => Number(left.validToDate) - Number(right.validToDate);
+  const intermediates = all.filter((each) => each !== leaf && each.subject !== each.issuer);
+  const bySubject = new Map(intermediates.toSorted(byEnd).map((each) => [each.subject, each]));
+  const path = new Set([leaf]);
+  for (const { issuer } of path) path.add(bySubject.get(issuer) ?? leaf);
+  return [...path].toSorted(byEnd)[0] ?? leaf;
+}

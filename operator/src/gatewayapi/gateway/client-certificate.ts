@@ -18,12 +18,13 @@ export function resolveClientCertificate(
   { metadata, spec }: Gateway,
   grants: Grants,
   tables: CertificateTables,
-): { readonly clientCertificate?: string; readonly problem?: Problem } {
+): { readonly clientCertificate?: string; readonly problem?: Problem; readonly warnings?: readonly Problem[] } {
   const ref = spec.tls?.backend?.clientCertificateRef;
   if (ref === undefined) return {};
   const owner = { kind: "Gateway", namespace: metadata.namespace ?? "" } as const;
   const found = clientCertificateOf(owner, ref, grants, tables);
-  if (typeof found === "string") return { clientCertificate: found };
+  if (typeof found === "string")
+    return { clientCertificate: found, warnings: clientCertificateWarnings(owner, ref, grants, tables) };
   const { kept, ...problem } = found;
   return { ...(kept !== undefined && { clientCertificate: kept }), problem };
 }
@@ -52,3 +53,9 @@ export function clientCertificateOf(
   const { subject, message } = problem;
   return { reason, field: fields[owner.kind], ...(subject && { subject }), message, ...(name && { kept: name }) };
 }
+
+/** Warns of a client certificate that expires soon, or is not valid now. */
+export const clientCertificateWarnings = (
+  ...[owner, ref, grants, tables]: Parameters<typeof clientCertificateOf>
+): readonly Problem[] =>
+  resolveCertificates(owner, [ref], grants, tables).warnings.map((each) => ({ ...each, field: fields[owner.kind] }));

@@ -114,7 +114,7 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
         ports: portsOf(checked, conflicts),
         conditions: [
           acceptedCondition(problem, listeners, ({ accepted }) => accepted, note),
-          resolvedRefsCondition(listeners, tls?.problem),
+          resolvedRefsCondition(listeners, tls?.problem, tls?.warnings),
           ...(tls?.conditions ?? []),
           ...defaultConditions(gateway, gatewayClass),
         ],
@@ -212,7 +212,11 @@ export function acceptedCondition(
 }
 
 /** A Gateway's condition `ResolvedRefs`. `own` is a problem with a reference outside its listeners. */
-function resolvedRefsCondition(listeners: readonly ListenerView[], own: Problem | undefined): DesiredCondition {
+function resolvedRefsCondition(
+  listeners: readonly ListenerView[],
+  own: Problem | undefined,
+  warnings: readonly Problem[] = [],
+): DesiredCondition {
   const unresolved = listeners.flatMap(({ name, conditions }) =>
     conditions.some(({ type, status }) => type === ListenerConditionResolvedRefs && status === "False") ? [name] : [],
   );
@@ -222,6 +226,6 @@ function resolvedRefsCondition(listeners: readonly ListenerView[], own: Problem 
     return isFalse(GatewayConditionResolvedRefs, { ...own, message });
   }
   return unresolved.length === 0
-    ? isTrue(GatewayConditionResolvedRefs, GatewayReasonResolvedRefs)
+    ? isTrue(GatewayConditionResolvedRefs, GatewayReasonResolvedRefs, warnings)
     : repeats(GatewayConditionResolvedRefs, GatewayReasonListenersNotResolved, ofListeners);
 }

@@ -16,6 +16,7 @@ import {
   remarksAt,
   rulesWhere,
 } from "../routes/index.ts";
+import { unusableFetchAuthorities } from "../filters/index.ts";
 import { meshConfigProblem, neglectedPart, overriddenFields } from "../mesh-config.ts";
 import type { ClassView, DesiredStatus, ListenerSetView, ParentView } from "../views.ts";
 import { createWarnings, type Warnings } from "../warnings/index.ts";
@@ -305,6 +306,7 @@ function createMeshConfigStatuses(
         isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [
           ...unused.ofConfig(object),
           ...overriddenFields(object),
+          ...unusableFetchAuthorities(object),
           ...ofTelemetry,
           ...peerBundleProblems(object, store),
         ]),

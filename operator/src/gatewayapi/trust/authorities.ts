@@ -8,9 +8,17 @@ import type { CertificatesReading } from "./certificates.ts";
 import { namesOf } from "./form.ts";
 import { readRevocationLists, type RevocationList } from "./revocation-lists.ts";
 import { pointsOf } from "./revocation-scope.ts";
-import { ageOfLists, deadlinesOfLists, type NamedAuthority, type Revocation, revocationOf } from "./revocation.ts";
+import {
+  ageOfLists,
+  datesOfLists,
+  deadlinesOfLists,
+  type ListDates,
+  type NamedAuthority,
+  type Revocation,
+  revocationOf,
+} from "./revocation.ts";
 import { type Source, sourceKey, sources } from "./sources.ts";
-import { type DatedAuthority, datesOf, describeAges, inUse, isValid, phaseOf, turnsOf } from "./validity.ts";
+import { type DatedAuthority, datesOf, describeAges, inUse, isValid, phaseOf, titleOf, turnsOf } from "./validity.ts";
 
 /** A reference to CA certificates, from a policy or a Gateway. */
 export type AuthorityRef = {
@@ -64,6 +72,8 @@ export type Authorities = {
   readonly deadlines?: Table<number>;
   /** The validity periods of each object's CAs, by `authorityKey`. */
   readonly dates?: Table<readonly DatedAuthority[]>;
+  /** When each object's revocation lists expire, by `authorityKey`. */
+  readonly listDates?: Table<ListDates>;
 };
 
 type Usable = {
@@ -217,6 +227,7 @@ export function createAuthorities(
   return {
     deadlines,
     dates,
+    listDates: graph.map("revocationListDates", { from: views, compute: (view) => datesOfLists(listsOf(view)) }),
     resolve: (refs, permits = () => true, peers) => {
       const isOfClients = peers === "clients";
       const problems: AuthorityProblem[] = [];
@@ -278,7 +289,7 @@ function viewOf(reading: CertificatesReading, lists: string | undefined, stray: 
     certificates: certificates.map((each) => ({ ...datesOf(each), pem: String(each) })),
     names: certificates.map((each) => ({
       ...namesOf(each),
-      title: (each.subject ?? "").replaceAll("\n", ", "),
+      title: titleOf(each),
       points: pointsOf(each),
     })),
     lists: lists === undefined ? [] : readRevocationLists(lists, certificates),

@@ -41,7 +41,7 @@ export function readCertificates(text: string | undefined, field: string): Certi
 }
 
 /** The certificate, or what is wrong with it. */
-function readCertificate(block: string): X509Certificate | string {
+export function readCertificate(block: string): X509Certificate | string {
   let certificate: X509Certificate;
   try {
     certificate = new X509Certificate(block);

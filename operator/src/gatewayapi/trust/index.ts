@@ -8,5 +8,7 @@ export {
   type Trust,
 } from "./authorities.ts";
 export { readCertificates } from "./certificates.ts";
+export { currentBundle, deadlineOfBundle, faultsOfBundle } from "./loose-bundle.ts";
 export { describeMissingPem, strictPem } from "./pem-forms.ts";
+export { titleOf, warningMs } from "./validity.ts";
 export { readClusterTrustBundle } from "./sources.ts";

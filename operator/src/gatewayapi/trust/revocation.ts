@@ -76,6 +76,24 @@ const warningTimeOf = ({ thisUpdateMs, nextUpdateMs = Infinity }: RevocationList
 export const deadlinesOfLists = (lists: readonly RevocationList[]): readonly number[] =>
   lists.flatMap((list) => [list.thisUpdateMs, warningTimeOf(list), list.nextUpdateMs ?? Infinity]);
 
+const endOf = ({ nextUpdateMs = Infinity }: RevocationList): number => nextUpdateMs;
+
+/** The lists of each CA and scope. */
+const groupsOf = (lists: readonly RevocationList[]): readonly (readonly RevocationList[])[] => [
+  ...Map.groupBy(lists, ({ issuer, signer, scope }) => JSON.stringify([issuer, signer, scope])).values(),
+];
+
+export type ListDates = { readonly warningMs: number; readonly expiryMs: number };
+
+/** When the first CA is left without a valid list, and when statuses begin to warn of that. Undefined if no list expires. */
+export function datesOfLists(lists: readonly RevocationList[]): ListDates | undefined {
+  const newest = groupsOf(lists).map((group) =>
+    group.reduce((last, each) => (endOf(each) > endOf(last) ? each : last)),
+  );
+  const expiryMs = Math.min(...newest.map(endOf));
+  return expiryMs === Infinity ? undefined : { warningMs: Math.min(...newest.map(warningTimeOf)), expiryMs };
+}
+
 export function ageOfLists(lists: readonly RevocationList[], nowMs: number): string | undefined {
   const idle = idleAmong(lists, nowMs);
   const ages = lists.flatMap((list, index) => {
@@ -90,10 +108,8 @@ export function ageOfLists(lists: readonly RevocationList[], nowMs: number): str
  * that lasts longest makes the others superfluous.
  */
 function idleAmong(lists: readonly RevocationList[], nowMs: number): ReadonlySet<RevocationList> {
-  const endOf = ({ nextUpdateMs = Infinity }: RevocationList) => nextUpdateMs;
-  const groups = Map.groupBy(lists, ({ issuer, signer, scope }) => JSON.stringify([issuer, signer, scope]));
   return new Set(
-    [...groups.values()].flatMap((group) => {
+    groupsOf(lists).flatMap((group) => {
       const valid = group.filter((list) => list.thisUpdateMs <= nowMs && nowMs < endOf(list));
       const lastEnd = Math.max(...valid.map(endOf));
       const last = valid.find((list) => endOf(list) === lastEnd);

@@ -20,12 +20,14 @@ export type Phase = (typeof phases)[number];
 export type PhasedAuthority = DatedAuthority & { readonly phase: Phase };
 
 /** From this long before its end, statuses warn of a CA. */
-const warningMs = 14 * 86_400_000;
+export const warningMs = 14 * 86_400_000;
 /** From this long before its end, a renewed copy replaces a CA, so that Envoys have the change in time. */
 const handoverMs = 3_600_000;
 
+export const titleOf = ({ subject }: X509Certificate): string => (subject ?? "").replaceAll("\n", ", ");
+
 export function datesOf(certificate: X509Certificate): DatedAuthority {
-  const title = (certificate.subject ?? "").replaceAll("\n", ", ");
+  const title = titleOf(certificate);
   return {
     title,
     identity: `${title} ${keyIdOf(certificate)}`,

@@ -9,7 +9,15 @@ import {
   nodesConfiguration,
   ownKeyName,
 } from "../../core/ir/index.ts";
-import { type Clock, type Logger, messageOf, type Resource } from "../../core/lib/index.ts";
+import {
+  type Clock,
+  isDue,
+  type Logger,
+  messageOf,
+  onEachTick,
+  type Resource,
+  type Term,
+} from "../../core/lib/index.ts";
 import type { OwnSecrets, SecretsClient } from "../../serve/ads/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { buildSecret } from "../../xds/index.ts";
@@ -28,11 +36,13 @@ export type IssuedKeys = {
 type Options = { readonly logger: Logger; readonly clock: Clock; readonly now?: () => number };
 
 export const lifetimeMs = 24 * 3_600_000;
-export const renewalMs = 8 * 3_600_000;
-const retryMs = 10_000;
+const renewalMs = 8 * 3_600_000;
 
-/** The key of one SPIFFE ID. `resource` is undefined until it is first issued. */
-type Key = { readonly id: string; resource?: Resource; cancel?: () => void };
+/** The key of one SPIFFE ID. `resource` is undefined until it is first issued, and `term` while it waits to be issued. */
+type Key = { readonly id: string; resource?: Resource; term?: Term | undefined };
+
+/** The term of a key that could not be issued, so that the next tick tries again. */
+const overdue: Term = { fromMs: 0, untilMs: 0 };
 
 type Holder = SecretsClient & { readonly keys: Map<string, Key> };
 
@@ -59,31 +69,29 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: Options): Is
 
   function issue(holder: Holder, name: string, key: Key): void {
     const isWanted = () => holder.keys.get(name) === key;
-    const again = (delayMs: number) => {
-      key.cancel?.();
-      if (isWanted()) key.cancel = clock.after(delayMs, () => issue(holder, name, key));
-    };
+    key.term = undefined;
     async function sign(): Promise<void> {
       if (authority === undefined || !isWanted()) return;
       // An SVID must have both usages: https://github.com/spiffe/spiffe/blob/main/standards/X509-SVID.md#44-extended-key-usage
       const subject = { commonName: "gatewright", uris: [key.id], use: "both" } as const;
-      const { certificate, privateKey } = await issueCertificate(authority, subject, lifetimeFrom(now(), lifetimeMs));
+      const nowMs = now();
+      const lifetime = lifetimeFrom(nowMs, lifetimeMs);
+      const { certificate, privateKey } = await issueCertificate(authority, subject, lifetime);
       const { encoded } = buildSecret({ name, certificateChain: certificate, privateKey });
       if (encoded === undefined || !isWanted()) return;
       key.resource = { name, ...encoded };
-      again(renewalMs);
+      key.term = { fromMs: lifetime.notBefore.getTime(), untilMs: nowMs + renewalMs };
       holder.onChange(name);
     }
     work = work.then(sign).catch((error: unknown) => {
       logger.error({ identity: key.id, err: messageOf(error) }, "a key of the mesh cannot be issued; trying again");
-      again(retryMs);
+      key.term = overdue;
     });
   }
 
   function grant(holder: Holder, grants = grantsOf(holder)): void {
     for (const [name, key] of holder.keys) {
       if (grants.get(name) === key.id) continue;
-      key.cancel?.();
       holder.keys.delete(name);
       holder.onChange(name);
     }
@@ -94,6 +102,13 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: Options): Is
       issue(holder, name, key);
     }
   }
+
+  // The ticks end with the process, which they do not keep alive.
+  onEachTick(clock, () => {
+    const nowMs = now();
+    for (const holder of holders)
+      for (const [name, key] of holder.keys) if (key.term && isDue(key.term, nowMs)) issue(holder, name, key);
+  });
 
   return {
     open: (client) => {
@@ -108,7 +123,6 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: Options): Is
         },
         close: () => {
           holders.delete(holder);
-          for (const { cancel } of holder.keys.values()) cancel?.();
           holder.keys.clear();
         },
       };

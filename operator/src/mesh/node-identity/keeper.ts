@@ -5,11 +5,14 @@ import {
   ageOf,
   type Clock,
   createBackoff,
+  isDue,
   isIssuedBy,
   type Logger,
   messageOf,
   Sensitive,
   systemClock,
+  termOf,
+  tickMs,
 } from "../../core/lib/index.ts";
 import { askOperator, type OperatorAddress, type Reply, type SharedFiles } from "./ask-operator.ts";
 import { nodeOfCommonName } from "./protocol.ts";
@@ -43,8 +46,6 @@ export type NodeIdentity = {
 };
 
 const renewAt = 1 / 3;
-/** How often the certificate and the mounted files are checked. The files can change at any time. */
-const checkMs = 10_000;
 
 /**
  * Gets a certificate that names this node, and renews it with a new key. Resolves at once if a valid one is stored,
@@ -108,22 +109,22 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
   /** Renews the certificate if that is due. Resolves to the pause before the next check. */
   async function check(): Promise<number> {
     const shared = await readShared();
-    if (isValid(shared) && ageOf(pair, now()) < renewAt) {
+    if (isValid(shared) && !isDue(termOf(pair, renewAt), now())) {
       problem = undefined;
-      return checkMs;
+      return tickMs;
     }
     const reply = await exchange(shared).catch(refusal);
     const isProven = reply.kind === "issued" || isValid(shared);
     note(reply, isProven);
     if (isProven) backoff.reset();
     else await store(`${shared.certificate.trim()}\n${shared.key}`);
-    return isProven || reply.kind === "refused" ? checkMs : backoff.next();
+    return isProven || reply.kind === "refused" ? tickMs : backoff.next();
   }
 
   async function keep(): Promise<void> {
     const pauseMs = await check().catch((error: unknown) => {
       note(refusal(error), false);
-      return checkMs;
+      return tickMs;
     });
     if (!isClosed) cancel = clock.after(pauseMs, () => void keep());
   }

@@ -33,6 +33,8 @@ export type Nodes = {
   readonly synced: () => Promise<void>;
   /** The Envoys whose pods are not being deleted. Each has the name of its node. */
   readonly envoys: () => readonly { readonly nodeId: string; readonly isReady: boolean }[];
+  /** Renews the nodes' shared certificate if that is due. */
+  readonly renew: () => void;
   readonly close: () => void;
 };
 
@@ -53,6 +55,7 @@ export function createNodes(options: NodesOptions): Nodes | undefined {
   const timer = setInterval(() => options.ads.reauthorize(nodesConfiguration), reauthorizeMs).unref();
   return {
     observe: secret.observe,
+    renew: secret.renew,
     synced: () => pods.synced().then(count.synced),
     envoys: count.envoys,
     close: () => {
@@ -64,7 +67,7 @@ export function createNodes(options: NodesOptions): Nodes | undefined {
   };
 }
 
-function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "observe"> {
+function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "observe" | "renew"> {
   const { api, logger, reconciler, nodeAuthorizer } = options;
   const count = createNodeCount(namespace, systemClock, reconciler.countMeshNodes);
   const pods = new Map<string, Pod>();

@@ -1,5 +1,5 @@
-import { ageOf, isIssuedBy, type ServerCredentials } from "../../cluster/identity/index.ts";
-import type { Clock } from "../../core/lib/index.ts";
+import { isIssuedBy, type ServerCredentials } from "../../cluster/identity/index.ts";
+import { type Clock, isValidAt } from "../../core/lib/index.ts";
 
 export type TrustedCredentialsOptions = {
   /** The issued credentials, which change as soon as the CA does. */
@@ -40,8 +40,8 @@ export function createTrustedCredentials({ issued, clock, now }: TrustedCredenti
   function update(): void {
     const next = issued.material();
     if (next.certificate === current.certificate) return;
-    const isExpired = ageOf(current.certificate, now()) >= 1;
-    if (settled !== undefined && !isExpired && !isIssuedBy(next.certificate, settled)) return;
+    if (settled !== undefined && isValidAt(current.certificate, now()) && !isIssuedBy(next.certificate, settled))
+      return;
     current = next;
     for (const listener of listeners) listener();
   }

@@ -10,6 +10,8 @@ export type AdsCounters = {
     stuck: number;
   };
   readonly types: Readonly<Record<ResourceType, TypeCounters>>;
+  /** Failed TLS handshakes by their cause. */
+  readonly failedHandshakes?: ReadonlyMap<string, number>;
 };
 
 export type TypeCounters = {
@@ -24,8 +26,9 @@ export type TypeCounters = {
   refused: number;
 };
 
-export function createCounters(): AdsCounters {
+export function createCounters(): AdsCounters & { readonly failedHandshakes: Map<string, number> } {
   return {
+    failedHandshakes: new Map(),
     streams: { open: 0, total: 0, refused: 0, stuck: 0 },
     types: perType(() => ({ responses: 0, bytes: 0, resources: 0, removals: 0, acks: 0, nacks: 0, refused: 0 })),
   };

@@ -13,6 +13,7 @@ import { Adaptations, adapted, forProxy } from "./adaptations.ts";
 import { type Attendee, OldEnvoys, tooOldVersionOf } from "./attendance.ts";
 import { type Admission, type Connection, createConnection } from "./connection.ts";
 import { type AdsCounters, createCounters } from "./counters.ts";
+import { noteFailedHandshakes } from "./failed-handshakes.ts";
 import {
   type Call,
   type CallHandlers,
@@ -418,6 +419,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     maxReceiveBytes,
     ...(options.findFile && { findFile: options.findFile }),
     keepaliveMs: options.keepaliveMs ?? 30_000,
+    onHandshakeFailure: noteFailedHandshakes(counters.failedHandshakes, logger, clock),
   });
 
   return {

@@ -1,11 +1,8 @@
-import type { Clock, Graph, Table } from "../../core/lib/index.ts";
-
-/** The longest time that one timer waits. The wall clock may jump, and timers do not follow it. */
-const maxWaitMs = 3_600_000;
+import { type Clock, type Graph, isDue, type Table, tickMs } from "../../core/lib/index.ts";
 
 /**
- * The time as translation sees it. It advances only at a deadline, when some result changes, so that the passing of
- * time causes no other recomputation.
+ * The time as translation sees it. It moves only at a deadline, when some result changes, or when the clock is set
+ * back, so that the passing of time causes no other recomputation.
  */
 export type Time = {
   readonly table: Table<number>;
@@ -19,14 +16,17 @@ export type Time = {
 
 export function createTime(graph: Graph, clock: Clock, wake: () => void): Time {
   const table = graph.source<number>("clock");
-  table.set("now", Date.now());
-  let nextMs = Infinity;
+  /** No result changes during this term. */
+  const term = { fromMs: Date.now(), untilMs: Infinity };
+  table.set("now", term.fromMs);
   let cancel: (() => void) | undefined;
+  wait();
 
   function wait(): void {
     cancel?.();
-    if (nextMs === Infinity) return;
-    cancel = clock.after(Math.min(nextMs - Date.now(), maxWaitMs), () => (Date.now() < nextMs ? wait() : wake()));
+    cancel = clock.after(Math.min(term.untilMs - Date.now(), tickMs), () =>
+      isDue(term, Date.now()) ? wake() : wait(),
+    );
   }
 
   return {
@@ -36,15 +36,15 @@ export function createTime(graph: Graph, clock: Clock, wake: () => void): Time {
       let hasMoved = false;
       return () => {
         const keys = changed.take();
-        const beforeMs = nextMs;
-        for (const key of hasMoved ? deadlines.keys() : keys) nextMs = Math.min(nextMs, deadlines.get(key) ?? Infinity);
+        for (const key of hasMoved ? deadlines.keys() : keys)
+          term.untilMs = Math.min(term.untilMs, deadlines.get(key) ?? Infinity);
         const nowMs = Date.now();
-        hasMoved = nextMs <= nowMs;
+        hasMoved = isDue(term, nowMs);
         if (hasMoved) {
           table.set("now", nowMs);
-          nextMs = Infinity;
+          Object.assign(term, { fromMs: nowMs, untilMs: Infinity });
         }
-        if (nextMs !== beforeMs) wait();
+        wait();
         return hasMoved;
       };
     },

@@ -108,8 +108,10 @@ describe("The statuses of a running reconciler", () => {
       assert.match(conditionsOf("Gateway shop/gw"), /not valid before 2026-06-01T00:01:00Z/);
       await passTo("00:01:00");
       assert.doesNotMatch(conditionsOf("Gateway shop/gw"), /certificate/);
-      await passTo("02:29:59");
+      await passTo("02:05:00");
       assert.doesNotMatch(conditionsOf("Gateway shop/gw"), /certificate/);
+      await passTo("02:29:59");
+      assert.match(conditionsOf("Gateway shop/gw"), /expires at 2026-06-01T02:30:00Z/);
       await passTo("02:30:01");
       assert.match(conditionsOf("Gateway shop/gw"), /expired at 2026-06-01T02:30:00Z/);
     });

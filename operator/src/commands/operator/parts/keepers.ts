@@ -1,8 +1,9 @@
 import { systemClock } from "../../../core/lib/index.ts";
 import { objectKey } from "../../../core/store/index.ts";
 import { type AuthorityKeeper, createAuthorityKeeper } from "../authority.ts";
+import type { OwnAuthorities } from "../expiry-metrics.ts";
 import { createSecretKeeper, type SecretKeeper } from "../kept-secret.ts";
-import type { MeshAuthority } from "../mesh-authority.ts";
+import { type MeshAuthority, meshSecretName } from "../mesh-authority.ts";
 import type { OperatorOptions } from "../options.ts";
 import { sessionKeySecret } from "../session-key.ts";
 import { storePassword } from "../store-password.ts";
@@ -17,6 +18,7 @@ import type { Writers } from "./writers.ts";
 export type Keepers = {
   readonly authority: AuthorityKeeper;
   readonly meshAuthority: MeshAuthority | undefined;
+  readonly ownAuthorities: OwnAuthorities;
   readonly secrets: readonly SecretKeeper[];
 };
 
@@ -24,21 +26,31 @@ export function createKeepers(
   options: OperatorOptions,
   replica: Replica,
   writers: Writers,
-  { proxies }: Workloads,
+  { proxies, nodes }: Workloads,
 ): Keepers {
   const { api, namespace, identity, sessionKey, election, reconciler } = replica;
   const { events } = writers;
+  const secret = objectKey(namespace, options.identitySecret);
   const authority = createAuthorityKeeper({
     identity,
-    secret: objectKey(namespace, options.identitySecret),
+    secret,
     isLeader: election.isLeader,
     events,
     logger: options.logger,
     clock: systemClock,
-    onRenewed: proxies.updateAll,
+    onRenewed: () => {
+      proxies.renew();
+      nodes?.renew();
+    },
   });
   const secrets = [{ ...sessionKeySecret, initial: sessionKey, onChange: reconciler.useSessionKey }, storePassword].map(
     (kept) => createSecretKeeper({ api, namespace, events, logger: options.logger, clock: systemClock }, kept),
   );
-  return { authority, meshAuthority: createMeshIdentity(options, replica, writers), secrets };
+  const meshAuthority = createMeshIdentity(options, replica, writers);
+  function ownAuthorities(): ReadonlyMap<string, string> {
+    const all = new Map([[secret, identity.bundle()]]);
+    const ofMesh = meshAuthority?.current();
+    return ofMesh ? all.set(objectKey(namespace, meshSecretName), ofMesh.bundle) : all;
+  }
+  return { authority, meshAuthority, ownAuthorities, secrets };
 }

@@ -47,6 +47,7 @@ export type Later = {
   readonly isServing: () => boolean;
   readonly isLeader: () => boolean;
   readonly runtimeOf: RuntimeOf;
+  readonly replaceKey: (gateway: string) => void;
   readonly tryModule: TryModule;
   readonly isViewCurrent: () => boolean;
   readonly isViewUntroubled: () => boolean;

@@ -1,6 +1,7 @@
 import type { Metrics } from "../../../core/telemetry/index.ts";
 import { logDiscardedExtensions } from "../discarded-extensions.ts";
 import { tellDroppedProtections } from "../dropped-protections.ts";
+import { expiryMetrics } from "../expiry-metrics.ts";
 import { tellLeavingPorts } from "../leaving-events.ts";
 import { createLostGuards } from "../lost-guards.ts";
 import { defineMetrics } from "../metrics.ts";
@@ -51,6 +52,7 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
   discovery.onChange(availability.update);
   defineMetrics(metrics, { version: options.version, reconciler, source, ads, election, statuses, events, applier });
   for (const definition of [
+    ...expiryMetrics(reconciler, parts.ownAuthorities),
     ...modules.metrics,
     ...providers.metrics,
     ...parts.health.metrics,

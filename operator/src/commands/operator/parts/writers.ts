@@ -31,7 +31,7 @@ export function createWriters(
   options: OperatorOptions,
   replica: Replica,
   health: EnvoyHealth,
-  { runtimeOf }: Later,
+  { runtimeOf, replaceKey }: Later,
 ): Writers {
   const { api, namespace, discovery, reconciler, modules, pods, namespaces, others } = replica;
   const { isLeader } = replica.election;
@@ -56,6 +56,7 @@ export function createWriters(
     },
     onState: health.setState,
     onEnvoys: health.setEnvoys,
+    onSecretDeleted: replaceKey,
     onPods: (changes) => {
       pods.observe(changes);
       for (const crash of crashesIn(changes, () => reconciler.ir.proxies.keys(), runtimeOf))

@@ -92,6 +92,7 @@ export type KindContext = Pick<BackendSources, "policyFor" | "settingsFor" | "cl
     namespace: string,
     ref: SecretObjectReference,
   ) => string | (Problem & { readonly kept?: string });
+  readonly certificateWarningsOf?: (namespace: string, ref: SecretObjectReference) => readonly Problem[];
   readonly bypasses: Bypasses;
   /** Whether the objects come from files, whose backends may be on loopback. */
   readonly isFromFiles: boolean;

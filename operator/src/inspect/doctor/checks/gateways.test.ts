@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { makeCertificate } from "../../../../../test/support/certificates.ts";
 import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
 import { examine } from "../examine.ts";
@@ -179,6 +180,38 @@ describe("the doctor's checks of what a green status can hide", () => {
     assert.match((await says()).join(), /^error Service system\/gatewright does not exist, so Envoys cannot/);
     assert.match((await says({ spec: { selector: { app: "old" } } })).join(), /^error .* its selector has app=old/);
     assert.match((await says({ spec: { selector: { app: "operator" } } })).join(), /^ok/);
+  });
+
+  it("repeat what statuses say of certificates, also in a condition that is true", async () => {
+    const refs = (status: string, reason: string, message: string) => ({
+      ...condition("ResolvedRefs", status, message),
+      reason,
+    });
+    const ancestors = [{ conditions: [refs("False", "InvalidCACertificateRef", "the CA expired")] }];
+    const lists = {
+      gatewayclasses: [classOf("ours", [accepted])],
+      gateways: [
+        gatewayOf("web", [refs("True", "ResolvedRefs", "")], [refs("True", "ResolvedRefs", "the list expires")]),
+        gatewayOf("other", [], [refs("False", "InvalidRouteKinds", "no such kind")]),
+      ],
+      backendtlspolicies: [{ metadata: { namespace: "shop", name: "app" }, status: { ancestors } }],
+    };
+    assert.deepEqual(await diagnose(lists, { checks: ["certificates"] }), [
+      "warning listener tls of Gateway shop/web: the list expires",
+      "warning BackendTLSPolicy shop/app: the CA expired",
+    ]);
+  });
+
+  it("name a CA of the operator that expires soon, or has expired", async () => {
+    const says = async (days: number) => {
+      const dates = { notBefore: new Date(-1e10), notAfter: new Date(days * 86_400_000) };
+      const data = { "tls.crt": btoa(makeCertificate({ dnsNames: ["ca"], ...dates }).certificate) };
+      const secret = { metadata: { namespace: "system", name: "gatewright-ca" }, data };
+      return (await diagnose({}, { checks: ["authorities"], objects: { "secrets/gatewright-ca": secret } })).join();
+    };
+    assert.match(await says(15), /^ok/);
+    assert.match(await says(13), /^warning the CA in the Secret system\/gatewright-ca expires at 1970-01-14/);
+    assert.match(await says(0), /^error .* expired at 1970-01-01/);
   });
 
   it("say that statuses are outdated if replicas are ready, but none renews the Lease", async () => {

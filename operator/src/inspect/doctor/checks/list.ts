@@ -1,5 +1,6 @@
 import type { Check } from "../cluster-facts.ts";
 import { checkBudgets } from "./budgets.ts";
+import { checkAuthorities, checkCertificates } from "./certificates.ts";
 import { checkCrdOwners } from "./crd-owners.ts";
 import { checkDefaults } from "./defaults.ts";
 import { checkEnvoys } from "./envoys.ts";
@@ -38,6 +39,7 @@ export const checks: Readonly<Record<string, Check>> = {
   leader: checkLeader,
   "operator-service": checkOperatorService,
   "operator-rights": checkOperatorRights,
+  authorities: checkAuthorities,
   webhook: checkWebhook,
   "gateway-classes": checkGatewayClasses,
   defaults: checkDefaults,
@@ -45,6 +47,7 @@ export const checks: Readonly<Record<string, Check>> = {
   gateways: checkGateways,
   "gateway-services": checkGatewayServices,
   envoys: checkEnvoys,
+  certificates: checkCertificates,
   "route-tables": checkRouteTables,
   guards: checkGuards,
   budgets: checkBudgets,

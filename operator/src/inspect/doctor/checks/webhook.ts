@@ -40,7 +40,9 @@ export const checkWebhook: Check = async ({ reader, namespace, installation }) =
   return [
     error(
       `no HTTPFilter or MeshConfig can be stored: ${rejection.slice(rejection.indexOf("failed calling"))}`,
-      "if the operator is ready, let API servers reach port 9443 of its pods in firewalls and NetworkPolicies, or install with webhook=false",
+      rejection.includes("x509:")
+        ? "see the check authorities, and compare the clocks of the operator and the API server"
+        : "if the operator is ready, let API servers reach port 9443 of its pods in firewalls and NetworkPolicies, or install with webhook=false",
     ),
   ];
 };

@@ -1,10 +1,18 @@
 // The certificate that all nodes share. A node presents it to ask for a certificate of its own. Nodes of earlier
 // releases have only the shared one.
-import type { Identity, SecretData } from "../../../cluster/identity/index.ts";
+import { type Identity, proxyTermOf, type SecretData } from "../../../cluster/identity/index.ts";
 import { nodesConfiguration } from "../../../core/ir/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import type { LeaderElection } from "../../../cluster/lease/index.ts";
-import { controllerAnnotation, deepEqual, type Logger, messageOf, systemClock } from "../../../core/lib/index.ts";
+import {
+  controllerAnnotation,
+  deepEqual,
+  isDue,
+  type Logger,
+  messageOf,
+  systemClock,
+  type Term,
+} from "../../../core/lib/index.ts";
 import { type Change, objectKey } from "../../../core/store/index.ts";
 
 /** The Secret with the shared certificate, which the mesh's DaemonSet mounts. */
@@ -20,17 +28,20 @@ export type SharedCertificateOptions = {
 
 export type SharedCertificate = {
   readonly observe: (changes: readonly Change[]) => void;
+  /** Renews the certificate if that is due. Call it at each tick. */
+  readonly renew: () => void;
   readonly close: () => void;
 };
 
 const retryMs = 5_000;
-const renewalMs = 3_600_000;
 
 /** Keeps the Secret with the shared certificate in the DaemonSet's namespace. Only the leader writes and renews it. */
 export function keepSharedCertificate(options: SharedCertificateOptions, namespace: string): SharedCertificate {
   const { identity, election, logger } = options;
   const secret = objectKey(namespace, nodeSecretName);
   let data: SecretData | undefined;
+  /** Undefined until the certificate has been written, and while it is written again. */
+  let term: Term | undefined;
   let work = Promise.resolve();
   let cancel: (() => void) | undefined;
   let isClosed = false;
@@ -38,17 +49,17 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
   async function write(): Promise<void> {
     cancel?.();
     if (isClosed || !election.isLeader()) return;
-    let pauseMs = renewalMs;
+    term = undefined;
     try {
       const before = data;
       const written = await applyNodeSecret(options, namespace, before);
       // If the watch has reported the Secret during the write, its report is newer and is kept.
       if (data === before) data = written;
+      term = proxyTermOf(written);
     } catch (error) {
       logger.warn({ secret, err: messageOf(error) }, "the certificate of the nodes cannot be written; trying again");
-      pauseMs = retryMs;
+      if (!isClosed) cancel = systemClock.after(retryMs, update);
     }
-    if (!isClosed) cancel = systemClock.after(pauseMs, update);
   }
 
   function update(): void {
@@ -64,6 +75,9 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
         data = object?.data;
         update();
       }
+    },
+    renew: () => {
+      if (term !== undefined && isDue(term, Date.now())) update();
     },
     close: () => {
       isClosed = true;

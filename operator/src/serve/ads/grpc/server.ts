@@ -10,8 +10,10 @@ import {
   type ServerHttp2Session,
 } from "node:http2";
 import { createServer as createSocketServer, type Socket, type Server as SocketServer } from "node:net";
+import { fieldOf, fieldsOf } from "../../../core/lib/index.ts";
 import { type Call, type CallHandlers, createCall, refuseCall } from "./call.ts";
 import type { TlsCredentials } from "./credentials.ts";
+import { type HandshakeFailure, handshakeFailureOf } from "./handshake-failure.ts";
 import { keepAlive } from "./keepalive.ts";
 import { Pacer } from "./pacer.ts";
 import { type FindFile, sendFile } from "./send-file.ts";
@@ -25,6 +27,7 @@ export type GrpcServerOptions = {
   readonly maxReceiveBytes: number;
   /** How long the answer to a ping may take before the connection is closed. */
   readonly keepaliveMs: number;
+  readonly onHandshakeFailure?: (failure: HandshakeFailure, address: string | undefined) => void;
 };
 
 export type GrpcServer = {
@@ -48,6 +51,8 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   const { methods, findFile, maxReceiveBytes, keepaliveMs } = options;
   const sessions = new Set<ServerHttp2Session>();
   const sockets = new Set<Socket>();
+  /** A socket whose handshake has failed is destroyed, and no longer has its address. */
+  const addresses = new WeakMap<object, string | undefined>();
   const closers: (() => void)[] = [];
   let onEmpty: (() => void) | undefined;
 
@@ -63,6 +68,12 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
       requestCert: true,
       rejectUnauthorized: true,
       minVersion: "TLSv1.2",
+    });
+    server.on("tlsClientError", (error, socket) => {
+      const failure = handshakeFailureOf(error, socket);
+      // Node has no public way from a TLS socket to the TCP socket below it.
+      const address = addresses.get(fieldsOf(fieldOf(socket, "_parent")));
+      if (failure !== undefined) options.onHandshakeFailure?.(failure, address);
     });
     closers.push(credentials.onChange(() => server.setSecureContext(context())));
     return server;
@@ -85,13 +96,13 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
       if (open === undefined) refuseCall(stream, status.unimplemented, `unknown method ${path}`);
       else createCall(stream, headers, maxReceiveBytes, open);
     });
-    // A failed handshake is ignored, because it concerns only the client.
+    // The errors of a session concern only its client.
     server.on("sessionError", () => undefined);
-    server.on("tlsClientError", () => undefined);
   }
 
   function track(socket: Socket): Socket {
     sockets.add(socket);
+    addresses.set(socket, socket.remoteAddress);
     return socket.once("close", () => {
       sockets.delete(socket);
       if (sockets.size === 0) onEmpty?.();

@@ -71,6 +71,8 @@ export type ApplierOptions = {
   readonly onState: (gateway: string, state: ProxyState | undefined) => void;
   /** Called after `onState` whenever the pods of a proxy may have changed. */
   readonly onEnvoys?: (gateway: string, envoys: ObservedEnvoys) => void;
+  /** Called when the Secret of a proxy has been deleted, before it would be created again. */
+  readonly onSecretDeleted?: (gateway: string) => void;
   /** Gets the watch events of the pods that have our `managed-by` label. */
   readonly onPods?: ListWatchOptions["onEvents"];
   readonly clock?: Clock;
@@ -163,6 +165,7 @@ export function createApplier(options: ApplierOptions): Applier {
   const sent = new Map<string, Sent>();
   /** For each foreign object whose name a Gateway needs, that Gateway. Keyed by `refOf` the object. */
   const hindered = new Map<string, string>();
+  const withSecret = new Set<string>();
   const rivals = createRivals(now);
   const writes: Record<string, number> = {};
   let corrections = 0;
@@ -172,6 +175,8 @@ export function createApplier(options: ApplierOptions): Applier {
   const observed = createObserved(
     controllerName,
     (gateway) => {
+      if (observed.partsOf(gateway).secret !== undefined) withSecret.add(gateway);
+      else if (withSecret.delete(gateway)) options.onSecretDeleted?.(gateway);
       wake(gateway);
       tell(gateway);
     },

@@ -25,7 +25,10 @@ export type XBackendView = {
   readonly session?: SessionPersistence;
 };
 
-type XBackendSources = Pick<KindContext, "authorities" | "certificateOf" | "bypasses" | "clusterNames">;
+type XBackendSources = Pick<
+  KindContext,
+  "authorities" | "certificateOf" | "certificateWarningsOf" | "bypasses" | "clusterNames"
+>;
 
 const validationField = "spec.tls.validation";
 
@@ -83,15 +86,17 @@ function translateDestination(
 
 function translateTls(
   backend: XBackend,
-  { authorities, certificateOf }: XBackendSources,
+  { authorities, certificateOf, certificateWarningsOf }: XBackendSources,
 ): Part<"tls" | "resolvedRefs"> {
   const { mode = "None", validation, clientCertificateRef } = backend.spec.tls ?? {};
   const trust = authorities.resolve(xbackendAuthorityRefs(backend));
   if (mode === "None") return { resolvedRefs: resolvedRefs(trust), problem: undefined };
   const { tls, problem } = translateValidation(validation ?? { hostname: "" }, trust, validationField);
-  const certificate = clientCertificateRef && certificateOf(backend.metadata.namespace ?? "", clientCertificateRef);
+  const { namespace = "" } = backend.metadata;
+  const certificate = clientCertificateRef && certificateOf(namespace, clientCertificateRef);
+  const ages = (clientCertificateRef && certificateWarningsOf?.(namespace, clientCertificateRef)) ?? [];
   const [name, unresolved] = typeof certificate === "object" ? [certificate.kept, certificate] : [certificate];
-  const condition = resolvedRefs(trust, unresolved && [unresolved]);
+  const condition = resolvedRefs({ ...trust, warnings: [...trust.warnings, ...ages] }, unresolved && [unresolved]);
   if (unresolved !== undefined && name === undefined)
     // `parts` is empty so that the problem is listed only once, by ResolvedRefs.
     return { resolvedRefs: condition, problem: problem ?? { ...unresolved, parts: [] } };

@@ -1,0 +1,84 @@
+// Each date at which traffic stops, for the alerts.
+import { X509Certificate } from "node:crypto";
+import { secretOfCertificate, type TlsCertificate } from "../../core/ir/index.ts";
+import { certificatesIn } from "../../core/lib/index.ts";
+import type { MetricDefinition, Sample } from "../../core/telemetry/index.ts";
+import { firstToExpire, titleOf } from "../../gatewayapi/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
+
+type Tables = Pick<Reconciler, "ir"> & {
+  readonly translation: Pick<Reconciler["translation"], "authorityDates" | "listDates">;
+};
+
+/** The bundles of the operator's own CAs, by the key of their Secret. Each begins with the CA that signs. */
+export type OwnAuthorities = () => ReadonlyMap<string, string>;
+
+export const expiryMetrics = (tables: Tables, own: OwnAuthorities): readonly MetricDefinition[] => [
+  {
+    name: "gatewright_certificate_expiry_timestamp_seconds",
+    help: "When the certificate of a Secret that Envoys present expires, or an intermediate CA in its chain.",
+    kind: "gauge",
+    labels: ["secret"],
+    read: () => certificateEnds(tables),
+  },
+  {
+    name: "gatewright_ca_expiry_timestamp_seconds",
+    help: "When a CA expires by which Envoys verify others, or with which the operator signs. Of the certificates with one subject, the last counts.",
+    kind: "gauge",
+    labels: ["object", "subject"],
+    read: () => [...authorityEnds(tables), ...ownEnds(own)],
+  },
+  {
+    name: "gatewright_revocation_list_expiry_timestamp_seconds",
+    help: "When the first CA of an object is left without a valid revocation list.",
+    kind: "gauge",
+    labels: ["object"],
+    read: () => listTimes(tables, "expiryMs"),
+  },
+  {
+    name: "gatewright_revocation_list_overdue_timestamp_seconds",
+    help: "When a revocation list of an object should have been replaced, so that statuses warn of it.",
+    kind: "gauge",
+    labels: ["object"],
+    read: () => listTimes(tables, "warningMs"),
+  },
+];
+
+const parsedEnds = new WeakMap<TlsCertificate, number>();
+
+function endOf({ certificateChain }: TlsCertificate): number {
+  const issuers = certificatesIn(certificateChain)
+    .slice(1)
+    .map((pem) => new X509Certificate(pem));
+  return firstToExpire(new X509Certificate(certificateChain), issuers).validToDate.getTime() / 1000;
+}
+
+const certificateEnds = ({ ir: { secrets } }: Tables): readonly Sample[] =>
+  [...secrets.keys()].flatMap((name) => {
+    const secret = secrets.get(name);
+    if (secret === undefined) return [];
+    const value = parsedEnds.get(secret) ?? endOf(secret);
+    parsedEnds.set(secret, value);
+    return [{ labels: { secret: secretOfCertificate(name) }, value }];
+  });
+
+const authorityEnds = ({ translation: { authorityDates } }: Tables): readonly Sample[] =>
+  [...(authorityDates?.keys() ?? [])].flatMap((object) =>
+    [...Map.groupBy(authorityDates?.get(object) ?? [], ({ title }) => title)].map(([subject, copies]) => ({
+      labels: { object, subject },
+      value: Math.max(...copies.map(({ notAfterMs }) => notAfterMs)) / 1000,
+    })),
+  );
+
+const ownEnds = (own: OwnAuthorities): readonly Sample[] =>
+  [...own()].map(([secret, pem]) => {
+    const authority = new X509Certificate(pem);
+    const labels = { object: `Secret ${secret}`, subject: titleOf(authority) };
+    return { labels, value: authority.validToDate.getTime() / 1000 };
+  });
+
+const listTimes = ({ translation: { listDates } }: Tables, time: "expiryMs" | "warningMs"): readonly Sample[] =>
+  [...(listDates?.keys() ?? [])].flatMap((object) => {
+    const dates = listDates?.get(object);
+    return dates === undefined ? [] : [{ labels: { object }, value: dates[time] / 1000 }];
+  });

@@ -1,0 +1,51 @@
+// The CAs for calls by URL come from the machine and from settings. Nobody can be asked to repair such a bundle first, so
+// one certificate that Envoy would reject, or would try in vain, must not cost the others.
+import { certificatesIn } from "../../core/lib/index.ts";
+import { readCertificate } from "./certificates.ts";
+import { type DatedAuthority, datesOf, inUse, phaseOf, turnsOf } from "./validity.ts";
+
+type Reading = (DatedAuthority & { readonly pem: string }) | string;
+
+/** A machine has some 150 CAs, which all filters share. */
+const readings = new Map<string, Reading>();
+const maxReadings = 2_000;
+
+function read(pem: string): Reading {
+  const known = readings.get(pem);
+  if (known !== undefined) return known;
+  const certificate = readCertificate(pem);
+  const reading = typeof certificate === "string" ? certificate : { ...datesOf(certificate), pem: String(certificate) };
+  if (readings.size >= maxReadings) readings.clear();
+  readings.set(pem, reading);
+  return reading;
+}
+
+const usableIn = (bundle: string) =>
+  certificatesIn(bundle)
+    .map(read)
+    .filter((each) => typeof each !== "string");
+
+/** The CAs of a bundle that Envoy gets now, as for a BackendTLSPolicy. Without a time, all count as valid. */
+export function currentBundle(bundle: string, nowMs: number | undefined): string {
+  const all = usableIn(bundle).map(
+    (each) => ({ ...each, phase: nowMs === undefined ? "valid" : phaseOf(each, nowMs) }) as const,
+  );
+  // If no CA is usable, Envoy's rejection of the bundle says so.
+  return all.length === 0 ? bundle : [...new Set(inUse(all).map(({ pem }) => pem))].join("");
+}
+
+/** When `currentBundle` may next change. */
+export const deadlineOfBundle = (bundle: string, nowMs: number): number =>
+  Math.min(
+    ...usableIn(bundle)
+      .flatMap(turnsOf)
+      .filter((ms) => ms > nowMs),
+  );
+
+/** Names each certificate that `currentBundle` leaves out because Envoy cannot load it. */
+export const faultsOfBundle = (bundle: string): readonly string[] =>
+  certificatesIn(bundle)
+    .map(read)
+    .flatMap((each, index) =>
+      typeof each === "string" ? `certificate ${index + 1} ${each}, so Envoy does not get it` : [],
+    );
