@@ -10,7 +10,7 @@ import { text } from "node:stream/consumers";
 import { createServer } from "node:tls";
 import { createHttpClient, type HttpClientOptions } from "../../operator/src/modules/http/index.ts";
 import { until } from "../lab/testing/until.ts";
-import { makeCertificate } from "../support/certificates.ts";
+import { makeCertificate, withWrongVersion } from "../support/certificates.ts";
 import { extensionClass } from "../support/extension-manifests.ts";
 import { type ForwardProxy, proxyPassword, startForwardProxy } from "../support/forward-proxy.ts";
 import { freePort } from "../support/free-port.ts";
@@ -34,6 +34,7 @@ const pathOf = ({ headers }: Answer) => String(headers["location"]).replace(/^\w
 describe("behind a company's forward proxy and CA", function () {
   this.timeout(120_000);
   const ca = makeCertificate({ dnsNames: ["Company"], authority: true });
+  const middle = makeCertificate({ dnsNames: ["Inspection"], authority: true, issuer: ca });
   const ends: (() => unknown)[] = [];
   let proxy: ForwardProxy;
   let provider: StrictProvider;
@@ -42,12 +43,12 @@ describe("behind a company's forward proxy and CA", function () {
 
   /** Ends TLS at one port, for the server at another. */
   async function addTls(port: number, target: number, name: string): Promise<void> {
-    const { certificate: cert, privateKey: key } = makeCertificate({
+    const { certificate, privateKey: key } = makeCertificate({
       dnsNames: [name],
       addresses: ["127.0.0.1"],
-      issuer: ca,
+      issuer: middle,
     });
-    const server = createServer({ cert, key }, (socket) =>
+    const server = createServer({ cert: certificate + middle.certificate, key }, (socket) =>
       pipeline(socket, connect(target, "127.0.0.1"), socket, () => {}),
     );
     await once(server.listen(port, "127.0.0.1"), "listening");
@@ -104,8 +105,24 @@ describe("behind a company's forward proxy and CA", function () {
     }
   });
 
+  it("asks for each checked address until one works", async () => {
+    const addresses = { refused: ["0.0.0.0/0"], allowed: ["127.0.0.0/8"] };
+    const fetchAt = (...found: readonly string[]) =>
+      fetchText(`https://app.corp.test:${ports.tlsApp}/`, { addresses, resolve: async () => found });
+    assert.match(await fetchAt("127.0.0.2", "127.0.0.3", "127.0.0.1"), /app\.corp\.test/);
+    await assert.rejects(fetchAt("127.0.0.2", "127.0.0.3"), /it answers HTTP 403 for 127\.0\.0\.2:/);
+  });
+
+  it("trusts an intermediate CA without its root, as Envoy does", async () => {
+    const options = { authorities: [middle.certificate] };
+    assert.match(await fetchText(`https://app.corp.test:${ports.tlsApp}/`, options), /app\.corp\.test/);
+  });
+
   it("verifies the server's certificate inside the tunnel", async () => {
-    await assert.rejects(fetchText(`https://app.corp.test:${ports.tlsApp}/`, { authorities: [] }), /unable to verify/);
+    await assert.rejects(
+      fetchText(`https://app.corp.test:${ports.tlsApp}/`, { authorities: [] }),
+      /unable to get local issuer/,
+    );
     await assert.rejects(fetchText(`https://login.corp.test:${ports.tlsApp}/`), /does not match/);
   });
 
@@ -171,8 +188,16 @@ describe("behind a company's forward proxy and CA", function () {
     return (await send(at("secure"), "/")).status;
   }
 
-  it("logs in with the CA of the class, which does not verify backends", async () => {
-    const settings = { modules: { fetch: { caCertificates: ca.certificate } } };
+  it("logs in with the CA of the class, beside an expired copy and an odd one, but not at backends", async () => {
+    const expired = makeCertificate({
+      dnsNames: ["Company"],
+      authority: true,
+      keys: ca.keys,
+      notAfter: new Date(1e12),
+    });
+    const caCertificates =
+      expired.certificate + withWrongVersion(makeCertificate({ dnsNames: ["Odd"] })) + ca.certificate;
+    const settings = { modules: { fetch: { caCertificates } } };
     assert.equal(await useGateway({ https_proxy: proxy.url.replace("127.0.0.1", "localhost") }, settings), 503);
   });
 

@@ -1,6 +1,6 @@
-import { type PeerCertificate, checkServerIdentity, createSecureContext } from "node:tls";
+import { type PeerCertificate, checkServerIdentity } from "node:tls";
 import type { Provider, WantedProvider, UpstreamTls } from "../core/ir/index.ts";
-import { machineAuthorities } from "../core/lib/index.ts";
+import { machineAuthorities, trusting } from "../core/lib/index.ts";
 import { createHttpClient, expectOk, type FetchPolicy, type HttpClient, readBody, type Via } from "../modules/index.ts";
 import { discoveryUrlOf, parseDiscovery, parseKeySet } from "./documents.ts";
 
@@ -73,9 +73,7 @@ function viaOf({ service, servers, tls }: NonNullable<WantedProvider["backend"]>
     tls: {
       servername: tls.serverName,
       rejectUnauthorized: authorities.kind !== "unverified",
-      secureContext: createSecureContext({
-        ca: authorities.kind === "bundle" ? authorities.pem : machineAuthorities(),
-      }),
+      secureContext: trusting([authorities.kind === "bundle" ? authorities.pem : machineAuthorities()]),
       checkServerIdentity: (_, certificate) =>
         hasName(certificate, tls) ? undefined : new Error("its certificate has no name of the BackendTLSPolicy"),
     },

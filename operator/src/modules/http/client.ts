@@ -1,10 +1,11 @@
-import { createSecureContext, type SecureContext } from "node:tls";
+import type { SecureContext } from "node:tls";
 import {
   allowsPlainHttp,
   fieldOf,
   isListedHost,
   machineAuthorities,
   messageOf,
+  trusting,
   type Sensitive,
 } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
@@ -60,8 +61,8 @@ let machineTrust: SecureContext | undefined;
 
 const trustWith = (authorities: readonly string[]): SecureContext =>
   authorities.length === 0
-    ? (machineTrust ??= createSecureContext({ ca: machineAuthorities() }))
-    : createSecureContext({ ca: [machineAuthorities(), ...authorities] });
+    ? (machineTrust ??= trusting([machineAuthorities()]))
+    : trusting([machineAuthorities(), ...authorities]);
 
 /**
  * A client for URLs that users supply. It looks up each host once, checks all its addresses against

@@ -2,6 +2,7 @@ import { request as httpRequest, type ClientRequest, type IncomingHttpHeaders, t
 import { request as httpsRequest } from "node:https";
 import { isIP, type LookupFunction, type Socket } from "node:net";
 import type { Readable } from "node:stream";
+import { setTimeout } from "node:timers/promises";
 import { connect, type ConnectionOptions, type SecureContext } from "node:tls";
 import { type ForwardProxy, messageOf, serverOf } from "../../core/lib/index.ts";
 import { type Destination, proxyAdvice } from "./destination.ts";
@@ -104,9 +105,30 @@ async function forward(proxy: ForwardProxy, request: HttpRequest): Promise<HttpR
   throw new Error(wrongCredentials);
 }
 
+/** A proxy can take long to give up on an address, so the next one is tried beside it after this time. */
+const headStartMs = 1_000;
+
+/** Asks the proxy for each checked address in turn, IPv4 first, and takes the first tunnel that opens. */
 async function openTunnel(proxy: ForwardProxy, request: HttpRequest): Promise<Socket> {
-  const { url, addresses, stallMs } = request;
-  const [address] = addresses.toSorted((left, right) => isIP(left) - isIP(right));
+  const [first, ...others] = request.addresses.toSorted((left, right) => isIP(left) - isIP(right));
+  const attempts = [tunnelTo(first, proxy, request)];
+  const opened = () => Promise.any(attempts).catch(() => undefined);
+  for (const address of others) {
+    if (await Promise.race([opened(), setTimeout(headStartMs, undefined, { ref: false })])) break;
+    attempts.push(tunnelTo(address, proxy, request));
+  }
+  // If none opens, the race rejects with the first error.
+  const socket = (await opened()) ?? (await Promise.race(attempts));
+  for (const attempt of attempts)
+    attempt.then(
+      (each) => each === socket || each.destroy(),
+      () => undefined,
+    );
+  return socket;
+}
+
+async function tunnelTo(address: string | undefined, proxy: ForwardProxy, request: HttpRequest): Promise<Socket> {
+  const { url, stallMs } = request;
   const path = `${address?.includes(":") ? `[${address}]` : (address ?? url.hostname)}:${serverOf(url).port}`;
   const sent = askProxy(proxy, request, { method: "CONNECT", path, headers: { host: path } });
   const [{ statusCode = 0 }, socket] = await new Promise<[IncomingMessage, Socket]>((resolve, reject) => {
