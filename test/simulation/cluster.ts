@@ -25,7 +25,8 @@ export type Observer = {
   readonly showsLogs: boolean;
 };
 
-const workload = "edge/web-gatewright";
+/** The key of the objects that run the Envoys. */
+export const workload = "edge/web-gatewright";
 const operatorLabels = { "app.kubernetes.io/name": "gatewright", "app.kubernetes.io/component": "operator" };
 
 export class Cluster {
@@ -35,12 +36,14 @@ export class Cluster {
   readonly replicas: Replica[] = [];
   readonly envoys: SimulatedEnvoy[] = [];
   readonly #observer: Observer;
+  readonly #options: { readonly meshNamespace?: string };
   /** The replicas behind the operator's Service. */
   #ready: readonly Replica[] = [];
   #pods = 0;
 
-  constructor(observer: Observer) {
+  constructor(observer: Observer, options: { readonly meshNamespace?: string } = {}) {
     this.#observer = observer;
+    this.#options = options;
   }
 
   async start(extra: readonly Entry[] = []): Promise<void> {
@@ -61,12 +64,13 @@ export class Cluster {
     return this.replicas.find(({ name }) => holderIdentity.startsWith(`${name}_`));
   }
 
-  startReplica(): Replica {
-    const replica: Replica = { ...this.#host("replica"), cluster: this };
+  startReplica(clockAheadMs = 0): Replica {
+    const replica: Replica = { ...this.#host("replica"), clockAheadMs, cluster: this };
     const pod = this.storage.put("pods", podOf(replica, systemNamespace, operatorLabels, {}, false));
     const end = (how: unknown) => this.#observer.onBug(`${replica.name} has ended: ${JSON.stringify(how)}`);
     on(replica, () =>
       runOperator({
+        ...this.#options,
         version: "0.0.0",
         defaultNamespace: systemNamespace,
         controllerName,

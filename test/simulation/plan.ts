@@ -13,7 +13,7 @@ const plural = fc.oneof(
   fc.constantFrom("services", "endpointslices", "secrets", "gateways", "configmaps", "pods", "*"),
 );
 
-const step = <const Kind extends string, Fields>(
+export const step = <const Kind extends string, Fields>(
   kind: Kind,
   fields: { [Key in keyof Fields]: fc.Arbitrary<Fields[Key]> },
 ) => fc.record<Fields>(fields).map((drawn) => ({ kind, ...drawn }));

@@ -9,6 +9,7 @@ import { viewMethod } from "../../operator/src/commands/operator/view-service.ts
 import type * as endpoints from "../../operator/src/core/telemetry/endpoints.ts";
 import type { HealthCheck } from "../../operator/src/core/telemetry/health.ts";
 import type { Call } from "../../operator/src/serve/ads/grpc/call.ts";
+import type { TlsCredentials } from "../../operator/src/serve/ads/grpc/credentials.ts";
 import { unframeMessage } from "../../operator/src/serve/ads/grpc/framing.ts";
 import { keepAlive, silenceOf } from "../../operator/src/serve/ads/grpc/keepalive.ts";
 import type * as grpc from "../../operator/src/serve/ads/grpc/server.ts";
@@ -28,6 +29,7 @@ export type Replica = Host & {
   certificate?: Promise<PeerCertificate>;
   checks?: readonly HealthCheck[];
   grpc?: grpc.GrpcServerOptions;
+  credentials?: TlsCredentials | undefined;
 };
 
 const replica = () => (currentHost() ?? assert.fail("only a replica has ports")) as Replica;
@@ -47,8 +49,9 @@ export const serveHealth: typeof endpoints.serveHealth = (port, checks) => {
 };
 
 export const createGrpcServer: typeof grpc.createGrpcServer = (options) => ({
-  listen: () => {
+  listen: (_, credentials) => {
     replica().grpc = options;
+    replica().credentials = credentials;
     return Promise.resolve(18_000);
   },
   close: () => Promise.resolve(),

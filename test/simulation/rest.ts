@@ -38,7 +38,10 @@ export function selectionOf({ path, query = {} }: ApiRequest): Selection {
 }
 
 function matcherOf(selector: unknown, valueOf: (object: Stored, name: string) => unknown) {
-  const terms = (typeof selector === "string" ? selector.split(",") : []).map((term) => {
+  const terms = (typeof selector === "string" ? selector.split(/,(?![^(]*\))/) : []).map((term) => {
+    const [, label, values] = /^(\S+) in \((.*)\)$/.exec(term) ?? [];
+    if (label !== undefined)
+      return (object: Stored) => values?.split(",").some((each) => each.trim() === valueOf(object, label));
     const [, name, operator, value] = /^([\w./-]+)(?:(!?=)(.*))?$/.exec(term) ?? [];
     if (name === undefined) throw new Error(`the simulation cannot read the selector ${term}`);
     return (object: Stored) =>

@@ -12,7 +12,7 @@ import { edit, inject, openApp } from "./steps.ts";
 import { after, type Host, now, pass, restartTime } from "./time.ts";
 
 export type Failure = {
-  readonly kind: "open" | "stale" | "unreported" | "misreported" | "forgotten" | "fussy" | "bug";
+  readonly kind: "open" | "stale" | "unreported" | "misreported" | "forgotten" | "fussy" | "expired" | "bug";
   readonly message: string;
 };
 
@@ -144,7 +144,7 @@ function isOpen(host: VirtualHost): boolean {
 }
 
 /** A linear congruential generator, with the constants of Numerical Recipes. */
-function randomFrom(seed: number): () => number {
+export function randomFrom(seed: number): () => number {
   let state = Math.imul(seed, 2_654_435_761);
   return () => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;

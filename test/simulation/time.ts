@@ -11,6 +11,8 @@ export type Host = {
   readonly startedMs?: number;
   isDead?: boolean;
   pausedUntilMs?: number;
+  /** By how much its wall clock is wrong. */
+  clockAheadMs?: number;
 };
 
 /** Every run starts at this time, so that a seed always meets the same dates. */
@@ -21,6 +23,8 @@ const realImmediate = setImmediate;
 /** The next timer is the last item. */
 let queue: Timer[] = [];
 let elapsedMs = 0;
+/** The time that has passed on wall clocks, but not for timers. */
+let skippedMs = 0;
 /** The work that runs on Node's threads. Time stands still until it is done. */
 const outside = new Set<Promise<unknown>>();
 
@@ -92,16 +96,22 @@ export async function pass(durationMs: number): Promise<void> {
   elapsedMs = endMs;
 }
 
+/** Moves all wall clocks while the timers stand still, as when the machines sleep. */
+export function skipWallTime(durationMs: number): void {
+  skippedMs += durationMs;
+}
+
 /** Drops all timers, which ends every host, and goes back to the start. */
 export function restartTime(): void {
   queue = [];
   elapsedMs = 0;
+  skippedMs = 0;
 }
 
 /** Replaces the timers and clocks of this process for good. */
 export function simulateTime(): void {
   const clear = (timer?: Timer) => timer?.close();
-  const wallMs = () => startMs + Math.floor(elapsedMs);
+  const wallMs = () => startMs + Math.floor(elapsedMs + skippedMs + (currentHost()?.clockAheadMs ?? 0));
   Object.assign(globalThis, {
     setTimeout: (action: () => void, delayMs = 1) => new Timer(Math.max(1, delayMs), action),
     setImmediate: (action: () => void) => new Timer(0, action),
