@@ -22,7 +22,7 @@ export const formerSettings = {
 export const namedDefaults = {
   /** The defaults of the fields themselves, which a class without the annotation has too. */
   none: {},
-  "0.7": { ...formerSettings },
+  "0.7": { ...formerSettings, telemetry: { ...formerSettings.telemetry, dropIdleMetrics: true } },
 } as const satisfies Readonly<Record<string, MeshConfigSpec>>;
 
 export type DefaultsName = keyof typeof namedDefaults;
@@ -45,5 +45,5 @@ export const switchedOff = {
   namespaceBudget: { configuration: "0", bufferedBytes: "0" },
   clients: { errorPage: false },
   paths: { escapedSlashes: "UnescapeAndRedirect" },
-  telemetry: { accessLog: { enabled: false }, failureDetails: false },
+  telemetry: { accessLog: { enabled: false }, failureDetails: false, dropIdleMetrics: false },
 } as const satisfies MeshConfigSpec;
