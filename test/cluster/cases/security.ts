@@ -1,6 +1,8 @@
 // Envoys authenticate, users cannot read foreign data through a Gateway, and certificates are renewed.
 import assert from "node:assert/strict";
 import path from "node:path";
+import { blocksOf } from "../../docs/examples.ts";
+import { slow } from "../../lab/testing/lab-mode.ts";
 import { until } from "../../lab/testing/until.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { listenerSays, makePlace, patienceMs, type Place, says } from "../support/case-places.ts";
@@ -243,6 +245,7 @@ export function describeSecurity(lab: () => FaultLab): void {
         ];
         const replace = (data: object) =>
           place.kubectl("patch", "secret", "secure-gatewright", "--type=merge", `--patch=${JSON.stringify({ data })}`);
+        const before = await serialOf();
         for (const breakIt of breaks) {
           await breakIt();
           await until(
@@ -253,6 +256,7 @@ export function describeSecurity(lab: () => FaultLab): void {
             },
             patienceMs,
           );
+          assert.notEqual(await serialOf(), before, "a deleted key does not come back");
         }
         await allServed();
       }));
@@ -279,6 +283,41 @@ export function describeSecurity(lab: () => FaultLab): void {
         const { resources } = await asks({ ...(await proofOf("secure")), cluster: "secure/secure" });
         assert.notDeepEqual(resources, []);
       }));
+
+    /** The commands of the guide that stop the operator, delete its CA and start it. */
+    async function guideCommands(): Promise<readonly (readonly string[])[]> {
+      const blocks = await blocksOf(path.join(import.meta.dirname, "../../../docs/guides/revoke-access.md"));
+      return (blocks.at(-1)?.text.trim().split("\n") ?? []).map((line) => line.split(" ").slice(2));
+    }
+
+    const isAccepted = async (proof: typeof mine) =>
+      (await asks({ ...proof, authority: (await proofOf("secure")).authority, cluster: "secure/secure" })).resources
+        .length > 0;
+
+    slow.it("that has leaked is refused once the CA is replaced as the guide says", () =>
+      lab().steadily(async () => {
+        const leaked = await proofOf("secure");
+        assert.equal(await isAccepted(leaked), true);
+        for (const command of await guideCommands()) await lab().lab.kubectl(command);
+        await lab().rollout("deployment/gatewright", systemNamespace);
+        await allServed();
+        assert.deepEqual([await isAccepted(leaked), await isAccepted(await proofOf("secure"))], [false, true]);
+      }),
+    );
+
+    slow.it("is issued by a new CA after the restore of a backup whose CA has expired", () =>
+      lab().steadily(async () => {
+        const expired = makeCertificate({ dnsNames: ["old"], authority: true, notAfter: new Date(Date.now() - 1_000) });
+        const metadata = { name: authoritySecret, labels: { "app.kubernetes.io/managed-by": "gatewright" } };
+        const commands = await guideCommands();
+        for (const command of commands.slice(0, -1)) await lab().lab.kubectl(command);
+        await lab().applyTo(systemNamespace, { ...secret(authoritySecret, expired), metadata });
+        await lab().lab.kubectl(commands.at(-1) ?? []);
+        await lab().rollout("deployment/gatewright", systemNamespace);
+        await allServed();
+        assert.match(await lab().log(), /replaced the CA for operator and proxies/);
+      }),
+    );
 
     it("follows an administrator's CA, and ignores an invalid one", () =>
       lab().steadily(async () => {
