@@ -69,6 +69,8 @@ const { metafile } = await build({
     "./src/run.ts",
     "./src/xds/validate/rules.ts",
     "./src/gatewayapi/crd-rules.ts",
+    // A thread, which must start within the webhook's timeout.
+    "./src/serve/admission/review-thread.ts",
     "./src/modules/signatures/sigstore.ts",
   ],
   outdir: "dist",

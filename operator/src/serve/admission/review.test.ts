@@ -36,6 +36,19 @@ describe("review()", () => {
     typedConfig: { "@type": "type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault" },
   };
 
+  it("says that the targets of a new filter that it rejects may be open", () => {
+    const targeting = filterWith({ ...bad, targetRefs: [{ kind: "HTTPRoute", name: "admin" }] });
+    const reviews = [
+      reviewOf(targeting),
+      reviewOf(targeting, filterWith(mutation(["x-a"]))),
+      reviewOf(filterWith(bad)),
+    ];
+    assert.deepEqual(
+      reviews.map((each) => JSON.stringify(ask(each)).includes("may be open")),
+      [true, false, false],
+    );
+  });
+
   it("warns of each setting that an update of a MeshConfig removes, and of none that it changes", () => {
     const service = { type: "LoadBalancer", annotations: { a: "1", b: "2" } };
     const oldObject = meshConfig({

@@ -48,7 +48,7 @@ export function review(text: string, surroundings: Surroundings): Reviewed | und
   const all = [...warnings, ...(kind === "MeshConfig" && problems.length === 0 ? removals(object, oldObject) : [])];
   const said = all.length > 0 && { warnings: all.map(describe) };
   if (problems.length === 0) return { kind, outcome: "allowed", answer: answerOf({ uid, allowed: true, ...said }) };
-  const status = statusOf(kind, object, problems);
+  const status = statusOf(kind, object, problems, isFields(oldObject) ? [] : consequenceFor(object));
   return { kind, outcome: "refused", answer: answerOf({ uid, allowed: false, status, ...said }) };
 }
 
@@ -138,17 +138,23 @@ function validateObject(kind: ValidatedKind, { object, isNew }: Proposal, surrou
 
 const describe = ({ field, message }: FieldMessage): string => (field === undefined ? message : `${field}: ${message}`);
 
+/** A GitOps tool goes on to apply the targets of a rejected filter. */
+const consequenceFor = ({ kind, spec }: Fields): readonly string[] =>
+  kind === "HTTPFilter" && (fieldOf(spec, "targetRefs") ?? fieldOf(spec, "targetSelectors")) !== undefined
+    ? ["until the filter is stored, its targets lack it and may be open"]
+    : [];
+
 /**
  * Builds the Status that the API server returns for an invalid object: programs find each field in the causes, people read the message.
  * https://github.com/kubernetes/apimachinery/blob/v0.37.2/pkg/api/errors/errors.go
  */
-function statusOf(kind: ValidatedKind, object: Fields, problems: readonly FieldMessage[]) {
+function statusOf(kind: ValidatedKind, object: Fields, problems: readonly FieldMessage[], notes: readonly string[]) {
   const { name, generateName } = fieldsOf(object["metadata"]);
   return {
     status: "Failure",
     code: 422,
     reason: "Invalid",
-    message: problems.map(describe).join("; "),
+    message: [...problems.map(describe), ...notes].join("; "),
     details: {
       group: storedKinds[kind].group,
       kind,

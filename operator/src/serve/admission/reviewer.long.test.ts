@@ -25,15 +25,30 @@ describe("createReviewer()", () => {
   });
 
   it("times out running and queued reviews, and continues in a new thread", async () => {
+    const timers = new Set<() => void>();
+    const after = (_: number, action: () => void) => (timers.add(action), () => void timers.delete(action));
+    const reviewer = createReviewer({ surroundings, clock: { ...createManualTime(), after } });
+    const ask = () => reviewer.review(bytesOf(reviewOf(large(1_000))));
+    await ask();
+    const failures = [ask(), ask()].map((slow) => assert.rejects(slow, /took too long/));
+    const due = [...timers];
+    const next = ask();
+    // Without a pause, in which the thread could answer.
+    for (const expire of due) expire();
+    await Promise.all(failures);
+    assert.equal((await next)?.outcome, "allowed");
+    await reviewer.close();
+  });
+
+  it("keeps a thread that is still starting at a timeout, for the retry", async () => {
     const time = createManualTime();
     const reviewer = createReviewer({ surroundings, clock: time });
     const ask = () => reviewer.review(bytesOf(reviewOf(large(1_000))));
-    const failures = [ask(), ask()].map((slow) => assert.rejects(slow, /took too long/));
-    await time.advance(5_000);
-    const next = ask();
-    await time.advance(5_000);
-    await Promise.all(failures);
-    assert.equal((await next)?.outcome, "allowed");
+    const failure = assert.rejects(ask(), /took too long/);
+    await time.advance(10_000);
+    await failure;
+    assert.equal(reviewer.hasThread(), true);
+    assert.equal((await ask())?.outcome, "allowed");
     await reviewer.close();
   });
 

@@ -2,7 +2,7 @@ import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { type Clock, messageOf } from "../../core/lib/index.ts";
 import type { Surroundings } from "./validators.ts";
-import type { Report, ReviewRequest } from "./review-thread.ts";
+import type { Report, ReviewRequest, ThreadMessage } from "./review-thread.ts";
 import { review, type Reviewed } from "./review.ts";
 
 export type ReviewerOptions = {
@@ -25,7 +25,7 @@ export type Reviewer = {
 const maxInlineBytes = 8 * 1024;
 /** How long a review may take, including its time in the queue. It equals the API server's timeout for the webhook. */
 const deadlineMs = 10_000;
-/** How long an idle worker thread is kept. It takes some 50 MiB, and starts again in less than a second. */
+/** How long an idle worker thread is kept. It takes some 50 MiB, and about a second of CPU to start again. */
 const idleMs = 60_000;
 
 type Job = {
@@ -39,13 +39,15 @@ type Job = {
 export function createReviewer({ surroundings, clock }: ReviewerOptions): Reviewer {
   const waiting: Job[] = [];
   let thread: Worker | undefined;
+  /** A starting thread gets no review, so no timeout ends it: on a busy node, each retry would start from nothing. */
+  let hasStarted = false;
   let current: Job | undefined;
   let cancelIdle: (() => void) | undefined;
 
   function next(): void {
     cancelIdle?.();
-    current = waiting.shift();
-    if (current === undefined) {
+    current = undefined;
+    if (waiting.length === 0) {
       // The worker must not keep the process alive.
       thread?.unref();
       cancelIdle = clock.after(idleMs, () => void stop());
@@ -53,16 +55,21 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
     }
     thread ??= start();
     thread.ref();
-    thread.postMessage(current.request, []);
+    if (!hasStarted) return;
+    current = waiting.shift();
+    thread.postMessage(current?.request, []);
   }
 
   function start(): Worker {
     const file = `./review-thread${path.extname(import.meta.filename)}`;
     const started = new Worker(new URL(file, import.meta.url), { resourceLimits: { maxYoungGenerationSizeMb: 8 } });
-    started.on("message", (report: Report) => {
-      if (started !== thread || current === undefined) return;
-      current.cancelDeadline();
-      current.resolve(report);
+    started.on("message", (message: ThreadMessage) => {
+      if (started !== thread) return;
+      if (message === "started") hasStarted = true;
+      else {
+        current?.cancelDeadline();
+        current?.resolve(message);
+      }
       next();
     });
     started.on("error", (error) => {
@@ -73,7 +80,9 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
 
   /** Gives up a thread that has become unusable. Waiting reviews get a new one. */
   function fail(error: Error): void {
-    if (current !== undefined) refuse(current, error);
+    // A thread that cannot start costs a review too, or it would be started again and again.
+    const failed = hasStarted ? current : waiting.shift();
+    if (failed !== undefined) refuse(failed, error);
     void stop().then(() => {
       if (current === undefined && waiting.length > 0) next();
     });
@@ -88,6 +97,7 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
     cancelIdle?.();
     const stopped = thread;
     thread = undefined;
+    hasStarted = false;
     current = undefined;
     await stopped?.terminate();
   }
