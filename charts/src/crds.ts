@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { keepAnnotations } from "@gatewright/crd-types/internal";
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { parseAllDocuments } from "yaml";
@@ -69,11 +70,7 @@ function addDefinitions(chart: Chart, folders: readonly string[]): void {
  */
 function keptFromPruning(definition: Definition): Definition {
   if (definition.kind !== "CustomResourceDefinition") return definition;
-  const annotations = {
-    ...definition.metadata.annotations,
-    "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
-    "kustomize.toolkit.fluxcd.io/prune": "disabled",
-  };
+  const annotations = { ...definition.metadata.annotations, ...keepAnnotations };
   return { ...definition, metadata: { ...definition.metadata, annotations } };
 }
 

@@ -1,5 +1,6 @@
 import { Namespace } from "@gatewright/constructs/api";
 import { type KindName, kinds } from "@gatewright/crd-types";
+import { keepAnnotations } from "@gatewright/crd-types/internal";
 import { Chart } from "cdk8s";
 import { ApiResource, ClusterRole, RoleBinding, ServiceAccount } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
@@ -121,7 +122,12 @@ export class OperatorRoles extends Chart {
     const { namespace } = options;
     const inNamespace = { name, namespace, labels };
     new Namespace(this, "namespace", {
-      metadata: { name: namespace, labels: { ...labels, "pod-security.kubernetes.io/enforce": "restricted" } },
+      metadata: {
+        name: namespace,
+        labels: { ...labels, "pod-security.kubernetes.io/enforce": "restricted" },
+        // It holds the CA, the classes' settings and what the operator has saved.
+        annotations: keepAnnotations,
+      },
     });
     const subject = new ServiceAccount(this, "account", { metadata: inNamespace, automountToken: true });
     const isLimited = watchesSomeNamespaces(options);

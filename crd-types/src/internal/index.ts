@@ -1,6 +1,7 @@
 // What our packages share about late values and installations. It is no API: any release may change it.
 export * from "./defaults.ts";
 export { entriesIn, isWithin } from "./entries.ts";
+export * from "./gitops.ts";
 export * from "./placeholders.ts";
 export * from "./samples.ts";
 export { imageIn } from "./installation.ts";

@@ -132,3 +132,4 @@ export { isDeclaredGuard } from "./extensions/index.ts";
 export { standInUid } from "./route-objects.ts";
 export { identityOfMatch } from "./warnings/index.ts";
 export { titleOf } from "./trust/index.ts";
+export { guardedTargetsOf, isKept, prunedGuardWarning } from "./status/index.ts";

@@ -15,3 +15,4 @@ export { type DeclaredModule, declaredModules } from "./declared-modules.ts";
 export { unmetNeeds, unsupportedPatches } from "./unmet-needs.ts";
 export { siteOf } from "./sites.ts";
 export { createDeclaredGuards, isDeclaredGuard } from "./declared-guards.ts";
+export { isGuard } from "./phase.ts";

@@ -11,6 +11,7 @@ import { tellWithStandIns } from "./lacking.ts";
 import { tellDanglingReferences } from "./dangling.ts";
 import { lostPolicies } from "./lost-policies.ts";
 import { type Input, readInputs } from "./read.ts";
+import { tellPrunedGuards } from "./pruning.ts";
 import { createReporter } from "./reporter.ts";
 import { createTally } from "./tally.ts";
 import { memoryProblem } from "../../cluster/source/index.ts";
@@ -123,6 +124,7 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
   const rendered = { changes: [...all, ...standIns], translated, translate, reporter };
   if (mayBeAsWritten) tellListenerOrder(rendered);
   for (const finding of lostPolicies({ foreign, objects }, translated, assumed.names)) tally.add(finding);
+  tellPrunedGuards(changes, reporter);
   tellDanglingReferences(present, { reporter, controllerName, isComplete });
   return { result, written, rendered };
 }

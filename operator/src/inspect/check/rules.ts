@@ -31,6 +31,7 @@ export const rules = {
   "unencoded-query": "The value of a query match has a character that clients send only in encoded form.",
   "filter-order": "Two filters run in another order than they are written, and that can change an answer.",
   "open-default": "The GatewayClass of a default Gateway lets every namespace create a default Gateway.",
+  "pruned-guard": "A GitOps tool keeps a guard's target from pruning, but not the guard.",
   "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
   "plain-http": "A module or a key set seems to come over plain HTTP from a server that insecureHosts lacks.",
   login: "A login cannot work: browsers would drop its cookies, its route also demands a JWT, or its issuer is wrong.",

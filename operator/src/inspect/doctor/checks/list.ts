@@ -22,6 +22,7 @@ import { checkOperatorRights } from "./operator-rights.ts";
 import { checkLeader, checkOperator } from "./operator.ts";
 import { checkOwnCrds } from "./own-crds.ts";
 import { checkProduction } from "./production.ts";
+import { checkPruning } from "./pruning.ts";
 import { checkRateLimitService } from "./rate-limit-service.ts";
 import { checkRouteTables } from "./route-tables.ts";
 import { checkGatewayServices, checkOperatorService } from "./services.ts";
@@ -50,6 +51,7 @@ export const checks: Readonly<Record<string, Check>> = {
   certificates: checkCertificates,
   "route-tables": checkRouteTables,
   guards: checkGuards,
+  pruning: checkPruning,
   budgets: checkBudgets,
   notes: checkNotes,
   logins: checkLogins,

@@ -4,6 +4,7 @@ import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
+import { argoSyncOptions, fluxPrune } from "@gatewright/crd-types/internal";
 import { settingsOf } from "../class-settings.ts";
 import type { Check, ClusterFacts } from "../cluster-facts.ts";
 import { pathOf } from "../reader.ts";
@@ -120,10 +121,9 @@ async function openEgress({ metadata, spec }: Gateway, ofClass: GatewayClass | u
 
 /** The GitOps tool that manages a Gateway, unless it is told to keep it. */
 function prunerOf({ metadata: { labels = {}, annotations = {} } }: Gateway) {
-  const [syncOptions, prune] = ["argocd.argoproj.io/sync-options", "kustomize.toolkit.fluxcd.io/prune"];
-  if ("argocd.argoproj.io/tracking-id" in annotations && !(annotations[syncOptions] ?? "").includes("Prune=false"))
-    return { tool: "Argo CD", remedy: `${syncOptions}: Prune=false,Delete=false` };
-  if ("kustomize.toolkit.fluxcd.io/name" in labels && (annotations[prune] ?? labels[prune]) !== "disabled")
-    return { tool: "Flux", remedy: `${prune}: disabled` };
+  if ("argocd.argoproj.io/tracking-id" in annotations && !(annotations[argoSyncOptions] ?? "").includes("Prune=false"))
+    return { tool: "Argo CD", remedy: `${argoSyncOptions}: Prune=false,Delete=false` };
+  if ("kustomize.toolkit.fluxcd.io/name" in labels && (annotations[fluxPrune] ?? labels[fluxPrune]) !== "disabled")
+    return { tool: "Flux", remedy: `${fluxPrune}: disabled` };
   return undefined;
 }

@@ -1,0 +1,31 @@
+import { kinds } from "@gatewright/crd-types";
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
+import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
+import { isStoredKind } from "../../../core/store/index.ts";
+import { guardedTargetsOf, isKept, prunedGuardWarning } from "../../../gatewayapi/index.ts";
+import type { Check } from "../cluster-facts.ts";
+import { pathOf } from "../reader.ts";
+import { warning } from "../result.ts";
+
+/** Finds the guards that a GitOps tool may prune while it keeps their targets. */
+export const checkPruning: Check = async ({ reader, served }) => {
+  if ((await served()) === undefined) return [];
+  const guards = [
+    ...(await reader.list<HTTPFilter>(pathOf(kinds.HTTPFilter))),
+    ...(await reader.list<TrafficExtension>(pathOf(kinds.TrafficExtension))),
+  ];
+  const targeted = new Set(guards.flatMap(guardedTargetsOf).map(({ kind }) => kind));
+  const lists = await Promise.all(
+    [...targeted].filter(isStoredKind).map(async (kind) => {
+      const all = await reader.list<{ metadata: ObjectMeta }>(pathOf(kinds[kind]));
+      return all.flatMap(({ metadata }) => (isKept(metadata) ? { kind, metadata } : []));
+    }),
+  );
+  const kept = lists.flat();
+  return guards.flatMap((guard) => {
+    const found = prunedGuardWarning(guard, kept);
+    const { namespace, name } = guard.metadata;
+    return found ? warning(`${guard.kind} ${namespace}/${name}: ${found.message}`, found.remedy) : [];
+  });
+};
