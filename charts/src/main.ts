@@ -34,7 +34,7 @@ function main(): number {
     case "release":
       return write("the release", () => {
         writeRelease(parsed.output, release(parsed));
-        return `${parsed.output}: gateway-api-crds.yaml, gateway-api-experimental-crds.yaml, extension-crds.yaml, base.yaml, install.yaml, gatewright-chart (the Helm chart ${parsed.version})`;
+        return `${parsed.output}: gateway-api-crds.yaml, gateway-api-experimental-crds.yaml, extension-crds.yaml, base.yaml, install.yaml, health, gatewright-chart (the Helm chart ${parsed.version})`;
       });
     case "schemas":
       return write("the schemas", () => {

@@ -21,6 +21,14 @@ describe("release()", () => {
       "gatewright/templates/class-settings.yaml",
     ]);
     assert.deepEqual(having(/--gateway-class=gatewright/), ["install.yaml"]);
+    assert.match(
+      files.get("base.yaml") ?? "",
+      /kind: Namespace\nmetadata:\n {2}annotations:\n.*Delete=false\n.*prune: disabled/,
+    );
+    assert.deepEqual(having(/health\.config\.aether\.io_HTTPFilter|healthCheckExprs/), [
+      "health/argocd.yaml",
+      "health/flux.yaml",
+    ]);
   }).timeout(60_000);
 });
 

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { App, type Chart, Yaml } from "cdk8s";
 import { ExtensionCrds, GatewayApiCrds } from "./crds.ts";
+import { healthChecks } from "./health-checks.ts";
 import { chartFolders, helmCharts, subcharts } from "./helm/helm-chart.ts";
 import { Installation } from "./installation.ts";
 
@@ -24,6 +25,7 @@ export function release({ version, image }: ReleaseOptions): ReadonlyMap<string,
     ["extension-crds.yaml", toYaml([new ExtensionCrds(new App(), "crds")])],
     ["base.yaml", Yaml.stringify(...objects.filter(({ kind }) => lasting.has(kind)))],
     ["install.yaml", Yaml.stringify(...objects.filter(({ kind }) => !lasting.has(kind)))],
+    ...healthChecks(),
     ...helmCharts({ version, image }),
   ]);
 }

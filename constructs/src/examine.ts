@@ -58,6 +58,7 @@ export function examine(
   const { settings } = cluster;
   const {
     strict: _,
+    gitops: _o,
     surroundings,
     values,
     accept = [],

@@ -25,6 +25,8 @@ export type ClusterSettings = Omit<CheckOptions, "existing" | "samples" | "value
   readonly values?: Readonly<Record<string, string | number | boolean>>;
   /** The namespace to which objects without one are applied, as by `kubectl apply --namespace`. */
   readonly defaultNamespace?: string;
+  /** Writes the annotations with which Argo CD applies guards first, and Argo CD and Flux never prune a Gateway. */
+  readonly gitops?: boolean;
   /** The names of the GatewayClasses outside of the app that other controllers serve. */
   readonly otherClasses?: readonly string[];
   /** The Gateways outside of the app that other controllers serve, each as `namespace/name`. */
@@ -45,6 +47,7 @@ const known = [
   "rootNamespace",
   "values",
   "defaultNamespace",
+  "gitops",
   ...lists,
 ] as const;
 

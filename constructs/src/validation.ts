@@ -2,6 +2,7 @@
 import { App } from "cdk8s";
 import type { Construct, IConstruct } from "constructs";
 import { describeProblem, type Report, reportOn } from "./findings.ts";
+import { annotateForGitOps } from "./gitops.ts";
 import { watchObjects } from "./kubernetes-object.ts";
 import { type Cluster, clustersOf, settingsKey } from "./settings.ts";
 import { readSurroundings } from "./surroundings.ts";
@@ -101,6 +102,7 @@ function checkAll(root: IConstruct, warned: Set<string>): void {
   const clusters = clustersOf(root).filter(({ isChecked }) => isChecked);
   for (const construct of root.node.findAll()) problems.get(construct)?.splice(0);
   if (clusters.length === 0) return;
+  for (const cluster of clusters) if (cluster.settings.gitops) annotateForGitOps(cluster);
   // A tool that writes the charts one by one lets cdk8s validate the whole app for each.
   const state = inSynthesis.has(root) ? undefined : stateOf(root, clusters);
   if (state !== undefined && passed.get(root) === state) return;

@@ -1,0 +1,127 @@
+// The health of the kinds whose status Gatewright writes, for Argo CD and for Flux. Both get the same rules.
+import { type KindName, kinds } from "@gatewright/crd-types";
+import { argoSyncWave } from "@gatewright/crd-types/internal";
+import { stringify } from "yaml";
+import { reportedKinds } from "./operator-roles.ts";
+
+/** The conditions that report a problem, each with the status in which it does. */
+const problems = {
+  Accepted: "False",
+  ResolvedRefs: "False",
+  Programmed: "False",
+  PartiallyInvalid: "True",
+  Conflicted: "True",
+  EnvoysBehind: "True",
+  RolloutStuck: "True",
+};
+
+/** The reasons of problems that end by themselves. */
+const waiting = ["Pending", "AddressNotAssigned", "ParentNotProgrammed", "OnFirstEnvoy", "Enrolling", "Leaving"];
+
+/** The lists of a status whose entries have conditions. */
+const holders = ["parents", "ancestors", "listeners"];
+
+/** These kinds have no status while nothing uses them, or while they belong to Istio. */
+const mayLackStatus: ReadonlySet<KindName> = new Set([
+  "BackendTLSPolicy",
+  "EnvoyFilter",
+  "InferencePool",
+  "MeshConfig",
+  "TrafficExtension",
+  "XBackend",
+  "XBackendTrafficPolicy",
+  "XTelemetryPolicy",
+] as const);
+
+/** An object with a sync wave may come before its target, which the tool applies only once the object is healthy. */
+const lackingTarget = ["TargetNotFound", "TargetNotServed"];
+
+const luaTable = (entries: readonly string[]): string => `{${entries.join(", ")}}`;
+
+const luaSet = (names: readonly string[]): string => luaTable(names.map((name) => `${name} = true`));
+
+const luaFor = (kind: KindName): string => `\
+local problems = ${luaTable(Object.entries(problems).map(([type, status]) => `${type} = "${status}"`))}
+local waiting = ${luaSet(waiting)}
+local lackingTarget = ${luaSet(lackingTarget)}
+local isEarly = (obj.metadata.annotations or {})["${argoSyncWave}"] ~= nil
+local status = obj.status or {}
+local holders = {status}
+for _, list in ipairs(${luaTable(holders.map((name) => `"${name}"`))}) do
+  for _, holder in ipairs(status[list] or {}) do table.insert(holders, holder) end
+end
+local needsStatus, isCurrent, pending = ${!mayLackStatus.has(kind)}, false, nil
+for _, holder in ipairs(holders) do
+  for _, condition in ipairs(holder.conditions or {}) do
+    needsStatus = true
+    if (condition.observedGeneration or obj.metadata.generation) == obj.metadata.generation then
+      isCurrent = true
+      local problem = problems[condition.type]
+      local message = (condition.reason or "") .. ": " .. (condition.message or "")
+      if problem and (condition.status == "Unknown" or (condition.status == problem and waiting[condition.reason])) then
+        pending = message
+      elseif condition.status == problem and not (isEarly and lackingTarget[condition.reason]) then
+        return {status = "Degraded", message = message}
+      end
+    end
+  end
+end
+if pending or (needsStatus and not isCurrent) then
+  return {status = "Progressing", message = pending or "No controller has reported on this generation yet"}
+end
+return {status = "Healthy"}
+`;
+
+function celFor(kind: KindName) {
+  const some = (test: string) =>
+    `([status] + ${holders.map((name) => `status.?${name}.orValue([])`).join(" + ")})` +
+    `.exists(h, h.?conditions.orValue([]).exists(c, ${test}))`;
+  const isCurrent = "c.?observedGeneration.orValue(metadata.generation) == metadata.generation";
+  const table = JSON.stringify(problems);
+  const counts = `${isCurrent} && c.type in ${table}`;
+  const isExcused = `c.reason in ${JSON.stringify(lackingTarget)} && "${argoSyncWave}" in metadata.?annotations.orValue({})`;
+  const isProblem = `c.status == ${table}[c.type] && !(${isExcused})`;
+  // CEL cannot ask whether the variable `status` exists, and fails if it does not.
+  const isUnwritten = `has(metadata.managedFields) && !metadata.managedFields.exists(f, f.?subresource.orValue("") == "status")`;
+  const isSettled = `${some(isCurrent)} && !${some(`${counts} && (c.status == "Unknown" || ${isProblem})`)}`;
+  return {
+    failed: `!(${isUnwritten}) && ${some(`${counts} && ${isProblem} && !(c.reason in ${JSON.stringify(waiting)})`)}`,
+    current: mayLackStatus.has(kind)
+      ? `${isUnwritten} || !${some("true")} || ${isSettled}`
+      : `!(${isUnwritten}) && ${isSettled}`,
+  };
+}
+
+const patchOf = (comment: string, patch: object): string => `# ${comment}\n${stringify(patch, { lineWidth: 0 })}`;
+
+/** The files with the checks, by path. They have a folder of their own, since `kubectl apply` must not get them. */
+export const healthChecks = (): ReadonlyMap<string, string> =>
+  new Map([
+    [
+      "health/argocd.yaml",
+      patchOf("A patch for Argo CD's ConfigMap argocd-cm, with health checks for Gatewright.", {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { name: "argocd-cm" },
+        data: Object.fromEntries(
+          reportedKinds.map((kind) => [`resource.customizations.health.${kinds[kind].group}_${kind}`, luaFor(kind)]),
+        ),
+      }),
+    ],
+    [
+      "health/flux.yaml",
+      patchOf("A patch for the Kustomizations of Flux that apply Gateways, routes or filters.", {
+        apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+        kind: "Kustomization",
+        metadata: { name: "any" },
+        spec: {
+          wait: true,
+          healthCheckExprs: reportedKinds.map((kind) => ({
+            apiVersion: kinds[kind].apiVersion,
+            kind,
+            ...celFor(kind),
+          })),
+        },
+      }),
+    ],
+  ]);

@@ -1,0 +1,65 @@
+// With the setting `gitops`, objects get the annotations of the recipe in docs/guides/gitops.md.
+import { argoSyncOptions, argoSyncWave, keepAnnotations } from "@gatewright/crd-types/internal";
+import type { ApiObject } from "cdk8s";
+import { listAt, textAt } from "./json.ts";
+import { resolutionOf } from "./kubernetes-object.ts";
+import type { Cluster } from "./settings.ts";
+
+type Named = { readonly kind: string; readonly name: string; readonly namespace?: string | undefined };
+
+const idOf = ({ kind, namespace, name }: Named): string => `${kind} ${namespace ?? ""}/${name}`;
+const namespaceOf = (object: ApiObject): string | undefined =>
+  object.metadata.toJson()?.namespace ?? object.chart.namespace;
+const isFilter = ({ kind }: ApiObject): boolean => kind === "HTTPFilter" || kind === "TrafficExtension";
+const isParent = (kind: string | undefined): boolean => /^(GatewayClass|Gateway|ListenerSet)$/.test(kind ?? "");
+const isTarget = ({ field }: { readonly field: string }): boolean => field.startsWith("spec.targetRefs");
+
+/** Whether a filter attaches itself to a Gateway, or to a part or the class of one. */
+function coversParent(filter: ApiObject): boolean {
+  const { value, uses } = resolutionOf(filter);
+  const targets = [
+    ...uses.filter(isTarget).map(({ kind }) => kind),
+    ...listAt(value, "targetSelectors").map((selector) => textAt(selector, "kind")),
+  ];
+  return targets.some(isParent) || (filter.kind === "TrafficExtension" && targets.length === 0);
+}
+
+export function annotateForGitOps({ objects }: Cluster): void {
+  const byId = Map.groupBy(objects, (each) => idOf({ kind: each.kind, name: each.name, namespace: namespaceOf(each) }));
+  const find = (named: Named) => byId.get(idOf(named)) ?? [];
+  const ofKind = (kind: string) => objects.filter((each) => each.kind === kind);
+  /** These objects with all that they need to be healthy, such as Secrets, servers and grants. */
+  function withNeeds(first: readonly ApiObject[]): ReadonlySet<ApiObject> {
+    const all = new Set(first);
+    for (const object of all)
+      for (const use of resolutionOf(object).uses) {
+        // A filter also names its targets, and the routes that it excepts.
+        if (isTarget(use) || use.kind.endsWith("Route")) continue;
+        const isForeign = use.namespace !== namespaceOf(object);
+        const grants = isForeign ? ofKind("ReferenceGrant").filter((each) => namespaceOf(each) === use.namespace) : [];
+        for (const needed of [...find(use), ...grants]) all.add(needed);
+      }
+    return all;
+  }
+  const filters = objects.filter(isFilter);
+  const early = withNeeds([...filters, ...ofKind("MeshConfig"), ...ofKind("GatewayClass")]);
+  const lasting = withNeeds([...ofKind("Gateway"), ...ofKind("GatewayClass"), ...filters.filter(coversParent)]);
+  const homes = new Set([...lasting].map(namespaceOf));
+  for (const object of objects) {
+    if (early.has(object)) annotate(object, { [argoSyncWave]: "-1" });
+    if (lasting.has(object) || (object.kind === "Namespace" && homes.has(object.name)))
+      annotate(object, keepAnnotations);
+    else if (early.has(object) || /Route$|^ListenerSet$/.test(object.kind))
+      annotate(object, { [argoSyncOptions]: "PruneLast=true" });
+  }
+}
+
+/** What the app has stated wins. Argo CD's options are a list, and each of them counts by itself. */
+function annotate({ metadata }: ApiObject, annotations: Readonly<Record<string, string>>): void {
+  for (const [name, value] of Object.entries(annotations)) {
+    const stated: string | undefined = metadata.toJson()?.annotations?.[name];
+    const lacking = value.split(",").filter((option) => !stated?.includes(option.replace(/=.*/, "=")));
+    if (stated === undefined) metadata.addAnnotation(name, value);
+    else if (name === argoSyncOptions) metadata.addAnnotation(name, [stated, ...lacking].join(","));
+  }
+}

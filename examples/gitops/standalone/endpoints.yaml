@@ -1,0 +1,7 @@
+# For standalone mode: where examples/backend.ts listens. `kubectl apply -f` skips this folder.
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: {name: app, labels: {kubernetes.io/service-name: app}}
+addressType: IPv4
+ports: [{name: http, port: 3001}]
+endpoints: [{addresses: [127.0.0.1]}]
