@@ -393,13 +393,13 @@ new JsonFile(project, "package.json", {
       format: "biome format --write .",
       lint: "oxlint --type-aware --deny-warnings",
       typecheck: "tsc --noEmit --incremental --tsBuildInfoFile .cache/typecheck.json && tsc -p operator/page",
-      check:
-        "npm run --silent generate && npm run --silent lint && npm run --silent typecheck && biome format . && npm run --silent check:go",
+      check: "npm run -s generate && npm run -s lint && npm run -s typecheck && biome format . && npm run -s check:go",
       "check:go": "node test/support/go-vet.ts",
       test: "npm run --silent generate && node --conditions=source test/runner/main.ts",
       "test:cluster":
         "bash test/support/system-packages.sh && npm run --silent generate && GATEWRIGHT_LAB=1 node --conditions=source test/runner/main.ts --labs-only",
       "test:apps": "bash test/support/system-packages.sh && mocha test/apps/quick.test.ts test/apps/others.ts",
+      "test:gitops": "mocha test/gitops/health.ts test/gitops/syncs.ts",
       "test:hydra": "mocha test/providers/hydra.ts",
       "test:keycloak": "mocha test/providers/keycloak.ts",
       "test:node": "npm run --silent generate && node --conditions=source test/node/main.ts",

@@ -16,6 +16,7 @@ export { preflight, type Problem } from "./preflight.ts";
 export {
   addonPrograms,
   flaggerProgram,
+  fluxProgram,
   type GoProgram,
   helmProgram,
   labPrograms,

@@ -123,6 +123,17 @@ export const flaggerProgram = {
   coldMinutes: 4,
 } as const satisfies GoProgram;
 
+/** Flux's libraries as a command, for `npm run test:gitops`, which builds it. */
+export const fluxProgram = {
+  name: "flux",
+  module: folder("flux"),
+  package: ".",
+  own: true,
+  flags: ["-ldflags=-s -w", ...goBuildFlags],
+  environment: goEnvironment,
+  coldMinutes: 4,
+} as const satisfies GoProgram;
+
 const addon = <Name extends string>(name: Name) => ({
   name,
   module: folder("addons"),

@@ -32,6 +32,7 @@ const goModules: readonly Module[] = [
     tests: true,
   },
   { folder: "test/lab/kubernetes", light: [] },
+  { folder: "test/lab/flux", formatOnly: true },
   { folder: "test/conformance/suite", light: [] },
   { folder: "test/conformance/inference", formatOnly: true },
 ];
