@@ -71,9 +71,11 @@ export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
   });
 }
 
-/** The class of a Gateway, if the Gateway's status shows that an operator has served it. */
-export const classesThatServed = ({ spec, status }: Gateway): readonly string[] =>
-  status?.listeners ? [spec.gatewayClassName] : [];
+/** The class of a Gateway, if its status shows that an operator has served it, and not only refused it. */
+export function classesThatServed({ spec, status }: Gateway): readonly string[] {
+  const isRefused = status?.conditions?.some((each) => each.type === "Accepted" && each.status === "False");
+  return status?.listeners && (!isRefused || status.addresses?.length) ? [spec.gatewayClassName] : [];
+}
 
 /** The MeshConfig of a class, without its named defaults. */
 export const statedBy = (view: ClassView | undefined): MeshConfig | undefined =>

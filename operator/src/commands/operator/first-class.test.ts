@@ -21,6 +21,12 @@ const named = { gatewayClass: "edge" };
 type Class = { readonly metadata: { readonly name: string }; readonly spec: object; readonly status?: object };
 type Before = { readonly known?: Class; readonly others?: readonly Change[]; readonly kept?: Kept };
 
+function gatewayWith(status: object): readonly Change[] {
+  const spec = { gatewayClassName: "edge", listeners: [{ name: "http", port: 80, protocol: "HTTP" }] };
+  const changes = changesOf(JSON.stringify({ apiVersion, kind: "Gateway", metadata: { name: "gw" }, spec }));
+  return changes.map((each) => ({ ...each, object: { ...each.object, status } }) as Change);
+}
+
 describe("createFirstClass()", () => {
   let replicas: AsyncDisposableStack;
   beforeEach(() => (replicas = new AsyncDisposableStack()));
@@ -96,6 +102,14 @@ describe("createFirstClass()", () => {
     }
   });
 
+  it("names a class that was refused so far, with its Gateways, because its MeshConfig comes later", async () => {
+    const conditions = [{ type: "Accepted", status: "False" }];
+    const known = { metadata: ofChart, spec: { controllerName, parametersRef }, status: { conditions } };
+    const { create, stored } = await open({}, { known, others: gatewayWith({ conditions, listeners: [] }) });
+    await create();
+    assert.deepEqual(stored(), ["0.7", parametersRef]);
+  });
+
   it("waits for the CRD of MeshConfig, although the class is served meanwhile", async () => {
     const { api, create, bring, watch, wait, stored, inEffect } = await open(named);
     const install = api.intercept((each) =>
@@ -129,10 +143,7 @@ describe("createFirstClass()", () => {
   });
 
   it("creates the class without settings if its Gateways have been served, or a backup is being restored", async () => {
-    const spec = { gatewayClassName: "edge", listeners: [{ name: "http", port: 80, protocol: "HTTP" }] };
-    const others = changesOf(JSON.stringify({ apiVersion, kind: "Gateway", metadata: { name: "gw" }, spec })).map(
-      (each) => ({ ...each, object: { ...each.object, status: { listeners: [] } } }) as Change,
-    );
+    const others = gatewayWith({ listeners: [] });
     const kept = { kind: "GatewayClass", key: "edge", config: keptConfig() } as const;
     for (const { api, create, watch, stored } of [await open(named, { others }), await open(named, { kept })]) {
       await create();

@@ -94,7 +94,7 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
   }
 
   /** Gives up the ownership of what was written, or a server-side apply of other values would get a conflict. */
-  async function disown(name: string, written: unknown, names: boolean, refers: boolean): Promise<void> {
+  async function disown(name: string, written: unknown, names: boolean, refers: boolean, tries = 5): Promise<void> {
     const { resourceVersion, managedFields: entries } = fieldsOf(fieldOf(written, "metadata"));
     const owned = [
       ...(names ? [["f:metadata", "f:annotations", `f:${defaultsAnnotation}`]] : []),
@@ -105,7 +105,12 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
     );
     if (owned.length === 0 || managedFields.length === 0) return;
     const { kind } = await outcomeOf(patch(name, { metadata: { resourceVersion, managedFields } }));
-    if (kind !== "done") logger.warn({ gatewayClass: name, err: kind }, "still owns the settings of the class");
+    if (kind === "done") return;
+    // The leader writes the status of the class at the same time.
+    const path = resourcePath({ ...kinds.GatewayClass, name });
+    const read = kind === "conflict" && tries > 1 && (await outcomeOf(api.request({ method: "GET", path })));
+    if (read && read.kind === "done") await disown(name, read.object, names, refers, tries - 1);
+    else logger.warn({ gatewayClass: name, err: kind }, "still owns the settings of the class");
   }
 
   async function attempt(name: string): Promise<number | undefined> {
