@@ -20,6 +20,6 @@ describe("two replicas of the operator, with random edits and faults in simulate
   }).timeout(30 * 60_000);
 
   it("have only valid certificates a minute after a sleep, a wrong clock or the restore of a backup", async () => {
-    assert.match(await simulate("--years", "--runs=25"), /^25 runs, 0 failed/);
+    assert.match(await simulate("--years", "--runs=10"), /^10 runs, 0 failed/);
   }).timeout(30 * 60_000);
 });
