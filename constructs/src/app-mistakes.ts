@@ -2,7 +2,7 @@
 import { findKind } from "@gatewright/crd-types";
 import type { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
-import { entriesIn } from "./json.ts";
+import { entriesIn, isNotFinite } from "./json.ts";
 import { hasGeneratedName, resolutionOf } from "./kubernetes-object.ts";
 import { namespaceHint } from "./missing-namespaces.ts";
 import { apiObjectOf } from "./origins.ts";
@@ -37,12 +37,16 @@ export const mistakesOf = ({ root, objects, settings }: Cluster): readonly Const
   ]),
 ];
 
-/** Finds list entries that a failed look-up or an unset variable has left undefined. The checks cannot read them. */
-export function undefinedEntries(construct: ApiObject, manifest: unknown): readonly ConstructProblem[] {
+/** Finds what a failed look-up or an unset variable has left: NaN, and undefined in a list. The checks cannot read these. */
+export function missingValues(construct: ApiObject, manifest: unknown): readonly ConstructProblem[] {
   if (findKind(construct.apiVersion, construct.kind) === undefined) return [];
-  const message = "it is undefined; give a value, or leave the entry out of the list";
-  const holes = entriesIn(manifest).filter(({ key, value }) => key === "" && value === undefined);
-  return holes.map(({ field }) => ({ construct, severity: "error", field, rule: "schema", message }));
+  return entriesIn(manifest).flatMap(({ field, key, value }) => {
+    const error = (message: string) => ({ construct, severity: "error", field, rule: "schema", message }) as const;
+    if (isNotFinite(value)) return error(`it is ${String(value)}; give a finite number`);
+    return key === "" && value === undefined
+      ? error("it is undefined; give a value, or leave the entry out of the list")
+      : [];
+  });
 }
 
 const fieldAt = (path: readonly (string | number)[]): string =>

@@ -1,4 +1,5 @@
 import type { BackendRef } from "@gatewright/crd-types/gateway/v1";
+import { copyOf } from "./copies.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
 import { type Origin, withOrigin } from "./origins.ts";
 import { ownPortOf } from "./own-ports.ts";
@@ -39,7 +40,7 @@ export const Backend = {
     { port, ...options }: BackendOptions<Own> = {},
   ): Reference<Own> => {
     const origin = requireKind("Backend.fromService", service, ["Service"]);
-    return withOrigin({ ...nameOf(origin), port: port ?? firstPortOf(origin), ...options }, origin);
+    return withOrigin({ ...nameOf(origin), port: port ?? firstPortOf(origin), ...copyOf(options) }, origin);
   },
 
   /** A Service that the cluster has, but the app does not define. */
@@ -47,7 +48,7 @@ export const Backend = {
     name: string,
     options: BackendOptions<Own> & { readonly port: number; readonly namespace?: string },
   ): Reference<Own> =>
-    withOrigin({ name, ...options }, { group: "", kind: "Service", name, namespace: options?.namespace }),
+    withOrigin({ name, ...copyOf(options) }, { group: "", kind: "Service", name, namespace: options?.namespace }),
 
   /** A ServiceImport: a Service whose endpoints may be in several clusters. */
   fromServiceImport: <Own extends Filters = never>(
@@ -77,4 +78,4 @@ export const Backend = {
 } as const;
 
 const referenceTo = <Options extends object>(origin: Origin, options: Options) =>
-  withOrigin({ group: origin.group, kind: origin.kind, ...nameOf(origin), ...options }, origin);
+  withOrigin({ group: origin.group, kind: origin.kind, ...nameOf(origin), ...copyOf(options) }, origin);

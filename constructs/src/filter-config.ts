@@ -1,8 +1,9 @@
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
+import { copyOf } from "./copies.ts";
 import { type FilterForm, typedForms } from "./generated/filter-forms.ts";
 import * as inputs from "./generated/inputs/config/v1.ts";
 import { type EnvoyJson, messageJson } from "./message-json.ts";
-import { knownOptions } from "./options.ts";
+import { knownOptions, whenAllKnown, whenKnown } from "./options.ts";
 import { parsePasted } from "./pasted-filter.ts";
 import { toPlain } from "./resolve.ts";
 
@@ -41,13 +42,24 @@ function of<Schema extends DescMessage>(
   options?: Options,
 ): FilterConfig;
 function of(source: DescMessage | string, second?: object | string, third?: Options): FilterConfig {
-  if (typeof source === "string") return filterOf(parsePasted(source), typeof second === "object" ? second : {});
-  const type = { "@type": typePrefix + source.typeName };
-  if (typeof second === "string") {
-    const { name, config } = parsePasted(second);
-    return filterOf({ name, config: { ...type, ...config } }, third);
+  return whenKnown(source, (known) =>
+    typeof known === "string"
+      ? whenKnown(typeof second === "object" ? second : {}, (options) => filterOf(parsePasted(known), options))
+      : whenKnown(third, (options) => ofSchema(known, second ?? {}, options)),
+  );
+}
+
+function ofSchema(schema: DescMessage, given: object | string, options: Options | undefined): FilterConfig {
+  const type = { "@type": typePrefix + schema.typeName };
+  if (typeof given === "string") {
+    const { name, config } = parsePasted(given);
+    return filterOf({ name, config: { ...type, ...config } }, options);
   }
-  return filterOf({ name: undefined, config: { ...type, ...messageJson(source, second ?? {}) } }, third);
+  const typedConfig = whenAllKnown<object | string, typeof type>(copyOf(given), (config) => ({
+    ...type,
+    ...(typeof config === "string" ? parsePasted(config).config : messageJson(schema, config)),
+  }));
+  return { ...filterOf({ name: undefined, config: type }, options), typedConfig };
 }
 
 function filterOf(pasted: ReturnType<typeof parsePasted>, options: Options = {}): FilterConfig {

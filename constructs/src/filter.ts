@@ -1,6 +1,7 @@
 import type { HTTPRequestRedirectFilter } from "@gatewright/crd-types/gateway/v1";
+import { copyOf } from "./copies.ts";
 import * as inputs from "./generated/inputs/gateway/v1.ts";
-import { knownOptions, whenKnown } from "./options.ts";
+import { knownOptions, namedValues, whenKnown } from "./options.ts";
 import { isNamedObject, originOf, originOfReference, withOrigin } from "./origins.ts";
 import { type LocalReference, localReference } from "./references.ts";
 import { toPlain } from "./resolve.ts";
@@ -16,17 +17,15 @@ export type HeaderChanges = {
   readonly remove?: readonly string[];
 };
 
-function changes(owner: string, options: HeaderChanges) {
-  const { set, add, remove } = knownOptions(owner, options, ["set", "add", "remove"]);
-  return {
-    ...(set !== undefined && { set: headers(set) }),
-    ...(add !== undefined && { add: headers(add) }),
-    ...(remove !== undefined && { remove }),
-  };
-}
-
-const headers = (values: Readonly<Record<string, string>>) =>
-  Object.entries(values).map(([name, value]) => ({ name, value }));
+const changes = (owner: string, given: HeaderChanges) =>
+  whenKnown(copyOf(given), (options) => {
+    const { set, add, remove } = knownOptions(owner, options, ["set", "add", "remove"]);
+    return {
+      ...(set !== undefined && { set: namedValues(set) }),
+      ...(add !== undefined && { add: namedValues(add) }),
+      ...(remove !== undefined && { remove }),
+    };
+  });
 
 type Redirect = Omit<HTTPRequestRedirectFilter, "path"> & {
   readonly path?: NonNullable<HTTPRequestRedirectFilter["path"]> | string;

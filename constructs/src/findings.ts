@@ -2,9 +2,10 @@
 import type { Finding } from "@gatewright/check";
 import type { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
-import { type ConstructProblem, mistakesOf, undefinedEntries, unquotedNumbers } from "./app-mistakes.ts";
+import { type ConstructProblem, missingValues, mistakesOf, unquotedNumbers } from "./app-mistakes.ts";
+import { editedInVain } from "./copies.ts";
 import { type Examination, examine } from "./examine.ts";
-import { resolutionOf } from "./kubernetes-object.ts";
+import { givenSpecOf, resolutionOf } from "./kubernetes-object.ts";
 import { hintForMissing, useAt } from "./missing-objects.ts";
 import { mistakesOfOutput } from "./output-files.ts";
 import { hintForNamedPort } from "./ports.ts";
@@ -40,7 +41,7 @@ export function problemsIn(cluster: Cluster): {
   const errors = ofReferences.filter(({ severity }) => severity === "error");
   if (errors.length > 0) return { problems: errors };
   const own = objects.map(render);
-  const holes = objects.flatMap((object, index) => undefinedEntries(object, own[index]?.object)).filter(isOpen);
+  const holes = objects.flatMap((object, index) => missingValues(object, own[index]?.object)).filter(isOpen);
   if (holes.length > 0) return { problems: holes };
   const examination = examine(cluster, asWritten(cluster, own));
   const byPath = new Map(objects.map((object) => [object.node.path, object]));
@@ -136,7 +137,17 @@ export function reportOn(clusters: readonly Cluster[]): Report {
       .filter(({ rule }) => objects.some((construct) => isOpen({ construct, rule })))
       .map(({ rule, message }) => `${name === undefined ? "" : `in the cluster ${name}, `}${message} [${rule}]`),
   );
-  return { problems: [...problems, ...ofOutput.map((problem) => ({ ...problem, isStrict: fails(problem) }))], notes };
+  return {
+    problems: [...problems, ...ofOutput.map((problem) => ({ ...problem, isStrict: fails(problem) }))],
+    notes: [...notes, ...clusters.flatMap(({ objects }) => objects.flatMap(laterEdits))],
+  };
+}
+
+function laterEdits(construct: ApiObject): readonly string[] {
+  const rule = "later-edit";
+  const message = "the app has edited it after passing it, which has no effect; edit it first, or pass a Lazy";
+  const fields = isOpen({ construct, rule }) ? editedInVain(givenSpecOf(construct)) : [];
+  return fields.map((field) => `[${construct.node.path}] ${field}: ${message} [${rule}]`);
 }
 
 /** A problem in one line, without its construct. It ends with the rule by which it can be acknowledged, if there is one. */

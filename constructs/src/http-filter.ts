@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { type FilterForm, placementFields } from "./generated/filter-forms.ts";
 import * as api from "./generated/http-filter.ts";
 import type * as inputs from "./generated/inputs/config/v1.ts";
-import { listOf } from "./options.ts";
+import { listOf, whenKnown } from "./options.ts";
 import { isNamedObject, originOfReference, withOrigin } from "./origins.ts";
 import type { Target } from "./references.ts";
 import type { NamedObject } from "./shapes.ts";
@@ -43,12 +43,14 @@ const known = ["filter", "targets", ...placementFields.filter((field) => field !
 export class HttpFilter extends api.HttpFilter {
   constructor(scope: Construct, id: string, props: Options | api.HttpFilterInput) {
     requireKnown<Options>(pathOf(scope, id), props, known);
-    const object = objectOf<inputs.HTTPFilterSpec, Options>(props, ({ filter, targets, except, ...placement }) => ({
-      ...filter,
-      ...placement,
-      ...(except !== undefined && { except: listOf("except", except, exceptionOf) }),
-      ...(targets !== undefined && { targetRefs: listOf("targets", targets, targetOf) }),
-    }));
+    const object = objectOf<inputs.HTTPFilterSpec, Options>(props, ({ filter, targets, except, ...placement }) =>
+      whenKnown(filter, (config) => ({
+        ...config,
+        ...placement,
+        ...(except !== undefined && { except: listOf("except", except, exceptionOf) }),
+        ...(targets !== undefined && { targetRefs: listOf("targets", targets, targetOf) }),
+      })),
+    );
     super(scope, id, object);
     validateAtSynth(this);
   }

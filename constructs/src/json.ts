@@ -6,6 +6,33 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 export const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null;
 
+/** Whether a value is NaN or infinite, which JSON cannot say. */
+export const isNotFinite = (value: unknown): boolean => typeof value === "number" && !Number.isFinite(value);
+
+/** Whether a value is a list or an object literal, and no instance of a class such as a construct. */
+export const isPlain = (value: unknown): value is object =>
+  Array.isArray(value) || (isFields(value) && Object.getPrototypeOf(value) === Object.prototype);
+
+/** A copy of a list or an object literal, in which `change` has replaced each item or field by a value of its type. */
+export const mapParts = <Whole extends object>(whole: Whole, change: (part: unknown) => unknown): Whole =>
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the keys and the types stay.
+  (Array.isArray(whole)
+    ? whole.map((item) => change(item))
+    : Object.fromEntries(Object.entries(whole).map(([key, part]) => [key, change(part)]))) as Whole;
+
+type Part = { readonly field: string; readonly value: unknown };
+
+/** The value at `field`, and all that its lists and object literals contain. */
+export function partsOf(value: unknown, field: string): readonly Part[] {
+  const parts = Array.isArray(value)
+    ? [...value].flatMap((item, index) => partsOf(item, `${field}[${index}]`))
+    : Object.entries(isPlain(value) ? value : {}).flatMap(([key, part]) => partsOf(part, `${field}.${key}`));
+  return [{ field, value }, ...parts];
+}
+
+/** Envoy reads the names of fields in both spellings. */
+export const camelCase = (name: string): string => name.replace(/_(\w)/g, (_, first: string) => first.toUpperCase());
+
 /** The value at a field such as `spec.rules[0].filters`. */
 export const valueAt = (value: unknown, field: string): unknown =>
   (field.match(/[^.[\]]+/g) ?? []).reduce((inner, step) => (isFields(inner) ? inner[step] : undefined), value);

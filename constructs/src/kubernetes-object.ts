@@ -2,13 +2,14 @@ import { findKind, groupOf } from "@gatewright/crd-types";
 import { ApiObject, type ApiObjectMetadata, JsonPatch, Lazy } from "cdk8s";
 import { Construct } from "constructs";
 import { writeBeforeTargets } from "./guard-order.ts";
+import { restoreNulls } from "./nulls.ts";
 import { knownOptions } from "./options.ts";
 import { isPortable } from "./origins.ts";
 import { dropOwnPorts } from "./own-ports.ts";
-import { restorePatchNulls } from "./patch-nulls.ts";
 import { type Resolution, resolve } from "./resolve.ts";
 import { settingsKey } from "./settings.ts";
 import type { Referable, Struct } from "./shapes.ts";
+import { validateOnce } from "./synthesis.ts";
 
 /** The fields that an author sets: all but those that the construct or the cluster fills in. */
 export type ObjectProps<Manifest> = Omit<Manifest, "apiVersion" | "kind" | "metadata" | "status"> & {
@@ -18,6 +19,7 @@ export type ObjectProps<Manifest> = Omit<Manifest, "apiVersion" | "kind" | "meta
 type Identity<Kind extends string = string> = { readonly apiVersion: string; readonly kind: Kind };
 
 const resolvers = new WeakMap<object, () => Resolution>();
+const givenSpecs = new WeakMap<object, unknown>();
 const unnamed = new WeakSet<object>();
 
 let onCreate: ((object: ApiObject) => void) | undefined;
@@ -30,6 +32,9 @@ export function watchObjects(watcher: (object: ApiObject) => void): void {
 /** The spec that an object has now, with its references and their problems. */
 export const resolutionOf = (object: object): Resolution =>
   resolvers.get(object)?.() ?? { value: undefined, problems: [], uses: [] };
+
+/** The spec that an object has got, with its constructs and late values. */
+export const givenSpecOf = (object: object): unknown => givenSpecs.get(object);
 
 /** Whether the object's name comes from its place in the tree of constructs. */
 export const hasGeneratedName = (object: object): boolean => unnamed.has(object);
@@ -84,13 +89,14 @@ export abstract class KubernetesObject<
     const resolved = resolveSpec && { spec: Lazy.any({ produce: () => resolveSpec().value }) };
     super(scope, id, { ...props, ...resolved, apiVersion, kind });
     this.#props = props;
+    givenSpecs.set(this, spec);
     if (props.metadata?.name === undefined) unnamed.add(this);
     if (resolveSpec !== undefined) {
       resolvers.set(this, resolveSpec);
-      this.node.addValidation({ validate: () => errorsOf(this) });
+      validateOnce(this, () => errorsOf(this));
       // cdk8s has no other hook between the app's last change and the sorting of its objects.
       if (kind === "HTTPFilter" || kind === "TrafficExtension")
-        this.node.addValidation({ validate: () => (writeBeforeTargets(this, resolveSpec()), []) });
+        validateOnce(this, () => (writeBeforeTargets(this, resolveSpec()), []));
     }
     // cdk8s applies a chart's namespace to all its objects, so it must be removed from cluster-scoped ones.
     const isMisplaced = this.chart.namespace !== undefined && props.metadata?.namespace === undefined;
@@ -106,7 +112,7 @@ export abstract class KubernetesObject<
     try {
       const manifest = super.toJson();
       dropOwnPorts(manifest);
-      if (this.kind === "MeshConfig") restorePatchNulls(manifest, this.#props);
+      restoreNulls(manifest, () => resolvers.get(this)?.().value ?? givenSpecOf(this));
       return manifest;
     } catch (error) {
       // cdk8s names no field when it meets a value that it cannot write.

@@ -1,8 +1,9 @@
 import type { TLSParameters } from "@gatewright/crd-types/config/v1";
 import type { Listener as ApiListener, SecretObjectReference } from "@gatewright/crd-types/gateway/v1";
 import { Chart } from "cdk8s";
+import { copyOf } from "./copies.ts";
 import * as inputs from "./generated/inputs/gateway/v1.ts";
-import { knownOptions, listOf, requireList, whenKnown } from "./options.ts";
+import { knownOptions, listOf, requireList, whenAllKnown, whenKnown } from "./options.ts";
 import { withKind } from "./origins.ts";
 import { requireKind, seenFrom } from "./references.ts";
 import { toPlain } from "./resolve.ts";
@@ -84,7 +85,7 @@ type Ended = {
 
 const endsTls = (certificates: Ended["certificates"], options: ListenerTlsOptions | undefined) => ({
   tls: {
-    ...(options && { options: optionsOf(options) }),
+    ...(options && { options: whenAllKnown(options, optionsOf) }),
     certificateRefs: listOf("certificates", certificates),
   },
 });
@@ -103,7 +104,7 @@ function namespaceOf(caller: string, admitted: NonNullable<ListenerOptions["admi
 function admitting(caller: string, { admit = [], allowedRoutes }: ListenerOptions) {
   if (allowedRoutes?.namespaces !== undefined)
     throw new TypeError(`${caller}: set either admit or allowedRoutes.namespaces`);
-  const values = whenKnown(admit, (all) => {
+  const values = whenAllKnown(admit, (all) => {
     if (requireList("admit", all).length === 0) throw new TypeError(`${caller}: admit needs at least one chart`);
     return [...new Set(listOf("admit", all, (each) => namespaceOf(caller, each)))];
   });
@@ -156,17 +157,18 @@ export function listenersOf(namespace: string | undefined, listeners: Readonly<R
   return whenKnown(listeners, (named) => {
     if (Array.isArray(named))
       throw new TypeError("the option listeners needs their names, as in { http: Listener.http() }");
-    return Object.entries(named).map(([name, each]) => whenKnown(each, (known) => listenerOf(namespace, name, known)));
+    return Object.entries(named).map(([name, each]) => listenerOf(namespace, name, each));
   });
 }
 
 /** Builds a listener of a Gateway or ListenerSet in `namespace`. */
-export function listenerOf(namespace: string | undefined, name: string, listener: ListenerInput): inputs.Listener {
-  const stated = listener.tls?.certificateRefs;
-  const certificateRefs = stated && listOf("certificates", stated, (reference) => seenFrom(namespace, reference));
-  return {
-    name,
-    ...listener,
-    ...(certificateRefs !== undefined && { tls: { ...listener.tls, certificateRefs } }),
-  };
-}
+export const listenerOf = (namespace: string | undefined, name: string, given: ListenerInput): inputs.Listener =>
+  whenKnown(copyOf(given), (listener) => {
+    const stated = listener.tls?.certificateRefs;
+    const certificateRefs = stated && listOf("certificates", stated, (reference) => seenFrom(namespace, reference));
+    return {
+      name,
+      ...listener,
+      ...(certificateRefs !== undefined && { tls: { ...listener.tls, certificateRefs } }),
+    };
+  });

@@ -1,5 +1,5 @@
 import type { GRPCRouteMatch, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
-import { knownOptions } from "./options.ts";
+import { knownOptions, namedValues } from "./options.ts";
 
 export type MatchOptions = {
   /** @default - any */
@@ -16,15 +16,12 @@ export type MatchOptions = {
   readonly queryParams?: Readonly<Record<string, string>>;
 };
 
-const named = (values: Readonly<Record<string, string>>) =>
-  Object.entries(values).map(([name, value]) => ({ name, value }));
-
 function match(options: MatchOptions, path?: NonNullable<HTTPRouteMatch["path"]>): HTTPRouteMatch {
   const { headers, queryParams, method } = knownOptions("Match", options, ["method", "headers", "queryParams"]);
   return {
     ...(path !== undefined && { path }),
-    ...(headers !== undefined && { headers: named(headers) }),
-    ...(queryParams !== undefined && { queryParams: named(queryParams) }),
+    ...(headers !== undefined && { headers: namedValues(headers) }),
+    ...(queryParams !== undefined && { queryParams: namedValues(queryParams) }),
     // An undefined method stays, because it is a mistake if the match becomes an exception of a filter.
     ...("method" in options && Object.fromEntries([["method", method]])),
   };
@@ -51,9 +48,9 @@ export const GrpcMatch = {
     const { method, headers } = knownOptions("GrpcMatch.service", options, ["method", "headers"]);
     return {
       method: { service, ...(method !== undefined && { method }) },
-      ...(headers !== undefined && { headers: named(headers) }),
+      ...(headers !== undefined && { headers: namedValues(headers) }),
     };
   },
   /** Calls with these headers. */
-  headers: (headers: Readonly<Record<string, string>>): GRPCRouteMatch => ({ headers: named(headers) }),
+  headers: (headers: Readonly<Record<string, string>>): GRPCRouteMatch => ({ headers: namedValues(headers) }),
 } as const;

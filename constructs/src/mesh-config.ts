@@ -1,4 +1,5 @@
 import type { Construct } from "constructs";
+import { copyOf } from "./copies.ts";
 import * as api from "./generated/mesh-config.ts";
 import type * as inputs from "./generated/inputs/config/v1.ts";
 import type { CommonOptions } from "./spec.ts";
@@ -11,7 +12,7 @@ export class MeshConfig extends api.MeshConfig {
   constructor(scope: Construct, id: string, props: MeshConfigOptions | api.MeshConfigInput = {}) {
     const { metadata, spec, ...options } = props;
     const isGiven = spec !== undefined || Object.keys(options).length === 0;
-    super(scope, id, isGiven ? props : { ...(metadata !== undefined && { metadata }), spec: options });
+    super(scope, id, isGiven ? props : { ...(metadata !== undefined && { metadata }), spec: copyOf(options) });
     validateAtSynth(this);
   }
 }

@@ -1,7 +1,9 @@
 // The configuration of an Envoy filter as JSON, from either form in which an app may write it.
 import type { DescMessage, JsonValue } from "@bufbuild/protobuf";
+import { placeholdersIn } from "@gatewright/crd-types/internal";
 import { Duration } from "cdk8s";
 import { millisecondsOf } from "./duration.ts";
+import { camelCase, isFields, isNotFinite, partsOf } from "./json.ts";
 import { create, fromJson, toJson } from "./libraries.ts";
 import { isInit, unknownFields } from "./message-fields.ts";
 
@@ -61,29 +63,60 @@ type WellKnown = {
   "google.protobuf.UInt64Value": number | string;
 };
 
-/** Returns the fields of the message in their JSON form, or throws if the message has no such fields. */
+/** Returns the fields of the message in their JSON form, or throws if the message has no such fields or values. */
 export function messageJson(schema: DescMessage, config: object): object {
-  const json = isInit(schema, config) ? ofInit(schema, config) : ofJson(schema, JSON.stringify(config, inSeconds));
-  return typeof json === "object" && json !== null && !Array.isArray(json) ? json : { value: json };
+  try {
+    const json = withGaps(isInit(schema, config) ? ofInit(schema, config) : ofJson(schema, config), config);
+    return isFields(json) && !Array.isArray(json) ? json : { value: json };
+  } catch (error) {
+    throw new TypeError(`FilterConfig.of: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+  }
+}
+
+function ofInit(schema: DescMessage, config: object): JsonValue {
+  rejectLost(config, Number.isNaN);
+  const unknown = unknownFields(schema, config);
+  if (unknown.length === 0) return toJson(schema, create(schema, { ...config }));
+  throw new TypeError(
+    `${schema.typeName} has no field ${unknown.join(", ")}. The configuration has values of protobuf-es, such as { case, value } or { seconds }, so it cannot also use the JSON form`,
+  );
+}
+
+function ofJson(schema: DescMessage, config: object): JsonValue {
+  rejectLost(config, isNotFinite);
+  const text = JSON.stringify(config, inSeconds);
+  // Only the checks at synthesis know all the messages that an Any can hold, and the values of placeholders.
+  if (text.includes('"@type":')) return JSON.parse(text);
+  try {
+    return toJson(schema, fromJson(schema, JSON.parse(text)));
+  } catch (error) {
+    if (partsOf(config, "").some(({ value }) => placeholdersIn(value).length > 0)) return JSON.parse(text);
+    // The library names a list or a map, but not the entry.
+    if (String(error).endsWith("must not be null")) rejectLost(config, (value) => value === null);
+    throw error;
+  }
 }
 
 const inSeconds = (_key: string, value: unknown): unknown =>
   value instanceof Duration ? `${millisecondsOf(value) / 1000}s` : value;
 
-function ofInit(schema: DescMessage, config: object): JsonValue {
-  const unknown = unknownFields(schema, config);
-  if (unknown.length === 0) return toJson(schema, create(schema, { ...config }));
-  throw new TypeError(
-    `FilterConfig.of: ${schema.typeName} has no field ${unknown.join(", ")}. The configuration has values of protobuf-es, such as { case, value } or { seconds }, so it cannot also use the JSON form`,
-  );
+/** Throws for the first value that the message cannot keep. As a null, it could turn into a default such as 0. */
+function rejectLost(config: object, isLost: (value: unknown) => boolean): void {
+  for (const { field, value } of partsOf(config, ""))
+    if (isLost(value) || (value === undefined && field.endsWith("]")))
+      throw new TypeError(`${field.slice(1)} is ${String(value)}`);
 }
 
-function ofJson(schema: DescMessage, text: string): JsonValue {
-  // Only the checks at synthesis know all the messages that an Any can hold.
-  if (text.includes('"@type":')) return JSON.parse(text);
-  try {
-    return toJson(schema, fromJson(schema, JSON.parse(text)));
-  } catch (error) {
-    throw new TypeError(`FilterConfig.of: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
-  }
+/** Gives `json` the fields that are undefined or null in `given`. cdk8s drops them, but first the checks must see them. */
+function withGaps(json: unknown, given: unknown): unknown {
+  if (!isFields(json) || !isFields(given)) return json;
+  if (Array.isArray(json)) return json.map((item, index) => withGaps(item, given[index]));
+  const fields = Object.entries(given).flatMap(([stated, part]) => {
+    const isOneof = isFields(part) && typeof part["case"] === "string" && !Object.hasOwn(json, stated);
+    const [name, value] = isOneof ? [String(part["case"]), part["value"]] : [stated, part];
+    const key = Object.hasOwn(json, name) ? name : camelCase(name);
+    if (Object.hasOwn(json, key)) return [[key, withGaps(json[key], value)]];
+    return value === undefined || value === null ? [[key, undefined]] : [];
+  });
+  return { ...json, ...Object.fromEntries(fields) };
 }

@@ -1,6 +1,7 @@
 // Rejects unknown options. In JavaScript no compiler notices a misspelt one, and a route could then lack its hosts or
 // its guard.
 import { Lazy } from "cdk8s";
+import { isPlain, mapParts, partsOf } from "./json.ts";
 
 const namesIn = (options: object): readonly string[] =>
   Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]));
@@ -50,6 +51,22 @@ export function whenKnown<Given, Result>(value: Given, convert: (value: Given) =
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a late value stands for a value of its own type.
   return isLate(value) ? Lazy.any({ produce: () => convert(produced(value) as Given) }) : convert(value);
 }
+
+/** What a value is now, with the late values at any depth. */
+export function settled(given: unknown): unknown {
+  const value = produced(given);
+  return isPlain(value) ? mapParts(value, settled) : value;
+}
+
+/** Like `whenKnown`, but it also waits for the late values within the value. */
+export function whenAllKnown<Given, Result>(value: Given, convert: (value: Given) => Result): Result {
+  const isKnown = !partsOf(value, "").some((part) => isLate(part.value));
+  return whenKnown<Given, Result>(isKnown ? value : Lazy.any({ produce: () => settled(value) }), convert);
+}
+
+/** Turns values by name, such as headers, into the API's list. */
+export const namedValues = (values: Readonly<Record<string, string>>) =>
+  whenKnown(values, (known) => Object.entries(known).map(([name, value]) => ({ name, value })));
 
 /** A copy of the list that an option has. The list and its items may be late. */
 export function listOf<Item>(option: string, list: readonly Item[]): readonly Item[];

@@ -118,5 +118,14 @@ export function withOrigin<Reference extends object>(reference: Reference, origi
   return reference;
 }
 
+/** The references that were made from a construct. They name a namespace only if it is another one. */
+export const relative = new WeakSet<object>();
+
+/** Tells a copy what is known of its original. */
+export function withOriginOf<Reference extends object>(original: object, copy: Reference): Reference {
+  if (relative.has(original)) relative.add(copy);
+  return withOrigin(copy, originOfReference(original));
+}
+
 /** The target of a reference, unless the app's author has written the reference by hand. */
 export const originOfReference = (reference: object): Origin | undefined => origins.get(reference);

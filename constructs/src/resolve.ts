@@ -8,6 +8,7 @@
 // time. What we know of a factory's reference is kept beside it, so a copy counts as written by hand.
 import { Duration, Size } from "cdk8s";
 import { Construct } from "constructs";
+import { copyOf } from "./copies.ts";
 import { duration } from "./duration.ts";
 import { type Fields, isFields } from "./json.ts";
 import { isLate, produced } from "./options.ts";
@@ -17,6 +18,7 @@ import {
   type Origin,
   originOf,
   originOfReference,
+  relative,
   withOrigin,
   wrongKind,
 } from "./origins.ts";
@@ -65,7 +67,7 @@ export function resolve(shape: Shape, input: unknown, field: string, owner: Owne
 /** Resolves the argument of the factory `caller`, or throws. Synthesis finishes what depends on the namespace. */
 export function toPlain<Input, Plain>(caller: string, shape: Struct<Input, Plain>, input: NoInfer<Input>): Plain {
   const context: Context = { problems: [], uses: [] };
-  const value = resolveValue(shape, input, "", context);
+  const value = resolveValue(shape, copyOf(input), "", context);
   const [problem] = context.problems;
   if (problem !== undefined) throw new TypeError(`${caller}: ${problem.field}: ${problem.message}`);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape is generated together with both types.
@@ -141,16 +143,14 @@ function resolveName(kinds: readonly string[], value: unknown, field: string, co
   return isName ? resolveReference(shape, { name: value }, field, context)["name"] : value;
 }
 
-/** The references that were made here from a construct. They name a namespace only if it is another one. */
-const relative = new WeakSet<object>();
-
 const isReadByOthers = (field: string, { owner }: Context): boolean =>
   /^spec\.(rules|infrastructure|parametersRef)/.test(field) ||
   (owner?.isPortable === true && field.startsWith("spec.targetRefs"));
 
 function resolveReference(shape: ReferenceShape, value: Fields, field: string, context: Context): Fields {
   if (Construct.isConstruct(value) && !isNamedObject(value)) return value;
-  const { name, ...others } = value;
+  const { name: given, ...others } = value;
+  const name = context.owner ? produced(given) : given;
   let reference = value;
   if (isNamedObject(value)) reference = referenceTo(shape, value, {}, field, context);
   else if (isNamedObject(name)) reference = referenceTo(shape, name, others, field, context);

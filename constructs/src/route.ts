@@ -2,7 +2,8 @@
 import type { CommonRouteSpec, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { ApiObject } from "cdk8s";
 import type { ServiceLike } from "./backend.ts";
-import { isLate, listOf, rejectField } from "./options.ts";
+import { copyOf } from "./copies.ts";
+import { isLate, listOf, rejectField, whenKnown } from "./options.ts";
 import { isNamedObject } from "./origins.ts";
 import { seenFrom } from "./references.ts";
 import type { NamedObject, Reference } from "./shapes.ts";
@@ -54,10 +55,13 @@ type WithService<Backend> = Backend extends { readonly name: string; readonly we
 export const routeOptions = ["parents", "useDefaultGateways", "isPublic"] as const;
 
 export function labelIfPublic(route: ApiObject, props: object): void {
-  const isPublic = "isPublic" in props ? (props.isPublic ?? false) : false;
-  // The text "false", as from a variable, must not open a route.
-  if (typeof isPublic !== "boolean") throw new TypeError(`${route.node.path}: isPublic must be true or false`);
-  if (isPublic) route.metadata.addLabel("gatewright.dev/public", "true");
+  const label = whenKnown("isPublic" in props ? props.isPublic : undefined, (isPublic) => {
+    // The text "false", as from a variable, must not open a route.
+    if (typeof (isPublic ?? false) !== "boolean")
+      throw new TypeError(`${route.node.path}: isPublic must be true or false`);
+    return isPublic === true ? "true" : undefined;
+  });
+  if (label !== undefined) route.metadata.addLabel("gatewright.dev/public", label);
 }
 
 /** Builds the fields that attach a route in `namespace`. */
@@ -69,13 +73,11 @@ export const attachmentOf = (namespace: string | undefined, { parents, useDefaul
 type Given<Backend, Rule> = Rule & { readonly backends?: readonly Backend[] };
 
 /** Builds a rule of a route in `namespace`. */
-export const ruleOf = <Backend extends object, Rule>(
-  namespace: string | undefined,
-  { backends, ...rule }: Given<Backend, Rule>,
-) => {
-  if (backends !== undefined) rejectField("a rule", rule, "backendRefs", "backends");
-  return { ...rule, ...(backends !== undefined && { backendRefs: backendsOf(namespace, backends) }) };
-};
+export const ruleOf = <Backend extends object, Rule>(namespace: string | undefined, given: Given<Backend, Rule>) =>
+  whenKnown(copyOf(given), ({ backends, ...rule }) => {
+    if (backends !== undefined) rejectField("a rule", rule, "backendRefs", "backends");
+    return { ...rule, ...(backends !== undefined && { backendRefs: backendsOf(namespace, backends) }) };
+  });
 
 /** Builds the option `rules`. An empty list gives none, so that the API's default applies. */
 export const rulesOf = <Backend extends object, Rule>(

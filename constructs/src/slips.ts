@@ -1,9 +1,9 @@
 // Slips of a program that give a valid object with another meaning.
 import type { ApiObject } from "cdk8s";
-import { isFields, listAt, textAt, valueAt } from "./json.ts";
+import { listAt, textAt, valueAt } from "./json.ts";
 import { resolutionOf } from "./kubernetes-object.ts";
-import { produced } from "./options.ts";
 import type { Problem } from "./resolve.ts";
+import { undefinedConditions } from "./undefined-conditions.ts";
 
 export function slipsIn(object: ApiObject): readonly Problem[] {
   const { kind } = object;
@@ -14,35 +14,6 @@ export function slipsIn(object: ApiObject): readonly Problem[] {
     ...missingWeights(manifest),
     ...slashedExpressions(manifest),
   ];
-}
-
-/** The fields whose absence lets more requests or references pass. cdk8s leaves out a field that is undefined. */
-const conditions: Readonly<Record<string, RegExp>> = {
-  HTTPFilter: /^spec\.(except\[\d+\]\.|rbac\.policies\[\d+\]\.(principals|permissions))/,
-  HTTPRoute: /^spec\.rules\[\d+\]\.matches\[\d+\]\.path\.value$/,
-  GRPCRoute: /^spec\.rules\[\d+\]\.matches\[\d+\]\.method\.service$/,
-  Gateway: /\.namespaces\.selector\./,
-  ListenerSet: /\.namespaces\.selector\./,
-  ReferenceGrant: /^spec\.to\[\d+\]\.name$/,
-};
-
-function undefinedConditions(kind: string, spec: unknown): readonly Problem[] {
-  const pattern = conditions[kind];
-  // The conditions of a policy that denies let fewer requests pass if one is missing.
-  const denies = valueAt(spec, "rbac.action") === "DENY";
-  const message =
-    "it is undefined, and without it the condition would match more; give a value, or leave the field out";
-  return (pattern ? undefinedIn(spec, "spec") : [])
-    .filter((field) => pattern?.test(field) && !(denies && field.startsWith("spec.rbac")))
-    .map((field) => ({ severity: "error", field, rule: "undefined-condition", message }));
-}
-
-function undefinedIn(given: unknown, field: string): readonly string[] {
-  const value = produced(given);
-  if (value === undefined) return [field];
-  if (Array.isArray(value)) return value.flatMap((item, index) => undefinedIn(item, `${field}[${index}]`));
-  if (!isFields(value) || Object.getPrototypeOf(value) !== Object.prototype) return [];
-  return Object.entries(value).flatMap(([name, inner]) => undefinedIn(inner, `${field}.${name}`));
 }
 
 /** A weight is no percentage: beside a backend without one, the weight 10 gets ten of eleven requests. */

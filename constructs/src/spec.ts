@@ -1,6 +1,7 @@
 // A construct accepts its own options or the fields of the Kubernetes object. Either way, its spec can be extended until synthesis.
 import type { ApiObjectMetadata } from "cdk8s";
 import type { Construct } from "constructs";
+import { copyOf } from "./copies.ts";
 import { knownOptions, whenKnown } from "./options.ts";
 
 /** Options that all constructs accept. */
@@ -16,14 +17,14 @@ export type CommonOptions = {
 
 type ObjectProps<Spec> = { readonly metadata?: ApiObjectMetadata; readonly spec: Spec };
 
-/** Returns the props for the generated construct. The spec is copied unless it is lazy. */
+/** Returns the props for the generated construct. Of a plain `spec` only the top is copied, since apps may fill it later. */
 export function objectOf<Spec extends object, Options extends CommonOptions>(
   props: ObjectProps<Spec> | Options,
   toSpec: (options: Options) => Spec,
 ): ObjectProps<Spec> {
   if (!isObject<Spec>(props)) {
     const { metadata } = props;
-    const options = { ...props };
+    const options = copyOf({ ...props });
     for (const name of ["metadata", "spec"]) Reflect.deleteProperty(options, name);
     return { ...(metadata !== undefined && { metadata }), spec: toSpec(options) };
   }

@@ -1,19 +1,17 @@
 // Validates an app's objects at synthesis, as a cluster, Gatewright and Envoy would.
-import { App } from "cdk8s";
 import type { Construct, IConstruct } from "constructs";
 import { describeProblem, type Report, reportOn } from "./findings.ts";
 import { annotateForGitOps } from "./gitops.ts";
 import { watchObjects } from "./kubernetes-object.ts";
 import { type Cluster, clustersOf, settingsKey } from "./settings.ts";
 import { readSurroundings } from "./surroundings.ts";
+import { isInSynthesis, validateOnce } from "./synthesis.ts";
 import { asWritten, isReadingChart, watchCharts } from "./written.ts";
 
 const apps = new WeakSet<IConstruct>();
 /** The apps that have a high-level construct. Errors fail only their synthesis. */
 const enforced = new WeakSet<IConstruct>();
 const problems = new WeakMap<IConstruct, string[]>();
-/** The apps that `synth` or `synthYaml` is writing. */
-const inSynthesis = new WeakSet<IConstruct>();
 /** The state in which an app has last passed the checks. */
 const passed = new WeakMap<IConstruct, string>();
 
@@ -21,7 +19,7 @@ const passed = new WeakMap<IConstruct, string>();
 const routingKinds =
   /^(Gateway|ListenerSet|\w+Route|\w+Filter|TrafficExtension|XBackend|(BackendTLS|Service|X\w+)Policy)$/;
 
-watchCharts((root) => inSynthesis.has(root));
+watchCharts();
 watchObjects((object) => {
   if (routingKinds.test(object.kind)) checkAtSynth(object.node.root);
 });
@@ -38,35 +36,10 @@ export function validateAtSynth(construct: Construct): void {
 function checkAtSynth(root: IConstruct): void {
   if (apps.has(root)) return;
   apps.add(root);
-  const isDone = root instanceof App ? watchSynth(root) : () => false;
   const warned = new Set<string>();
   // This validation returns no errors itself, but hands each to the construct that it concerns: cdk8s validates those
   // after the root, and prefixes each error with the path of the construct that returned it.
-  root.node.addValidation({
-    validate: () => (isReadingChart() || isDone() || (enforced.has(root) ? checkAll : tryCheckAll)(root, warned), []),
-  });
-}
-
-/**
- * Returns a function that tells whether this synthesis has already validated the app. cdk8s validates all constructs
- * again for each chart that it writes.
- */
-function watchSynth(app: App): () => boolean {
-  let asked = 0;
-  const once =
-    <Result>(synth: () => Result) =>
-    (): Result => {
-      asked = 0;
-      inSynthesis.add(app);
-      try {
-        return synth();
-      } finally {
-        inSynthesis.delete(app);
-      }
-    };
-  app.synth = once(app.synth.bind(app));
-  app.synthYaml = once(app.synthYaml.bind(app));
-  return () => inSynthesis.has(app) && asked++ > 0;
+  validateOnce(root, () => (isReadingChart() || (enforced.has(root) ? checkAll : tryCheckAll)(root, warned), []));
 }
 
 /** An app of only generated constructs must synthesize even if the checks cannot read it, unless it is strict. */
@@ -104,7 +77,7 @@ function checkAll(root: IConstruct, warned: Set<string>): void {
   if (clusters.length === 0) return;
   for (const cluster of clusters) if (cluster.settings.gitops) annotateForGitOps(cluster);
   // A tool that writes the charts one by one lets cdk8s validate the whole app for each.
-  const state = inSynthesis.has(root) ? undefined : stateOf(root, clusters);
+  const state = isInSynthesis(root) ? undefined : stateOf(root, clusters);
   if (state !== undefined && passed.get(root) === state) return;
   const report = reportOn(clusters);
   const fails = ({ severity, isStrict }: Report["problems"][number]) =>

@@ -6,6 +6,7 @@ import type { ConstructProblem } from "./app-mistakes.ts";
 import { idOf, type Rendered, render } from "./rendered.ts";
 import { type Cluster, objectsIn } from "./settings.ts";
 import { manifestsIn } from "./surroundings.ts";
+import { isInSynthesis } from "./synthesis.ts";
 
 /** The objects that a chart had when it was last written by itself, each as JSON. */
 const outputs = new WeakMap<Chart, ReadonlySet<string>>();
@@ -16,7 +17,7 @@ let isReading = false;
 export const isReadingChart = (): boolean => isReading;
 
 /** cdk8s has no event for the writing of a chart, which may happen before the app has any of our constructs. */
-export function watchCharts(isInSynthesis: (root: IConstruct) => boolean): void {
+export function watchCharts(): void {
   // oxlint-disable-next-line typescript/unbound-method -- it is called with each chart.
   const write = Chart.prototype.toJson;
   Chart.prototype.toJson = function toJson(this: Chart) {

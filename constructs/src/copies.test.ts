@@ -1,0 +1,97 @@
+import assert from "node:assert/strict";
+import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import { type Chart, Lazy, Testing } from "cdk8s";
+import * as gw from "./index.ts";
+import { isPlain, mapParts, partsOf } from "./json.ts";
+import { isNamedObject, originOfReference } from "./origins.ts";
+import { chartIn, login, printedBy, serve, strictApp } from "./testing/apps.ts";
+
+/** Writes an app with most constructs and factories. Each of their arguments passes through `given`. */
+function write(given: <Value>(value: Value) => Value, ofConstruct = given): Chart {
+  const chart = chartIn(strictApp(), "shop");
+  const front = serve(chart, "front");
+  const policies = [{ name: "office", principals: [{ cidr: "192.0.2.0/24" }] }];
+  const except = [{ path: { value: "/open" }, methods: ["GET" as const] }];
+  const office = new gw.HttpFilter(
+    chart,
+    "office",
+    ofConstruct({ filter: gw.FilterConfig.rbac(given({ policies })), except }),
+  );
+  const rules = { policies: { all: { permissions: [{ any: true }], principals: [{ any: true }] } } };
+  const opaque = new gw.HttpFilter(chart, "opaque", { filter: gw.FilterConfig.of(RBACSchema, given({ rules })) });
+  const web = new gw.Gateway(chart, "web", ofConstruct({ infrastructure: { labels: { team: "shop" } } }));
+  const tlsOptions = { minVersion: "1.2", ciphers: ["ECDHE-RSA-AES128-GCM-SHA256"] } as const;
+  const certificates = [gw.Secret.fromName("tls")];
+  web.addListener(
+    "https",
+    gw.Listener.https(ofConstruct({ certificates, tlsOptions, filters: [office], admit: ["shop"] })),
+  );
+  web.addListener("http", given({ port: 80, protocol: "HTTP", allowedRoutes: { kinds: [{ kind: "HTTPRoute" }] } }));
+  const rule = () => ({ filters: [opaque], timeouts: { request: "1s" }, backends: [{ service: front, weight: 1 }] });
+  const site = new gw.HttpRoute(
+    chart,
+    "site",
+    ofConstruct({ parents: [web], hostnames: ["a.io"], isPublic: true, rules: [rule()] }),
+  );
+  site.addRule(given({ ...rule(), matches: [{ path: { value: "/a" } }] }));
+  const headers = () => gw.Filter.requestHeaders(given({ set: { a: "b" }, remove: ["c"] }));
+  site.addRule({
+    matches: [gw.Match.prefix("/b", ofConstruct({ headers: { a: "b" } }))],
+    filters: [headers(), gw.Filter.cors(given({ allowOrigins: ["https://a.io"] }))],
+    backends: [gw.Backend.fromService(front, ofConstruct({ filters: [headers()] }))],
+  });
+  new gw.ServicePolicy(chart, "policy", ofConstruct({ targets: [front], connectTimeout: "1s" }));
+  new gw.MeshConfig(chart, "settings", ofConstruct({ proxy: { patches: [{ kind: "Service", value: { a: [1] } }] } }));
+  const wasm = { url: "oci://registry.example.com/waf:1", pluginConfig: { paths: ["/a"] } };
+  new gw.TrafficExtension(chart, "waf", ofConstruct({ wasm }));
+  return chart;
+}
+
+const outputOf = (chart: Chart) => chart.apiObjects.map((object) => object.toJson());
+const isOwn = (value: unknown): value is object => isPlain(value) && !isNamedObject(value) && !originOfReference(value);
+
+describe("the options of constructs and factories", () => {
+  it("stay as they were at the call", () => {
+    const passed: unknown[] = [];
+    const chart = write((value) => (passed.push(value), value));
+    const expected = outputOf(chart);
+    for (const { value } of partsOf(passed, "").filter((part) => part.field !== ""))
+      if (Array.isArray(value)) value.length = 0;
+      else if (isOwn(value)) for (const key of Object.keys(value)) Reflect.deleteProperty(value, key);
+    assert.deepEqual(outputOf(chart), expected);
+  });
+
+  it("take a Lazy at any depth", () => {
+    const lazy = <Value>(value: Value): Value => Lazy.any({ produce: () => inside(value) });
+    const inside = <Value>(value: Value): Value => (isOwn(value) ? mapParts(value, lazy) : value);
+    assert.deepEqual(outputOf(write(lazy, inside)), outputOf(write((value) => value)));
+  });
+});
+
+describe("an edit of a list that a rule has got", () => {
+  function shop() {
+    const app = strictApp();
+    const chart = chartIn(app, "shop");
+    const guard = new gw.HttpFilter(chart, "login", { filter: login });
+    const parents = [new gw.Gateway(chart, "web", { listeners: { http: gw.Listener.http() } })];
+    const [site, backends] = [new gw.HttpRoute(chart, "site", { parents }), [serve(chart, "app")]];
+    const add = (path: string, filters: gw.HttpFilter[]) =>
+      site.addRule({ matches: [gw.Match.prefix(path)], filters, backends });
+    const filters = [guard];
+    add("/admin", filters);
+    filters.pop();
+    return { app, chart, add, filters };
+  }
+
+  it("changes only the later rules", () => {
+    const { app, chart, add, filters } = shop();
+    add("/public", filters);
+    assert.equal(printedBy(app), "");
+    const { rules } = Testing.synth(chart).find(({ kind }) => kind === "HTTPRoute").spec;
+    assert.deepEqual([rules[0].filters.length, rules[1].filters.length], [1, 0]);
+  });
+
+  it("gets a note if nothing uses the list afterwards", () => {
+    assert.match(printedBy(shop().app), /^note: \[shop\/site\] spec\.rules\[0\]\.filters: .*\[later-edit\]\n$/);
+  });
+});

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { Lazy, Testing } from "cdk8s";
+import * as gw from "./index.ts";
+import { chartIn } from "./testing/apps.ts";
+
+/** How often a synthesis of so many charts reads the spec of one route. */
+function readsWith(charts: number, settings: gw.ClusterSettings | false): number {
+  const app = Testing.app();
+  app.node.setContext("gatewright.dev/check", settings);
+  let reads = 0;
+  for (let index = 0; index < charts; index++) {
+    const spec = {
+      parentRefs: [gw.Gateway.fromGatewayName("web")],
+      rules: [{ filters: [gw.Filter.redirect({ port: 81 })] }],
+    };
+    new gw.HttpRoute(chartIn(app, `team${index}`), "site", { spec: Lazy.any({ produce: () => (reads++, spec) }) });
+  }
+  app.synthYaml();
+  return reads / charts;
+}
+
+describe("synthesis", () => {
+  it("reads each spec equally often, however many charts the app has", () => {
+    for (const settings of [false, {}] as const) assert.equal(readsWith(12, settings), readsWith(2, settings));
+  });
+});
