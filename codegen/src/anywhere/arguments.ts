@@ -9,7 +9,8 @@ the CRDs, validators, and an index of them.
 
   from-go MODULE@VERSION   a Go module, fetched by Go, for example github.com/fluxcd/source-controller/api@v1.10.1
   from-go DIR              a Go module in a folder, or a folder of one
-  from-crds FILE|DIR       CRDs as YAML or JSON; of folders, every .yaml, .yml and .json below them
+  from-crds FILE|DIR       CRDs as YAML or JSON; of folders, every .yaml, .yml and .json below them, except in
+                           node_modules and in this command's output; - is standard input
 
   --out DIR                where to write; files of an earlier run that are no longer needed are removed
   --packages PATTERN       Go packages to read, as for go list (default ./...); may be repeated

@@ -1,41 +1,11 @@
 import { constructOf, identityOf, localName } from "../api/emit-constructs.ts";
 import { importFrom, type Statement } from "../api/source.ts";
+import { emitBaseClass } from "./base-class.ts";
 import { type Definition, type DefinitionVersion, fieldsOf, isFields, moduleOf, textsOf } from "./definition.ts";
-
-const base = `import { ApiObject, type ApiObjectMetadata } from "cdk8s";
-import type { Construct } from "constructs";
-
-export type { Construct };
-
-type Below<Paths, Key> = Paths extends [Key, infer Next, ...infer Rest] ? [Next, ...Rest] : never;
-
-/** Makes the fields at these paths optional. The API server fills in their defaults. */
-export type WithDefaults<T, Paths> = [Paths] extends [never]
-  ? T
-  : T extends readonly (infer Item)[]
-    ? readonly WithDefaults<Item, Paths>[]
-    : T extends object
-      ? { [Key in keyof T as [Key] extends Paths ? never : Key]: WithDefaults<T[Key], Below<Paths, Key>> } &
-        { [Key in keyof T]?: WithDefaults<T[Key], Below<Paths, Key>> }
-      : T;
-
-/** The props of an object: all of its fields except for apiVersion, kind and status. */
-export type ObjectProps<Manifest> = {
-  [Key in keyof Manifest as Exclude<Key, "apiVersion" | "kind" | "metadata" | "status">]: Manifest[Key];
-} & {
-  readonly metadata?: ApiObjectMetadata;
-};
-
-/** The base class of all constructs for Kubernetes objects. */
-export abstract class KubernetesObject<Props extends { readonly metadata?: ApiObjectMetadata }> extends ApiObject {
-  protected constructor(scope: Construct, id: string, identity: { readonly apiVersion: string; readonly kind: string }, props: Props) {
-    super(scope, id, { ...props, ...identity });
-  }
-}`;
 
 /** A construct for each served version of each kind, with one file per group version. */
 export function emitConstructs(definitions: readonly Definition[]): ReadonlyMap<string, readonly Statement[]> {
-  const files = new Map<string, readonly Statement[]>([["kubernetes-object.ts", [base]]]);
+  const files = new Map<string, readonly Statement[]>([["kubernetes-object.ts", emitBaseClass()]]);
   for (const definition of definitions)
     for (const version of definition.versions) {
       if (!version.isServed) continue;

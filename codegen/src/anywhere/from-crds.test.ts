@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
 import { readCrds } from "./from-crds.ts";
+import { readInputFiles } from "./input-files.ts";
 
 const crdOf = (plural: string, description = "") => `# ${description}
 apiVersion: apiextensions.k8s.io/v1
@@ -23,8 +24,8 @@ spec:
 describe("readCrds()", () => {
   let folder: string;
   const at = (name: string) => path.join(folder, name);
-  const pluralsOf = async (...places: readonly string[]) =>
-    (await readCrds(places.map(at))).map(({ plural }) => plural);
+  const read = async (...places: readonly string[]) => readCrds(await readInputFiles(places.map(at), at("out")));
+  const pluralsOf = async (...places: readonly string[]) => (await read(...places)).map(({ plural }) => plural);
   beforeEach(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "gw-crds-"));
   });
@@ -34,7 +35,7 @@ describe("readCrds()", () => {
     const text = `\uFEFF${crdOf("as", "Grüße, 東京")}`;
     for (const bytes of [Buffer.from(text), Buffer.from(text, "utf16le"), Buffer.from(text, "utf16le").swap16()]) {
       await writeFile(at("a.yaml"), bytes);
-      assert.match(JSON.stringify(await readCrds([at("a.yaml")])), /Grüße, 東京/);
+      assert.match(JSON.stringify(await read("a.yaml")), /Grüße, 東京/);
     }
   });
 
@@ -46,7 +47,7 @@ describe("readCrds()", () => {
   ] as const)
     it(`reads ${what} as kubectl does`, async () => {
       await writeFile(at("a.yaml"), crdOf("as").replace('""', written));
-      const [definition] = await readCrds([at("a.yaml")]);
+      const [definition] = await read("a.yaml");
       assert.deepEqual(definition?.versions[0]?.schema, { type: "object", description });
     });
 
@@ -65,6 +66,15 @@ describe("readCrds()", () => {
     await assert.rejects(pluralsOf("."), /b\.yaml:1: the file is not UTF-8: byte 0xfc would be ü in Windows-1252/);
     await writeFile(at("b.yaml"), Buffer.from(crdOf("bs"), "utf16le"));
     await assert.rejects(pluralsOf("."), /b\.yaml:1: the file is UTF-16 without its mark/);
+  });
+
+  it("skips its own output and installed packages, unless an argument names them", async () => {
+    for (const copy of ["out/crds", "earlier/crds", "node_modules/crds", "."]) {
+      await mkdir(at(copy), { recursive: true });
+      await writeFile(at(`${copy}/a.yaml`), crdOf("as"));
+    }
+    await writeFile(at("earlier/.gatewright-codegen.json"), "{}");
+    for (const place of [".", "out", "earlier", "node_modules"]) assert.deepEqual(await pluralsOf(place), ["as"]);
   });
 
   it("follows links but not circles, and reports a broken one", async () => {

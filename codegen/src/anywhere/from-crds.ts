@@ -1,19 +1,14 @@
-import { readFile } from "node:fs/promises";
 import { decode } from "@gatewright/crd-types/text";
 import { CodegenError } from "../step.ts";
 import { type Definition, type Fields, isFields, listOf, readDefinition, sorted } from "./definition.ts";
-import { filesBelow } from "./files-below.ts";
+import type { InputFile } from "./input-files.ts";
 import { lineOfFirstContent, parseDocument, splitDocuments } from "./manifest-text.ts";
 
-/**
- * Reads the CRDs in files and folders and ignores other documents. Throws a `CodegenError` with all problems by file
- * and line.
- */
-export async function readCrds(paths: readonly string[]): Promise<readonly Definition[]> {
-  const files = (await Promise.all(paths.map(filesBelow))).flat();
+/** Reads the CRDs in files and ignores other documents. Throws a `CodegenError` with all problems by file and line. */
+export function readCrds(files: readonly InputFile[]): readonly Definition[] {
   const found: Found[] = [];
   const faults: string[] = [];
-  for (const file of new Set(files)) readFileText(file, await readFile(file), found, faults);
+  for (const { name, bytes } of files) readFileText(name, bytes, found, faults);
   const byName = new Map<string, Found>();
   for (const one of found) {
     const name = `${one.definition.plural}.${one.definition.group}`;
@@ -22,7 +17,6 @@ export async function readCrds(paths: readonly string[]): Promise<readonly Defin
     byName.set(name, one);
   }
   if (faults.length > 0) throw new CodegenError(faults.join("\n"));
-  if (found.length === 0) throw new CodegenError(`${paths.join(", ")}: no CustomResourceDefinition found`);
   return sorted(found.map(({ definition }) => definition));
 }
 

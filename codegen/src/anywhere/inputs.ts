@@ -4,23 +4,25 @@ import path from "node:path";
 import { hashFiles } from "../run/hash.ts";
 import type { Arguments } from "./arguments.ts";
 import { compare } from "./definition.ts";
-import { filesBelow } from "./files-below.ts";
 import type { GoModule } from "./from-go.ts";
+import type { InputFile } from "./input-files.ts";
 import { moduleRoot } from "./module-root.ts";
 
 const packageFolder = path.join(import.meta.dirname, "../..");
 
 /** A hash of everything that the output depends on: this program, its options and its input. */
-export async function hashInputs(args: Arguments, module: GoModule | undefined): Promise<string> {
+export async function hashInputs(
+  args: Arguments,
+  module: GoModule | undefined,
+  files: readonly InputFile[] = [],
+): Promise<string> {
   const { source, constructs, extension } = args;
   const hash = createHash("sha256").update(JSON.stringify({ source, constructs, extension }));
   const folders = (await readdir(packageFolder)).filter((name) => ["src", "dist", "go"].includes(name));
   hash.update(await hashFiles(packageFolder, ["package.json", ...folders], (file) => /\.test\.ts$|\.map$/.test(file)));
   if (module?.version !== undefined) hash.update(`${module.name} ${module.version}`);
   if (module !== undefined && module.version === undefined) hash.update(await hashSources(module.folder));
-  if (source.kind === "crds")
-    for (const place of source.paths)
-      for (const file of await filesBelow(place)) hash.update(`${file}\0`).update(await readFile(file));
+  for (const { name, bytes } of files) hash.update(`${name}\0`).update(bytes);
   return hash.digest("hex");
 }
 

@@ -1,10 +1,12 @@
 import { stat } from "node:fs/promises";
+import { CodegenError } from "../step.ts";
 import type { Arguments, CrdSource, GoSource } from "./arguments.ts";
 import { CannotRun } from "./cannot-run.ts";
 import { uncheckedRules } from "./cel-rules.ts";
 import { type Definition, moduleOf } from "./definition.ts";
 import { readCrds } from "./from-crds.ts";
 import { findModule, type GoModule, readGo } from "./from-go.ts";
+import { type InputFile, readInputFiles } from "./input-files.ts";
 import { hashInputs } from "./inputs.ts";
 import type { Content } from "./output.ts";
 import { modulesOf } from "./schema-types.ts";
@@ -26,12 +28,13 @@ export async function generate(args: Arguments, { report, warn }: Reporter): Pro
   const known = await stat(out).catch(() => undefined);
   if (known !== undefined && !known.isDirectory()) throw new CannotRun(`${out} is not a folder`);
   const module = source.kind === "go" ? await findModule(source, report) : undefined;
-  const inputs = await hashInputs(args, module);
+  const inputFiles = source.kind === "crds" ? await readInputFiles(source.paths, out) : [];
+  const inputs = await hashInputs(args, module, inputFiles);
   if (!args.force && (await isUpToDate(out, inputs)))
     return args.check ? { kind: "checked", differences: [] } : { kind: "up to date" };
   const content =
     module === undefined || source.kind !== "go"
-      ? await fromCrds(source)
+      ? fromCrds(source, inputFiles)
       : await fromGo(module, source, { report, warn });
   warnOfRules(content.definitions, warn);
   // Imported only here, so that an up-to-date run does not load ts-morph, which takes most of a second.
@@ -42,9 +45,10 @@ export async function generate(args: Arguments, { report, warn }: Reporter): Pro
   return { kind: "written", changed, kinds: content.definitions.length, files: files.size };
 }
 
-async function fromCrds(source: CrdSource | GoSource): Promise<Content> {
+function fromCrds(source: CrdSource | GoSource, files: readonly InputFile[]): Content {
   if (source.kind !== "crds") throw new TypeError("CRDs are read from files");
-  const definitions = await readCrds(source.paths);
+  const definitions = readCrds(files);
+  if (definitions.length === 0) throw new CodegenError(`${source.paths.join(", ")}: no CustomResourceDefinition found`);
   return { definitions, modules: modulesOf(definitions) };
 }
 

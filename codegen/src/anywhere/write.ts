@@ -4,7 +4,7 @@ import path from "node:path";
 import { compare } from "./definition.ts";
 
 /** The state file in the output folder, with a hash of the input and of each written file. */
-const stateFile = ".gatewright-codegen.json";
+export const stateFile = ".gatewright-codegen.json";
 
 type State = { readonly inputs: string; readonly files: Readonly<Record<string, string>> };
 

@@ -1,5 +1,6 @@
 import { type CelEnv, celEnv, celFunc, celMethod, CelScalar, listType } from "@bufbuild/cel";
 import { strings } from "@bufbuild/cel/ext";
+import { isRequestUri } from "../schema/formats.ts";
 import { matcherOf } from "../schema/pattern.ts";
 import { addressFunctions } from "./addresses.ts";
 import { quantityFunctions } from "./quantities.ts";
@@ -24,6 +25,7 @@ const isFormat = (name: unknown): name is keyof typeof formats => typeof name ==
 const functions = [
   ...addressFunctions,
   ...quantityFunctions,
+  celFunc("isURL", [STRING], BOOL, isRequestUri),
   ...Object.keys(formats).map((name) => celFunc(`format.${name}`, [], STRING, () => name)),
   celMethod("validate", STRING, [STRING], texts, function validate(text) {
     if (!isFormat(this)) throw new Error(`no such format: ${this}`);

@@ -105,7 +105,7 @@ function isHostname(text: string): boolean {
 }
 
 /** An absolute URI or an absolute path, as Go's `url.ParseRequestURI` accepts them. */
-function isRequestUri(text: string): boolean {
+export function isRequestUri(text: string): boolean {
   if (/\p{Cc}/u.test(text) || /%(?![0-9A-Fa-f]{2})/.test(text)) return false;
   if (text.startsWith("/") || text === "*") return true;
   const [, rest] = /^[A-Za-z][A-Za-z0-9+.-]*:(.*)$/.exec(text) ?? [];
