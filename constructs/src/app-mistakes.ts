@@ -10,6 +10,7 @@ import type { Problem } from "./resolve.ts";
 import { type ClusterSettings, type Cluster, settingsKey, withIgnoredSettings } from "./settings.ts";
 import { slipsIn } from "./slips.ts";
 import { unquotedNumberMessage, unquotedNumbersIn } from "./unquoted-numbers.ts";
+import { unservedRedirectsAmong } from "./unserved-redirects.ts";
 import { unusedGrant } from "./unused-grants.ts";
 
 export type ConstructProblem = Problem & { readonly construct: IConstruct };
@@ -22,20 +23,22 @@ const warning = (construct: IConstruct, field: string, rule: string, message: st
   message,
 });
 
-export const mistakesOf = ({ root, objects, settings }: Cluster): readonly ConstructProblem[] => [
-  ...misplacedSettings(root),
-  ...unservedRedirects(objects),
-  ...objects.flatMap((object) => [
-    ...movingLogin(object),
-    ...unusedMeshConfig(object, objects, settings.rootNamespace ?? "gatewright-system"),
-    ...unusedClass(object, objects),
-    ...uncoveredHostnames(object),
-    ...[...unusedGrant(object), ...slipsIn(object), ...targetsElsewhere(object, settings)].map((problem) => ({
-      ...problem,
-      construct: object,
-    })),
-  ]),
-];
+export function mistakesOf({ root, objects, settings }: Cluster): readonly ConstructProblem[] {
+  const unservedRedirects = unservedRedirectsAmong(objects);
+  return [
+    ...misplacedSettings(root),
+    ...objects.flatMap((object) => [
+      ...movingLogin(object),
+      ...unusedPrefix(object),
+      ...unusedMeshConfig(object, objects, settings.rootNamespace ?? "gatewright-system"),
+      ...unusedClass(object, objects),
+      ...uncoveredHostnames(object),
+      ...[unservedRedirects(object), unusedGrant(object), slipsIn(object), targetsElsewhere(object, settings)]
+        .flat()
+        .map((problem) => ({ ...problem, construct: object })),
+    ]),
+  ];
+}
 
 /** Finds what a failed look-up or an unset variable has left: NaN, and undefined in a list. The checks cannot read these. */
 export function missingValues(construct: ApiObject, manifest: unknown): readonly ConstructProblem[] {
@@ -80,32 +83,13 @@ function unusedClass(own: ApiObject, objects: readonly ApiObject[]): readonly Co
   return [warning(own, "", "no-effect", message)];
 }
 
-type Redirecting = {
-  readonly filters?: readonly { readonly requestRedirect?: { readonly scheme?: string; readonly hostname?: string } }[];
-};
-
-/** Finds the routes of the app's own Gateways that redirect to HTTPS, if no listener can serve that. */
-function unservedRedirects(objects: readonly ApiObject[]): readonly ConstructProblem[] {
-  const mayServeTls = objects
-    .filter(({ kind }) => kind === "Gateway" || kind === "ListenerSet")
-    .map((owner) => owner.toJson().spec ?? {})
-    .some(
-      ({ allowedListeners, listeners }) => allowedListeners || [listeners].flat().some((listener) => listener?.tls),
-    );
-  const isOwnGateway = (parent?: ApiObject) => parent?.kind === "Gateway" && objects.includes(parent);
-  return (mayServeTls ? [] : objects).flatMap((route) => {
-    if (route.kind !== "HTTPRoute") return [];
-    const parents = resolutionOf(route).uses.filter(({ field }) => field.startsWith("spec.parentRefs"));
-    if (parents.length === 0 || parents.some(({ origin }) => !isOwnGateway(origin?.object))) return [];
-    const rules: readonly (Redirecting | undefined)[] = [route.toJson().spec.rules].flat();
-    const index = rules.findIndex((rule) =>
-      [rule?.filters]
-        .flat()
-        .some((filter) => filter?.requestRedirect?.scheme === "https" && !filter.requestRedirect.hostname),
-    );
-    const message = "it redirects to HTTPS, but no listener of the app serves HTTPS";
-    return index === -1 ? [] : [warning(route, `spec.rules[${index}].filters`, "no-https", message)];
-  });
+/** The API server reads `generateName` only if an object has no name, and cdk8s always writes one. */
+function unusedPrefix(object: ApiObject): readonly ConstructProblem[] {
+  if (!hasGeneratedName(object) || object.metadata.toJson().generateName === undefined) return [];
+  const message = `it has no effect, since cdk8s names the object ${object.name}; set metadata.name instead`;
+  return object.toJson().metadata.name === undefined
+    ? []
+    : [warning(object, "metadata.generateName", "unused-prefix", message)];
 }
 
 /** The provider of a login knows its callback path, which must therefore not change when code is moved. */

@@ -225,6 +225,28 @@ const warned: Readonly<Record<string, readonly [(shop: Shop) => unknown, rule: s
     "no-https",
     /no listener of the app serves HTTPS/,
   ],
+  "a redirect to another port than that of HTTPS": [
+    ({ shop }) => {
+      const web = new gw.Gateway(shop, "web");
+      web.addListener("https", gw.Listener.https({ port: 8443, certificates: [gw.Secret.fromName("tls")] }));
+      new gw.HttpsRedirect(shop, "redirect", { parents: [web.addListener("http", gw.Listener.http())] });
+    },
+    "no-https",
+    /redirects to port 443, but HTTPS is served on 8443; set the redirect's option `port`/,
+  ],
+  "a prefix for a name that cdk8s generates": [
+    ({ shop }) => new gw.ConfigMap(shop, "pages", { metadata: { generateName: "pages-" } }),
+    "unused-prefix",
+    /no effect, since cdk8s names the object shop-pages-/,
+  ],
+  "a filter that was removed from the app": [
+    ({ shop, cart, route, filter }) => {
+      route({ filters: [filter(gw.FilterConfig.compression())], backends: [cart] });
+      shop.node.tryRemoveChild("filter");
+    },
+    "not-among-files",
+    /shop\/filter was removed from the app/,
+  ],
   "settings on a chart": [
     ({ app }) => new Chart(app, "own").node.setContext("gatewright.dev/check", { strict: true }),
     "no-effect",

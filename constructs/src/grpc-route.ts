@@ -45,6 +45,11 @@ export class GrpcRoute extends api.GrpcRoute {
     validateAtSynth(this);
   }
 
+  /** Adds a hostname. A route without any takes all hosts of its listeners. */
+  addHostname(hostname: string): void {
+    this.#spec.hostnames = append(this.#spec.hostnames, hostname);
+  }
+
   addRule(rule: GrpcRule): void {
     this.#spec.rules = append(this.#spec.rules, ruleOf(this.metadata.namespace, rule));
   }

@@ -100,3 +100,40 @@ describe("EnvoyFilter.of with YAML", () => {
     assert.match(source, /When any is set, it matches any action\.[^/]*@generated from field: bool any/);
   });
 });
+
+describe("a construct that another function has made", () => {
+  it("takes more hostnames and targets", () => {
+    const chart = Testing.chart();
+    const site = new gw.HttpRoute(chart, "site", { parents: [], hostnames: ["a.io"] });
+    const filter = new gw.HttpFilter(chart, "zip", { filter: gw.FilterConfig.compression() });
+    site.addHostname("b.io");
+    filter.addTarget(site);
+    filter.addTarget(gw.Gateway.fromGatewayName("web", { listener: "http" }));
+    const group = "gateway.networking.k8s.io";
+    assert.deepEqual(site.toJson().spec.hostnames, ["a.io", "b.io"]);
+    assert.deepEqual(filter.toJson().spec.targetRefs, [
+      { group, kind: "HTTPRoute", name: site.name },
+      { group, kind: "Gateway", name: "web", sectionName: "http" },
+    ]);
+  });
+});
+
+describe("a port from an unset variable", () => {
+  it("gets one error, which says NaN", () => {
+    const app = Testing.app();
+    new gw.Gateway(new Chart(app, "shop"), "web", {
+      listeners: { http: gw.Listener.http({ port: Number(undefined) }) },
+    });
+    assert.throws(() => app.synthYaml(), /errors:\n  \[shop\/web\] spec\.listeners\[0\]\.port: it is NaN[^\n]*$/);
+  });
+});
+
+describe("a ClusterTrustBundle with a signer", () => {
+  it("gets a name that begins with the signer's", () => {
+    const spec = { signerName: "example.com/internal", trustBundle: "" };
+    assert.match(
+      new gw.ClusterTrustBundle(Testing.chart(), "ca", { spec }).name,
+      /^example\.com:internal:test-ca-\w+$/,
+    );
+  });
+});

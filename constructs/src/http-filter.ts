@@ -1,13 +1,14 @@
 import type { HTTPRouteMatch, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { Construct } from "constructs";
+import { copyOf } from "./copies.ts";
 import { type FilterForm, placementFields } from "./generated/filter-forms.ts";
 import * as api from "./generated/http-filter.ts";
 import type * as inputs from "./generated/inputs/config/v1.ts";
-import { listOf, whenKnown } from "./options.ts";
+import { isLate, listOf, whenKnown } from "./options.ts";
 import { isNamedObject, originOfReference, withOrigin } from "./origins.ts";
 import type { Target } from "./references.ts";
 import type { NamedObject } from "./shapes.ts";
-import { type CommonOptions, objectOf, pathOf, requireKnown } from "./spec.ts";
+import { append, type CommonOptions, type Mutable, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 type Placement = Exclude<(typeof placementFields)[number], "targetRefs" | "except">;
@@ -41,6 +42,8 @@ const known = ["filter", "targets", ...placementFields.filter((field) => field !
 
 /** Applies an Envoy HTTP filter to the requests of rules, Gateways or Services. */
 export class HttpFilter extends api.HttpFilter {
+  readonly #spec: Mutable<inputs.HTTPFilterSpec>;
+
   constructor(scope: Construct, id: string, props: Options | api.HttpFilterInput) {
     requireKnown<Options>(pathOf(scope, id), props, known);
     const object = objectOf<inputs.HTTPFilterSpec, Options>(props, ({ filter, targets, except, ...placement }) =>
@@ -52,7 +55,14 @@ export class HttpFilter extends api.HttpFilter {
       })),
     );
     super(scope, id, object);
+    this.#spec = object.spec;
     validateAtSynth(this);
+  }
+
+  /** Applies the filter to one more object, like an entry of `targets`. */
+  addTarget(target: FilterTarget): void {
+    if (isLate(this.#spec)) throw new TypeError(`${this.node.path}: addTarget cannot extend a Lazy; use targets`);
+    this.#spec.targetRefs = append(this.#spec.targetRefs, whenKnown(copyOf(target), targetOf));
   }
 
   /** The path to which the provider of an `oidc` filter sends browsers after the login. Register it at the provider. */

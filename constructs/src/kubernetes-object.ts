@@ -1,7 +1,8 @@
 import { findKind, groupOf } from "@gatewright/crd-types";
-import { ApiObject, type ApiObjectMetadata, JsonPatch, Lazy } from "cdk8s";
+import { ApiObject, type ApiObjectMetadata, JsonPatch, Lazy, Names } from "cdk8s";
 import { Construct } from "constructs";
 import { writeBeforeTargets } from "./guard-order.ts";
+import { textAt } from "./json.ts";
 import { restoreNulls } from "./nulls.ts";
 import { knownOptions } from "./options.ts";
 import { isPortable } from "./origins.ts";
@@ -87,7 +88,7 @@ export abstract class KubernetesObject<
           isPortable: isPortable(apiVersion),
         }));
     const resolved = resolveSpec && { spec: Lazy.any({ produce: () => resolveSpec().value }) };
-    super(scope, id, { ...props, ...resolved, apiVersion, kind });
+    super(scope, id, { ...props, ...resolved, ...namedBySigner(scope, id, kind, props), apiVersion, kind });
     this.#props = props;
     givenSpecs.set(this, spec);
     if (props.metadata?.name === undefined) unnamed.add(this);
@@ -120,6 +121,15 @@ export abstract class KubernetesObject<
       throw misplaced.length > 0 ? failure(misplaced, error) : error;
     }
   }
+}
+
+/** The name of a ClusterTrustBundle must begin with that of its signer. */
+function namedBySigner(scope: Construct, id: string, kind: string, props: { readonly metadata?: ApiObjectMetadata }) {
+  const signer = kind === "ClusterTrustBundle" ? textAt(props, "spec.signerName") : undefined;
+  if (!signer || props.metadata?.name !== undefined) return {};
+  return {
+    metadata: { ...props.metadata, name: `${signer.replaceAll("/", ":")}:${Names.toDnsLabel(scope, { extra: [id] })}` },
+  };
 }
 
 function specOf(object: object): { readonly spec?: unknown } {

@@ -70,6 +70,8 @@ export function hintForMissing(
   if (meant !== undefined) {
     const { path } = ownerOf(meant).node;
     if (meant.node.root !== root) return `${path} is in another app; add that app to the setting \`surroundings\``;
+    if (meant.node.scopes.some((each) => each !== root && each.node.scope?.node.tryFindChild(each.node.id) !== each))
+      return `${path} was removed from the app`;
     if (!objects.includes(meant)) return `${path} goes only to the cluster ${clusterNameOf(meant)}`;
     const { metadata }: Manifest = meant.toJson();
     const { name } = metadata;

@@ -27,6 +27,8 @@ const later: Readonly<Record<string, (shop: ReturnType<typeof createShop>) => un
     new gw.HttpsRedirect(chart, "redirect", { parents: [http] }),
     filter(login, { targets: [gateway] }),
   ],
+  "redirects to port 8443": ({ chart, http }) =>
+    new gw.HttpsRedirect(chart, "redirect", { parents: [http], port: 8443 }),
   "slashes of a JavaScript": ({ rule }) => rule({ matches: [gw.Match.regex(String(/^\/a$/))] }),
   "every IPv4 address": ({ filter, site }) =>
     filter(login, { targets: [site], except: [{ clientCIDRs: ["0.0.0.0/0"] }] }),

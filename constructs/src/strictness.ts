@@ -12,11 +12,12 @@ const rules: ReadonlySet<string> = new Set(
   unmatched-hostname unserved-version yaml`.split(/\s+/),
 );
 
-/** The warnings that 0.5.0 added to these rules. They cannot get rules of their own, because apps acknowledge them. */
+/** The warnings that later releases added to these rules. They cannot get rules of their own, because apps acknowledge them. */
 const added: Readonly<Record<string, RegExp>> = {
   certificate: /: the CA /,
   "filter-order": /^a new installation/,
   "literal-path": /^it has the slashes of a JavaScript RegExp/,
+  "no-https": /^it redirects to port /,
   "no-effect":
     /^it matches every IPv|^no Gateway of the app has this class|both read the one header|limits add up|of the class, it runs first/,
 };

@@ -90,6 +90,8 @@ const uses: Readonly<Record<string, Use>> = {
       metadata: { namespace: "gatewright-system" },
       lua: { inlineCode: "function envoy_on_request(handle) end" },
     }),
+  PushedModule: ({ chart }) =>
+    new gw.PushedModule(chart, "plugin", { file: path.join(import.meta.dirname, "apps/pushed.yaml") }),
   ServicePolicy: ({ chart, service }) =>
     new gw.ServicePolicy(chart, "policy", { targets: [service], healthCheck: { timeout: "2s" } }),
   XBackendTrafficPolicy: ({ chart, external }) =>
