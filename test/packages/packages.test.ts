@@ -293,7 +293,7 @@ describe("packages that are installed from tarballs", function () {
         const names = ["cdk8s.yaml", "jest.config.js", "package.json", "tsconfig.json"];
         const files = names.map((name) => [name, readFileSync(path.join(project, name), "utf8")]);
         const { blocks } = await openProject(Object.fromEntries(files));
-        await reader.follow(...blocks);
+        await reader.follow(...blocks.filter(({ marks }) => !marks.includes("vitest")));
       });
 
       it("works with ES modules and Vitest, prints no warning, and shows a true failure", async () => {
@@ -309,7 +309,9 @@ describe("packages that are installed from tarballs", function () {
         const scripts = { test: "vitest run --globals", synth: "tsx main.ts" };
         const files = { "package.json": JSON.stringify({ type: "module", scripts }) };
         const { blocks, environment } = await openProject(files, path.join(installed, "node_modules/.bin"));
-        await reader.follow(...blocks.filter(({ language }) => language === "ts"));
+        await reader.follow(...blocks.filter(({ language }) => language === "ts" || language === "json"));
+        const types = [path.join(project, "node_modules/@types"), path.join(installed, "node_modules")];
+        run(path.join(root, "node_modules/.bin/tsc"), ["--noEmit", "--typeRoots", types.join()], reader.folder);
         const npm = (script: string) =>
           spawnSync("npm", ["run", "--silent", script], { cwd: reader.folder, env: environment, encoding: "utf8" });
         assert.partialDeepStrictEqual(npm("synth"), { status: 0, stdout: "", stderr: "" });
