@@ -15,8 +15,9 @@ import { needProgram } from "../support/needs.ts";
 
 export const root = path.resolve(import.meta.dirname, "../..");
 
+/** The examples in YAML. The processor is a project of its own. */
 export const exampleNames = readdirSync(path.join(root, "examples"), { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
+  .filter((entry) => entry.isDirectory() && entry.name !== "processor")
   .map(({ name }) => name);
 
 export const blocksIn = (page: string) => blocksOf(path.join(root, page));

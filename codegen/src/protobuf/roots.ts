@@ -155,6 +155,9 @@ export const rootProtoFiles: readonly string[] = [
   "xds/type/matcher/v3/",
   "xds/type/v3/",
 
+  // The service that users implement for an external processor.
+  "envoy/service/ext_proc/v3/",
+
   // Validation rules of Envoy's fields.
   "validate/validate.proto",
 ];
