@@ -37,20 +37,24 @@ describe("a broken part", function () {
     listener(name, { hostname: `${name}.tls.example` });
     route(name, [name === "listed" ? guarded : to(name === "backed" ? name : "app")], { ...at(name), hostnames: [] });
   }
+  listener("both", { hostname: "both.tls.example" });
+  route("both", [{ ...atPath("/admin"), ...guarded }, to("app")], { hostnames: ["both.tls.example"] });
   echo("backed");
   filter("of-backend", { rbac, targetRefs: [{ kind: "Service", name: "backed" }] });
   filter("targeting", { rbac, ...ofRoute("targeted") });
   it("keeps the host of a listener without its Secret from the wildcard, if a route there has a guard", async () => {
-    const over = (name: string, host = name) =>
+    const over = (name: string, host = name, path = "/") =>
       send(
         {
           port: cases.ports.tls,
           host: `${host}.tls.example`,
           tls: { ca: wildcard.certificate, serverName: `${name}.tls.example` },
         },
-        "/",
+        path,
       );
     assert.equal((await over("open")).status, 200);
+    // The wildcard listener has this route too, with its guard.
+    assert.deepEqual([(await over("both")).status, (await over("both", "both", "/admin")).status], [200, 403]);
     for (const name of ["listed", "targeted", "backed"]) {
       await assert.rejects(over(name));
       assert.equal((await over("open", name)).status, 421);

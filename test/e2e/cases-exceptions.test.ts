@@ -71,13 +71,22 @@ describe("an open route beside a guarded one", function () {
         for (const path of ["/", "/a;jsessionid=1", "/old/a"]) assert.equal((await ask(name, path)).status, 200, path);
       });
 
-      it("passes on no header that names another path or method", async () => {
-        const headers = { "x-original-url": "/admin", "x-http-method-override": "DELETE", "x-other": "1" };
+      it("passes on no header that names another path", async () => {
+        const headers = { "x-original-url": "/admin", x_http_method_override: "DELETE", "x-other": "1" };
         const got = (await ask(name, "/", { headers })).body.split(",");
         assert.deepEqual(
           got.filter((each) => each in headers),
           ["x-other"],
         );
+      });
+
+      it("gives an overridden method the guard of that method", async () => {
+        const overriding = (method: string, more = {}) =>
+          ask(name, "/", { method: "POST", headers: { "x-http-method-override": method, ...more } });
+        assert.equal((await overriding("delete")).status, 401);
+        const password = { authorization: `Basic ${btoa("ann:secret")}` };
+        for (const { body } of [await overriding("DELETE", password), await overriding("PUT")])
+          assert.match(body, /x-http-method-override/);
       });
 
       it("treats a WebSocket like any other request", async () => {
@@ -86,13 +95,10 @@ describe("an open route beside a guarded one", function () {
           assert.equal((await ask(name, path, { headers: upgrade })).status, 401, path);
       });
 
-      if ("except" in form)
-        it("loses its exception where it rewrites into the guarded route, and the guard's status says so", async () => {
-          assert.equal((await ask(name, "/p/admin")).status, 401);
-          assert.match(
-            JSON.stringify(await status("HTTPFilter", name)),
-            /does not hold for spec.rules\[1\] of [^,]*, where/,
-          );
-        });
+      it("refuses only those paths that it would rewrite to guarded ones", async () => {
+        assert.match(String((await ask(name, "/p/admin")).status), /^40[13]$/);
+        assert.equal((await ask(name, "/p/about")).status, 200);
+        assert.match(JSON.stringify(await status("HTTPRoute", `${name}-open`)), /answers 403 to these requests/);
+      });
     });
 });

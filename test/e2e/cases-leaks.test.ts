@@ -188,7 +188,7 @@ describe("what must not leak", function () {
   });
 
   it("lets a client name no other path or method than the server of forwardAuth has admitted", async () => {
-    const names = ["x-original-url", "x_original-url", "x-rewrite-url", "x-original-uri", "x-http-method-override"];
+    const names = ["x-original-url", "x_original-url", "x-rewrite-url", "x-original-uri", "x_http_method_override"];
     const { echo } = await ask("ask", "/", { headers: Object.fromEntries(names.map((name) => [name, "/admin"])) });
     assert.deepEqual(echo && names.filter((name) => name in echo.headers), []);
   });

@@ -177,10 +177,18 @@ function defineCases(hasExtension: boolean): void {
         },
       ]);
       it("let in the requests that match all fields of one entry", async () => {
-        const open = ["/public", "/public/a%20b/?c=;", "/a/b.css?c", ["/hook", { method: "POST" }]] as const;
+        const open = [
+          "/public",
+          "/public/a%23b;c//50%25%2Fd/?c=;/../",
+          "/a/b.css?c",
+          ["/hook", { method: "POST" }],
+        ] as const;
         assert.deepEqual(await statuses(spelt, ...open), [200, 200, 200, 200]);
         assert.deepEqual(await statuses(spelt, "/", "/hook", ["/hook/a", { method: "POST" }]), [401, 401, 401]);
         assert.deepEqual(await statuses(spelt, ["/", { headers: asAnn }]), [200]);
+        const overriding = (method: string) =>
+          ["/hook", { method: "POST", headers: { "x-http-method": method } }] as const;
+        assert.deepEqual(await statuses(spelt, overriding("post"), overriding("PUT")), [200, 401]);
       });
       it("take the client's address only from trusted proxies", async () => {
         const addresses = ["198.51.100.7", "2001:db8::7", "::ffff:198.51.100.7", "198.51.100.7, 192.0.2.9"];
@@ -188,13 +196,16 @@ function defineCases(hasExtension: boolean): void {
         assert.deepEqual(await statuses(spelt, ...requests), [200, 200, 200, 401]);
       });
       it("hold for no path that a backend might read as another", async () => {
-        const below = "../a %2e%2e/a ..;/a ..%2fa ..%5ca ..\\a %252e%252e/a ..%20/a /a a;b %c0%ae%c0%ae/a".split(" ");
+        const below =
+          "../a %2e%2e/a ..;/a ..%2fa ..%5ca ..\\a %252e%252e/a ..%20/a .%09./a %25%2532%2565./a %c0%ae%c0%ae/a".split(
+            " ",
+          );
         const others = ["/publicity", "/PUBLIC", "//public", "/a;.css", "/a?.css", "/a%3F.css", "/a?/public"];
         for (const path of [...below.map((rest) => `/public/${rest}`), ...others])
           assert.match(String((await ask(spelt, path)).status), /^40[01]$/, path);
       });
       it("remove the headers of a skipped login, and those that name another path or method", async () => {
-        const forged = { "x-user": "root", x_user: "root", "x-original-url": "/a", "x-http-method-override": "PUT" };
+        const forged = { "x-user": "root", x_user: "root", "x-original-url": "/a", x_http_method_override: "PUT" };
         const skipped = await headersAt(spelt, "/public", forged);
         assert.deepEqual(
           Object.keys(forged).filter((name) => name in skipped),

@@ -100,6 +100,7 @@ describe("the reasons why the gateway ends a request", function () {
     misdirected: () => ask("down", "/", {}, { port: site.tlsPort, tls: { ...trust, serverName: "app.example.com" } }),
     "ambiguous-request": () => ask("parts", "/shop/admin;.css"),
     "guarded-rewrite": () => ask("parts", "/api/admin"),
+    "method-override": () => ask("authorized", "/", { method: "POST", headers: { "x-http-method-override": "PUT" } }),
     "invalid-rule": () => ask("broken"),
     "invalid-backend": () => askUntil('" 500 ', "half"),
     "answered-by-rule": () => ask("stated"),

@@ -143,6 +143,17 @@ describeRule("hidden-rule", {
     hiding(rule(String.raw`~.*\.php`), admin),
     /such as \/shop\/admin\/.php, to the same backend/,
   ],
+  "such an expression with retries": [
+    hiding(rule(String.raw`~.*\.php`, "app", [], { retry: { attempts: 2 } }), admin),
+    /to the same backend without/,
+  ],
+  "such an expression in a route that the Gateway's login excepts": [
+    gateway +
+      onGateway("login", { ...basicAuth, except: [{ routes: [{ name: "open", namespace: "shop" }] }] }) +
+      route("shop/open", [rule(String.raw`~.*\.php`)]) +
+      shop(rule("/shop/admin")),
+    /to the same backend without HTTPFilter edge\/login/,
+  ],
   "an expression that opens a part of a guarded prefix": [hiding(rule("~/shop/admin/[a-z]+.css"), admin)],
   "an expression with another backend": [hiding(rule(String.raw`~.*\.css`, "static"), admin)],
   "an equal match without the login": [hiding(rule("/shop/admin"), admin), /without HTTPFilter shop\/login/],
@@ -358,6 +369,8 @@ const forPaths = (action: string, ...paths: readonly string[]) =>
 const rewriting = (from: string, path: object) => rule(from, "app", [{ type: "URLRewrite", urlRewrite: { path } }]);
 const replacing = (from: string, to: string) => rewriting(from, { type: "ReplacePrefixMatch", replacePrefixMatch: to });
 
+const denyingAdmin = gateway + onGateway("deny", policy("DENY", { permissions: [{ pathPrefix: "/admin" }] }));
+
 describeRule("rewritten-path", {
   "a stripped prefix": [
     forPaths("DENY", "/admin") + shop(replacing("/shop", "/")),
@@ -368,6 +381,11 @@ describeRule("rewritten-path", {
     /\/a to \/admin\/b/,
   ],
   "a way out of the allowed paths": [forPaths("ALLOW", "/public") + shop(replacing("/public", "/")), /\/public to \/,/],
+  "a policy of the Gateway": [
+    denyingAdmin + shop(replacing("/de", "/"), rule("/")),
+    /rewrites \/de\/admin to \/admin,/,
+  ],
+  "a policy of the Gateway for another backend": [denyingAdmin + shop(replacing("/de", "/"), rule("/", "other"))],
   "a policy with both paths": [forPaths("DENY", "/admin", "/shop/admin") + shop(replacing("/shop", "/"))],
   "a policy with the client's path": [forPaths("DENY", "/shop/admin") + shop(replacing("/shop", "/"))],
   "a rewrite to other paths": [forPaths("DENY", "/admin") + shop(replacing("/shop", "/v2"))],
@@ -555,8 +573,27 @@ const moving = (from: string, replacePrefixMatch: string, backend = "app", guard
 describeRule("guarded-rewrite", {
   "a rewrite that includes a guarded path": [hiding(admin, moving("/open", "/shop")), /answers 403/],
   "a rewrite to a guarded path": [hiding(admin, moving("/open", "/shop/admin/a")), /without that guard/],
+  "one pattern in an open and a guarded rule": [
+    filter("strip", { pathRewrite: { pattern: "^/shop(/|$)(.*)", replacement: "/$2" } }) +
+      hiding(rule("/shop", "app", ["strip"]), rule("/shop/admin", "app", ["login", "strip"])),
+  ],
   "a rewrite to other paths": [hiding(admin, moving("/open", "/docs"))],
   "a rewrite with the guard": [hiding(admin, moving("/open", "/", "app", ["login"]))],
   "guarded paths with their own rule": [hiding(moving("/app/admin", "/admin", "app", ["login"]), moving("/app", "/"))],
   "an open part of a guarded application": [hiding(rule("/", "app", ["login"]), moving("/status", "/healthz"))],
+});
+
+const ignoringCase = (path: string) =>
+  withClass({ paths: { case: "Insensitive" }, trafficExtensions: { luaNamespaces: ["shop"] } }) +
+  gateway +
+  shop(rule("/a", "app", ["own"])) +
+  filter("own", {
+    lua: {
+      inlineCode: `function envoy_on_request(h) if ${path} == "/a/b" then h:respond({[":status"] = "403"}, "") end end`,
+    },
+  });
+
+describeRule("path-case", {
+  "a script that compares the path": [ignoringCase('h:headers():get(":path")'), /also takes \/A, and the script/],
+  "a script that ignores case too": [ignoringCase('h:headers():get(":path"):lower()')],
 });

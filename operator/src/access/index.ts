@@ -3,7 +3,14 @@ export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, prefligh
 export { holds, type Sample, testsIn } from "./conditions/sample.ts";
 export { findRequest, type Space, tryFindRequest } from "./conditions/search.ts";
 export * from "./effects.ts";
+export { createExceptionLimits, ownsGuarded, routesReachedBy } from "./exceptions.ts";
 export { codeRefuses, formatRange, guardLabel, type Network, networkOf, type Premise } from "./premises.ts";
 export { pathsAtBackend, pathsLeadingTo } from "./rewritten-paths.ts";
-export * from "./route-guards.ts";
+export { asksServer, reasonOfRemoval } from "./overrides.ts";
+export { coversPaths, overlap, startOf, takesAll } from "./paths.ts";
+export { createDetours } from "./rewrites.ts";
+export { lostGuards, mayHaveGuards, onlyChanges } from "./route-guards.ts";
+export { isClosedBy, type Rule, type Rules, rulesOf, sharesBackend } from "./rules.ts";
+export { type Narrowing, refusals, type Step } from "./step.ts";
+export { stepsOf } from "./steps.ts";
 export * from "./verdict.ts";

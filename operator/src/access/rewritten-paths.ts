@@ -2,7 +2,9 @@
 // for rewrites that replace the start of a path and keep the rest.
 import type { PathChange, PathMatch } from "../core/ir/index.ts";
 import { literalPrefix, parseRegex, regexTokens } from "../core/lib/index.ts";
+import { replaceRegex } from "../core/replay/index.ts";
 import { inAnyCase, pathPattern, wholePathPattern } from "../filters/index.ts";
+import { withoutSlash as bare } from "./paths.ts";
 
 /** Each new path has this `start`. */
 type Shape = { readonly start: string } & (
@@ -28,20 +30,35 @@ function shapeOf(match: PathMatch, change: PathChange): Shape {
   return { kind: "keeps-rest", head: `${anchor ? "" : ".*"}(?:${head})`, start };
 }
 
-const bare = (prefix: string): string => prefix.replace(/\/$/, "");
+/** What a pattern makes of the paths of a match, if it replaces a literal start that all of them have. */
+function replacedStart({ kind, value }: PathMatch, change: PathChange & { kind: "regex" }): PathMatch | undefined {
+  const [, anchor, head = ""] = withRest.exec(change.pattern) ?? [];
+  const [regex, probe] = [parseRegex(change.pattern), kind === "exact" ? value : `${bare(value)}/~`];
+  if (kind === "regex" || !anchor || !/^[\w/-]*(?:\((?:\?:)?\/\|\$\))?$/.test(head)) return undefined;
+  if (regex.kind === "invalid" || !regex.matches(probe)) return undefined;
+  const result = replaceRegex(change.pattern, change.substitution, probe);
+  if (kind === "exact") return { kind, value: result };
+  return result.endsWith("/~") ? { kind, value: result.slice(0, -2) || "/" } : undefined;
+}
+
+/** Whether we know exactly which paths a rewrite makes, and of which. Otherwise our answers take in too many. */
+export const isExact = (match: PathMatch, change: PathChange): boolean =>
+  change.kind !== "regex" ||
+  (shapeOf(match, change).kind === "keeps-rest" && replacedStart(match, change) !== undefined);
 
 /** The paths that a rule sends to its backends. Undefined if its pattern does not tell. */
 export function pathsAtBackend(match: PathMatch, change: PathChange | undefined): PathMatch | undefined {
   if (change === undefined) return match;
   const { kind, start } = shapeOf(match, change);
   if (kind === "other") return undefined;
-  return kind === "fixed" ? { kind: "exact", value: start } : { kind: "prefix", value: bare(start) || "/" };
+  if (kind === "fixed") return { kind: "exact", value: start };
+  return (change.kind === "regex" && replacedStart(match, change)) || { kind: "prefix", value: bare(start) || "/" };
 }
 
 export type Leading =
   { readonly kind: "none" | "all" | "unknown" } | { readonly kind: "some"; readonly pattern: string };
 
-/** Which paths of a rule its rewrite turns into those of `target`, in any case. */
+/** Which paths of a rule its rewrite turns into those of `target` in any case. The `pattern` has the case of the `target`. */
 export function pathsLeadingTo(target: PathMatch, match: PathMatch, change: PathChange): Leading {
   const shape = shapeOf(match, change);
   const base = bare(shape.start).toLowerCase();
@@ -63,7 +80,7 @@ export function pathsLeadingTo(target: PathMatch, match: PathMatch, change: Path
     rest.startsWith("/") && (bringsSlash || rest + tail === "/")
       ? `/?${pathPattern(rest.slice(1))}`
       : pathPattern(rest);
-  return { kind: "some", pattern: inAnyCase(shape.head + joint + tail) };
+  return { kind: "some", pattern: shape.head + joint + tail };
 }
 
 /** Splits a match into the text with which its paths start, and a pattern for the rest. */

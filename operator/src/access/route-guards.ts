@@ -1,15 +1,28 @@
-// Compares the verdicts on a host's routes, for the requests that a backend may read as those of another route.
-import { filtersOfRoute, isClosed, type RequestFilter, type Route, type VirtualHost } from "../core/ir/index.ts";
+// The guards of a host's routes, and which of them one route lacks that another has.
+import {
+  type FilterException,
+  filtersOfRoute,
+  isClosed,
+  type PathMatch,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+} from "../core/ir/index.ts";
+import { deepEqual } from "../core/lib/index.ts";
+import { choosesClients, isEnvoyFilter, isOf, knownFilters, lua, traitsOf } from "../filters/index.ts";
 import { circumstancesOf } from "./effects.ts";
-import { choosesClients, isEnvoyFilter, knownFilters, traitsOf } from "../filters/index.ts";
+import { lower, overlap } from "./paths.ts";
 import { whoPasses } from "./verdict.ts";
 
 export type Guard = {
   /** A body limit in bytes, or a text that is equal for equal guards. */
   readonly id: number | string;
-  /** Its exceptions on the route. Those by path are left out, since they match no path with a second reading. */
-  readonly except: readonly string[];
+  /** Its exceptions on the route. */
+  readonly except: readonly FilterException[];
+  /** The paths of the route. If left out, no exception by path counts against the guard. */
+  readonly path?: PathMatch | undefined;
   readonly choosesClients: boolean;
+  readonly filter?: RequestFilter;
 };
 
 /** Everything that a route has in order to reject or throttle requests. */
@@ -22,72 +35,68 @@ export type Guards = {
   readonly isGuarded: boolean;
 };
 
-/**
- * Whether every request of the first route passes all guards of the second. If so, a request that is meant for the
- * second route misses no guard by taking the first.
- */
-export const satisfies = ({ all: given }: Guards, { some: wanted }: Pick<Guards, "some">): boolean =>
-  given === undefined || wanted.every((guard) => enforces(given, guard));
+/** The guards of the second route that a request misses by taking the first. */
+export const lostGuards = ({ all: given }: Guards, { some: wanted }: Pick<Guards, "some">): readonly Guard[] =>
+  given === undefined ? [] : wanted.filter((guard) => !enforces(given, guard));
+
+export const satisfies = (own: Guards, other: Pick<Guards, "some">): boolean => lostGuards(own, other).length === 0;
 
 /** Whether a client whom the second route refuses may get through the first. */
-export const admitsOthers = (own: Guards, { some }: Guards): boolean =>
-  !satisfies(own, { some: some.filter((guard) => guard.choosesClients) });
+export const admitsOthers = (own: Guards, other: Pick<Guards, "some">): boolean =>
+  lostGuards(own, other).some((guard) => guard.choosesClients);
 
 const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
   given.some(
     ({ id, except }) =>
       (typeof id === "number" && typeof wanted.id === "number" ? id <= wanted.id : id === wanted.id) &&
-      except.every((entry) => wanted.except.includes(entry)),
+      except.every(
+        (entry) =>
+          (entry.path && !(wanted.path && overlap(lower(entry.path), lower(wanted.path)))) ||
+          wanted.except.some((other) => deepEqual(entry, other)),
+      ),
   );
 
-/** The guards of each route of a host. None if they cannot differ, and each path has one rule. */
-export function guardsOfRoutes(host: VirtualHost): readonly { readonly route: Route; readonly guards: Guards }[] {
-  const { routes } = host;
-  // The other filters of the listener are the same for all routes.
-  const filters = host.filters?.filter(({ except }) => except?.some(({ isByRoute }) => isByRoute)) ?? [];
-  if (filters.length === 0 && !host.ignoresCase && !routes.some(mayHaveGuards)) return [];
-  const overridden = [...new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension)))];
-  return routes.map((route) => ({ route, guards: guardsOf(route, filters, overridden) }));
-}
+const open: Guards = { some: [], all: [], isGuarded: false };
 
-/**
- * `overridden` names the extensions that any route of the host overrides. Each configuration of these counts as a guard,
- * since it may be the stricter one.
- */
-function guardsOf(route: Route, filters: readonly RequestFilter[], overridden: readonly string[]): Guards {
-  const { action, overrides } = route;
-  // A route that only answers errors counts as a guard: an invalid guard may be the cause, and a `directResponse` with
-  // an error keeps clients out too.
-  if (isClosed(action))
-    return { some: [{ id: "closed", except: [], choosesClients: true }], all: undefined, isGuarded: true };
-  const ofModules = overridden.map((name): Guard => {
-    const override = overrides?.find(({ extension }) => extension === name);
-    return { id: JSON.stringify([name, override?.filterName, override?.config]), except: [], choosesClients: false };
-  });
-  const verdicts = whoPasses(route, {
-    filters,
-    besides: () => [],
-    circumstancesOf: () => circumstancesOf(undefined, {}),
-  });
-  const ways = verdicts.map(({ passed }) => [
-    ...ofModules,
-    ...passed.flatMap(({ filter, effect }) => (filter ? identify(filter, effect !== "changes") : [])),
-  ]);
-  const some = ways.flat();
-  return {
-    some,
-    all: some.filter((guard) => ways.every((guards) => enforces(guards, guard))),
-    isGuarded: verdicts.every(({ access }) => access === "guarded"),
+/** An invalid guard may be why a route only answers errors, and a `directResponse` keeps clients out too. */
+const closed: Guards = { some: [{ id: "closed", except: [], choosesClients: true }], all: undefined, isGuarded: true };
+
+/** Returns a function for the guards of a host's route, without those of the listener that all its routes have. */
+export function createGuards({ routes, filters: ofListener = [] }: VirtualHost): (route: Route) => Guards {
+  const filters = ofListener.filter(({ except }) => except?.some(({ isByRoute }) => isByRoute));
+  const overridden = [...new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension)))];
+  const place = { filters, besides: () => [], circumstancesOf: () => circumstancesOf(undefined, {}) };
+  return (route) => {
+    if (isClosed(route.action)) return closed;
+    if (filters.length + overridden.length === 0 && !mayHaveGuards(route)) return open;
+    // Each configuration of a module counts as a guard, since it may be the stricter one.
+    const ofModules = overridden.map((name): Guard => {
+      const override = route.overrides?.find(({ extension }) => extension === name);
+      return { id: JSON.stringify([name, override?.filterName, override?.config]), except: [], choosesClients: false };
+    });
+    const verdicts = whoPasses(route, place);
+    const ways = verdicts.map(({ passed }) => [
+      ...ofModules,
+      ...passed.flatMap(({ filter, effect }) =>
+        filter ? guardOf(filter, effect !== "changes", route.match.path) : [],
+      ),
+    ]);
+    const some = ways.flat();
+    return {
+      some,
+      all: some.filter((guard) => ways.every((guards) => enforces(guards, guard))),
+      isGuarded: verdicts.every(({ access }) => access === "guarded"),
+    };
   };
 }
 
-/** The guards of a listener that except some routes by name. They still apply to the paths that no route takes. */
-export const guardsOfRest = ({ filters = [] }: VirtualHost): readonly Guard[] =>
-  filters.filter(({ except }) => except?.some(({ routes }) => routes)).flatMap((filter) => identify(filter, true));
+/** A script refuses a request by a response of its own, by an error, or by replacing the status. */
+export const onlyChanges = (filter: RequestFilter): boolean =>
+  isOf(lua, filter) && !/respond|error|assert|:status/.test(filter.config.inlineCode);
 
-function identify(filter: RequestFilter, mayRefuse: boolean): readonly Guard[] {
+export function guardOf(filter: RequestFilter, mayRefuse = true, path?: PathMatch): readonly Guard[] {
   const traits = traitsOf(filter);
-  if (!(traits.isGuard ?? traits.restricts ?? traits.limitsBody)) return [];
+  if (!(traits.isGuard ?? traits.restricts ?? traits.limitsBody) || onlyChanges(filter)) return [];
   const { origin, except: entries = [] } = filter;
   const id =
     traits.limitsBody && isEnvoyFilter(filter)
@@ -95,8 +104,8 @@ function identify(filter: RequestFilter, mayRefuse: boolean): readonly Guard[] {
       : origin
         ? `${origin.namespace}/${origin.name}`
         : JSON.stringify(filter);
-  const except = entries.flatMap((entry) => ((entry.path ?? entry.unless) ? [] : JSON.stringify(entry)));
-  return id === undefined ? [] : [{ id, except, choosesClients: mayRefuse && choosesClients(traits) }];
+  const except = entries.filter(({ unless }) => unless === undefined);
+  return id === undefined ? [] : [{ id, except, path, filter, choosesClients: mayRefuse && choosesClients(traits) }];
 }
 
 /** A quick test for whether a route may have guards, which spares most hosts the full comparison. */

@@ -76,16 +76,16 @@ function takesAnyPath({ kind, value }: PathMatch): boolean {
   return regex.kind !== "invalid" && arbitraryPaths.every(regex.matches);
 }
 
-/** The parts of a request by which a filter's own policies decide who gets through. */
-export const partsDecidingAt = (filter: RequestFilter): readonly ("path" | "method")[] =>
-  partsDecidingIn(effectsOf({ ...filter, except: [] }, circumstancesOf(undefined, {})));
+/** The tests of path and method by which a filter's own policies decide who gets through. */
+export const testsDecidingAt = (filter: RequestFilter) =>
+  testsDecidingIn(effectsOf({ ...filter, except: [] }, circumstancesOf(undefined, {})));
 
-const partsDecidingIn = remembering(({ cases }: ReturnType<typeof effectsOf>) => {
-  const tests = cases.flatMap(({ shown }) => (shown === preflight ? [] : testsIn(shown)));
-  return (["path", "method"] as const).filter((part) =>
-    tests.some((each) => each.on === part && !deepEqual(each, everyPath)),
-  );
-});
+const testsDecidingIn = remembering(({ cases }: ReturnType<typeof effectsOf>) =>
+  cases
+    .flatMap(({ shown }) => (shown === preflight ? [] : testsIn(shown)))
+    .flatMap(({ on, ...test }) => (on === "path" || on === "method" ? ({ ...test, on } as const) : []))
+    .filter((test) => !deepEqual(test, everyPath)),
+);
 
 /** The place at which a rule is served. */
 export type Place = Listener & {

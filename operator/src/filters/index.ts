@@ -7,7 +7,7 @@ export type { ExternalAuth } from "./external-auth/index.ts";
 export { endpointPicker, pickedEndpoint, pickerHeaderFilter } from "./external-processor/index.ts";
 export { remainingRemoval, removesByPattern } from "./header-mutation/removal.ts";
 export * from "./kit/index.ts";
-export { externalAuth, oidc, respond, sessionPersistence } from "./list.ts";
+export { externalAuth, lua, oidc, respond, sessionPersistence } from "./list.ts";
 export * from "./lookup.ts";
 export * from "./routing.ts";
 export { limitsOfNamespace, scriptLimitsIn } from "./lua/limits.ts";

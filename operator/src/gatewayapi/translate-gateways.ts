@@ -217,7 +217,7 @@ export function createGatewaySide(
   const ofListeners = {
     stated,
     conflictsOf: createClaims(graph, stated),
-    hasGuardedRoute: createGuardedRoutes(graph, inputs.store, filterTargets, labels, guardRequirements),
+    hasGuardedRoute: createGuardedRoutes(graph, inputs.store, filterTargets, labels, guardRequirements, stated),
   };
   // A ListenerSet is served only if its Gateway is.
   const gateways = createGateways(graph, inputs, { ...ofListeners, own, classes, gatewayTls, parameters });

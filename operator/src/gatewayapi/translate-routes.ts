@@ -234,7 +234,6 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
       routesOfHost,
       standInsAt: budgets.standInsAt,
       receivedRules: receivers.rules,
-      routeObjects: gatewaySide.routeObjects,
       guards,
     },
     live,

@@ -93,7 +93,8 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     ),
     ...clientCertificateHeader(clients, options.validation),
     // By default, paths are normalized to the only form that the Gateway API allows in a route's match:
-    // xds/route/parameter-routes.ts has the reasons.
+    // If Envoy kept `%2F` by default, a backend might decode it past a guard (CVE-2021-31920 of Istio). A route cannot
+    // choose, because Envoy normalizes before it selects one.
     normalizePath: true,
     mergeSlashes: !http.keepsRepeatedSlashes,
     // "app.example.com." is the same host (RFC 3986, 3.2.2).

@@ -133,6 +133,33 @@ the last spec with except:
                             value_match.safe_regex:
                               google_re2: {}
                               regex: GET
+                        - not_matcher.single_predicate:
+                            input:
+                              name: header
+                              typed_config:
+                                "@type": HttpRequestHeaderMatchInput
+                                header_name: x-http-method-override
+                            value_match.safe_regex:
+                              google_re2: {}
+                              regex: (?i)[^G].*|G(?:|[^E].*|E(?:|[^T].*|T(?:.+)))
+                        - not_matcher.single_predicate:
+                            input:
+                              name: header
+                              typed_config:
+                                "@type": HttpRequestHeaderMatchInput
+                                header_name: x-http-method
+                            value_match.safe_regex:
+                              google_re2: {}
+                              regex: (?i)[^G].*|G(?:|[^E].*|E(?:|[^T].*|T(?:.+)))
+                        - not_matcher.single_predicate:
+                            input:
+                              name: header
+                              typed_config:
+                                "@type": HttpRequestHeaderMatchInput
+                                header_name: x-method-override
+                            value_match.safe_regex:
+                              google_re2: {}
+                              regex: (?i)[^G].*|G(?:|[^E].*|E(?:|[^T].*|T(?:.+)))
                         - single_predicate:
                             input:
                               name: header
@@ -142,14 +169,12 @@ the last spec with except:
                             value_match.safe_regex:
                               google_re2: {}
                               regex: /public(?:/.*)?(?:\?.*)?
-                        - single_predicate:
+                        - not_matcher.single_predicate:
                             input: (as in apiKeyAuth, 61fd344f)
                             value_match.safe_regex:
                               google_re2: {}
-                              regex: /(?:(?:\.|%20)*(?:[^/?#;%\\. \t]|%(?i:2[1246-9a-d]|3[0-9acde]|5[0-9abd-f]|7[0-9a-e]|c[2-9a-f]|[4689abd-f][0-9a-f]))(?:(?:[^/?#;%\\.
-                                \t]|%(?i:2[1246-9a-d]|3[0-9acde]|5[0-9abd-f]|7[0-9a-e]|c[2-9a-f]|[4689abd-f][0-9a-f]))|(?:\.|%20))*/)*(?:(?:\.|%20)*(?:[^/?#;%\\.
-                                \t]|%(?i:2[1246-9a-d]|3[0-9acde]|5[0-9abd-f]|7[0-9a-e]|c[2-9a-f]|[4689abd-f][0-9a-f]))(?:(?:[^/?#;%\\.
-                                \t]|%(?i:2[1246-9a-d]|3[0-9acde]|5[0-9abd-f]|7[0-9a-e]|c[2-9a-f]|[4689abd-f][0-9a-f]))|(?:\.|%20))*)?(?:\?.*)?
+                              regex: (?i)[^?]*(?:(?:[/\\]|%(?:25)*(?:2f|5c))(?:[ \t]|%(?:25)*20|%(?:25)*[01][0-9a-f])*(?:\.|%(?:25)*2e)(?:(?:\.|%(?:25)*2e)|(?:[
+                                \t]|%(?:25)*20|%(?:25)*[01][0-9a-f]))*(?:(?:[/\\]|%(?:25)*(?:2f|5c))|[;?#]|%(?:25)*(?:3b|3f|23)|%(?:25)*[01][0-9a-f]|$)|%(?:25)*(?:c[01]|[ef]0%(?:25)*8|u[0-9a-f]{4}|[0-9a-f]?%(?:25)*(?:3[0-9]|[46][1-6]))).*
                   on_match.action:
                     name: "true"
                     typed_config:
@@ -187,9 +212,9 @@ the last spec with except:
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]client
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]original[-_.]url
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]rewrite[-_.]url
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method[-_.]override
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]method[-_.]override
+                - remove_on_match.key_matcher.safe_regex.regex: x(?:[-]http(?:[-]method(?:[_]override|[.]override)|[_]method[-_.]override|[.]method[-_.]override)|[_]http[-_.]method[-_.]override|[.]http[-_.]method[-_.]override)
+                - remove_on_match.key_matcher.safe_regex.regex: x(?:[-]http(?:[_]method|[.]method)|[_]http[-_.]method|[.]http[-_.]method)
+                - remove_on_match.key_matcher.safe_regex.regex: x(?:[-]method(?:[_]override|[.]override)|[_]method[-_.]override|[.]method[-_.]override)
           - name: gatewright.except/switch
             typed_config:
               "@type": Config
@@ -217,6 +242,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in apiKeyAuth, 8e076d74)
+      gatewright.listener.first: (as in apiKeyAuth, 3b243964)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

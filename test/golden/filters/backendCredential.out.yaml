@@ -302,7 +302,21 @@ the last spec with except:
                         "@type": FilterStateInput
                         key: gatewright.except/shop/filter
                     value_match.exact: "true"
-                - not_matcher: (as in apiKeyAuth, bbab7d80)
+                - and_matcher.predicate:
+                    - not_matcher.single_predicate:
+                        input: (as in apiKeyAuth, 61fd344f)
+                        value_match.safe_regex:
+                          google_re2: {}
+                          regex: /(?:(?:\.|%20)*(?:[^/?#;%\\. \t]|%(?i:2[1246-9a-d]|3[0-9acde]|5[0-9abd-f]|7[0-9a-e]|c[2-9a-f]|[4689abd-f][0-9a-f]))(?:(?:[^/?#;%\\.
+                            \t]|%(?i:2[1246-9a-d]|3[0-9acde]|5[0-9abd-f]|7[0-9a-e]|c[2-9a-f]|[4689abd-f][0-9a-f]))|(?:\.|%20))*/)*(?:(?:\.|%20)*(?:[^/?#;%\\.
+                            \t]|%(?i:2[1246-9a-d]|3[0-9acde]|5[0-9abd-f]|7[0-9a-e]|c[2-9a-f]|[4689abd-f][0-9a-f]))(?:(?:[^/?#;%\\.
+                            \t]|%(?i:2[1246-9a-d]|3[0-9acde]|5[0-9abd-f]|7[0-9a-e]|c[2-9a-f]|[4689abd-f][0-9a-f]))|(?:\.|%20))*)?(?:\?.*)?
+                    - single_predicate:
+                        input: (as in apiKeyAuth, 61fd344f)
+                        value_match.safe_regex:
+                          google_re2: {}
+                          regex: (?i)[^?]*(?:(?:[/\\]|%(?:25)*(?:2f|5c))(?:[ \t]|%(?:25)*20|%(?:25)*[01][0-9a-f])*(?:\.|%(?:25)*2e)(?:(?:\.|%(?:25)*2e)|(?:[
+                            \t]|%(?:25)*20|%(?:25)*[01][0-9a-f]))*(?:(?:[/\\]|%(?:25)*(?:2f|5c))|[;?#]|%(?:25)*(?:3b|3f|23)|%(?:25)*[01][0-9a-f]|$)|%(?:25)*(?:c[01]|[ef]0%(?:25)*8|u[0-9a-f]{4}|[0-9a-f]?%(?:25)*(?:3[0-9]|[46][1-6]))).*|[^?]*%25[0-9a-f]{2}.*|(?:[^?]*public).*
                 - and_matcher.predicate:
                     - (as in apiKeyAuth, ea74f2ff)
                     - single_predicate:
@@ -310,7 +324,7 @@ the last spec with except:
                         value_match.safe_regex:
                           google_re2: {}
                           regex: (?:(?i)(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)public(?:(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)(?:[^/;?]|(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+))*)?)(?:;[^/?]*)?(?:\?.*)?
-                    - (as in apiKeyAuth, bbab7d80)
+                    - (as in backendCredential, bbab7d80)
                 - single_predicate:
                     input:
                       name: header
@@ -330,29 +344,17 @@ the last spec with except:
                       google_re2: {}
                       regex: .+
                 - single_predicate:
-                    input:
-                      name: header
-                      typed_config:
-                        "@type": HttpRequestHeaderMatchInput
-                        header_name: x-http-method-override
+                    input: (as in apiKeyAuth, be483dda)
                     value_match.safe_regex:
                       google_re2: {}
                       regex: .+
                 - single_predicate:
-                    input:
-                      name: header
-                      typed_config:
-                        "@type": HttpRequestHeaderMatchInput
-                        header_name: x-http-method
+                    input: (as in apiKeyAuth, 6eb78006)
                     value_match.safe_regex:
                       google_re2: {}
                       regex: .+
                 - single_predicate:
-                    input:
-                      name: header
-                      typed_config:
-                        "@type": HttpRequestHeaderMatchInput
-                        header_name: x-method-override
+                    input: (as in apiKeyAuth, cf5aad3c)
                     value_match.safe_regex:
                       google_re2: {}
                       regex: .+
@@ -381,7 +383,10 @@ the last spec with except:
                   matcher_list.matchers.0:
                     predicate.or_matcher.predicate:
                       - (as in backendCredential, 931796fa)
-                      - (as in apiKeyAuth, a2e30324)
+                      - and_matcher.predicate:
+                          - (as in apiKeyAuth, ea74f2ff)
+                          - (as in apiKeyAuth, 33d49626)
+                          - (as in apiKeyAuth, 3f15c149)
                     on_match.action:
                       name: except
                       typed_config:

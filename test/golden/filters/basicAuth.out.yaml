@@ -82,7 +82,7 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in basicAuth, 326ff60a)
           - (as in basicAuth, b76e137e)
@@ -95,9 +95,9 @@ the last spec with except:
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]user
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]original[-_.]url
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]rewrite[-_.]url
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method[-_.]override
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]method[-_.]override
+                - (as in apiKeyAuth, 80feb9cc)
+                - (as in apiKeyAuth, 85cc9d90)
+                - (as in apiKeyAuth, 965d5eb9)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
@@ -106,6 +106,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in basicAuth, f0ed334b)
+      gatewright.listener.first: (as in basicAuth, 95211270)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -68,7 +68,7 @@ the last spec with except:
           gatewright.listener.first:
             "@type": FilterChainConfigPerRoute
             filter_chain.filters:
-              - (as in apiKeyAuth, 2bcb1fdd)
+              - (as in apiKeyAuth, 84904bb6)
               - (as in apiKeyAuth, c7e5af7e)
               - name: envoy.filters.http.body_size_limit
                 typed_config.@type: Config
@@ -79,9 +79,9 @@ the last spec with except:
                   mutations.request_mutations:
                     - remove_on_match.key_matcher.safe_regex.regex: x[-_.]original[-_.]url
                     - remove_on_match.key_matcher.safe_regex.regex: x[-_.]rewrite[-_.]url
-                    - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method[-_.]override
-                    - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method
-                    - remove_on_match.key_matcher.safe_regex.regex: x[-_.]method[-_.]override
+                    - (as in apiKeyAuth, 80feb9cc)
+                    - (as in apiKeyAuth, 85cc9d90)
+                    - (as in apiKeyAuth, 965d5eb9)
               - (as in apiKeyAuth, f58f0584)
               - name: gatewright.passed
                 typed_config:
@@ -106,17 +106,17 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in bodyLimit, 593a7d26)
           - (as in apiKeyAuth, 1961be33)
-          - (as in bodyLimit, 7d5d38e7)
+          - (as in bodyLimit, 317ac504)
           - (as in apiKeyAuth, f58f0584)
           - (as in bodyLimit, 61a2bcce)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
     routes:
-      - (as in bodyLimit, d08fe592)
+      - (as in bodyLimit, 3a604e7c)
       - (as in apiKeyAuth, b6d93348)
       - match.prefix: /
         direct_response.status: 404
@@ -125,6 +125,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in bodyLimit, 7d745cc1)
+      gatewright.listener.first: (as in bodyLimit, 4ca3117c)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -77,7 +77,17 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - name: gatewright.except/db06442ac97a
+            typed_config:
+              "@type": RBAC
+              shadow_rules_stat_prefix: except_
+              shadow_matcher:
+                matcher_list.matchers.0:
+                  predicate.or_matcher.predicate:
+                    - (as in apiKeyAuth, 2b630dae)
+                    - (as in backendCredential, 0c093414)
+                  on_match: (as in apiKeyAuth, bbbce7a0)
+                on_no_match: (as in apiKeyAuth, ac1de8ee)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in bodyLimit, 03808be1)
           - (as in apiKeyAuth, f58f0584)
@@ -113,6 +123,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in cache, bf23d583)
+      gatewright.listener.first: (as in cache, 799aa272)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

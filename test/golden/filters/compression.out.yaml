@@ -131,7 +131,7 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in cache, 758a311a)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in compression, c57812e4)
           - (as in compression, e0989552)
@@ -148,6 +148,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in compression, 19d2bcf3)
+      gatewright.listener.first: (as in compression, 6b24223e)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

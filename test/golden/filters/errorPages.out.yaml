@@ -140,7 +140,7 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in cache, 758a311a)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in errorPages, 50cbbeb8)
           - (as in errorPages, f99cd0b8)
@@ -154,6 +154,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in errorPages, f0d06fe9)
+      gatewright.listener.first: (as in errorPages, aeb05c0f)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -238,7 +238,7 @@ the last spec with except:
             "@type": CompositePerRoute
             matcher:
               matcher_list.matchers.0:
-                predicate: (as in apiKeyAuth, b38c09d3)
+                predicate: (as in apiKeyAuth, 10affdbb)
                 on_match.action:
                   name: except
                   typed_config:
@@ -251,7 +251,7 @@ the last spec with except:
                             object_key: gatewright.except/db06442ac97a
                             format_string.text_format_source.inline_string: "true"
                             factory_key: envoy.string
-                      - (as in bodyLimit, 7d5d38e7)
+                      - (as in bodyLimit, 317ac504)
               on_no_match.matcher: (as in externalProcessor, 20c50d81)
           gatewright.slot.1:
             "@type": CompositePerRoute

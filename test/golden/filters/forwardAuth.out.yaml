@@ -21,7 +21,6 @@ each spec:
           - x-rewrite_url
           - x_rewrite-url
           - x_rewrite_url
-          - x-http-method-override
           - x-http-method_override
           - x-http_method-override
           - x-http_method_override
@@ -29,11 +28,9 @@ each spec:
           - x_http-method_override
           - x_http_method-override
           - x_http_method_override
-          - x-http-method
           - x-http_method
           - x_http-method
           - x_http_method
-          - x-method-override
           - x-method_override
           - x_method-override
           - x_method_override
@@ -51,7 +48,7 @@ each spec:
             name: gatewright.forward_auth
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, 33d3df81)
+              default_source_code.inline_string: (long text, 78ce1f5c)
               stat_prefix: forward_auth
               clear_route_cache: false
               filter_context:
@@ -77,14 +74,14 @@ each spec:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        request_headers_to_remove: (as in forwardAuth, 565e64f0)
+        request_headers_to_remove: (as in forwardAuth, 4097cef4)
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
             name: gatewright.forward_auth
             typed_config:
               "@type": Lua
-              default_source_code: (as in forwardAuth, 17af24ef)
+              default_source_code: (as in forwardAuth, 82c03d51)
               stat_prefix: forward_auth
               clear_route_cache: false
               filter_context:
@@ -115,11 +112,11 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
-          - (as in forwardAuth, 1e0ac7ad)
+          - (as in forwardAuth, 0d484426)
           - (as in apiKeyAuth, 1961be33)
-          - (as in basicAuth, fb901472)
+          - (as in basicAuth, af2c52ec)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
@@ -130,7 +127,7 @@ the last spec with except:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        request_headers_to_remove: (as in forwardAuth, 565e64f0)
+        request_headers_to_remove: (as in forwardAuth, 4097cef4)
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
       - match.prefix: /
@@ -140,6 +137,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in forwardAuth, 270e2bc9)
+      gatewright.listener.first: (as in forwardAuth, fe5592d1)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -52,7 +52,7 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in geoIP, 7a3ebd49)
           - (as in geoIP, e69a855b)
@@ -65,9 +65,9 @@ the last spec with except:
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]asn
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]original[-_.]url
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]rewrite[-_.]url
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method[-_.]override
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]method[-_.]override
+                - (as in apiKeyAuth, 80feb9cc)
+                - (as in apiKeyAuth, 85cc9d90)
+                - (as in apiKeyAuth, 965d5eb9)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
@@ -76,6 +76,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in geoIP, 94c5e1d2)
+      gatewright.listener.first: (as in geoIP, 19784f81)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

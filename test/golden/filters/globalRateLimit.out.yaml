@@ -153,13 +153,13 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in globalRateLimit, 2762dd28)
           - (as in globalRateLimit, df9f3c20)
           - (as in globalRateLimit, 09a6863a)
           - (as in apiKeyAuth, 1961be33)
-          - (as in bodyLimit, 7d5d38e7)
+          - (as in bodyLimit, 317ac504)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
@@ -168,6 +168,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in globalRateLimit, 9cc7a283)
+      gatewright.listener.first: (as in globalRateLimit, e392e5c2)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

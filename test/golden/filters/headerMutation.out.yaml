@@ -81,7 +81,7 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in cache, 758a311a)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in headerMutation, 80edc89d)
           - (as in headerMutation, 279fcf9f)
@@ -94,6 +94,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in headerMutation, 96b60463)
+      gatewright.listener.first: (as in headerMutation, 2ab1261b)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -43,7 +43,7 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in cache, 758a311a)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in headerToMetadata, 4580c4db)
           - (as in apiKeyAuth, f58f0584)
@@ -54,6 +54,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in headerToMetadata, 019a3e2c)
+      gatewright.listener.first: (as in headerToMetadata, c13eb126)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -28,4 +28,4 @@ the last spec with except:
       - match.prefix: /
         direct_response.status: 404
         name: none
-    typed_per_filter_config: (as in directResponse, 48cea87d)
+    typed_per_filter_config: (as in directResponse, e395d75c)

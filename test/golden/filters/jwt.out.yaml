@@ -140,14 +140,14 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in basicAuth, 326ff60a)
           - (as in jwt, 8b53c63b)
           - (as in jwt, e465b359)
           - (as in jwt, 177d6671)
           - (as in apiKeyAuth, 1961be33)
-          - (as in basicAuth, fb901472)
+          - (as in basicAuth, af2c52ec)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
@@ -156,6 +156,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in jwt, 0c97143a)
+      gatewright.listener.first: (as in jwt, 59ead04f)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -365,7 +365,7 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in localRateLimit, 7a2a61ff)
           - name: gatewright.limit/shop/filter for Gateway shop/web
@@ -417,13 +417,13 @@ the last spec with except:
                     text_format_source.inline_string: "4999500"
                   factory_key: envoy.string
           - (as in apiKeyAuth, 1961be33)
-          - (as in bodyLimit, 7d5d38e7)
+          - (as in bodyLimit, 317ac504)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
     routes: (as in apiKeyAuth, 5df47d7f)
     typed_per_filter_config:
       gatewright.listener: (as in localRateLimit, 46a25c2d)
-      gatewright.listener.first: (as in localRateLimit, 39db865d)
+      gatewright.listener.first: (as in localRateLimit, fae2f461)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -69,7 +69,7 @@ the last spec with except:
           gatewright.slot.0:
             "@type": CompositePerRoute
             matcher:
-              matcher_list: (as in externalProcessor, 02136826)
+              matcher_list: (as in externalProcessor, ae6585f2)
               on_no_match.matcher.on_no_match.action:
                 name: filters
                 typed_config:

@@ -277,7 +277,7 @@ each spec:
                                 value_match.safe_regex:
                                   google_re2: {}
                                   regex: /assets(?:/.*)?(?:\?.*)?
-                            - (as in apiKeyAuth, bbab7d80)
+                            - (as in apiKeyAuth, 3f15c149)
                         - not_matcher.single_predicate:
                             input: (as in apiKeyAuth, 61fd344f)
                             value_match.safe_regex:
@@ -543,8 +543,8 @@ the last spec with except:
                         value_match.exact: "true"
                     - and_matcher.predicate:
                         - or_matcher.predicate:
-                            - (as in apiKeyAuth, a2e30324)
-                            - (as in oidc, b6f4331d)
+                            - (as in apiKeyAuth, f1cd5d35)
+                            - (as in oidc, 03f14979)
                         - (as in oidc, a6084559)
                         - (as in oidc, d6b1b8b8)
                   on_match: (as in apiKeyAuth, bbbce7a0)
@@ -580,9 +580,9 @@ the last spec with except:
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]email
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]original[-_.]url
                 - remove_on_match.key_matcher.safe_regex.regex: x[-_.]rewrite[-_.]url
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method[-_.]override
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]http[-_.]method
-                - remove_on_match.key_matcher.safe_regex.regex: x[-_.]method[-_.]override
+                - (as in apiKeyAuth, 80feb9cc)
+                - (as in apiKeyAuth, 85cc9d90)
+                - (as in apiKeyAuth, 965d5eb9)
           - (as in oidc, 4cbfedcd)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
@@ -592,6 +592,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in oidc, 952e2c4a)
+      gatewright.listener.first: (as in oidc, 9e36cfd8)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

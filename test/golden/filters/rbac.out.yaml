@@ -80,11 +80,12 @@ each spec:
     virtualHost shop/web|80+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
-      - match.prefix: /
-        route:
-          cluster: shop/app|80
-          timeout: 0s
-          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+      - match:
+          prefix: /
+          headers.0:
+            name: x-http-method-override
+            string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
+        direct_response.status: 400
         request_headers_to_remove:
           - x-original-url
           - x-original_url
@@ -94,7 +95,6 @@ each spec:
           - x-rewrite_url
           - x_rewrite-url
           - x_rewrite_url
-          - x-http-method-override
           - x-http-method_override
           - x-http_method-override
           - x-http_method_override
@@ -102,14 +102,68 @@ each spec:
           - x_http-method_override
           - x_http_method-override
           - x_http_method_override
-          - x-http-method
           - x-http_method
           - x_http-method
           - x_http_method
-          - x-method-override
           - x-method_override
           - x_method-override
           - x_method_override
+        name: method-override
+      - match:
+          prefix: /
+          headers.0:
+            name: x-http-method
+            string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
+        direct_response.status: 400
+        request_headers_to_remove: (as in rbac, 0c6fb117)
+        name: method-override
+      - match:
+          prefix: /
+          headers.0:
+            name: x-method-override
+            string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
+        direct_response.status: 400
+        request_headers_to_remove: (as in rbac, 0c6fb117)
+        name: method-override
+      - match:
+          prefix: /
+          headers:
+            - name: x-http-method-override
+              string_match.safe_regex.regex: .+
+            - name: :method
+              invert_match: true
+              string_match.safe_regex.regex: POST
+        direct_response.status: 400
+        request_headers_to_remove: (as in rbac, 0c6fb117)
+        name: method-override
+      - match:
+          prefix: /
+          headers:
+            - name: x-http-method
+              string_match.safe_regex.regex: .+
+            - name: :method
+              invert_match: true
+              string_match.safe_regex.regex: POST
+        direct_response.status: 400
+        request_headers_to_remove: (as in rbac, 0c6fb117)
+        name: method-override
+      - match:
+          prefix: /
+          headers:
+            - name: x-method-override
+              string_match.safe_regex.regex: .+
+            - name: :method
+              invert_match: true
+              string_match.safe_regex.regex: POST
+        direct_response.status: 400
+        request_headers_to_remove: (as in rbac, 0c6fb117)
+        name: method-override
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        request_headers_to_remove: (as in rbac, 0c6fb117)
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
@@ -155,22 +209,40 @@ the last spec with except:
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
-          - (as in apiKeyAuth, 2bcb1fdd)
+          - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in rbac, 960fc798)
           - (as in apiKeyAuth, 1961be33)
-          - (as in bodyLimit, 7d5d38e7)
+          - (as in bodyLimit, 317ac504)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, de342080)
+      - match: (as in rbac, a3c72c21)
+        direct_response.status: 400
+        name: method-override
+      - match: (as in rbac, a06a7071)
+        direct_response.status: 400
+        name: method-override
+      - match: (as in rbac, e45dc387)
+        direct_response.status: 400
+        name: method-override
+      - match: (as in rbac, ff409718)
+        direct_response.status: 400
+        name: method-override
+      - match: (as in rbac, f42d556e)
+        direct_response.status: 400
+        name: method-override
+      - match: (as in rbac, 6c0e5112)
+        direct_response.status: 400
+        name: method-override
       - match.prefix: /
         route:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        request_headers_to_remove: (as in rbac, 409384ab)
+        request_headers_to_remove: (as in rbac, 0c6fb117)
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
       - match.prefix: /
@@ -180,6 +252,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in rbac, 68455116)
+      gatewright.listener.first: (as in rbac, e663cca2)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -78,6 +78,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - infra/app|80
         extensions: []
       - name: infra/app/1/0
         origin:

@@ -50,6 +50,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/asking/5/0
         origin:
@@ -66,6 +68,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/asking/2/0
         origin:
@@ -108,6 +112,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/asking/0/0
         origin:

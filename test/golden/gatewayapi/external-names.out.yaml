@@ -139,6 +139,7 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor: []
         extensions: []
   team-a/strict|80/*:
     proxy: team-a/strict

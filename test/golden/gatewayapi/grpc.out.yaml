@@ -167,6 +167,7 @@ virtualHosts:
         action:
           kind: respond
           status: 503
+          standsFor: []
         extensions: []
   team-a/gw|80/web.example.com:
     proxy: team-a/gw

@@ -68,6 +68,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/bad/4/0
         origin:
@@ -84,6 +86,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/bad/2/0
         origin:
@@ -100,6 +104,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/bad/7/0
         origin:
@@ -169,6 +175,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/bad/0/0
         origin:
@@ -216,6 +224,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/bad/1/0
         origin:
@@ -232,6 +242,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
   team-a/gw|80/good.example.com:
     proxy: team-a/gw

@@ -352,6 +352,7 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor: []
         extensions: []
 virtualHostsOf:
   nodes|7070|shop/cart:

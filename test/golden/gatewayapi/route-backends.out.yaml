@@ -50,6 +50,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/missing|80
         extensions: []
       - name: team-a/in-part/0/0
         origin:
@@ -104,6 +106,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/good/0/0
         origin:

@@ -50,6 +50,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/headers/1/0
         origin:
@@ -66,6 +68,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/headers/2/0
         origin:
@@ -82,6 +86,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/headers/0/0
         origin:
@@ -98,6 +104,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
   team-a/gw|80/matches.example.com:
     proxy: team-a/gw
@@ -138,6 +146,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/matches/0/0
         origin:
@@ -178,6 +188,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/others/3/0
         origin:
@@ -194,6 +206,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/others/2/0
         origin:
@@ -210,6 +224,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
       - name: team-a/others/0/0
         origin:
@@ -226,6 +242,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
   team-a/gw|80/quarantined.example.com:
     proxy: team-a/gw
@@ -247,6 +265,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
         extensions: []
 virtualHostsOf:
   team-a/gw|80:

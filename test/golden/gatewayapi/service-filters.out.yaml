@@ -261,6 +261,8 @@ virtualHosts:
         action:
           kind: respond
           status: 503
+          standsFor:
+            - team-a/unguarded|80
         extensions: []
   team-a/narrow|80/*:
     proxy: team-a/narrow
@@ -345,6 +347,8 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|81
         extensions: []
       - name: team-a/web/0/0
         origin:

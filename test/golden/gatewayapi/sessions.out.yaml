@@ -138,6 +138,9 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
+            - team-a/http2|80
         extensions: []
       - name: team-a/several/1/0
         origin:
@@ -156,6 +159,9 @@ virtualHosts:
           backends:
             - cluster: team-a/several|d9cc122ecbdb96f1|weighted
               weight: 1
+              merges:
+                - team-a/app|80
+                - team-a/next|80
               isMerged: true
           mirrors: []
           failing:
@@ -186,6 +192,9 @@ virtualHosts:
           backends:
             - cluster: team-a/several|b02f2535b36bc782|weighted+rule-retries
               weight: 4
+              merges:
+                - team-a/app|80
+                - team-a/next|80
               isMerged: true
           mirrors: []
           retry:
@@ -214,6 +223,9 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          standsFor:
+            - team-a/app|80
+            - team-a/elsewhere|80
         extensions: []
 virtualHostsOf:
   team-a/gw|80:

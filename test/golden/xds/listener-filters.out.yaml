@@ -491,6 +491,36 @@ virtualHost:
       - match:
           prefix: /
           headers:
+            - name: x-http-method-override
+              string_match:
+                safe_regex:
+                  regex: .+
+        direct_response:
+          status: 400
+        name: method-override
+      - match:
+          prefix: /
+          headers:
+            - name: x-http-method
+              string_match:
+                safe_regex:
+                  regex: .+
+        direct_response:
+          status: 400
+        name: method-override
+      - match:
+          prefix: /
+          headers:
+            - name: x-method-override
+              string_match:
+                safe_regex:
+                  regex: .+
+        direct_response:
+          status: 400
+        name: method-override
+      - match:
+          prefix: /
+          headers:
             - name: :method
               string_match:
                 exact: OPTIONS

@@ -8,7 +8,8 @@ import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/match
 import type { PathMatch, RouteMatch as RuleMatch } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import { CannotSay, known } from "../../core/replay/index.ts";
-import { all, type Condition, not, type Subject, type Test, test } from "./condition.ts";
+import { all, any, type Condition, not, type Subject, type Test, test } from "./condition.ts";
+import { accepts } from "./sample.ts";
 
 export function conditionOfString(on: Subject, matcher: StringMatcher | undefined): Test {
   if (matcher === undefined) return test(on, "present");
@@ -24,13 +25,16 @@ export function conditionOfString(on: Subject, matcher: StringMatcher | undefine
 /** The header `:path` also has the query. But only our own patterns match it, and they accept any query. */
 const subjects: Readonly<Record<string, Subject>> = { ":path": "path", ":method": "method" };
 
-export function conditionOfHeader({ name, headerMatchSpecifier: wanted, invertMatch }: HeaderMatcher): Condition {
+export function conditionOfHeader(matcher: HeaderMatcher): Condition {
+  const { name, headerMatchSpecifier: wanted, invertMatch, treatMissingHeaderAsEmpty } = matcher;
   const isAlwaysPresent = Object.hasOwn(subjects, name);
   const on = (isAlwaysPresent && subjects[name]) || `header ${name.toLowerCase()}`;
   const present = test(on, "present");
   if (wanted.case === "presentMatch") return wanted.value === invertMatch ? not(present) : present;
   if (wanted.case !== "stringMatch") throw new CannotSay(`a matcher of the header ${name}`);
   const matches = conditionOfString(on, wanted.value);
+  if (treatMissingHeaderAsEmpty && accepts(matches, "") !== invertMatch)
+    return any([not(present), invertMatch ? not(matches) : matches]);
   return invertMatch ? all([...(isAlwaysPresent ? [] : [present]), not(matches)]) : matches;
 }
 

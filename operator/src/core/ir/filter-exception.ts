@@ -26,3 +26,7 @@ export const exceptedRouteKey = ({ kind, namespace, name }: Origin): string => `
 export const holdsFor = ({ routes, unless = [] }: FilterException, rule: Origin): boolean =>
   (routes?.includes(exceptedRouteKey(rule)) ?? true) &&
   !unless.some((each) => exceptedRouteKey(each.rule) === exceptedRouteKey(rule) && each.rule.field === rule.field);
+
+/** Whether the hostname `outer`, which may be `*` or start with `*.`, matches every host that `inner` matches. */
+export const coversHost = (outer: string, inner: string): boolean =>
+  outer === inner || (outer.startsWith("*") && inner.endsWith(outer.slice(1)));

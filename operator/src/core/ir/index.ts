@@ -89,7 +89,7 @@ export {
   requestKey,
   type Toleration,
 } from "./proxy.ts";
-export { exceptedRouteKey, type FilterException, holdsFor } from "./filter-exception.ts";
+export { coversHost, exceptedRouteKey, type FilterException, holdsFor } from "./filter-exception.ts";
 export type { ExtensionConfig } from "./extension-config.ts";
 export type { Route, RouteExtension, RouteTable, VirtualHost } from "./route.ts";
 export type {
@@ -171,6 +171,8 @@ export {
   bareRoute,
   checksOf,
   destinationOf,
+  destinationsOf,
+  namespaceOfDestination,
   listsOfBackend,
   mapBackendFilters,
   mapBackends,

@@ -9,6 +9,8 @@ export type RouteAction =
   | {
       readonly kind: "respond";
       readonly status: number;
+      /** The backends that the rule names and may use, each as `destinationsOf` names it. Left out if it names none. */
+      readonly standsFor?: readonly string[];
       /** Set if an HTTPFilter states the response. Its headers are the route's. */
       readonly answer?: {
         readonly filter: string;
@@ -66,6 +68,8 @@ export type WeightedBackend = {
   readonly primaryLabel?: string;
   /** Set if `cluster` has the endpoints of several backends, so that a request's session decides between them. */
   readonly isMerged?: true;
+  /** The destinations of these backends, if `cluster` is the rule's own. */
+  readonly merges?: readonly string[];
   readonly weight: number;
   readonly requestHeaders?: HeaderChange;
   readonly responseHeaders?: HeaderChange;

@@ -5,6 +5,8 @@ export type RouteMatch = {
   readonly queryParams: readonly ValueMatch[];
   /** Keys of the request's filter state that must be `true`: the marks of the route's `skips`. Never empty. */
   readonly marks?: readonly string[];
+  /** Set if the match stands in for one that is invalid or too large. It then gives way to other teams' rules. */
+  readonly isWidened?: true;
 };
 
 /** Whether a match has conditions besides its path and its method. */
@@ -12,7 +14,7 @@ export const hasValueConditions = ({ headers, queryParams, marks }: RouteMatch):
   headers.length + queryParams.length > 0 || marks !== undefined;
 
 export const matchesByPathAlone = (match: RouteMatch): boolean =>
-  match.method === undefined && !hasValueConditions(match);
+  match.method === undefined && !hasValueConditions(match) && !match.isWidened;
 
 /**
  * The values of `exact` and `prefix` percent-encode only the characters that need it, in uppercase hex. A request with

@@ -75,13 +75,8 @@ export type Route = {
   readonly skips?: readonly RequestFilter[];
   /** Set if the route answers 500 because its filters cannot run as written on this host. It says which must move. */
   readonly misorder?: string;
-  /** The guarded rules to whose paths this route rewrites, each with the requests that it refuses for that. Never empty. */
-  readonly detours?: readonly {
-    readonly past: Origin;
-    readonly refused?: RouteMatch;
-    /** Set if these requests have a rule of their own, so that only other spellings of their paths are refused. */
-    readonly isSettled?: true;
-  }[];
+  /** @deprecated Never set. Programs of 0.6.0 may read it. */
+  readonly detours?: readonly { readonly past: Origin; readonly refused?: RouteMatch; readonly isSettled?: true }[];
 };
 
 /** The filter of an HTTPFilter. */

@@ -78,7 +78,18 @@ export const backendsOf = ({ action }: Pick<Route, "action">): readonly Weighted
   action.kind === "forward" ? action.backends : [];
 
 /** The backend and its port, with which the names of all their clusters start. */
-export const destinationOf = ({ cluster }: WeightedBackend): string => cluster.split("|", 2).join("|");
+export const destinationOf = ({ cluster }: Pick<WeightedBackend, "cluster">): string => cluster.split("|", 2).join("|");
+
+/** The backends to which a rule forwards, or would if it worked. Undefined if it names none. */
+export const destinationsOf = ({ action }: Pick<Route, "action">): readonly string[] | undefined =>
+  action.kind === "forward"
+    ? action.backends.flatMap((backend) => backend.merges ?? destinationOf(backend))
+    : action.kind === "respond"
+      ? action.standsFor
+      : undefined;
+
+export const namespaceOfDestination = (destination: string): string =>
+  destination.slice(destination.indexOf(":") + 1, destination.indexOf("/"));
 
 export const wayOf = (host: Listener, route: Route, backend?: BackendFilters): Way => ({
   listener: (host.filters ?? []).map((filter) => seenFrom(route.origin, filter)),

@@ -17,7 +17,7 @@ end
 -- The server gets these even if it replaces them: credentials, and what Envoy has set.
 local needed = {authorization = true, cookie = true, ["x-forwarded-for"] = true, ["x-forwarded-proto"] = true, ["x-request-id"] = true}
 
-local function ask(handle, context, variables)
+local function headers_for_server(handle, context, variables)
   local request = handle:headers()
   local headers, reserved = end_to_end(request), {}
   for _, name in ipairs(context:get("responseHeaders")) do reserved[name:gsub("[_.]", "-")] = true end
@@ -31,12 +31,15 @@ local function ask(handle, context, variables)
   headers[":method"] = context:get("method")
   headers["x-original-url"] = variables.url
   headers["x-original-uri"] = variables.path
-  headers["x-original-method"] = request:get(":method")
   headers["x-forwarded-host"] = variables.host
   headers["x-forwarded-uri"] = variables.path
-  headers["x-forwarded-method"] = request:get(":method")
   headers["x-real-ip"] = handle:streamInfo():downstreamRemoteAddress():match("^%[?(.-)%]?:%d+$")
-  return call(handle, context, headers, variables)
+  return headers
+end
+
+local function ask(handle, headers, variables, method)
+  variables.method, headers["x-original-method"], headers["x-forwarded-method"] = method, method, method
+  return call(handle, handle:filterContext(), headers, variables)
 end
 
 local function allow(handle, context, response)
@@ -57,9 +60,33 @@ local function ask_to_sign_in(handle, url, cookies)
   return headers, unsent_form_page(url)
 end
 
+-- A backend may take the method from one of these headers. Returns the one other method that they name, or false for more.
+local function other_method(headers, own)
+  local found
+  for name, value in pairs(headers) do
+    if name == "x-http-method-override" or name == "x-http-method" or name == "x-method-override" then
+      for method in value:upper():gmatch("[^,%s]+") do
+        if found and method ~= found and method ~= own then return false end
+        if method ~= own then found = method end
+      end
+    end
+  end
+  return found
+end
+
 local function denial(handle)
   local variables = variables_of(handle:headers())
-  local response, body = ask(handle, handle:filterContext(), variables)
+  local own = variables.method
+  local other = other_method(handle:headers(), own)
+  if other == false then return {[":status"] = "400"} end
+  local sent = headers_for_server(handle, handle:filterContext(), variables)
+  local response, body = ask(handle, sent, variables, own)
+  if other and response[":status"]:find("^2") then
+    local cookies = list(response["set-cookie"])
+    response, body = ask(handle, sent, variables, other)
+    for _, cookie in ipairs(list(response["set-cookie"])) do table.insert(cookies, cookie) end
+    response["set-cookie"] = cookies[1] and cookies
+  end
   local context = handle:filterContext()
   local status, sign_in = response[":status"], context:get("signInUrl")
   response = end_to_end(response, response.connection)

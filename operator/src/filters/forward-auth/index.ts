@@ -14,6 +14,7 @@ import {
   nameProblems,
   navigatesBy,
   normalName,
+  overridingHeaders,
   requestVariables,
   type ServerCall,
   serverOf,
@@ -43,8 +44,9 @@ const replay: FilterReplay = (config, request) => {
     if (names.some((reserved) => normalName(reserved) === normalName(name))) request.headers.delete(name);
   for (const name of names) request.unsettled.add(name);
   const [status, answer] = navigatesBy(request, "POST") ? [401, "401 with a link"] : [302, "302"];
+  const isOverridden = overridingHeaders.method.some((name) => request.headers.has(name));
   return {
-    text: `if the server answers 2xx, the request goes on${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
+    text: `if the server answers 2xx${isOverridden ? " for the method and for its override" : ""}, the request goes on${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
     branches: [
       ...(signInUrl
         ? [{ on: "server", status, text: `${answer} to ${textOf(signInUrl)}, if the server answers 401` } as const]

@@ -1,4 +1,4 @@
-// Path parameters must not lead a request past a rule that requires a token: xds/route/parameter-routes.ts.
+// Path parameters must not lead a request past a rule that requires a token: access/spellings.ts.
 import { create, equals } from "@bufbuild/protobuf";
 import type { RouteMatch } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import {

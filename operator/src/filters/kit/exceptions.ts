@@ -1,6 +1,7 @@
 // What all filters share for their `except`: docs/adr/0120-exceptions.md
 import { hash } from "node:crypto";
 import type { FilterException, RequestFilter } from "../../core/ir/index.ts";
+import { escapeRegex } from "../../core/lib/index.ts";
 
 /**
  * The escapes that are safe in a path. Those of `#`, `%`, `.`, `/`, `;`, `?`, a backslash and control characters are
@@ -18,6 +19,28 @@ export const unambiguousPath = String.raw`/(?:${filler}*${character}(?:${charact
 const unambiguous = new RegExp(`^${unambiguousPath.replace(/\(\?i:/g, "(?:")}$`, "i");
 
 export const isUnambiguousPath = (path: string): boolean => unambiguous.test(path);
+
+/** A `%`, also after it has been encoded again and again. */
+const percent = "%(?:25)*";
+const separator = String.raw`(?:[/\\]|${percent}(?:2f|5c))`;
+const [dot, control] = [String.raw`(?:\.|${percent}2e)`, `${percent}[01][0-9a-f]`];
+const blank = String.raw`(?:[ \t]|${percent}20|${control})`;
+const dotSegment = `${separator}${blank}*${dot}(?:${dot}|${blank})*(?:${separator}|[;?#]|${percent}(?:3b|3f|23)|${control}|$)`;
+/** Overlong UTF-8, the `%u` of IIS, and escapes whose digits are escaped. */
+const oddEscape = `${percent}(?:c[01]|[ef]0${percent}8|u[0-9a-f]{4}|[0-9a-f]?${percent}(?:3[0-9]|[46][1-6]))`;
+
+/** Matches a path, with any query, in which a backend may find a dot segment. No other path leaves its prefix. */
+export const leavingPrefix = `(?i)[^?]*(?:${dotSegment}|${oddEscape}).*`;
+
+/** A pattern for the texts that are neither empty nor one of these methods, in any case. RE2 has no negation. */
+export const anyMethodBut = (methods: readonly string[]): string => `(?i)${anyBut(["", ...methods])}`;
+
+function anyBut(words: readonly string[]): string {
+  const byFirst = Map.groupBy(words.filter(Boolean), (word) => word.slice(0, 1));
+  const longer = [...byFirst].map(([first, own]) => `${first}(?:${anyBut(own.map((word) => word.slice(1)))})`);
+  const other = byFirst.size === 0 ? ".+" : `[^${[...byFirst.keys()].toSorted().join("")}].*`;
+  return [...(words.includes("") ? [] : [""]), other, ...longer].join("|");
+}
 
 /** The headers from which some frameworks take the path or the method. */
 export const overridingHeaders = {
@@ -64,3 +87,11 @@ export const flagsNamespace = "gatewright.except";
  */
 export const flagOf = ({ routes, unless }: FilterException): string =>
   `${markPrefix}route-${hash("sha256", JSON.stringify([routes, unless])).slice(0, 12)}`;
+
+/** A pattern for those ambiguous paths that a backend may read as one of an exception: they have its segments in order. */
+export function disguisesOf(entries: readonly FilterException[]): string {
+  const paths = entries.flatMap(({ path }) => path ?? []);
+  if (paths.some(({ kind }) => kind === "regex")) return ".*";
+  const loose = paths.map(({ value }) => value.split("/").map(escapeRegex).join("[^?]*"));
+  return `${leavingPrefix}|[^?]*%25[0-9a-f]{2}.*|(?:${loose.join("|")}).*`;
+}

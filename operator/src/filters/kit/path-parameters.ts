@@ -23,9 +23,12 @@ export const anyParameters = `[^?]*(?:;|//|${escapedSlash}).*`;
  * say that `[^/]+` does not match `%2F`.
  */
 export function disguisingSlashes(pattern: string): string | undefined {
-  const tokens = regexTokens(pattern.replace(/(?<!\\)(?:\.\*|\(\.\*\)|\.\*\)\?)+\$?$/, ""));
+  const head = pattern.replace(/(?<!\\)(?:\.\*|\(\.\*\)|\.\*\)\?)+\$?$/, "");
+  // Optional segments, as in `(/v1)?/api`, leave no empty one behind.
+  const tokens = regexTokens(head.replaceAll(/(?<!\\|\/)\((?:\?:)?((?:\/[\w-]+)+)\)\?/g, "$1"));
   // Finds a quantifier that allows an empty segment, with which the pattern would match `//`.
-  const mayBeEmpty = (token: string, index: number) => /^[*{?]/.test(token) && !/^[(/]$/.test(tokens[index - 1] ?? "");
+  const mayBeEmpty = (token: string, index: number) =>
+    /^(?:[*?]|\{0)/.test(token + (tokens[index + 1] ?? "")) && !/^[(/]$/.test(tokens[index - 1] ?? "");
   const isWide = (token: string) => token === "." || (isClass(token) && matchesAny(token, ["/", "%"]));
   return tokens.some(mayBeEmpty) || tokens.some(isWide) ? `[^?]*(?://|${escapedSlash}).*` : undefined;
 }

@@ -1,5 +1,5 @@
 import type { PathMatch } from "../../core/ir/index.ts";
-import { escapeRegex } from "../../core/lib/index.ts";
+import { escapeRegex, parseRegex, regexTokens } from "../../core/lib/index.ts";
 
 /**
  * Whether a path has encoded characters whose hex digits a client may write in either case. Envoy compares them
@@ -18,10 +18,25 @@ export const pathPattern = (path: string): string =>
 export const wholePathPattern = ({ kind, value }: PathMatch): string =>
   kind === "regex" ? value : pathPattern(value) + (kind === "prefix" ? "(?:/.*)?" : "");
 
-/** Widens a pattern to paths in any case. The flag alone would narrow a negated class such as `[^a-z]`. */
+/** Widens a pattern to paths in any case. A class takes the capitals of its lower-case letters, but not the reverse. */
 export function inAnyCase(pattern: string): string {
   if (/^\^?\(\?i\)/.test(pattern) || !/[a-z]/i.test(pattern)) return pattern;
-  return /\[\^[^\]]*[a-z]/i.test(pattern) ? `${pattern}|(?i)${pattern}` : `(?i)${pattern}`;
+  const widened = regexTokens(pattern).map(withCapitals).join("");
+  return widened !== pattern && pattern.includes("(?i") ? `${pattern}|(?i)${widened}` : `(?i)${widened}`;
+}
+
+const letters = "abcdefghijklmnopqrstuvwxyz".split("");
+
+function withCapitals(token: string): string {
+  const regex = /^(?:\[|\\[pP])/.test(token) ? parseRegex(token) : undefined;
+  if (regex === undefined || regex.kind === "invalid") return token;
+  const only = (own: (letter: string) => string, other: typeof own) =>
+    letters.filter((letter) => regex.matches(own(letter)) && !regex.matches(other(letter)));
+  const [small, capital] = [(letter: string) => letter, (letter: string) => letter.toUpperCase()];
+  const added = only(small, capital).map(capital).join("");
+  // The flag does what we want for a class without capitals of its own, unless it is negated.
+  if (only(capital, small).length === 0 && (added === "" || !token.startsWith("[^"))) return token;
+  return `(?-i:${token}${added && `|[${added}]`})`;
 }
 
 /** A match for the same paths in any case. */

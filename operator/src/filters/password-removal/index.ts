@@ -5,8 +5,9 @@ import { buildScript, type Filter, luaFiles } from "../kit/index.ts";
 const source = luaFiles("password-removal/remove.lua");
 
 const replay: FilterReplay = (_, request) => {
-  if (/(?:^|,)\s*basic\s/i.test(headerOf(request, "authorization"))) request.headers.delete("authorization");
-  return {};
+  if (!/(?:^|,)\s*basic\s/i.test(headerOf(request, "authorization"))) return {};
+  request.headers.delete("authorization");
+  return { text: "removes the password, which may be that of a skipped login with forwardPassword: false" };
 };
 
 export const passwordRemoval: Filter = {

@@ -1,4 +1,4 @@
-// Policies must hold for a path both with and without its parameters: xds/route/parameter-routes.ts.
+// Policies must hold for a path both with and without its parameters: access/spellings.ts.
 import { create } from "@bufbuild/protobuf";
 import {
   type Permission,

@@ -1,4 +1,4 @@
-// A Service's policy sees a path before the route rewrites it. Its author may rely on that, so we warn and do not check
+// A policy sees a path before the route rewrites it. Its author may rely on that, so we warn and do not check
 // the new path.
 import { fromBinary } from "@bufbuild/protobuf";
 import { type Permission, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
@@ -6,6 +6,7 @@ import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions
 import {
   backendsOf,
   checksOf,
+  destinationsOf,
   type ExtensionConfig,
   formatOrigin,
   matchesByPathAlone,
@@ -13,6 +14,7 @@ import {
   pathChangeOf,
   type PathMatch,
   type RequestFilter,
+  type Route,
 } from "../../core/ir/index.ts";
 import { deepEqual, literalPrefix, remembering } from "../../core/lib/index.ts";
 import { every, matchesRegex, matchesString, type Maybe, not, replaceRegex, some } from "../../core/replay/index.ts";
@@ -39,10 +41,12 @@ const startOf = (regex: string): string => literalPrefix(regex.replace("(?i)", "
 
 export function warnOfRewrite(
   filter: RequestFilter<ExtensionConfig>,
-  { host, route }: Passage,
+  { host, route, lists }: Passage,
 ): FilterWarning | undefined {
   const change = pathChangeOf(route);
-  if (change === undefined || !backendsOf(route).flatMap(checksOf).includes(filter)) return undefined;
+  const isOfService = backendsOf(route).flatMap(checksOf).includes(filter);
+  // The author of a rule knows the rewrite when listing a filter there.
+  if (change === undefined || !(isOfService || filter.isTargeting || lists[0]?.includes(filter))) return undefined;
   const { denies, policies, paths } = policiesOf(filter.config.value);
   if (paths.length === 0) return undefined;
 
@@ -57,12 +61,15 @@ export function warnOfRewrite(
         !narrower.some((other) => other.some(({ identifier }) => identifier.case === "any") || deepEqual(own, other)),
     );
   }
-  const isRouted = (path: string) =>
-    host.routes.find((each) => (each === route || matchesByPathAlone(each.match)) && takes(each.match.path, path)) ===
-    route;
+  const takerOf = (path: string) =>
+    host.routes.find((each) => (each === route || matchesByPathAlone(each.match)) && takes(each.match.path, path));
+  // Elsewhere than on a Service, a policy names the paths of the host, which need not be those of this backend.
+  const isSamePage = (other: Route | undefined) =>
+    other && !pathChangeOf(other) && destinationsOf(other)?.some((each) => destinationsOf(route)?.includes(each));
 
   const found = rewritesOf(route.match.path, change, paths).find(
-    ([sent, received]) => admitsMore(sent, received) && isRouted(sent),
+    ([sent, received]) =>
+      admitsMore(sent, received) && takerOf(sent) === route && (isOfService || isSamePage(takerOf(received))),
   );
   if (found === undefined) return undefined;
   const what = filter.hasSecrets ? "a path that it admits to one" : found.join(" to ");

@@ -1,4 +1,5 @@
 // Hostnames of listeners and routes: exact, `*.suffix` (which matches any number of labels), or `*` for all.
+import { coversHost } from "../../core/ir/index.ts";
 
 /** Matches all hosts; the default hostname. */
 export const anyHost = "*";
@@ -10,10 +11,7 @@ export const normalizeHostname = (hostname: string | undefined): string =>
 const isWildcard = (hostname: string): boolean => hostname.startsWith("*");
 
 /** Whether `outer` matches every host that `inner` matches. */
-export function covers(outer: string, inner: string): boolean {
-  if (outer === anyHost || outer === inner) return true;
-  return isWildcard(outer) && inner.endsWith(outer.slice(1));
-}
+export const covers = coversHost;
 
 /** The intersection of two hostnames, or undefined. Either one contains the other, or they are disjoint. */
 export function intersectHostnames(left: string, right: string): string | undefined {

@@ -16,7 +16,7 @@ import { objectKey, type Store } from "../../core/store/index.ts";
 import { extensionMark } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { isSameOverride } from "../refs/index.ts";
-import { withheld as closedRoute } from "../routes/index.ts";
+import { closedAction, withheld as closedRoute } from "../routes/index.ts";
 import { withEarlyAuthentication } from "./authentication.ts";
 import type { EnvoyFilterView, RoutePatch } from "./envoy-filters.ts";
 import { matchesContext, matchesHost, matchesRoute } from "./patch.ts";
@@ -196,7 +196,7 @@ function withOverrides(route: Route, extensions: readonly HttpExtension[], patch
     return [{ ...last, isWithheld, builds: isWithheld ? [] : builds }];
   });
   if (chosen.length === 0) return route;
-  const closed: Route = { ...route, action: { kind: "respond", status: 500 } };
+  const closed: Route = { ...route, action: { ...closedAction(route), status: 500 } };
   if (chosen.some(({ isBlocking }) => isBlocking)) return closed;
   // A rule answers 500 while its override waits for a trial. Envoys get that rule only if the trial takes longer than
   // the operator holds back their configuration.

@@ -1,13 +1,20 @@
-// Whether a listener that cannot be served has a route that has or needs a guard. Attachments and rules depend on the answer,
+// Whether a listener that cannot be served has a route that has or needs a guard, and that the wider listeners lack. Attachments and rules depend on the answer,
 // so this reads the routes as they are stored. Only such a listener asks, and so only its Gateway depends on routes.
 import type { BackendObjectReference, HTTPRouteFilter, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { type Graph, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { allowsNamespace, intersectHostnames, type Labels, normalizeHostname } from "../attach/index.ts";
+import {
+  allowsNamespace,
+  intersectHostnames,
+  type Labels,
+  normalizeHostname,
+  widerHostnames,
+} from "../attach/index.ts";
 import { backendOf, type FilterTargets, isMeantToKeepOut } from "../filters/index.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { publicLabel, routeKey } from "../route-objects.ts";
 import type { CheckedListener } from "./listener.ts";
+import type { StatedListeners } from "./stated-listeners.ts";
 
 /** `parent` is a `parentKey`. */
 export type HasGuardedRoute = (parent: string, listener: CheckedListener, gateway: string) => boolean;
@@ -42,6 +49,7 @@ export function createGuardedRoutes(
   { atRoute, atBackend }: FilterTargets,
   labels: (namespace: string) => Labels,
   requirements: Table<unknown>,
+  stated: Table<StatedListeners>,
 ): HasGuardedRoute {
   const indexes = (["HTTPRoute", "GRPCRoute", "TLSRoute"] as const).map((kind) => ({
     kind,
@@ -67,23 +75,55 @@ export function createGuardedRoutes(
       .flatMap((ref) => backendOf({ group: "", kind: "Service", ...ref }, ref.namespace ?? namespace) ?? [])
       .flatMap((backend) => atBackend.get(backend) ?? []);
 
-  return (parent, { name, port, hostname, allowedNamespaces }, gateway) =>
-    indexes.some(({ kind, bySection }) =>
-      [sectionKey(parent, name), sectionKey(parent, "", port), sectionKey(parent)]
+  const wildcards = graph.index("parentsWithWildcard", stated, ({ gateway, listeners }) =>
+    listeners.flatMap(({ port, hostname }) => (hostname.startsWith("*") ? `${gateway} ${port} ${hostname}` : [])),
+  );
+
+  /** The listeners that may get the host of this one, if it gives way. */
+  const widerThan = ({ port, hostname }: CheckedListener, gateway: string) =>
+    widerHostnames(hostname).flatMap((host) =>
+      [...(wildcards.get(`${gateway} ${port} ${host}`) ?? [])].flatMap((parent) =>
+        (stated.get(parent)?.listeners ?? [])
+          .filter((listener) => listener.port === port && listener.hostname === host)
+          .map((listener) => ({ parent, listener })),
+      ),
+    );
+
+  const admits = (parent: string, { allowedNamespaces }: CheckedListener, route: string) =>
+    allowsNamespace(allowedNamespaces, namespaceOf(parseParentKey(parent).key), namespaceOf(route), labels);
+
+  return (parent, own, gateway) =>
+    indexes.some(({ kind, bySection }) => {
+      const wider = widerThan(own, gateway);
+      const isOnWider = (key: string) =>
+        wider.length > 0 &&
+        wider.every(
+          ({ parent: its, listener }) =>
+            listener.protocol === own.protocol &&
+            listener.supportedKinds.some((each) => each.kind === kind) &&
+            admits(its, listener, key) &&
+            sectionsAt(its, listener).some((section) => bySection.get(section)?.has(key)),
+        );
+      return sectionsAt(parent, own)
         .flatMap((section) => [...(bySection.get(section) ?? [])])
         .some((key) => {
           const [route, namespace] = [objects[kind].get(key), namespaceOf(key)];
+          if (route === undefined || !wantsHost(route, own.hostname) || !admits(parent, own, key) || isOnWider(key))
+            return false;
           return (
-            route !== undefined &&
-            wantsHost(route, hostname) &&
-            allowsNamespace(allowedNamespaces, namespaceOf(parseParentKey(parent).key), namespace, labels) &&
-            ((requirements.get(gateway) !== undefined && route.metadata.labels?.[publicLabel] !== "true") ||
-              listsGuard(route, namespace) ||
-              [...atRoute(routeKey(kind, key)), ...atBackends(route, namespace)].some(({ filter }) => keepsOut(filter)))
+            (requirements.get(gateway) !== undefined && route.metadata.labels?.[publicLabel] !== "true") ||
+            listsGuard(route, namespace) ||
+            [...atRoute(routeKey(kind, key)), ...atBackends(route, namespace)].some(({ filter }) => keepsOut(filter))
           );
-        }),
-    );
+        });
+    });
 }
+
+const sectionsAt = (parent: string, { name, port }: CheckedListener): readonly string[] => [
+  sectionKey(parent, name),
+  sectionKey(parent, "", port),
+  sectionKey(parent),
+];
 
 const wantsHost = ({ spec: { hostnames = [] } }: StoredRoute, host: string): boolean =>
   hostnames.length === 0 || hostnames.some((each) => intersectHostnames(normalizeHostname(each), host) !== undefined);

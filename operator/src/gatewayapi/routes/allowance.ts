@@ -4,7 +4,7 @@ import { type ClassFilters, disallowance } from "../filters/index.ts";
 import { listed } from "../messages.ts";
 import type { RuleView, RulesView } from "../views.ts";
 import { inPlaceOf, withoutFilters } from "./backend-filters.ts";
-import { type HttpRouteKind, unavailableTo, withheld } from "./unavailable.ts";
+import { closedAction, type HttpRouteKind, withheld } from "./unavailable.ts";
 import { misordersOf, swapsOf, withMisorders, withModifierAt } from "./written-order.ts";
 
 /**
@@ -57,6 +57,6 @@ export function routeWhere(
   const { action } = route;
   return {
     ...mapRuleFilters(route, (list) => list.flatMap((each) => (each.isTargeting ? inPlaceOf(each, missing) : [each]))),
-    action: action.kind === "forward" ? withoutFilters(action, missing, unavailableTo(kind)) : action,
+    action: action.kind === "forward" ? withoutFilters(action, missing, closedAction(route, kind)) : action,
   };
 }

@@ -20,7 +20,7 @@ import { foreignClaimsOf } from "./claims.ts";
 import { forwardingHeaders, reachesGuardsOfOthers } from "./forwarding-headers.ts";
 import { loginHeadersOf, withOwnedHeaders } from "./owned-headers.ts";
 import { blinded, lateReadsOf } from "./service-privacy.ts";
-import { unavailableTo } from "./unavailable.ts";
+import { closedAction } from "./unavailable.ts";
 
 const changesAnyHeader = (filter: RequestFilter): boolean => traitsOf(filter).changesAnyHeader === true;
 
@@ -62,7 +62,7 @@ export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: bool
   const ofSet = tenantFilters(filters ?? [], gatewayOf(proxy));
   const routes = host.routes.map((route) =>
     ofSet.length > 0 && conflictsOf(ofSet, route).length > 0
-      ? { ...route, action: unavailableTo(route.origin.kind) }
+      ? { ...route, action: closedAction(route) }
       : withOwnedHeaders(inRoute(route, filters), ownedOn(route), loginsIn(wayOf(host, route).listener)),
   );
   const blind = (filter: RequestFilter) =>

@@ -3,12 +3,10 @@
 import type { Route, RouteDefaults, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { withLimitsAfterRouting } from "../order/index.ts";
-import type { RouteObjects } from "../route-objects.ts";
 import type { ClassFilters } from "../views.ts";
 import { distrustingTenant, withoutTenantCertificate } from "./certificate-header.ts";
 import { presentingRoute } from "./client-certificate.ts";
 import { withDefaults } from "./defaults.ts";
-import { withDetours } from "./detours.ts";
 import { withFittedExceptions, withGates } from "./exceptions.ts";
 import { withFilterSettings } from "./filter-settings.ts";
 import { withGuardedHeaders } from "./guarded-headers.ts";
@@ -32,7 +30,6 @@ export type HostContext = {
   readonly idleMs: () => number | undefined;
   readonly settings: () => ClassFilters | undefined;
   readonly classFilters: Table<ClassFilters>;
-  readonly routeObjects: RouteObjects | undefined;
   /** Adds the TrafficExtensions of the host's listener. */
   readonly extend: (host: VirtualHost) => VirtualHost;
 };
@@ -94,7 +91,6 @@ const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
     apply: forEachRoute((route, _, host) => withoutSkippedPasswords(route, host)),
     reason: "its removal must follow the filters that restore headers",
   },
-  { apply: (host, { routeObjects }) => withDetours(host, routeObjects), reason: "no later pass closes a rule" },
 ];
 
 export const afterAllPasses: Pass = (host, context) => passes.reduce((each, { apply }) => apply(each, context), host);

@@ -28,6 +28,5 @@ export { createSplitTables, type SplitView } from "./split-tables.ts";
 export { createRequiredGuards, type RequiredGuards } from "./required-guards.ts";
 export { publicLabel } from "../route-objects.ts";
 export type { ExtensionGuard, RuleAccess } from "./route-access.ts";
-export { covers as coversPaths } from "./exceptions.ts";
 export { mergedStandIns, standInsOf } from "./stand-ins.ts";
-export { unavailableTo, withheld } from "./unavailable.ts";
+export { closedAction, unavailableTo, withheld } from "./unavailable.ts";

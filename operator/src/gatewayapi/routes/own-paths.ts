@@ -13,7 +13,7 @@ import {
 import { compareText } from "../../core/lib/index.ts";
 import { pathsOf } from "../../filters/index.ts";
 import { compareSpecificity } from "../attach/index.ts";
-import { covers } from "./exceptions.ts";
+import { coversPaths } from "../../access/index.ts";
 import type { Contender } from "./precedence.ts";
 
 /**
@@ -26,7 +26,7 @@ const takesExactly = (route: Route, path: string): boolean =>
   matchesByPathAlone(route.match) && route.match.path.kind === "exact" && route.match.path.value === path;
 
 const takes = ({ match }: Route, value: string): boolean =>
-  matchesByPathAlone(match) && covers(match.path, { kind: "exact", value });
+  matchesByPathAlone(match) && coversPaths(match.path, { kind: "exact", value });
 
 /**
  * The rank of the route for a path that a filter answers: before all rules with the same hostname, but after those with

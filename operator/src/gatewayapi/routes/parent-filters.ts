@@ -3,7 +3,7 @@ import { deepEqual, type Table } from "../../core/lib/index.ts";
 import { filtersAt, type ServiceFilter, type ServiceFilters } from "../filters/index.ts";
 import type { RuleView } from "../views.ts";
 import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
-import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
+import { closedAction } from "./unavailable.ts";
 
 /**
  * The filters of the parent Service, for a route table with the routes of that Service's own namespace (producer
@@ -22,7 +22,7 @@ export function parentFiltersOf(routeTable: string, serviceFilters: Table<Servic
  * Adds the filters of the parent Service to each backend of a rule, so that they still apply when a route splits the
  * traffic among other Services.
  */
-export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter[], kind: HttpRouteKind): RuleView {
+export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter[]): RuleView {
   if (owners.length === 0) return rule;
   const translate = (own: readonly ServiceFilter[]) =>
     translateBackendFilters({ extensions: [], needs: [] }, own, "spec.parentRefs");
@@ -39,9 +39,10 @@ export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter
     });
   }
 
-  function actionOf({ action }: Route): Route["action"] {
+  function actionOf(route: Route): Route["action"] {
+    const { action } = route;
     if (action.kind !== "forward") return action;
-    return brokenGuard(owners) ? unavailableTo(kind) : { ...action, backends: action.backends.map(filtered) };
+    return brokenGuard(owners) ? closedAction(route) : { ...action, backends: action.backends.map(filtered) };
   }
 
   return {

@@ -54,6 +54,7 @@ function forward(stated: unknown): ForwardAction {
 }
 
 const app = { name: "app", port: 80 };
+const closed = { kind: "respond", status: 500, standsFor: ["n/app|80"] };
 const extensionRef = (name: string) => ({
   type: "ExtensionRef",
   extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
@@ -135,7 +136,7 @@ describe("translateRule()", () => {
 
   it("answers 500 if the authorization server is missing, and names the field", () => {
     const { routes, unresolved } = translate({ filters: [auth("missing")], backendRefs: [app] });
-    assert.deepEqual(routes[0]?.action, { kind: "respond", status: 500 });
+    assert.deepEqual(routes[0]?.action, closed);
     assert.equal(unresolved[0]?.field, "spec.rules[2].filters[0].externalAuth.backendRef");
   });
 
@@ -236,7 +237,7 @@ describe("translateRule()", () => {
     for (const [title, backendRefs, want] of cases)
       it(`forwards to ${title}`, () => {
         const action = translate({ backendRefs }).routes[0]?.action;
-        if (want === 500) assert.deepEqual(action, { kind: "respond", status: 500 });
+        if (want === 500) assert.partialDeepStrictEqual(action, { kind: "respond", status: 500 });
         else assert.deepEqual(action, { kind: "forward", mirrors: [], ...want });
       });
 
@@ -331,7 +332,7 @@ describe("translateRule()", () => {
         const { invalid, routes } = translate(rule);
         assert.equal(invalid.length, 1);
         assert.match(invalid.map(describeProblem)[0] ?? "", message);
-        assert.deepEqual(routes[0]?.action, { kind: "respond", status: 500 });
+        assert.partialDeepStrictEqual(routes[0]?.action, { kind: "respond", status: 500 });
       });
   });
 
@@ -481,7 +482,7 @@ describe("translateRule()", () => {
         assert.match(describeProblem(invalid[0]), message);
         assert.match(invalid[0].field ?? "", /^spec\.rules\[2\]/);
         assert.equal(routes.length, 1);
-        assert.deepEqual(routes[0]?.action, { kind: "respond", status: 500 });
+        assert.partialDeepStrictEqual(routes[0]?.action, { kind: "respond", status: 500 });
       });
 
     it("answers 500 for the valid matches, and omits the invalid one", () => {
@@ -492,7 +493,7 @@ describe("translateRule()", () => {
       assert.equal(invalid[0]?.reason, "UnsupportedValue");
       assert.deepEqual(
         routes.map(({ match, action }) => [match.path.value, action]),
-        [["/a", { kind: "respond", status: 500 }]],
+        [["/a", closed]],
       );
     });
 
@@ -509,7 +510,7 @@ describe("translateRule()", () => {
           message: "HTTPFilter missing does not exist",
         },
       ]);
-      assert.deepEqual(routes[0]?.action, { kind: "respond", status: 500 });
+      assert.deepEqual(routes[0]?.action, closed);
       assert.deepEqual(routes[0].extensions, []);
       assert.equal(routes[0].requestHeaders, undefined);
     });
@@ -531,7 +532,7 @@ describe("translateRule()", () => {
 
     it("keeps the filters of a rule whose backends are all invalid", () => {
       const { routes } = translate({ filters: [extensionRef("f")], backendRefs: [{ name: "missing" }] });
-      assert.deepEqual(routes[0]?.action, { kind: "respond", status: 500 });
+      assert.deepEqual(routes[0]?.action, { ...closed, standsFor: [] });
       assert.deepEqual(routes[0].extensions, [extension("f")]);
     });
   });

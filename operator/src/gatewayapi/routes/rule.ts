@@ -11,6 +11,7 @@ import {
 } from "../../core/ir/index.ts";
 import { objectKey, trimmed } from "../../core/lib/index.ts";
 import { headersOfAnswer, restrictsAccess, sessionPersistence, traitsOf } from "../../filters/index.ts";
+import { backendKeyOf } from "../backends/index.ts";
 import type { RankedRoute, RuleView, TargetingFilter, WeightedCluster } from "../views.ts";
 import { type Filters, translateFilters } from "./filters.ts";
 import { translateForward } from "./forward.ts";
@@ -23,7 +24,7 @@ import { createRuleReport, type RuleProblems, type RuleReport } from "./report.t
 import { withRuleFilters } from "./running-order.ts";
 import { withPrivateServices } from "./service-privacy.ts";
 import { combinationsOf, skipping } from "./skipped-settings.ts";
-import { withSmallExpressions } from "./stand-ins.ts";
+import { expressionsOf, isCloseTo, withSmallExpressions } from "./stand-ins.ts";
 import { widerMatch } from "./wider-match.ts";
 import { writtenOrderOf } from "./written-order.ts";
 import { parseSession } from "../policies/index.ts";
@@ -116,7 +117,12 @@ function translateWithout(
     report,
   });
   const fails = report.invalid.length > 0 || filters.blocked;
-  const treatment = fails ? withRuleFilters({ action: unavailable }, []) : served;
+  const treatment = withBackendsOf(
+    rule,
+    place,
+    references,
+    fails ? withRuleFilters({ action: unavailable }, []) : served,
+  );
   const routes = translated.flatMap((match, index): readonly RankedRoute[] =>
     match === undefined ? [] : [rankedRoute(match, index, rule, place, treatment)],
   );
@@ -130,7 +136,7 @@ function translateWithout(
     ...withInvalidMatches(
       routes,
       matches.flatMap((stated, index) =>
-        translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, place),
+        translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, place, references),
       ),
       (route) => filters.blocked || keepsOut({ ...route, ...served }),
     ),
@@ -162,8 +168,28 @@ const closedRoute = (
   index: number,
   rule: HTTPRouteRule,
   place: RulePlace,
-): RankedRoute =>
-  rankedRoute(match, index, rule, place, withRuleFilters({ action: unavailableTo(place.kind) }, []), rank);
+  references: References,
+): RankedRoute => {
+  const closed = withRuleFilters({ action: unavailableTo(place.kind) }, []);
+  return rankedRoute(match, index, rule, place, withBackendsOf(rule, place, references, closed), rank);
+};
+
+/** Notes in a rule that answers by itself which backends it names. A reference that is not permitted names none. */
+function withBackendsOf(
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  references: References,
+  treatment: Treatment,
+): Treatment {
+  const { action } = treatment;
+  if (action.kind !== "respond" || !rule.backendRefs?.length) return treatment;
+  const standsFor = rule.backendRefs.flatMap((ref) => {
+    const target = references.backend(ref, "requests");
+    const isForbidden = target.kind === "unresolved" && target.reason === "RefNotPermitted" && !target.skipsGuard;
+    return (isForbidden ? undefined : backendKeyOf(ref, place.namespace)) ?? [];
+  });
+  return { ...treatment, action: { ...action, standsFor } };
+}
 
 /** The filters that target a rule or its route, each once. One that the rule lists too runs only where it is listed. */
 function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RulePlace, all: readonly TargetingFilter[]) {
@@ -205,6 +231,7 @@ function translateSession(rule: HTTPRouteRule, owner: string, report: RuleReport
 export function failRule(
   rule: HTTPRouteRule,
   place: RulePlace,
+  references: References,
   targeting: readonly TargetingFilter[] = [],
 ): readonly RankedRoute[] {
   const mayHaveGuard =
@@ -215,16 +242,25 @@ export function failRule(
   const report = createRuleReport(place.index);
   return matchesOf(rule).flatMap((stated, index): readonly RankedRoute[] => {
     const match = translateMatch(stated, `matches[${index}]`, report);
-    if (match && !hasRegex(match)) return [closedRoute({ match, rank: rankOf(match) }, index, rule, place)];
+    if (match && !hasRegex(match)) return [closedRoute({ match, rank: rankOf(match) }, index, rule, place, references)];
     const wider = widerMatch(stated, (part) => !hasRegex(part));
-    return mayHaveGuard ? [closedRoute(wider, index, rule, place)] : [];
+    return mayHaveGuard ? [closedRoute(wider, index, rule, place, references)] : [];
   });
 }
 
 /** A rule of a route whose expressions are too large to compile. Its matches get wider, and keep their ranks. */
-export const refuseRule = (rule: HTTPRouteRule, place: RulePlace): readonly RankedRoute[] =>
+export const refuseRule = (rule: HTTPRouteRule, place: RulePlace, references: References): readonly RankedRoute[] =>
   matchesOf(rule).map((stated: RequestMatch, index) => {
-    const { route, rank } = closedRoute(widerMatch(withSmallExpressions(stated)), index, rule, place);
+    const [small, large] = [withSmallExpressions(stated), expressionsOf(stated)];
+    const isClose = expressionsOf(small).every((each, at) => isCloseTo(each, large[at]));
+    const match = isClose ? translateMatch(small, "", createRuleReport(0)) : undefined;
+    const { route, rank } = closedRoute(
+      match ? { match, rank: rankOf(match) } : widerMatch(small),
+      index,
+      rule,
+      place,
+      references,
+    );
     const { path, grpcMethod: { type, service = "", method = "" } = {} } = stated;
     const ofPath = path?.type === "RegularExpression" && { pathLength: path.value?.length ?? 1 };
     return {

@@ -39,7 +39,7 @@ export function translateRules(
   if (tooLarge !== undefined) {
     const message = `all their requests get ${unavailableTo(kind).status}: ${tooLarge}`;
     const problem = { reason: "TooLarge", field: "spec.rules", message };
-    return { ...closedRules(route, problem, targeting, refuseRule), problems: [problem] };
+    return { ...closedRules(route, problem, references, targeting, refuseRule), problems: [problem] };
   }
   const translated = rules.map((rule, index) =>
     translateRule(
@@ -68,14 +68,20 @@ export function translateRules(
 }
 
 /** The rules of a route that Envoy rejected. It keeps its hosts, and every request that it matches gets a 500. */
-export function failRules(route: RuledRoute, rejection: string, targeting: readonly TargetingFilter[] = []): RulesView {
+export function failRules(
+  route: RuledRoute,
+  rejection: string,
+  references: References,
+  targeting: readonly TargetingFilter[] = [],
+): RulesView {
   const message = `Envoy rejected the configuration: ${rejection}`;
-  return closedRules(route, { reason: "Rejected", message }, targeting, failRule);
+  return closedRules(route, { reason: "Rejected", message }, references, targeting, failRule);
 }
 
 function closedRules(
   route: RuledRoute,
   problem: Problem,
+  references: References,
   targeting: readonly TargetingFilter[],
   close: typeof failRule,
 ): RulesView {
@@ -85,7 +91,7 @@ function closedRules(
   return {
     createdAt: createdAt(object),
     rules: rules.map((rule, index) =>
-      ruleView(rule, { routes: close(rule, { kind, namespace, route: name, index }, targeting) }),
+      ruleView(rule, { routes: close(rule, { kind, namespace, route: name, index }, references, targeting) }),
     ),
     clusters: [],
     ...targetedBy(rules, targeting),

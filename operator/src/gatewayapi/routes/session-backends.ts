@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type Cluster, formatOrigin, type Origin, type WeightedBackend } from "../../core/ir/index.ts";
+import { type Cluster, destinationOf, formatOrigin, type Origin, type WeightedBackend } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { isUnverified, tlsUseOf, unverified, weightedClusterName } from "../backends/index.ts";
 import type { WeightedCluster } from "../views.ts";
@@ -56,7 +56,12 @@ export function shareSessions(
   };
   const shares = backends.map((backend) => ({ cluster: backend.cluster, weight: backend.weight }));
   return {
-    backend: { ...backends[0], cluster: cluster.name, ...(backends.length > 1 && { isMerged: true }) },
+    backend: {
+      ...backends[0],
+      cluster: cluster.name,
+      merges: backends.map(destinationOf),
+      ...(backends.length > 1 && { isMerged: true }),
+    },
     weighted: { cluster, shares, failingWeight: 0 },
   };
 }

@@ -1,5 +1,6 @@
 // A login owns the headers that it sets. For a request that skips it, a later login may name its own user there:
 // docs/reference/filter-laws.md
+import { ownsGuarded } from "../../access/index.ts";
 import { backendsOf, type Filters, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { isLoginServer, markOf, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
@@ -14,20 +15,6 @@ type Rule = Pick<Route, "action" | "filters" | "extensions"> & { readonly namesp
 export const clientHeaders: readonly string[] = [...forwardingHeaders, certificateHeader];
 
 const isLogin = (filter: RequestFilter): boolean => vouchesForHeaders(traitsOf(filter));
-
-/** The clusters that get a rule's requests: those of its backends, their standbys, and its mirrors. */
-const receiversOf = ({ action }: Pick<Route, "action">): readonly string[] =>
-  action.kind === "forward"
-    ? [
-        ...action.backends.flatMap(({ cluster, members = [] }) => [cluster, ...members]),
-        ...action.mirrors.map(({ cluster }) => cluster),
-      ]
-    : [];
-
-/** Whether a namespace may speak for what a filter guards on a rule: it has the filter, or all that get the requests. */
-export const ownsGuarded = (namespace: string, filter: RequestFilter, rule: Pick<Route, "action">): boolean =>
-  namespace === filter.origin?.namespace ||
-  receiversOf(rule).every((cluster) => namespaceOfCluster(cluster) === namespace);
 
 /** The logins of a rule that ask a server in another namespace, which may rely on the headers of earlier logins. */
 const askingOthers = (rule: Rule): Filters =>

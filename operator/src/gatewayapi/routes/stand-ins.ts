@@ -1,12 +1,13 @@
 // A route that is refused for its size must cost little, and yet no other rule may get its requests. So cheap routes that
 // answer 500 stand in for it: docs/reference/budgets.md#refused-routes
-import type { PathMatch, ValueMatch } from "../../core/ir/index.ts";
+import { destinationsOf, type PathMatch, type ValueMatch } from "../../core/ir/index.ts";
 import { literalPrefix, regexSteps, withoutCounts } from "../../core/lib/index.ts";
 import type { RankedRoute, RulesView } from "../views.ts";
 import type { RequestMatch } from "./grpc.ts";
 import { everyRequest } from "./match.ts";
 import { comparePrecedence } from "./precedence.ts";
 import { closedRoutes } from "./required-guards.ts";
+import { closedAction } from "./unavailable.ts";
 import { startOf } from "./wider-match.ts";
 
 const maxSteps = { path: 200, value: 30 };
@@ -17,6 +18,9 @@ function smaller(expression: string, of: keyof typeof maxSteps): string {
   const looser = withoutCounts(expression);
   return regexSteps(looser) <= maxSteps[of] ? looser : of === "path" ? startOf(expression) : ".*";
 }
+
+/** Whether a small expression takes little more than the one that it replaces. */
+export const isCloseTo = (small: string, stated = ""): boolean => small === stated || small === withoutCounts(stated);
 
 const isExpression = (part: { readonly type?: string } | undefined) => part?.type === "RegularExpression";
 
@@ -55,7 +59,11 @@ export const standInsOf = ({ rules }: RulesView): readonly RankedRoute[] =>
   rules.flatMap(closedRoutes).map(({ route, rank }) => {
     const { path, headers, queryParams } = route.match;
     const parts = { path: smallPart(path), headers: headers.map(smallPart), queryParams: queryParams.map(smallPart) };
-    return { route: { ...route, match: { ...route.match, ...parts } }, rank };
+    const stated = [path, ...headers, ...queryParams];
+    const isClose = Object.values(parts)
+      .flat()
+      .every(({ value }, index) => isCloseTo(value, stated[index]?.value));
+    return { route: { ...route, match: { ...route.match, ...parts, ...(!isClose && { isWidened: true }) } }, rank };
   });
 
 const samePlace = { statedHost: "", createdAt: "", key: "" };
@@ -74,5 +82,7 @@ export function mergedStandIns(all: readonly RankedRoute[]): readonly RankedRout
       return end === -1 ? common : common.slice(0, end);
     });
   const path = { kind: "prefix", value: /^(?:\/[^/]+)*/.exec(shared.join("/"))?.[0] || "/" } as const;
-  return [{ ...first, route: { ...first.route, match: { ...everyRequest, path } } }];
+  const standsFor = [...new Set(all.flatMap(({ route }) => destinationsOf(route) ?? []))];
+  const action = { ...closedAction(first.route), ...(standsFor.length > 0 && { standsFor }) };
+  return [{ ...first, route: { ...first.route, action, match: { ...everyRequest, path, isWidened: true } } }];
 }

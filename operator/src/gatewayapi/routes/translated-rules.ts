@@ -43,7 +43,7 @@ export const createRules = (
       if (isRuled(route))
         return rejection === undefined
           ? translateRules(route, references, filtersAt?.(key))
-          : failRules(route, rejection, filtersAt?.(key));
+          : failRules(route, rejection, references, filtersAt?.(key));
       const reencrypting = kind === "TLSRoute" ? referencesOf("reencrypt") : undefined;
       const view =
         rejection === undefined

@@ -1,4 +1,4 @@
-import { bareRoute, type Route, type RouteAction } from "../../core/ir/index.ts";
+import { bareRoute, destinationsOf, type Route, type RouteAction } from "../../core/ir/index.ts";
 
 /** Kinds of routes whose rules are about HTTP requests. */
 export type HttpRouteKind = "HTTPRoute" | "GRPCRoute";
@@ -14,5 +14,11 @@ export const unavailableTo = (kind: string): Unavailable => ({
   status: kind === "GRPCRoute" ? 503 : 500,
 });
 
+/** The action of a route that cannot be served. It keeps the route's backends, to which other rules must open no way. */
+export function closedAction(route: Pick<Route, "origin" | "action">, kind = route.origin.kind): Unavailable {
+  const standsFor = destinationsOf(route);
+  return { ...unavailableTo(kind), ...(standsFor && { standsFor }) };
+}
+
 /** Replaces a route by one that answers 500, because its requests must not bypass a filter that is missing or misplaced. */
-export const withheld = (route: Route): Route => bareRoute(route, unavailableTo(route.origin.kind));
+export const withheld = (route: Route): Route => bareRoute(route, closedAction(route));

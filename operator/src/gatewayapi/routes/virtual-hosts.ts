@@ -21,7 +21,7 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { restrictsAccess, traitsOf } from "../../filters/index.ts";
 import { anyHost, compareSpecificity, widerHostnames } from "../attach/index.ts";
 import type { ServiceFilters } from "../filters/index.ts";
-import { parseRouteKey, type RouteObjects } from "../route-objects.ts";
+import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView, GatewaySide, RankedRoute, RulesView, RuleView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
 import { createCertificateForwarders, createTenantAuthorities } from "./certificate-header.ts";
@@ -57,7 +57,6 @@ export function createVirtualHosts(
     readonly routeDefaults?: Table<RouteDefaults>;
     /** Keyed by the key of a route table. */
     readonly receivedRules?: Table<ReceivedRule>;
-    readonly routeObjects?: RouteObjects;
     readonly guards?: Pick<RequiredGuards, "closedAt">;
     readonly routesOfHost?: Table<ReadonlySet<string>>;
     /** What takes the place of a route that does not fit into its namespace's budget. */
@@ -103,7 +102,7 @@ export function createVirtualHosts(
     const owners = parentFiltersOf(routeTable, gatewaySide.serviceFilters);
     const closed = gatewaySide.guards?.closedAt(routeKey, routeTable, host);
     return view.rules.flatMap((stated, index) => {
-      const rule = withParentFilters(withReserves(stated, routeTable, host), owners, httpKind);
+      const rule = withParentFilters(withReserves(stated, routeTable, host), owners);
       const place = { statedHost, createdAt, key };
       if (closed?.includes(index)) return closedRoutes(stated).map((ranked) => ({ ...ranked, ...place }));
       // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
@@ -175,7 +174,6 @@ export function createVirtualHosts(
         settings: () => classFilters.get(gateway),
         classFilters,
         extend,
-        routeObjects: gatewaySide.routeObjects,
       });
     },
   });

@@ -1,5 +1,5 @@
 // If the invalid match of a guarded rule matched nothing, a wider rule would serve its requests without the guard. So the
-// rule refuses all requests that the match may have been meant for.
+// rule refuses the requests that the match may have been meant for, unless they go to another team.
 import type { PathMatch, RouteMatch } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import type { RequestMatch } from "./grpc.ts";
@@ -24,6 +24,7 @@ export function widerMatch(stated: RequestMatch, isUsable: (match: RouteMatch) =
   const ofService = grpcMethod && usable({ grpcMethod: { ...grpcMethod, method: "" } });
   const path = (usable(ofPath) ?? ofService)?.path ?? start;
   const match: RouteMatch = {
+    isWidened: true,
     path,
     headers: headers.flatMap((each) => usable({ headers: [each] })?.headers ?? []),
     queryParams: queryParams.flatMap((each) => usable({ queryParams: [each] })?.queryParams ?? []),

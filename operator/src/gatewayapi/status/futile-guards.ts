@@ -9,7 +9,7 @@ import {
   type Route,
 } from "../../core/ir/index.ts";
 import { type FilterWarning, headersOf, isRateLimit, rateOf, restrictsAccess, traitsOf } from "../../filters/index.ts";
-import { coversPaths } from "../routes/index.ts";
+import { coversPaths } from "../../access/index.ts";
 
 const titleOf = ({ origin }: RequestFilter): string => `HTTPFilter ${keyOfOrigin(origin)}`;
 const nameOf = ({ origin }: Route): string => describeRoute(origin.kind, keyOfOrigin(origin));

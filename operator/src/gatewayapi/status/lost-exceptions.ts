@@ -1,5 +1,6 @@
+import { startOf } from "../../access/index.ts";
 import { filtersOfHost, keyOfOrigin, type PathMatch, type VirtualHost } from "../../core/ir/index.ts";
-import { type Graph, literalPrefix, parseRegex, type Table } from "../../core/lib/index.ts";
+import { type Graph, parseRegex, type Table } from "../../core/lib/index.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { indexFindings } from "./findings.ts";
@@ -10,7 +11,7 @@ export function createLostExceptions(graph: Graph, hosts: Table<VirtualHost>): (
   return (key) => {
     const found = [...new Set(losing(key).flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
     if (found.length === 0) return [];
-    const message = `an exception does not hold for ${listed(found)}, where a rewrite, or another namespace's header such as X-Original-URL, may lead to what the filter guards; add an entry that has both this route under routes and the rewritten path or host, or remove that header`;
+    const message = `an exception does not hold for ${listed(found)}, where a rewrite, or another namespace's header such as X-Original-URL, may lead to what the filter guards; remove that header, or move the open requests to a route that rewrites only to their own paths, and name it in except.routes`;
     return [{ reason: "no-effect", message, isWarning: true }];
   };
 }
@@ -35,7 +36,5 @@ function mayShare(one: PathMatch, other: PathMatch): boolean {
     const regex = parseRegex(one.value);
     return regex.kind === "invalid" || regex.matches(other.value);
   }
-  const own = literalPrefix(one.value);
-  const start = other.kind === "regex" ? literalPrefix(other.value) : other.value.replace(/\/?$/, "/");
-  return own.startsWith(start) || start.startsWith(own);
+  return startOf(one).startsWith(startOf(other)) || startOf(other).startsWith(startOf(one));
 }

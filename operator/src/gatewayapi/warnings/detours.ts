@@ -1,15 +1,19 @@
-import { formatOrigin, type VirtualHost } from "../../core/ir/index.ts";
+import { createDetours, rulesOf } from "../../access/index.ts";
+import { formatOrigin, pathChangeOf, type VirtualHost } from "../../core/ir/index.ts";
 import { warningOf } from "../problem.ts";
 import { type HostWarning, warn } from "./host-warning.ts";
 
 /** Tells of the rules that rewrite to guarded paths. A way that stays open matters more than one that is refused. */
-export function* guardedRewrites({ routes }: VirtualHost): Generator<HostWarning> {
-  for (const { origin, detours } of routes) {
-    const detour =
-      detours?.find(({ refused }) => refused === undefined) ?? detours?.find(({ isSettled }) => !isSettled);
+export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
+  if (!host.routes.some(pathChangeOf)) return;
+  const rules = rulesOf(host);
+  const detoursOf = createDetours(rules);
+  for (const rule of rules.all) {
+    const [{ origin }, detours] = [rule.route, detoursOf(rule)];
+    const detour = detours.find(({ refused }) => refused === undefined) ?? detours.find(({ isSettled }) => !isSettled);
     if (detour === undefined) continue;
     const effect = detour.refused ? "so it answers 403 to these requests" : "and serves them without that guard";
-    const message = `it can rewrite paths to those that ${formatOrigin(detour.past)} guards at the same backend, ${effect}; give these paths a rule with that guard, or narrow the rewrite`;
+    const message = `it can rewrite paths to those that ${formatOrigin(detour.past.route.origin)} guards at the same backend, ${effect}; give these paths a rule with that guard, or narrow the rewrite`;
     yield warn(origin, warningOf("guarded-rewrite", message, origin.field));
   }
 }

@@ -1,18 +1,15 @@
 // Finds the matches whose requests go to other rules, with the search that `exposure` uses for its classes. Each host has
 // a budget, and a match that the search cannot decide within it gets no warning.
 import {
-  backendsOf,
   exceptedRouteKey,
-  filtersOfRoute,
   formatOrigin,
   keyOfOrigin,
-  matchesByPathAlone,
+  hasValueConditions,
   type RequestFilter,
   type Route,
   type RouteMatch,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { literalPrefix } from "../../core/lib/index.ts";
 import {
   all,
   type Condition,
@@ -20,7 +17,12 @@ import {
   conditionOfRule,
   everyPath,
   holds,
+  isClosedBy,
+  lostGuards,
   not,
+  type Rule,
+  rulesOf,
+  sharesBackend,
   type Space,
   tryFindRequest,
 } from "../../access/index.ts";
@@ -35,8 +37,8 @@ const stepsOfRival = 100;
 
 const defaults = new Map(Object.entries({ path: ["/"], method: ["GET"] }));
 
-export function* hiddenRules({ routes }: VirtualHost): Generator<HostWarning> {
-  if (routes.length < 2) return;
+export function* hiddenRules(host: VirtualHost): Generator<HostWarning> {
+  if (host.routes.length < 2) return;
   const budget = { steps: stepsOfHost };
   const space: Space = {
     defaults,
@@ -44,52 +46,33 @@ export function* hiddenRules({ routes }: VirtualHost): Generator<HostWarning> {
     repeatsHeaders: false,
     budget,
   };
-  const earlier = createRivals();
-  for (const route of routes.filter(isRule)) {
-    const rivals = earlier.of(route);
-    earlier.add(route);
+  const { all: rules, near } = rulesOf(host);
+  // The stand-in of a broken match is reported with its cause.
+  for (const rule of rules.filter(({ route }) => isRule(route) && !route.match.isWidened)) {
+    const rivals = near(rule).filter((each) => each.index < rule.index && isRule(each.route) && mayTake(each, rule));
     if (rivals.length === 0) continue;
     budget.steps -= rivals.length * stepsOfRival;
     if (budget.steps < 0) return;
-    const takers = takersOf(route, rivals, space);
-    const problem = takers.length > 0 ? neverApplies(route, takers, rivals) : bypassOf(route, rivals, space);
-    if (problem) yield warn(route.origin, problem);
+    const takers = takersOf(rule, rivals, space);
+    const problem = takers.length > 0 ? neverApplies(rule, takers, rivals) : bypassOf(rule, rivals, space);
+    if (problem) yield warn(rule.route.origin, problem);
   }
 }
 
-/** Collects routes in their order, and finds those that may take another's requests without comparing all pairs. */
-function createRivals() {
-  const positions = new Map<Route, number>();
-  /** The routes by the whole segments with which all their paths start. */
-  const byStart = new Map<string, Route[]>();
-  const startOf = ({ kind, value }: RouteMatch["path"]) =>
-    kind === "regex" ? literalPrefix(value).replace(/[^/]*$/, "") || "/" : value.replace(/\/?$/, "/");
-  return {
-    add(route: Route): void {
-      positions.set(route, positions.size);
-      const start = startOf(route.match.path);
-      const alike = byStart.get(start) ?? [];
-      alike.push(route);
-      byStart.set(start, alike);
-    },
-    of({ match: { path } }: Route): readonly Route[] {
-      const start = startOf(path);
-      const found: Route[] = [];
-      for (let end = 0; end !== -1; end = start.indexOf("/", end + 1))
-        for (const each of byStart.get(start.slice(0, end + 1)) ?? [])
-          if (each.match.path.kind !== "exact" || end === start.length - 1) found.push(each);
-      return found.toSorted((left, right) => (positions.get(left) ?? 0) - (positions.get(right) ?? 0));
-    },
-  };
+/** A rule for a part of another's paths neither hides it, nor leads past it by accident. */
+function mayTake(rival: Rule, own: Rule): boolean {
+  const { path, isWidened } = rival.route.match;
+  if (isWidened && !isClosedBy(own, rival)) return false;
+  return path.kind === "exact" ? rival.start === own.start : own.start.startsWith(rival.start.replace(/[^/]*$/, ""));
 }
 
-const requestsOf = ({ match }: Route): Condition => conditionOfRule(match);
+const requestsOf = ({ route: { match } }: Rule): Condition => conditionOfRule(match);
 
 /** The rules that together take all requests of a match. Empty if a request is left, or if we cannot tell. */
-function takersOf(route: Route, rivals: readonly Route[], space: Space): readonly Route[] {
-  const takers: Route[] = [];
+function takersOf(rule: Rule, rivals: readonly Rule[], space: Space): readonly Rule[] {
+  const takers: Rule[] = [];
   for (;;) {
-    const request = tryFindRequest(all([requestsOf(route), ...takers.map(requestsOf).map(not)]), space);
+    const request = tryFindRequest(all([requestsOf(rule), ...takers.map(requestsOf).map(not)]), space);
     if (request === "none") return takers;
     const taker = request === "unknown" ? undefined : rivals.find((each) => holds(requestsOf(each), request));
     if (taker === undefined) return [];
@@ -97,10 +80,11 @@ function takersOf(route: Route, rivals: readonly Route[], space: Space): readonl
   }
 }
 
-function neverApplies(route: Route, takers: readonly Route[], rivals: readonly Route[]): Problem | undefined {
-  const [guard] = takers.flatMap((taker) => guardsLostTo(taker, route));
+function neverApplies(rule: Rule, taking: readonly Rule[], rivals: readonly Rule[]): Problem | undefined {
+  const [{ route }, takers] = [rule, taking.map((each) => each.route)];
+  const [guard] = taking.flatMap((taker) => guardsLostTo(taker, rule));
   const identity = identityOfMatch(route.match);
-  const isDuplicate = rivals.some(({ match }) => identityOfMatch(match) === identity);
+  const isDuplicate = rivals.some((each) => identityOfMatch(each.route.match) === identity);
   const isShadowed = route.match.path.kind === "prefix" && !isDuplicate && takers.some(takesAllPaths);
   // A rule may repeat itself. An equal match of another rule is how routes are replaced, and only `check` reports it.
   const isHarmless = isDuplicate || takers.some(({ origin }) => formatOrigin(origin) === formatOrigin(route.origin));
@@ -117,25 +101,26 @@ const byExpression = "; regular expressions precede all prefixes, so write this 
 /** These cases keep the name `shadowed-rule`, for which apps with `strict: true` fail. */
 const takesAllPaths = ({ match }: Route): boolean =>
   match.path.kind === "regex" &&
-  matchesByPathAlone(match) &&
+  match.method === undefined &&
+  !hasValueConditions(match) &&
   /^(\.\+|\/?\.\*|\^?\/\.\*\$?|\^\.\*\$)$/.test(match.path.value);
 
 /** Finds an expression that leads past the guard of a prefix. One that lies wholly within the prefix is meant to do so. */
-function bypassOf(route: Route, rivals: readonly Route[], space: Space): Problem | undefined {
+function bypassOf(rule: Rule, rivals: readonly Rule[], space: Space): Problem | undefined {
+  const { route } = rule;
   if (route.match.path.kind !== "prefix") return undefined;
-  const clusters = new Set(backendsOf(route).map(({ cluster }) => cluster));
   for (const [index, rival] of rivals.entries()) {
-    if (rival.match.path.kind !== "regex" || !backendsOf(rival).some(({ cluster }) => clusters.has(cluster))) continue;
-    const [guard] = guardsLostTo(rival, route);
+    if (rival.route.match.path.kind !== "regex" || !sharesBackend(rival, rule)) continue;
+    const [guard] = guardsLostTo(rival, rule);
     if (guard === undefined) continue;
     const request = tryFindRequest(
-      all([requestsOf(route), requestsOf(rival), ...rivals.slice(0, index).map(requestsOf).map(not)]),
+      all([requestsOf(rule), requestsOf(rival), ...rivals.slice(0, index).map(requestsOf).map(not)]),
       space,
     );
     if (typeof request === "string") continue;
     if (typeof tryFindRequest(all([requestsOf(rival), not(conditionOfPath(route.match.path))]), space) === "string")
       continue;
-    const message = `${nameOf(rival, route)} takes some of its requests, such as ${request.get("path")?.[0]}, to the same backend without ${titleOf(guard)}${byExpression}`;
+    const message = `${nameOf(rival.route, route)} takes some of its requests, such as ${request.get("path")?.[0]}, to the same backend without ${titleOf(guard)}${byExpression}`;
     return warningOf("hidden-rule", message, fieldOf(route));
   }
   return undefined;
@@ -144,11 +129,10 @@ function bypassOf(route: Route, rivals: readonly Route[], space: Space): Problem
 const titleOf = ({ origin, filter }: RequestFilter): string =>
   origin ? `HTTPFilter ${keyOfOrigin(origin)}` : `its ${shortNameOf(filter)}`;
 
-function guardsLostTo(taker: Route, route: Route): readonly RequestFilter[] {
-  if (taker.action.kind !== "forward") return [];
-  const kept = new Set(filtersOfRoute(taker).map(titleOf));
-  return filtersOfRoute(route).filter((each) => restrictsAccess(traitsOf(each)) && !kept.has(titleOf(each)));
-}
+const guardsLostTo = (taker: Rule, { guards }: Rule): readonly RequestFilter[] =>
+  (taker.route.action.kind === "forward" ? lostGuards(taker.guards, guards) : []).flatMap(({ filter }) =>
+    filter && restrictsAccess(traitsOf(filter)) ? filter : [],
+  );
 
 const fieldOf = ({ origin, name }: Route): string =>
   `${origin.field}.matches[${name.slice(name.lastIndexOf("/") + 1)}]`;

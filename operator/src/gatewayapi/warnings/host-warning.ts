@@ -1,6 +1,6 @@
+import { takesAll } from "../../access/index.ts";
 import {
   exceptedRouteKey,
-  matchesByPathAlone,
   type Origin,
   parseRouteTableKey,
   type Route,
@@ -16,12 +16,9 @@ export const warn = (origin: Origin, problem: Problem): HostWarning => ({ about:
 /** Whether a user has written the route, so that it is neither a copy nor the path of a login. */
 export const isRule = ({ origin, skips }: Route): boolean => skips === undefined && origin.kind.endsWith("Route");
 
-export const takesAll = ({ match }: Route): boolean =>
-  matchesByPathAlone(match) && match.path.kind === "prefix" && match.path.value === "/";
-
 /** The routes of a host up to the first that takes all requests. */
 export const reachableRoutes = ({ routes }: VirtualHost): readonly Route[] =>
-  routes.slice(0, routes.findIndex(takesAll) + 1 || undefined);
+  routes.slice(0, routes.findIndex(({ match }) => takesAll(match)) + 1 || undefined);
 
 export const isPlain = ({ routeTable }: { readonly routeTable: string }): boolean =>
   parseRouteTableKey(routeTable).httpsListener === undefined;

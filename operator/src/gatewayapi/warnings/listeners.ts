@@ -1,4 +1,5 @@
 // Warns where one listener of a route undoes what another protects.
+import { takesAll } from "../../access/index.ts";
 import {
   exceptedRouteKey,
   filtersOfRoute,
@@ -20,7 +21,7 @@ import { type Problem, warningOf } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
 import { publicLabel, type RemarkableFilters, type RuleAccess } from "../routes/index.ts";
 import type { AttachedListener, ParentView, RulesView } from "../views.ts";
-import { type HostWarning, isPlain, reachableRoutes, takesAll, warn } from "./host-warning.ts";
+import { type HostWarning, isPlain, reachableRoutes, warn } from "./host-warning.ts";
 import { isForChallenges } from "./refusals.ts";
 import type { WarningSources } from "./sources.ts";
 
@@ -44,7 +45,7 @@ export function* plainPasswords(host: VirtualHost): Generator<HostWarning> {
 type Ending = { readonly redirect?: Origin; readonly unreached: readonly string[] };
 
 function endingOf(host: VirtualHost): Ending | undefined {
-  const last = host.routes.find(takesAll);
+  const last = host.routes.find(({ match }) => takesAll(match));
   if (last === undefined || (last === host.routes.at(-1) && !redirectsToHttps(last))) return undefined;
   const reached = new Set(reachableRoutes(host).map(({ origin }) => formatOrigin(origin)));
   const unreached = host.routes.map(({ origin }) => formatOrigin(origin)).filter((rule) => !reached.has(rule));

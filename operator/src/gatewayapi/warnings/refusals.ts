@@ -16,7 +16,7 @@ import {
 import { circumstancesOf, effectsOf, preflight, weakestEffect } from "../../access/index.ts";
 import { authenticates, decidesByClaims, traitsOf } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
-import { coversPaths } from "../routes/index.ts";
+import { coversPaths } from "../../access/index.ts";
 import { type HostWarning, isPlain, isRule, reachableRoutes, warn } from "./host-warning.ts";
 
 const circumstances = circumstancesOf(undefined, {});

@@ -16,6 +16,7 @@ import { createFingerprintWarnings } from "./fingerprints.ts";
 import { hiddenRules } from "./hidden-rules.ts";
 import type { HostWarning } from "./host-warning.ts";
 import { createListenerWarnings, plainPasswords } from "./listeners.ts";
+import { unexpectedCases } from "./path-case.ts";
 import { futileExceptions, refusedChallenges, refusedPreflights } from "./refusals.ts";
 import type { WarningSources } from "./sources.ts";
 
@@ -30,7 +31,15 @@ export type Warnings = {
   readonly ofFilter: (filter: HTTPFilter) => readonly Problem[];
 };
 
-const finders = [hiddenRules, guardedRewrites, plainPasswords, refusedChallenges, refusedPreflights, futileExceptions];
+const finders = [
+  hiddenRules,
+  guardedRewrites,
+  unexpectedCases,
+  plainPasswords,
+  refusedChallenges,
+  refusedPreflights,
+  futileExceptions,
+];
 
 const findOn = (host: VirtualHost): readonly HostWarning[] => finders.flatMap((find) => [...find(host)]);
 

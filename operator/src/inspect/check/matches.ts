@@ -35,13 +35,15 @@ export function tellMatches({ attachments, rules }: Translated, reporter: Report
   for (const routeKey of routes) {
     const { kind, key } = parseRouteKey(routeKey);
     const contenders = (rules.get(routeKey)?.rules ?? []).flatMap(({ routes: ranked }) =>
-      ranked.map(({ route, rank }) => ({
-        kind,
-        key,
-        field: `spec.rules[${rank.rule}].matches[${rank.match}]`,
-        match: route.match,
-        takesAnyCall: rank.takesAnyCall === true,
-      })),
+      ranked
+        .filter(({ route }) => !route.match.isWidened)
+        .map(({ route, rank }) => ({
+          kind,
+          key,
+          field: `spec.rules[${rank.rule}].matches[${rank.match}]`,
+          match: route.match,
+          takesAnyCall: rank.takesAnyCall === true,
+        })),
     );
     if (contenders.length === 0) continue;
     const places = new Set(

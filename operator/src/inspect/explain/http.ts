@@ -3,7 +3,7 @@ import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/confi
 import type { Problem } from "../../gatewayapi/index.ts";
 import { partKeyOf, partKeys, type Route, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { ambiguousPathRoute, filtersOfRoute } from "../../xds/index.ts";
+import { filtersOfRoute } from "../../xds/index.ts";
 import { clusterTitle, credentialHeadersAt, describeCluster, shareLabel, tellPolicy } from "./backends.ts";
 import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
 import { addBranch, type Draft, type Position } from "./draft.ts";
@@ -11,6 +11,7 @@ import type { Backend, LocalResponse } from "./explanation.ts";
 import { traceFilters } from "./filter-sources.ts";
 import { labelOf, mismatchOf } from "./lost.ts";
 import { problemsOfRule, problemStep, requireRead } from "./problems.ts";
+import { refusalAt, tellExceptions, tellReading, tellRemovals } from "./protections.ts";
 import { enrolledPortOf, receive, type Received } from "./receiver.ts";
 import { objectAt } from "../overview/index.ts";
 import {
@@ -53,8 +54,9 @@ export function explainHttp(scene: HttpScene, arrival: Arrival): void {
   const routing = selectRoute(arrival, filters.isSecret);
   for (const event of routing.events) filters.tell(draft, event);
   const { route, request, response } = routing;
+  tellExceptions(context, draft, host.filters, request);
   if (response !== undefined && response.details !== "route_not_found") return respond(scene, response);
-  if (route?.name !== ambiguousPathRoute) position.request = request;
+  if (refusalAt(route)?.status !== 400) position.request = request;
 
   // An HTTPRoute and a GRPCRoute can have the same name.
   const byName = Map.groupBy(host.routes, ({ name }) => name);
@@ -69,7 +71,7 @@ export function explainHttp(scene: HttpScene, arrival: Arrival): void {
       : undefined;
   for (const event of unowned?.events ?? []) filters.tell(draft, event);
   if (route === undefined || rule === undefined || unowned !== undefined)
-    return respond(scene, unowned?.response ?? response);
+    return respond(scene, unowned?.response ?? response, route);
   position.isRouted = true;
   if (isVisible(context, refOf(rule.origin))) explainRule(scene, routing, route, rule);
   else draft.summary = "A route of another namespace takes the request.";
@@ -94,7 +96,12 @@ function tellOpenRoutes(
   ruleOf: (route: SentRoute) => Route | undefined,
 ): void {
   for (const { route: other, mismatch } of new Map(routing.open.map((open) => [open.route.name, open])).values()) {
-    const origin = ruleOf(other)?.origin;
+    const [origin, refusal] = [ruleOf(other)?.origin, refusalAt(other)];
+    if (refusal) {
+      const text = `${refusal.status}, depending on a value that is set on the way: ${refusal.cause}`;
+      addBranch(draft, { on: "header", text, status: refusal.status, route: other.name });
+      continue;
+    }
     const isShown = origin !== undefined && isVisible(context, refOf(origin));
     const text = `${labelOf(other.name)}, depending on a value that is set on the way: ${mismatch.text}`;
     addBranch(
@@ -108,10 +115,6 @@ function tellOpenRoutes(
 
 function causeOf({ status, details }: LocalResponse, { host, domain }: Position): string {
   if (details === "direct_response" && status === 421) return `the SNI selects a listener that does not own ${host}`;
-  if (details === "direct_response" && status === 400)
-    return "the path's parameters (;), kept slashes or capitals could lead the request past the guards of a rule";
-  if (details === "direct_response" && status === 403)
-    return "its rule would rewrite the path to one that another rule guards";
   if (details === "direct_response" || details === "route_not_found" || details === "cluster_not_found")
     return domain === undefined ? `no route is attached for ${host}` : "no rule matches the request";
   if (details === "upgrade_failed") return "the upgrade is not in spec.clients.upgrades of a MeshConfig";
@@ -137,17 +140,17 @@ const grpcStatuses: Readonly<Record<number, string>> = {
 const statusText = ({ original }: HttpScene, { status, location }: LocalResponse): string =>
   `${status}${isGrpc(original) ? ` (gRPC ${grpcStatuses[status] ?? "UNKNOWN"})` : ""}${location === undefined ? "" : ` to ${location}`}`;
 
-function respond(scene: HttpScene, response: LocalResponse | undefined): void {
+function respond(scene: HttpScene, response: LocalResponse | undefined, route?: SentRoute): void {
   if (response === undefined) throw new CannotSay("a route that belongs to no rule");
   scene.draft.response = response;
-  scene.draft.summary = `${statusText(scene, response)}: ${causeOf(response, scene.position)}`;
+  scene.draft.summary = `${statusText(scene, response)}: ${(response.details === "direct_response" && refusalAt(route)?.cause) || causeOf(response, scene.position)}`;
 }
 
 function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule: Route): void {
   const { context, draft, proxy } = scene;
   const ref = refOf(rule.origin);
   tellWinner(scene, route.name, ref);
-  tellIgnoredParameters(draft, rule, routing.request);
+  tellReading(draft, rule, routing.request);
   const problems = problemsOfRule(context, ref, proxy, scene.position.routeTable);
   requireRead(context, problems);
   const filters = traceFilters(context, filtersOfRoute(rule), ref);
@@ -178,6 +181,7 @@ function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule:
     if (isOneResponse && outcome.response) draft.response = { ...outcome.response, ...(reason && { reason }) };
     else draft.backends.push({ share: outcome.weight / total, ...backend });
   }
+  tellExceptions(context, draft, filtersOfRoute(rule), routing.request);
   if (!outcomes.some(({ response }) => response && isFailure(response) && !toAnswer(scene, response, rule)))
     draft.steps.push(...problems.map((problem) => problemStep(context, ref, problem)));
   if (draft.response === undefined)
@@ -195,11 +199,6 @@ function tellWinner({ context, draft, holder }: HttpScene, route: string, rule: 
   const isImplicit = objectAt(context.store, rule) === undefined || rule.kind === "Service";
   const summary = isImplicit ? `The default route of ${nameOf(context, holder)}` : `${rule.kind} ${labelOf(route)}`;
   Object.assign(draft, { route, summary }, sourceOf(context, isImplicit ? holder : rule));
-}
-
-function tellIgnoredParameters(draft: Draft, rule: Route, request: Request): void {
-  const text = "matches without its parameters (;) and kept slashes, which a guarded or failing rule ignores";
-  if (mismatchOf(rule, request)?.by === "path") draft.steps.push({ label: "path", text });
 }
 
 type Told = Omit<Backend, "share"> & { readonly text: string };
@@ -285,6 +284,7 @@ function tellForwarding(
   }
   for (const { cluster } of rule.action.kind === "forward" ? rule.action.backends : [])
     tellPolicy(context, draft, cluster, sentOn);
+  tellRemovals(draft, route, rule, original);
   draft.steps.push({ label: "time", text: describeTries(route, action, rule, original.method) });
 }
 

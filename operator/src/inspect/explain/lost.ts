@@ -197,13 +197,17 @@ function losingRules(
           text: "beside an HTTPRoute it takes only gRPC calls",
           distance: distances.condition,
         };
-      return {
-        ...about,
-        ...(winner && comparePrecedence(winner, own) <= 0 ? precededBy(context, winner, own) : invalid()),
-      };
+      if (winner && comparePrecedence(winner, own) <= 0) return { ...about, ...precededBy(context, winner, own) };
+      return { ...about, ...(route.action.kind === "respond" ? invalid() : diverted) };
     });
   });
 }
+
+const diverted: Loss = {
+  by: "path",
+  text: "matches too, but the backend may read the request as one for a guarded rule",
+  distance: distances.preceded,
+};
 
 const lacksOnlyType = (own: Candidate, winner: Candidate | undefined): boolean =>
   winner === undefined || comparePrecedence(own, winner) < 0;

@@ -1,7 +1,7 @@
 // The requests that get no credential although no exception names them: xds/upstream-filters/credentials.ts
 import { pathChangeOf, type PathMatch, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { type Case, pathsLeadingTo } from "../../access/index.ts";
-import { overridingHeadersOf, pathInAnyCase, unambiguousPath } from "../../filters/index.ts";
+import { disguisesOf, inAnyCase, overridingHeadersOf, pathInAnyCase, unambiguousPath } from "../../filters/index.ts";
 import { echoedMethods, isByPath } from "../../xds/index.ts";
 import { all, always, any, type Condition, never, not, test } from "./condition.ts";
 import type { Filter } from "./filters.ts";
@@ -12,7 +12,7 @@ function arrivingAt(path: PathMatch, route: Route): Condition {
   const change = pathChangeOf(route);
   if (change === undefined) return conditionOfPath(pathInAnyCase(path));
   const leading = pathsLeadingTo(path, route.match.path, change);
-  if (leading.kind === "some") return test("path", "regex", leading.pattern);
+  if (leading.kind === "some") return test("path", "regex", inAnyCase(leading.pattern));
   return leading.kind === "all" ? always : never;
 }
 
@@ -20,7 +20,9 @@ function arrivingAt(path: PathMatch, route: Route): Condition {
 export function withSkips(described: Filter, { except = [] }: RequestFilter, route: Route): Filter {
   const when = any([
     test("method", "regex", echoedMethods),
-    ...(except.some(({ path }) => path) ? [not(test("path", "regex", unambiguousPath))] : []),
+    ...(except.some(({ path }) => path)
+      ? [all([not(test("path", "regex", unambiguousPath)), test("path", "regex", disguisesOf(except))])]
+      : []),
     ...except
       .filter(isByPath)
       .map(({ path, methods }) =>

@@ -49,8 +49,9 @@ function conditionOf({ matchType: type }: Predicate): Condition {
       cidrRanges.map(({ addressPrefix, prefixLen = 0 }) => test("client", "range", `${addressPrefix}/${prefixLen}`)),
     );
   }
-  const subject = subjects.get(unpack(HttpRequestHeaderMatchInputSchema, input?.typedConfig).headerName);
+  const { headerName } = unpack(HttpRequestHeaderMatchInputSchema, input?.typedConfig);
+  const subject = subjects.get(headerName) ?? `header ${headerName}`;
   const pattern = matcher?.value?.matchPattern;
-  if (subject === undefined || pattern?.case !== "safeRegex") throw new CannotSay("this kind of exception");
+  if (pattern?.case !== "safeRegex") throw new CannotSay("this kind of exception");
   return test(subject, "regex", pattern.value.regex);
 }

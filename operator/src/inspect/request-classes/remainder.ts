@@ -8,11 +8,11 @@ import { type Setting, setting } from "./handling.ts";
 /** The members that `plansOf` describes, that follow from these, or that only say where something comes from. */
 const described = {
   host: "proxy routeTable host routes filterSettings rerouting hasFirstExtension ignoresCase modules",
-  route: "name origin match action requestHeaders responseHeaders cors overrides misorder detours",
+  route: "name origin match action requestHeaders responseHeaders cors overrides misorder",
   action:
-    "kind status answer scheme host port path backends failing rewrite mirrors requestTimeoutMs backendTimeoutMs idleTimeoutMs retry inherited",
+    "kind status standsFor answer scheme host port path backends failing rewrite mirrors requestTimeoutMs backendTimeoutMs idleTimeoutMs retry inherited",
   backend:
-    "cluster upgradeClusters members primaryLabel isMerged weight requestHeaders responseHeaders hostRewrite receiver",
+    "cluster upgradeClusters members primaryLabel isMerged merges weight requestHeaders responseHeaders hostRewrite receiver",
 };
 
 /** An object without the members in `names`, which are separated by spaces. */

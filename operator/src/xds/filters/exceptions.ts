@@ -9,6 +9,7 @@ import {
 } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import {
+  anyMethodBut,
   buildRespond,
   cookiePrefixOf,
   flagOf,
@@ -16,14 +17,16 @@ import {
   gateName,
   identityHeadersOf,
   ignoringParameters,
+  leavingPrefix,
   markOf,
+  mutatingRequest,
   type NamedFilter,
   overridingHeaders,
-  overridingHeadersOf,
   pathInAnyCase,
   pathsOf,
   removeCookies,
-  removingHeaders,
+  removeOtherSpellings,
+  removeSpellings,
   setFilterState,
   traitsOf,
   unambiguousPath,
@@ -127,7 +130,7 @@ export const lockingSteps = (guards: readonly RequestFilter[]): readonly FilterS
       const entries = exceptionsToCheck(guard) ?? [];
       if (!entries.some(dependsOn)) return [];
       const others = entries.filter((entry) => !dependsOn(entry));
-      return allOf([stateIsTrue(markOf(guard)), ...others.map((entry) => not(matchesEntry(entry)))]);
+      return allOf([stateIsTrue(markOf(guard)), ...others.map((entry) => not(matchesEntry(entry, guard)))]);
     });
     if (skipping.length === 0) return [];
     const instead = [{ ...formatFilterState({ [key]: format }), name: reroutingFilter }];
@@ -138,19 +141,23 @@ export const lockingSteps = (guards: readonly RequestFilter[]): readonly FilterS
 export function matchesExceptions(filter: RequestFilter): Predicate {
   // A login must get its own callback and logout, or nobody else could log in.
   const own = pathsOf(filter).map(({ path }) => not(pathIs({ kind: "exact", value: path })));
-  return allOf([anyOf((filter.except ?? []).map(matchesEntry)), ...own]);
+  return allOf([anyOf((filter.except ?? []).map((entry) => matchesEntry(entry, filter))), ...own]);
 }
 
-function matchesEntry(entry: FilterException): Predicate {
+function matchesEntry(entry: FilterException, filter: RequestFilter): Predicate {
   const { hostnames, methods, path, clients, routes, isByRoute } = entry;
   const unless = isByRoute ? undefined : entry.unless;
   return allOf([
     ...(isByRoute ? [routes ? stateIsTrue(flagOf(entry)) : not(stateIsTrue(flagOf(entry)))] : []),
     ...(methods ? [headerMatches(":method", methods.map(escapeRegex).join("|"))] : []),
+    ...(methods && traitsOf(filter).isGuard
+      ? overridingHeaders.method.map((name) => not(headerMatches(name, anyMethodBut(methods))))
+      : []),
     ...(hostnames ? [anyOf(hostnames.map(hostIs))] : []),
     ...(clients ? [clientIsIn(clients)] : []),
     ...(path ? [pathIs(path)] : []),
-    ...((path ?? unless) ? [headerMatches(":path", unambiguousPath)] : []),
+    ...(path?.kind === "prefix" && !unless ? [not(headerMatches(":path", leavingPrefix))] : []),
+    ...((path && path.kind !== "prefix") || unless ? [headerMatches(":path", unambiguousPath)] : []),
     ...(unless ?? []).map((rule) => not(pathIs(pathInAnyCase(rule.path)))),
   ]);
 }
@@ -172,10 +179,13 @@ function patternOf(path: PathMatch): string {
 /** Removes what the backend would trust because of the filter, and what could make it serve another request. */
 function whenSkipped(filter: RequestFilter): readonly NamedFilter[] {
   const entries = traitsOf(filter).isGuard ? (filter.except ?? []) : [];
-  const headers = [...identityHeadersOf(filter), ...overridingHeadersOf(entries)];
+  const headers = [...identityHeadersOf(filter), ...(entries.some(({ path }) => path) ? overridingHeaders.path : [])];
+  // The exception has judged the usual spellings of these.
+  const judged = entries.some(({ methods }) => methods) ? overridingHeaders.method : [];
+  const removals = [...headers.map(removeSpellings), ...judged.flatMap((name) => removeOtherSpellings(name, [name]))];
   const prefix = cookiePrefixOf(filter);
   return [
-    ...(headers.length > 0 ? [removingHeaders(headers)] : []),
+    ...(removals.length > 0 ? [mutatingRequest(removals)] : []),
     ...(prefix === undefined ? [] : [removeCookies([prefix])]),
   ];
 }

@@ -8,8 +8,9 @@
 // of the listener, which can move a request that has matched no route.
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { dotSegments, dotSegmentsFilter, type FilterConfigs, switchedOff } from "../filters/index.ts";
-import { ambiguousPathRoute } from "./parameter-routes.ts";
 import { answering, everyPath, type RouteInit } from "./route-init.ts";
+
+export const ambiguousPathRoute = "ambiguous-path";
 
 type Check = { readonly configs: FilterConfigs; readonly routes: readonly RouteInit[] };
 

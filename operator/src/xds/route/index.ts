@@ -2,6 +2,6 @@ export { type Candidate, candidateOf, CompactForm, type EncodedHost, keyOfOffer 
 export { buildRouteTable, withListsOfHosts, withModuleFacts } from "./table.ts";
 export { buildVirtualHost, type HostBuild } from "./virtual-host.ts";
 export { buildMatch } from "./match.ts";
-export { ambiguousPathRoute } from "./parameter-routes.ts";
+export { ambiguousPathRoute } from "./dot-segments.ts";
 export { needsPin } from "./pin.ts";
 export { isForUploads } from "./uploads.ts";

@@ -1,5 +1,6 @@
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { stepsOf } from "../../access/index.ts";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
 import {
   canShareLists,
@@ -11,19 +12,18 @@ import {
 } from "../filters/index.ts";
 import { admitting } from "../mesh/index.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
-import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
+import { type Build, encodeResource, type XdsProblem } from "../resource.ts";
 import { type EncodedHost, withOffers } from "./compact.ts";
-import { refuseDetours } from "./detours.ts";
 import { dotSegmentsCheck } from "./dot-segments.ts";
 import { withRoomForPages } from "./error-pages.ts";
 import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
 import { reroutingMetadata } from "../traffic-extension/index.ts";
 import { entriesOf, filterHost } from "./listener-filters.ts";
 import { methodCaseRoutes } from "./method-case.ts";
-import { createParameterRoutes } from "./parameter-routes.ts";
 import { pinnedFirst } from "./pin.ts";
 import { buildFailing, buildRoute, codeViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
+import { buildStep } from "./step.ts";
 import { keepCorsWhole } from "./whole-cors.ts";
 
 export type HostBuild = Build & { readonly encoded: EncodedHost | undefined };
@@ -53,20 +53,26 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
   const name = virtualHostName(tableName, host.host);
   const about = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
   const flagsOf = routeFlagsOf(host.filters);
-  const { routes, problems } = buildRoutes(host, about, (route) => ({
-    routes: [
-      ...refuseDetours(route),
-      ...withAttributes(
-        withMetadata(withFinalScripts(buildRoute(route, layout), route, host, layout), {
-          ...(host.rerouting && reroutingMetadata(host, name, route)),
-          ...flagsOf(route),
-        }),
-        route,
-        routeAttributes,
-      ),
-    ],
-    details: codeViolations(route, layout),
-  }));
+  const build = (route: Route) =>
+    withAttributes(
+      withMetadata(withFinalScripts(buildRoute(route, layout), route, host, layout), {
+        ...(host.rerouting && reroutingMetadata(host, name, route)),
+        ...flagsOf(route),
+      }),
+      route,
+      routeAttributes,
+    );
+  const violations = host.routes.map((route) => codeViolations(route, layout));
+  const problems = host.routes.flatMap((route, index): readonly XdsProblem[] => {
+    const own = violations[index] ?? [];
+    if (own.length === 0) return [];
+    return [
+      { ...about, origin: route.origin, effect: buildFailing(route) ? "answers-500" : "left-out", violations: own },
+    ];
+  });
+  const routes = stepsOf(host).flatMap((step) =>
+    buildStep(step, violations[step.index]?.length ? (route) => [buildFailing(route) ?? []].flat() : build),
+  );
   const message = assemble(name, host, routes, layout);
   keepCorsWhole(message);
   return { message, problems };
@@ -104,26 +110,4 @@ function assemble(name: string, host: VirtualHost, ofRules: readonly RouteInit[]
     typedPerFilterConfig: { ...init.typedPerFilterConfig, ...filtered.typedPerFilterConfig },
     responseHeadersToAdd: host.filters?.some(variesByOrigin) ? [varyByOrigin] : [],
   });
-}
-
-function buildRoutes(
-  host: VirtualHost,
-  about: Pick<XdsProblem, "type" | "resource" | "proxy">,
-  build: (route: Route) => { readonly routes: readonly RouteInit[]; readonly details: readonly ProblemDetail[] },
-): { readonly routes: readonly RouteInit[]; readonly problems: readonly XdsProblem[] } {
-  const problems: XdsProblem[] = [];
-  const withParameterRoutes = createParameterRoutes(host);
-  const built = host.routes.flatMap((route, index) => {
-    const { routes: good, details } = build(route);
-    if (details.length === 0) return withParameterRoutes(index, good, (variant) => build(variant).routes);
-    const failing = buildFailing(route);
-    problems.push({
-      ...about,
-      origin: route.origin,
-      effect: failing ? "answers-500" : "left-out",
-      violations: details,
-    });
-    return failing ? withParameterRoutes(index, [failing], (variant) => [buildFailing(variant) ?? []].flat()) : [];
-  });
-  return { routes: built, problems };
 }

@@ -3,13 +3,14 @@ import type { FilterException, RequestFilter } from "../../core/ir/index.ts";
 import {
   buildFilter,
   buildInCluster,
+  disguisesOf,
   markOf,
   type NamedFilter,
   overridingHeadersOf,
   pathInAnyCase,
   unambiguousPath,
 } from "../../filters/index.ts";
-import { anyOf, headerMatches, matchesExceptions, not, type Predicate, stateIsTrue } from "../filters/index.ts";
+import { allOf, anyOf, headerMatches, matchesExceptions, not, type Predicate, stateIsTrue } from "../filters/index.ts";
 import { unless } from "./members.ts";
 
 /** A backend answers these methods with the request's headers. TRACK is what IIS calls TRACE. */
@@ -27,7 +28,9 @@ function mayBeExcepted(credential: RequestFilter): readonly Predicate[] {
     .map((entry) => ({ ...entry, ...(entry.path && { path: pathInAnyCase(entry.path) }) }));
   return [
     stateIsTrue(markOf(credential)),
-    ...(except.some(({ path }) => path) ? [not(headerMatches(":path", unambiguousPath))] : []),
+    ...(except.some(({ path }) => path)
+      ? [allOf([not(headerMatches(":path", unambiguousPath)), headerMatches(":path", disguisesOf(except))])]
+      : []),
     ...(byPath.length > 0 ? [matchesExceptions({ ...credential, except: byPath })] : []),
     ...overridingHeadersOf(except).map((name) => headerMatches(name, ".+")),
   ];

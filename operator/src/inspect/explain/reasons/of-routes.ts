@@ -32,7 +32,16 @@ export const ofRoutes = {
     page: "connections.md#slashes-in-paths",
     symptom: "400",
     details: ["direct_response", "fault_filter_abort"],
-    when: isOurs(400),
+    when: (ending) => isOurs(400)(ending) && ending.route !== "method-override",
+  },
+  "method-override": {
+    text: "a header such as `X-HTTP-Method-Override` names a method whose guards cannot check the request",
+    field: "`allowedHeaders` of `ExternalAuth`, or the methods in an `rbac` or `jwt` filter",
+    cure: "Send the real method, or let the authorization server judge the header.",
+    page: "protections.md",
+    symptom: "400",
+    details: ["direct_response"],
+    when: ({ route }) => route === "method-override",
   },
   "guarded-rewrite": {
     text: "the rule would rewrite the path to one that another rule guards",

@@ -1,0 +1,184 @@
+// An exception opens nothing but what it names. So it does not hold on a rule that could take an excepted request to
+// something that the filter guards: docs/adr/0120-exceptions.md
+import {
+  backendsOf,
+  coversHost,
+  destinationsOf,
+  type FilterException,
+  filtersOfRoute,
+  holdsFor,
+  isStandIn,
+  listsOfBackend,
+  namespaceOfDestination,
+  type Origin,
+  type PathChange,
+  pathChangeOf,
+  type PathMatch,
+  type RequestFilter,
+  type Route,
+  sequenceOf,
+  type VirtualHost,
+  waysOf,
+} from "../core/ir/index.ts";
+import { deepEqual } from "../core/lib/index.ts";
+import {
+  choosesClients,
+  headersOf,
+  isUnambiguousPath,
+  normalName,
+  overridingHeaders,
+  overridingHeadersOf,
+  traitsOf,
+} from "../filters/index.ts";
+import { allPaths, coversPaths, lower, overlap, takesAll, withoutSlash } from "./paths.ts";
+import { leadOf, maxRefusals } from "./rewrites.ts";
+import { type Rules, rulesOf, sharesBackend } from "./rules.ts";
+
+/** `beside` gives the routes that forward to a backend of this one, or would if they worked. */
+type LazyRules = { readonly host: VirtualHost; readonly beside: (route: Route) => readonly Route[] };
+
+/** Returns a test for whether an exception would open more than it names, if it held on a route of this host. */
+export function createExceptionLimits(host: VirtualHost) {
+  let rules: Rules | undefined;
+  function beside(route: Route): readonly Route[] {
+    const own = { route, destinations: destinationsOf(route) ?? [] };
+    return (rules ??= rulesOf(host)).all.flatMap((each) =>
+      !isFixed(each.route) && sharesBackend(own, each) ? each.route : [],
+    );
+  }
+  return (entry: FilterException, filter: RequestFilter, route: Route): boolean =>
+    leadsToGuarded(entry, filter, route, { host, beside }) || leavesItsRoute(entry, filter, route, { host, beside });
+}
+
+const isFixed = ({ action }: Route): boolean => action.kind !== "forward" && !isStandIn(action);
+
+/** Whether a namespace may speak for what a filter guards on a rule: it has the filter, or all that get the requests. */
+export function ownsGuarded(namespace: string, filter: RequestFilter, { action }: Pick<Route, "action">): boolean {
+  if (namespace === filter.origin?.namespace || action.kind !== "forward") return true;
+  const others = [
+    ...action.backends.flatMap(({ members = [] }) => members),
+    ...action.mirrors.map(({ cluster }) => cluster),
+  ];
+  return [...(destinationsOf({ action }) ?? []), ...others].every((each) => namespaceOfDestination(each) === namespace);
+}
+
+const isOfService = (filter: RequestFilter, route: Route): boolean =>
+  backendsOf(route)
+    .map(({ filters }) => listsOfBackend(filters))
+    .some((lists) =>
+      [...lists.serviceChecks, ...lists.serviceChanges].some((each) => deepEqual(each.origin, filter.origin)),
+    );
+
+/** The routes that may get a request of the exception. */
+export function routesReachedBy({ path }: FilterException, { routes }: VirtualHost): readonly Route[] {
+  const end = routes.findIndex(({ match }) => takesAll(match, path));
+  return routes.slice(0, end + 1 || undefined).filter(({ match }) => overlap(path && lower(path), lower(match.path)));
+}
+
+/** Whether a rule rewrites the host or path of an excepted request to one that the filter is there to guard. */
+function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
+  const { action, origin, match } = route;
+  if (action.kind !== "forward") return false;
+  const { hostnames, path } = entry;
+  const change = action.rewrite?.path;
+  const guardsService = isOfService(filter, route);
+  // Whoever owns the filter or the backends may say which of their paths are open.
+  const isOwnerIn = (namespace: string) => ownsGuarded(namespace, filter, route);
+  const isOwner = isOwnerIn(origin.namespace);
+
+  const overriding = overridingHeadersOf([entry]);
+  if (!isOwner && maySet(route, overriding)) return true;
+  const ofListener = rules.host.filters ?? [];
+  // The filters of a ListenerSet follow those of its Gateway.
+  const later = ofListener.includes(filter) ? ofListener.slice(ofListener.indexOf(filter) + 1) : [];
+  const isForeign = ({ origin: own }: RequestFilter) => own !== undefined && !isOwnerIn(own.namespace);
+  if (later.some((each) => isForeign(each) && mayWrite(each, overriding))) return true;
+
+  const newHosts = action.backends.flatMap(({ hostRewrite }) => hostRewrite ?? action.rewrite?.host ?? []);
+  const leavesHosts = newHosts.some(
+    (each) => hostnames?.some((name) => coversHost(name, each.toLowerCase())) === false,
+  );
+  if (leavesHosts && (guardsService || !isOwner)) return true;
+  if (path === undefined || change === undefined) return false;
+
+  const open = (filter.except ?? []).filter((other) => isAsWide(other, entry)).map((other) => other.path ?? allPaths);
+  const isOpen = (paths: PathMatch) => open.some((each) => coversPaths(each, paths));
+  if (isOpen(rewritten(path, match.path, change))) return false;
+  if (!isOwner) return true;
+  // The exception names a part of the rule's paths, and a new prefix keeps that part apart from the rest.
+  if (!coversPaths(path, match.path)) return change.kind !== "prefix";
+  return guardsService || rules.beside(route).some((other) => !isOpen(other.match.path));
+}
+
+/** Whether a rule of a route that is excepted by name can reach a guarded rule's paths, and cannot refuse just those. */
+function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
+  if (entry.routes === undefined || entry.path !== undefined || !choosesClients(traitsOf(filter))) return false;
+  const [own, change, isOwner] = [
+    route.match.path,
+    pathChangeOf(route),
+    ownsGuarded(route.origin.namespace, filter, route),
+  ];
+  const asksForAny =
+    filtersOfRoute(route).some((each) => traitsOf(each).rewritesPath) ||
+    (!isOwner && maySet(route, overridingHeaders.path));
+  if (!asksForAny && change === undefined) return false;
+  const isExcepted = (origin: Origin, paths: PathMatch) =>
+    filter.except?.some(
+      ({ routes, ...other }) =>
+        isAsWide(other, entry) &&
+        holdsFor(routes ? { routes } : {}, origin) &&
+        coversPaths(other.path ?? allPaths, paths),
+    );
+  const hasFilter = (other: Route) =>
+    isStandIn(other.action) ||
+    waysOf(rules.host, other).some((way) => sequenceOf(way).some(({ origin }) => deepEqual(origin, filter.origin)));
+  const guarded = rules
+    .beside(route)
+    .filter((other) => hasFilter(other) && !isExcepted(other.origin, other.match.path));
+  if (asksForAny || change === undefined) return guarded.length > 0;
+  const result = rewritten(own, own, change);
+  if (filter.except?.some((other) => other.path && isAsWide(other, entry) && coversPaths(other.path, result)))
+    return false;
+  const reached = new Set(routesReachedBy({ path: result }, rules.host));
+  const leads = guarded
+    .filter((other) => pathChangeOf(other) ?? reached.has(other))
+    .map((other) => ({ ...leadOf(route, other), isPlain: other.match.method === undefined }))
+    .filter(({ kind }) => kind !== "none");
+  // Another team's route opens no part of a guarded Service.
+  if (leads.length > (isOwner || !isOfService(filter, route) ? maxRefusals : 0)) return true;
+  return leads.some((lead) => lead.kind === "unknown" || (lead.kind === "whole" && lead.isPlain));
+}
+
+/** Whether a route's author can make it set one of these request headers. */
+function maySet(route: Route, headers: readonly string[]): boolean {
+  const modifiers = [route, ...backendsOf(route)].flatMap(({ requestHeaders }) => requestHeaders ?? []);
+  const own = filtersOfRoute(route).filter(
+    ({ origin }) => (origin ?? route.origin).namespace === route.origin.namespace,
+  );
+  return (
+    modifiers.flatMap(({ set, add }) => [...set, ...add]).some(({ name }) => headers.includes(normalName(name))) ||
+    own.some((filter) => mayWrite(filter, headers))
+  );
+}
+
+/** Whether a filter names one of these headers, or has a script or a server that may set any. */
+const mayWrite = (filter: RequestFilter, headers: readonly string[]): boolean =>
+  headers.length > 0 &&
+  ((traitsOf(filter).changesAnyHeader ?? headersOf(filter)?.writesUnnamed) === true ||
+    (headersOf(filter)?.writes ?? []).some((name) => headers.includes(normalName(name))));
+
+/** Whether `other` takes all the hosts, methods, clients and routes that `entry` takes. */
+const isAsWide = (other: FilterException, entry: FilterException): boolean =>
+  (["hostnames", "methods", "clients", "routes"] as const).every(
+    (field) => other[field] === undefined || deepEqual(other[field], entry[field]),
+  );
+
+/** The paths that a backend may get for those `excepted` paths that a rule has `matched`. */
+function rewritten(excepted: PathMatch, matched: PathMatch, change: PathChange): PathMatch {
+  // Envoy does not normalize a rewritten path, so a backend may read `/public/..` as `/`.
+  if (change.kind === "regex" || !isUnambiguousPath(change.value)) return allPaths;
+  if (change.kind === "fullPath") return { kind: "exact", value: change.value };
+  if (excepted.kind === "regex" || !coversPaths(matched, excepted)) return { kind: "prefix", value: change.value };
+  const rest = excepted.value.slice(withoutSlash(matched.value).length);
+  return { kind: excepted.kind, value: `${withoutSlash(change.value)}${rest}` || "/" };
+}

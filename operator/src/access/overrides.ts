@@ -1,0 +1,161 @@
+// Some frameworks take the method from `X-HTTP-Method-Override`, or the path from `X-Original-URL`. Honest clients send the
+// first, so it stays, and the request must pass the guards of both methods. The second is removed where it could skip a guard.
+import {
+  backendsOf,
+  type Filters,
+  filtersOfRoute,
+  hasValueConditions,
+  isSkippedOnRule,
+  namespaceOfDestination,
+  type RequestFilter,
+  type Route,
+  wayOf,
+} from "../core/ir/index.ts";
+import {
+  anyMethodBut,
+  choosesClients,
+  externalAuth,
+  headersOf,
+  isOf,
+  lua,
+  normalName,
+  overridingHeaders,
+  pathPattern,
+  shortNameOf,
+  traitsOf,
+  unambiguousPath,
+} from "../filters/index.ts";
+import { accepts } from "./conditions/sample.ts";
+import { coversPaths, takesAll, withoutSlash } from "./paths.ts";
+import { admitsOthers, guardOf } from "./route-guards.ts";
+import { bypasses, newHostOf, type Rule, type Rules, sharesBackend } from "./rules.ts";
+import { atPaths, byPath, narrowed, type Step } from "./step.ts";
+import { testsDecidingAt } from "./verdict.ts";
+
+/** A pattern for the values of an override that name this method. */
+export const naming = (method: string): string => `(?i)(?:.*[^a-z])?${method}(?:[^a-z].*)?`;
+
+/** A copy of a step for each header that can override the method. */
+export const overridden = (step: Step, pattern: string, headers: readonly string[] = overridingHeaders.method) =>
+  headers.map((header) => narrowed(step, { header, pattern }));
+
+/** The rules that guard requests of `taker` with another method, each with a pattern for the overrides that lead there. */
+export function otherMethodsOf(taker: Rule, { near }: Rules): readonly { guarded: Rule; pattern: string }[] {
+  const { method: own, path } = taker.route.match;
+  return near(taker).flatMap((guarded, index, all) => {
+    const { method, path: its } = guarded.route.match;
+    if (method === own || !bypasses(taker, guarded)) return [];
+    const preceding = all
+      .slice(0, index)
+      .filter(({ route: { match } }) => !hasValueConditions(match) && !match.isWidened)
+      .filter(({ route: { match } }) => coversPaths(match.path, path) || coversPaths(match.path, its))
+      .flatMap((each) => (each === taker || sharesBackend(taker, each) ? [each.route.match.method] : []));
+    if (preceding.includes(undefined) || preceding.includes(method)) return [];
+    if (method === undefined && guarded.index < taker.index) return [];
+    return {
+      guarded,
+      pattern: method ? naming(method) : anyMethodBut([own, ...preceding].flatMap((each) => each ?? [])),
+    };
+  });
+}
+
+const methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
+
+const isDeciding = (filter: RequestFilter): boolean => choosesClients(traitsOf(filter)) && !isSkippedOnRule(filter);
+
+export const asksServer = ({ filter }: RequestFilter) =>
+  ["forwardAuth", "externalAuth", "ext_authz"].includes(shortNameOf(filter));
+
+/** Refuses the overrides that these filters cannot judge. `forwardAuth` can: it asks its server about both methods. */
+export const unjudgedOverrides = (step: Step, filters: Filters): readonly Step[] =>
+  filters.filter(isDeciding).flatMap((filter) => {
+    const spared = (filter.except ?? []).flatMap(({ path, clients, methods: only, hostnames, routes, unless }) => {
+      if (path === undefined || path.kind === "regex" || (clients ?? only ?? hostnames ?? routes ?? unless)) return [];
+      const below = String.raw`${pathPattern(withoutSlash(path.value))}(?:${unambiguousPath}|\?.*)?`;
+      return path.kind === "exact" ? atPaths(path, true) : byPath(below, true);
+    });
+    const refusing = (pattern: string, headers?: readonly string[]) =>
+      overridden({ ...step, refusal: "method-override" }, pattern, headers).map((each) => narrowed(each, ...spared));
+    if (shortNameOf(filter.filter) === "forwardAuth") return [];
+    // An author who sends the header to the server leaves the decision to it.
+    const sent = isOf(externalAuth, filter) ? filter.config.requestHeaders : [];
+    if (asksServer(filter))
+      return refusing(
+        ".+",
+        overridingHeaders.method.filter((name) => !sent.includes(name)),
+      );
+    const tests = testsDecidingAt(filter).filter(({ on }) => on === "method");
+    if (tests.length === 0) return [];
+    const likePost = methods.filter((each) => tests.every((test) => accepts(test, each) === accepts(test, "POST")));
+    const isUnlike = { header: ":method", pattern: likePost.join("|"), isNegated: true };
+    return [...refusing(anyMethodBut(likePost)), ...refusing(".+").map((each) => narrowed(each, isUnlike))];
+  });
+
+/** The filters of a rule, with those of the listener that except some routes. */
+export const filtersAt = ({ host }: Rules, route: Route): Filters => [
+  ...wayOf(host, route).listener.filter(({ exceptOnHost }) => exceptOnHost),
+  ...filtersOfRoute(route),
+];
+
+/** The server of `forwardAuth` gets our values in the last two, so it cannot judge those of the client. */
+const ofServers = [...overridingHeaders.path, ...overridingHeaders.method, "x-original-uri", "x-original-method"];
+
+/** Why a route removes a header that no author has asked it to. */
+export const reasonOfRemoval = (name: string): string | undefined =>
+  ofServers.includes(normalName(name)) ? "a backend may take the path or method from it, past a guard" : undefined;
+
+const headersDecidingIn = (filters: Filters): readonly string[] =>
+  filters
+    .filter(isDeciding)
+    .flatMap((each) =>
+      asksServer(each) ? ofServers : testsDecidingAt(each).flatMap(({ on }) => overridingHeaders[on]),
+    );
+
+/** Returns a function for the headers that a rule removes. `hasOtherMethods` says that an override decides its route. */
+export function createHeaderRemoval(rules: Rules) {
+  const { filters = [] } = rules.host;
+  const ofListener = headersDecidingIn(filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute)));
+  // A guard of the listener that excepts some routes still applies to the paths that no route takes.
+  const hasRest = !rules.all.some(({ route }) => takesAll(route.match));
+  const ofRest = filters.flatMap((each) => (hasRest && each.except?.some(({ routes }) => routes) ? guardOf(each) : []));
+  const guarded = rules.all.flatMap((rule) =>
+    rule.guards.some.length > 0 ? rule.destinations.map((at) => ({ rule, at })) : [],
+  );
+  // Most rules of a large host have the same guards, and one of them can stand for the others.
+  const kindOf = ({ rule, at }: (typeof guarded)[number]) => {
+    const { namespace } = rule.route.origin;
+    const guards = rule.guards.some.map(({ id, except }) => [id, except]);
+    return JSON.stringify([namespace, namespaceOfDestination(at) === namespace || at, newHostOf(rule), guards]);
+  };
+  const byNamespace = Map.groupBy(new Map(guarded.map((each) => [kindOf(each), each])).values(), ({ at }) =>
+    namespaceOfDestination(at),
+  );
+  const skipsGuard = (own: Rule) =>
+    admitsOthers(own.guards, { some: ofRest }) ||
+    own.destinations
+      .flatMap((at) => byNamespace.get(namespaceOfDestination(at)) ?? [])
+      .some(({ rule }) => admitsOthers(own.guards, rule.guards) && sharesBackend(own, rule, true));
+
+  return (own: Rule, hasOtherMethods: boolean): ReadonlyMap<string, boolean> => {
+    const names = [
+      ...(skipsGuard(own) ? overridingHeaders.path : []),
+      ...(hasOtherMethods ? overridingHeaders.method : []),
+      ...ofListener,
+      ...headersDecidingIn(filtersAt(rules, own.route)),
+    ].filter((name) => !isSetBy([...filters, ...filtersOfRoute(own.route)], own.route, name));
+    return new Map(names.map((name) => [name, overridingHeaders.method.some((each) => each === name)]));
+  };
+}
+
+/** Whether an author has chosen the header's value. */
+const isSetBy = (filters: Filters, route: Route, name: string): boolean =>
+  [route, ...backendsOf(route)].some(({ requestHeaders }) =>
+    requestHeaders?.set.some((each) => each.name.toLowerCase() === name),
+  ) ||
+  filters.some(
+    (filter) =>
+      filter.except === undefined &&
+      (isOf(lua, filter)
+        ? new RegExp(String.raw`:replace\(\s*["']${name}["']`, "i").test(filter.config.inlineCode)
+        : headersOf(filter)?.writes?.includes(name)),
+  );

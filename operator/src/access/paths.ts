@@ -1,0 +1,49 @@
+// How the paths of two matches relate, as far as their texts tell without a search.
+import { matchesByPathAlone, type PathMatch, type RouteMatch } from "../core/ir/index.ts";
+import { deepEqual, literalPrefix } from "../core/lib/index.ts";
+
+export const allPaths: PathMatch = { kind: "prefix", value: "/" };
+
+export const withoutSlash = (prefix: string): string => prefix.replace(/\/$/, "");
+
+/** Rules and backends may take a path in any case. */
+export const lower = (path: PathMatch): PathMatch => ({ ...path, value: path.value.toLowerCase() });
+
+/** Whether `outer` is sure to match all paths that `inner` matches. */
+export function coversPaths(outer: PathMatch, inner: PathMatch): boolean {
+  if (outer.kind !== "prefix") return deepEqual(outer, inner);
+  return outer.value === "/" || (inner.kind !== "regex" && `${inner.value}/`.startsWith(`${outer.value}/`));
+}
+
+/** Whether a match is sure to take all requests for these paths. */
+export const takesAll = (match: RouteMatch, paths: PathMatch = allPaths): boolean =>
+  matchesByPathAlone(match) && coversPaths(match.path, paths);
+
+/** Whether some path may match both. */
+export const overlap = (left: PathMatch | undefined, right: PathMatch): boolean =>
+  left === undefined ||
+  [left.kind, right.kind].includes("regex") ||
+  coversPaths(left, right) ||
+  coversPaths(right, left);
+
+/** What all paths of a match start with, once a slash is appended to them. */
+export const startOf = ({ kind, value }: PathMatch): string =>
+  kind === "regex" ? literalPrefix(value) : value === "/" && kind === "prefix" ? value : `${value}/`;
+
+/** Returns a function that finds the items whose paths may overlap with one's, in any case, without comparing all pairs. */
+export function indexByStart<T extends { readonly start: string; readonly index: number }>(all: readonly T[]) {
+  const byStart = Map.groupBy(all, ({ start }) => start.toLowerCase());
+  const overlaps = new Map<string, string[]>();
+  let prefixes: string[] = [];
+  // In sorted order, all texts that start with a given text follow it without a gap.
+  for (const text of [...byStart.keys()].toSorted()) {
+    prefixes = prefixes.filter((prefix) => text.startsWith(prefix));
+    for (const prefix of prefixes) overlaps.get(prefix)?.push(text);
+    prefixes.push(text);
+    overlaps.set(text, [...prefixes]);
+  }
+  return ({ start }: T): readonly T[] =>
+    (overlaps.get(start.toLowerCase()) ?? [])
+      .flatMap((each) => byStart.get(each) ?? [])
+      .toSorted((left, right) => left.index - right.index);
+}

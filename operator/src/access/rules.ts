@@ -1,0 +1,115 @@
+// The rules of a host with their guards and backends. A request must pass the guards of each reading that its backend may
+// give it, and no others. `bypasses` says whether a reading counts: docs/reference/protections.md
+import {
+  backendsOf,
+  destinationsOf,
+  type FilterException,
+  gatewayOf,
+  isStandIn,
+  namespaceOfDestination,
+  type Route,
+  type RouteMatch,
+  type VirtualHost,
+} from "../core/ir/index.ts";
+import { deepEqual, namespaceOf } from "../core/lib/index.ts";
+import { coversPaths, indexByStart, lower, overlap, startOf, takesAll } from "./paths.ts";
+import { admitsOthers, createGuards, type Guards, lostGuards } from "./route-guards.ts";
+
+export type Rule = {
+  readonly route: Route;
+  readonly index: number;
+  readonly start: string;
+  readonly guards: Guards;
+  /** The backends that the rule's guards protect. */
+  readonly destinations: readonly string[];
+};
+
+export type Rules = {
+  readonly host: VirtualHost;
+  readonly all: readonly Rule[];
+  /** The rules that may share a path with this one, itself included, in their order. */
+  readonly near: (rule: Rule) => readonly Rule[];
+};
+
+export function rulesOf(host: VirtualHost): Rules {
+  const guardsOf = createGuards(host);
+  const all = host.routes.map((route, index) => ({
+    route,
+    index,
+    start: startOf(route.match.path),
+    guards: guardsOf(route),
+    // A login's callback or logout stands for no path of a backend.
+    destinations: route.origin.kind === "HTTPFilter" ? [] : (destinationsOf(route) ?? refusedBy(route, index, host)),
+  }));
+  let near: Rules["near"] | undefined;
+  return { host, all, near: (rule) => (near ??= indexByStart(all))(rule) };
+}
+
+/** A fixed refusal guards the backends that would otherwise get its paths, unless they are another team's. */
+function refusedBy({ action, match, origin }: Route, index: number, { routes, proxy }: VirtualHost): readonly string[] {
+  if (action.kind !== "respond" || !(isStandIn(action) || [401, 403, 404].includes(action.status))) return [];
+  const later = routes.slice(index + 1).filter((each) => overlap(lower(each.match.path), lower(match.path)));
+  const end = later.findIndex((each) => each.action.kind === "forward" && takesAll(each.match, match.path));
+  const owners = (route: Route, destination: string) => [
+    route.origin.namespace,
+    namespaceOfDestination(destination),
+    namespaceOf(gatewayOf(proxy)),
+  ];
+  return later
+    .slice(0, end + 1 || undefined)
+    .flatMap((each) => destinationsOf(each)?.filter((one) => owners(each, one).includes(origin.namespace)) ?? []);
+}
+
+export const newHostOf = ({ route }: Pick<Rule, "route">): string | undefined =>
+  route.action.kind === "forward" ? (backendsOf(route)[0]?.hostRewrite ?? route.action.rewrite?.host) : undefined;
+
+/** Whether `taker` forwards to a backend of `guarded`. With `sharesPods`, the Services of one owner count as one. */
+export function sharesBackend(taker: Pick<Rule, "route" | "destinations">, guarded: Rule, sharesPods = false): boolean {
+  const [one, other] = [newHostOf(taker), newHostOf(guarded)];
+  if (taker.route.action.kind !== "forward" || (one && other && one !== other)) return false;
+  const { namespace } = guarded.route.origin;
+  const mayShare = (own: string, its: string) =>
+    namespaceOfDestination(own) === namespaceOfDestination(its) &&
+    [namespaceOfDestination(own), taker.route.origin.namespace].includes(namespace);
+  return taker.destinations.some((own) =>
+    guarded.destinations.some((its) => own === its || (sharesPods && mayShare(own, its))),
+  );
+}
+
+/** Whether `taker` brings clients to a backend from which `guarded` keeps them. */
+export const bypasses = (taker: Rule, guarded: Rule): boolean =>
+  admitsOthers(taker.guards, guarded.guards) && sharesBackend(taker, guarded);
+
+/** Whether the stand-in of a broken match precedes a rule. It gives way to other teams' rules for other backends. */
+export const isClosedBy = (taker: Rule, { route: { origin }, destinations }: Rule): boolean =>
+  taker.route.origin.namespace === origin.namespace ||
+  taker.destinations.some((at) => destinations.includes(at) || namespaceOfDestination(at) === origin.namespace);
+
+/** Some of the requests of a rule. `of` is the earlier rule that takes them, if it is not an exception that opens them. */
+export type Opening = { readonly match: RouteMatch; readonly of?: Route };
+
+/** The requests of `guarded` for which a host asks no more than `taker` does: by precedence, or by exceptions. For paths with parameters, limits and other Services count too. */
+export function openingsOf(taker: Rule, guarded: Rule, { near }: Rules, ofParameters = false): readonly Opening[] {
+  const earlier = near(guarded).filter(
+    (each) =>
+      each.index < guarded.index &&
+      each !== taker &&
+      each.route.action.kind === "forward" &&
+      sharesBackend(taker, each, ofParameters) &&
+      !admitsOthers(taker.guards, each.guards),
+  );
+  const [first, ...others] = lostGuards(taker.guards, guarded.guards).filter(
+    (each) => ofParameters || each.choosesClients,
+  );
+  const isCommon = (entry: FilterException) =>
+    others.every(({ except }) => except.some((one) => deepEqual(one, entry)));
+  const own = guarded.route.match.path;
+  const excepted = (first?.except ?? [])
+    .filter((entry) => (entry.clients ?? entry.hostnames) === undefined && isCommon(entry))
+    .flatMap(({ path = own, methods = [undefined] }) =>
+      methods.map((method) => ({
+        match: { path: coversPaths(path, own) ? own : path, headers: [], queryParams: [], ...(method && { method }) },
+      })),
+    );
+  return [...earlier.map(({ route }) => ({ match: route.match, of: route })), ...excepted];
+}

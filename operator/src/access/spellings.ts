@@ -1,0 +1,124 @@
+// Servlet containers read `/admin;x` as `/admin`, many backends read `//` and `%2F` as one slash, and Express and ASP.NET
+// ignore case. Envoy does none of that. So before a rule that would take such a spelling past a guard, the guarded rule
+// gets a second route. Every Gateway has the routes for kept slashes: after a change of that setting, open connections get
+// new routes but keep the old normalization.
+//
+// Envoy's `ignore_path_parameters_in_path_matching` does not match `/a;x/b/c` to `/a/b`, and would change unguarded
+// rules too. Its `case_sensitive` would let an open `/Admin` take the requests of `/admin`. Refusing or removing all
+// parameters would break `;jsessionid`.
+import { matchesByPathAlone, type PathChange, type Route, type RouteAction } from "../core/ir/index.ts";
+import {
+  anyParameters,
+  disguisingSlashes,
+  ignoringParameters,
+  inAnyCase,
+  pathInAnyCase,
+  pathPattern,
+  skippingParameters,
+  wholePathPattern,
+} from "../filters/index.ts";
+import { allPaths, coversPaths } from "./paths.ts";
+import { admitsOthers, satisfies } from "./route-guards.ts";
+import { bypasses, type Rule, type Rules, sharesBackend } from "./rules.ts";
+import { atPaths, byPath, narrowed, type Step } from "./step.ts";
+
+export const stepOf = ({ index, route }: Rule): Step => ({ index, route, narrowing: [] });
+
+/** The later rules that may get a request for the same method. */
+export const rivalsOf = (own: Rule, { near }: Rules): readonly Rule[] =>
+  near(own).filter(({ index, route }) => {
+    const [one, other] = [own.route.match.method, route.match.method];
+    return index > own.index && (one === undefined || other === undefined || one === other);
+  });
+
+/** Whether `taker` would bring a path of `guarded` with parameters past a guard or a limit. */
+export const takesParameters = (taker: Rule, guarded: Rule): boolean =>
+  !satisfies(taker.guards, guarded.guards) && sharesBackend(taker, guarded, true);
+
+/** Whether two rules have the same path in another case. Their authors tell these paths apart. */
+const areTwins = (own: Rule, { start, route: { match } }: Rule): boolean =>
+  start !== own.start && start.toLowerCase() === own.start.toLowerCase() && match.path.kind !== "regex";
+
+/** Whether a guarded rule can serve the requests of `taker` in its place. Where it checks clients, limits give way. */
+export const canServeFor = (guarded: Rule, taker: Rule): boolean =>
+  satisfies(guarded.guards, taker.guards) ||
+  (admitsOthers(taker.guards, guarded.guards) && !admitsOthers(guarded.guards, taker.guards));
+
+/** The step for the other spellings of a guarded rule's paths, where one of the `takers` would get them. */
+export function otherSpellings(own: Rule, takers: readonly Rule[]): Step {
+  const { route } = own;
+  const written = wholePathPattern(route.match.path);
+  const wide = takers.some((taker) => bypasses(taker, own) && !areTwins(own, taker)) ? inAnyCase(written) : written;
+  const pattern = ignoringParameters(wide);
+  const ignoresCase = wide !== written && pattern !== undefined;
+  const match = { ...route.match, path: { kind: "regex", value: pattern ?? anyParameters } } as const;
+  const action = actionForSpellings(route, ignoresCase ? "(?i)" : "");
+  const canServe = pattern !== undefined && action !== undefined && takers.every((taker) => canServeFor(own, taker));
+  return {
+    index: own.index,
+    route: { ...route, match, ...(action && { action }) },
+    // Envoy tests this first, so nearly all requests never reach the larger regex.
+    narrowing: ignoresCase ? sparingTwins(own, takers) : [byPath(anyParameters)],
+    ...(!canServe && { refusal: "ambiguous-path" }),
+  };
+}
+
+const sparingTwins = (own: Rule, rivals: readonly Rule[]) =>
+  rivals
+    .filter((rival) => areTwins(own, rival) && matchesByPathAlone(rival.route.match))
+    .map(({ route }) => atPaths(route.match.path, true));
+
+/** Refuses the paths that match a regex only through their parameters, as `/admin;.css` matches `.*\.css`. */
+export function disguisedPaths(own: Rule, rules: Rules): readonly Step[] {
+  const { kind, value } = own.route.match.path;
+  if (kind !== "regex" || !rivalsOf(own, rules).some((rival) => takesParameters(own, rival))) return [];
+  const refused = narrowed({ ...stepOf(own), refusal: "ambiguous-path" }, byPath(anyParameters));
+  const genuine = ignoringParameters(value);
+  if (genuine === undefined) return [refused];
+  // `genuine` wrongly accepts a segment that has only parameters, and slashes that a backend reads differently.
+  const others = ["[^?]*/;[^/?]*/.*", disguisingSlashes(value) ?? []].flat().join("|");
+  return [narrowed(refused, byPath(genuine, true)), narrowed(refused, byPath(others))];
+}
+
+/** With `paths.case: Insensitive`, the step for a rule's path in other cases, unless a stricter rule or a twin has it. */
+export function otherCases(own: Rule, rules: Rules): readonly Step[] {
+  const { route, start, guards } = own;
+  const path = pathInAnyCase(route.match.path);
+  if (!rules.host.ignoresCase || route.origin.kind !== "HTTPRoute" || path.kind === route.match.path.kind) return [];
+  const [rivals, change] = [rivalsOf(own, rules), rewriteOrRedirectOf(route.action)];
+  // An open `/public` lies below a guarded `/`, whose backend may have another page at `/Public`.
+  const isAbove = (rival: Rule) =>
+    rival.route.match.path.kind === "prefix" && rival.start.length < start.length && bypasses(own, rival);
+  const hidesCase = change !== undefined && change.kind !== "regex";
+  if (!hidesCase && !guards.isGuarded && rivals.some(isAbove)) return [];
+  const stricter = rivals.filter((rival) => !start.startsWith(rival.start) && admitsOthers(guards, rival.guards));
+  const action =
+    change?.kind === "regex"
+      ? withPathChange(route.action, { ...change, pattern: change.pattern.replace(/\(\?:(?:\(\?i\))?/, "(?:(?i)") })
+      : (actionForSpellings(route, "(?i)") ?? route.action);
+  const narrowing = [...sparingTwins(own, rivals), ...stricter.map((rival) => atPaths(rival.route.match.path, true))];
+  return [{ index: own.index, route: { ...route, match: { ...route.match, path }, action }, narrowing }];
+}
+
+/** Whether a rule's paths have other spellings. */
+export const hasSpellings = ({ route }: Rule): boolean => !coversPaths(route.match.path, allPaths);
+
+/** Undefined if a user's pattern rewrites the path: it might not match, and let the request reach other paths. */
+function actionForSpellings({ action, match }: Route, flag: string): RouteAction | undefined {
+  const change = rewriteOrRedirectOf(action);
+  if (change?.kind === "regex") return undefined;
+  if (change?.kind !== "prefix" || match.path.kind !== "prefix") return action;
+  return withPathChange(action, {
+    kind: "regex",
+    pattern: `${flag}^${skippingParameters(pathPattern(match.path.value))}${change.value === "/" ? "(?:(?:;[^/]*)?/+)?" : ""}`,
+    substitution: change.value.replaceAll("\\", String.raw`\\`),
+  });
+}
+
+const rewriteOrRedirectOf = (action: RouteAction): PathChange | undefined =>
+  action.kind === "respond" ? undefined : action.kind === "forward" ? action.rewrite?.path : action.path;
+
+function withPathChange(action: RouteAction, path: PathChange): RouteAction {
+  if (action.kind === "respond") return action;
+  return action.kind === "forward" ? { ...action, rewrite: { ...action.rewrite, path } } : { ...action, path };
+}

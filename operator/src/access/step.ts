@@ -1,0 +1,65 @@
+// What `access` tells `xds`: the routes of a host in the order in which Envoy must try them.
+import type { PathMatch, Route, RouteMatch } from "../core/ir/index.ts";
+import { regexTokens } from "../core/lib/index.ts";
+import { overridingHeaders, wholePathPattern } from "../filters/index.ts";
+import { allPaths, coversPaths } from "./paths.ts";
+
+/** Our own refusals, by the name that the access log gives their route. */
+export const refusals = {
+  "ambiguous-path": {
+    status: 400,
+    cause: "the path's parameters (;), kept slashes or capitals could lead the request past the guards of a rule",
+  },
+  "ambiguous-method": { status: 400, cause: "a backend could read the method in upper case, past its guards" },
+  "method-override": {
+    status: 400,
+    cause: "a header such as X-HTTP-Method-Override names a method whose guards cannot check this request",
+  },
+  "guarded-rewrite": { status: 403, cause: "its rule would rewrite the path to one that another rule guards" },
+} as const;
+
+/** A regex that a header of the request must match, or must not. A missing header matches none. */
+export type Narrowing = { readonly header: string; readonly pattern: string; readonly isNegated?: boolean };
+
+export type Step = {
+  /** The index of the host's route from which `route` is made. */
+  readonly index: number;
+  readonly route: Route;
+  readonly narrowing: readonly Narrowing[];
+  /** Set if the route's requests are refused, and not served. */
+  readonly refusal?: keyof typeof refusals;
+  /** The request headers that the backend must not get, each with whether only its other spellings are meant. */
+  readonly removed?: ReadonlyMap<string, boolean>;
+};
+
+export const narrowed = (step: Step, ...more: readonly Narrowing[]): Step => ({
+  ...step,
+  narrowing: [...step.narrowing, ...more],
+});
+
+export const byPath = (pattern: string, isNegated = false): Narrowing => ({ header: ":path", pattern, isNegated });
+
+export const withoutOverride = overridingHeaders.method.map((header) => ({ header, pattern: ".+", isNegated: true }));
+
+/** Extends a pattern of whole paths to the header `:path`, which also has the query. */
+export function withQuery(pattern: string): string {
+  const tokens = regexTokens(pattern).map((token) => (/^(\$|\\z)$/.test(token) ? String.raw`(?:\?.*)?$` : token));
+  return String.raw`(?:${tokens.join("")})(?:\?.*)?`;
+}
+
+export const atPaths = (path: PathMatch, isNegated = false): Narrowing =>
+  byPath(coversPaths(path, allPaths) ? ".*" : withQuery(wholePathPattern(path)), isNegated);
+
+/** Adds the conditions of a match, apart from its path, to a step. None if the two have different methods. */
+export function alsoMatching(step: Step, { method, headers, queryParams, marks = [] }: RouteMatch): readonly Step[] {
+  const own = step.route.match;
+  if (method && own.method && method !== own.method) return [];
+  const match = {
+    ...own,
+    ...(method && { method }),
+    headers: [...own.headers, ...headers],
+    queryParams: [...own.queryParams, ...queryParams],
+    ...(marks.length > 0 && { marks: [...(own.marks ?? []), ...marks] }),
+  };
+  return [{ ...step, route: { ...step.route, match } }];
+}

@@ -1,0 +1,20 @@
+import { asksServer, onlyChanges } from "../../access/index.ts";
+import { formatOrigin, pathChangeOf, sequenceOf, type VirtualHost, waysOf } from "../../core/ir/index.ts";
+import { isOf, lua } from "../../filters/index.ts";
+import { warningOf } from "../problem.ts";
+import { type HostWarning, warn } from "./host-warning.ts";
+
+/** Rules that ignore case take `/ADMIN`, which a guard of `/admin` may not expect. Of a server, we know only if a rewrite hides that. */
+export function* unexpectedCases(host: VirtualHost): Generator<HostWarning> {
+  for (const route of host.ignoresCase ? host.routes : []) {
+    const { kind, value } = route.match.path;
+    if (kind === "regex" || !/[a-z]/i.test(value) || route.action.kind !== "forward") continue;
+    for (const filter of waysOf(host, route).flatMap(sequenceOf)) {
+      const code = isOf(lua, filter) && !onlyChanges(filter) ? filter.config.inlineCode : "";
+      const comparesPath = code.includes(":path") && !/lower|upper/.test(code);
+      if (!comparesPath && !(asksServer(filter) && pathChangeOf(route))) continue;
+      const message = `paths.case is Insensitive, so ${formatOrigin(route.origin)} also takes ${value.toUpperCase()}, and the ${comparesPath ? "script" : "authorization server"} sees that spelling; let it compare paths in lower case`;
+      yield warn(filter.origin ?? route.origin, warningOf("path-case", message));
+    }
+  }
+}

@@ -1,0 +1,26 @@
+import { type Narrowing, refusals, type Step } from "../../access/index.ts";
+import type { Route } from "../../core/ir/index.ts";
+import { headerByRegex } from "../../filters/index.ts";
+import { otherSpellings } from "./headers.ts";
+import { buildMatch, matchViolations } from "./match.ts";
+import { answering, type RouteInit } from "./route-init.ts";
+
+/** Envoy's routes for one step. `build` gives those of a route that is served. */
+export function buildStep(step: Step, build: (route: Route) => readonly RouteInit[]): readonly RouteInit[] {
+  const { route, refusal, narrowing, removed = new Map<string, boolean>() } = step;
+  if (refusal && matchViolations(route.match).length > 0) return [];
+  const built = refusal ? [answering(refusal, buildMatch(route.match), refusals[refusal].status)] : build(route);
+  if (narrowing.length + removed.size === 0) return built;
+  const names = [...removed].flatMap(([name, stays]) => [...(stays ? [] : [name]), ...otherSpellings(name)]);
+  return built.map((each) => ({
+    ...each,
+    match: { ...each.match, headers: [...narrowing.map(buildNarrowing), ...(each.match?.headers ?? [])] },
+    requestHeadersToRemove: [...(each.requestHeadersToRemove ?? []), ...names],
+  }));
+}
+
+const buildNarrowing = ({ header, pattern, isNegated = false }: Narrowing) => ({
+  ...headerByRegex(header, pattern),
+  invertMatch: isNegated,
+  treatMissingHeaderAsEmpty: isNegated && !header.startsWith(":"),
+});

@@ -1,0 +1,234 @@
+// Honest requests get through beside guards, on a real Envoy: docs/reference/protections.md
+import assert from "node:assert/strict";
+import { createServer } from "node:http";
+import type { SendOptions } from "../support/http-client.ts";
+import { to, useCaseGateway } from "./support/case-gateway.ts";
+import { filterRef } from "./support/filters.ts";
+
+const rule = (match: string | object, backend = "app", ...filters: readonly (string | object)[]) => ({
+  matches: [typeof match === "string" ? { path: { value: match } } : match],
+  filters: filters.map((each) => (typeof each === "string" ? filterRef(each) : each)),
+  ...(backend && to(backend)),
+});
+const regex = (value: string) => ({ path: { type: "RegularExpression", value } });
+const prefix = (replacePrefixMatch: string, more = {}) => ({
+  type: "URLRewrite",
+  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch }, ...more },
+});
+const basicAuth = { usersFrom: { name: "users" }, forwardPassword: false };
+const password = (text = "ann:secret") => ({ authorization: `Basic ${btoa(text)}` });
+
+describe("an honest request", function () {
+  this.timeout(120_000);
+  const cases = useCaseGateway(
+    [],
+    "HTTP/1.1",
+    { paths: { escapedSlashes: "KeepUnchanged" } },
+    { trafficExtensions: { luaNamespaces: ["*"] } },
+  );
+  const { ask, filter, route } = cases;
+  cases.object("v1", "Secret", "users", { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=" } });
+  filter("login", { basicAuth });
+  const admin = rule("/admin", "app", "login");
+
+  /** `expected` has for each path the status, or the backend with the path that it gets. */
+  function gets(
+    name: string,
+    title: string,
+    expected: Readonly<Record<string, number | string>>,
+    options?: SendOptions,
+  ) {
+    it(title, async () => {
+      for (const [path, answer] of Object.entries(expected)) {
+        const { status, echo } = await ask(name, path, options);
+        assert.equal(echo ? `${echo.backend} ${echo.path}` : status, answer, path);
+      }
+    });
+  }
+
+  /** A route of another namespace, which has no grant. */
+  const neighbour = (name: string, rules: readonly object[]) =>
+    cases.add(
+      JSON.stringify({
+        apiVersion: "gateway.networking.k8s.io/v1",
+        kind: "HTTPRoute",
+        metadata: { name, namespace: "team-b" },
+        spec: { parentRefs: [{ name: "gw", namespace: "team-a" }], hostnames: [`${name}.example`], rules },
+      }),
+    );
+
+  cases.listener("shared", { protocol: "HTTP", tls: undefined, allowedRoutes: { namespaces: { from: "All" } } });
+  route("shared", [rule("/api", "app", prefix("/")), rule("/")]);
+  neighbour("shared", [
+    rule(regex("/(?!shop)[a-z]+/reports"), "own", "missing"),
+    { ...rule("/orders", ""), backendRefs: [{ name: "app", namespace: "team-a", port: 80 }] },
+    rule("/cart", "", "missing"),
+  ]);
+  gets("shared", "is not closed by a neighbour's broken rules", {
+    "/a/reports": "app /a/reports",
+    "/orders": 500,
+    "/orders;x": "app /orders;x",
+    "/api/orders": "app /orders",
+    "/api/cart": "app /cart",
+  });
+
+  route("cases", [
+    rule(regex("/[A-Z]{2,9}"), "app", "login"),
+    rule(regex("/[a-z]+/v2"), "app", "login"),
+    rule("/Reports", "other"),
+    rule("/"),
+  ]);
+  gets("cases", "meets no guard of another case class or backend", {
+    "/about": "app /about",
+    "/NYSE;x": 401,
+    "/Sales/v2": 401,
+    "/Reports/v2": "other /Reports/v2",
+  });
+
+  filter("limit", { localRateLimit: { requests: 1000, per: "1s" } });
+  route("limited", [rule("/admin/help"), admin, rule("/", "app", "limit")]);
+  gets("limited", "passes in another case with its password", { "/Admin/a": "app /Admin/a" }, { headers: password() });
+  gets("limited", "passes in an open part", {
+    "/Admin/help": "app /Admin/help",
+    "/Admin/HELP": 401,
+    "/Admin/help/%252e%252e/a": 401,
+  });
+
+  filter("most", { basicAuth, except: [{ path: { value: "/api/login" }, methods: ["GET"] }] });
+  filter("gone", { directResponse: { status: 410 } });
+  filter("frame", { lua: { inlineCode: 'function envoy_on_response(h) h:headers():replace("x-a", "b") end' } });
+  const parts = [
+    admin,
+    rule("/admin/help"),
+    rule("/api", "app", "most"),
+    rule("/old", "", "gone"),
+    rule("/a", "app", "frame"),
+  ];
+  route("parts", [...parts, rule("/de", "app", prefix("/")), rule("/")]);
+  gets("parts", "is rewritten to each path that is open", {
+    "/de/admin/help/a%23b": "app /admin/help/a%23b",
+    "/de/api/login": "app /api/login",
+    "/de/old": "app /old",
+    "/de/a": "app /a",
+    "/de/admin/Help": 403,
+    "/de/admin/help/%252e%252e/a": 403,
+    "/de/api/a": 403,
+  });
+  gets("parts", "is not rewritten past the method of an exception", { "/de/api/login": 403 }, { method: "PUT" });
+
+  route("whole", [rule("/help"), rule("/de", "app", prefix("/")), rule("/", "app", "login")]);
+  gets("whole", "is rewritten only to the open parts of a guarded backend", { "/de/help": "app /help", "/de/a": 403 });
+
+  filter("key", { basicAuth });
+  const both = ["two", "two-open"].map((name) => ({ kind: "HTTPRoute", name }));
+  filter("wide", {
+    basicAuth,
+    targetRefs: both,
+    except: [{ routes: [{ name: "two-open" }] }, { path: { value: "/api" } }],
+  });
+  route("two", [rule("/api/hooks", "app", "key")]);
+  route("two-open", [rule("/de", "app", prefix("/api/hooks"))], { hostnames: ["two.example"] });
+  gets("two", "skips by its exception no other guard", { "/de/a": 403 });
+
+  const bucket = (hostname: string) => prefix("/", { hostname });
+  route("hosts", [rule("/a", "app", bucket("a.test")), rule("/b", "app", "login", bucket("b.test"))]);
+  gets("hosts", "reaches another host of the backend", { "/a/x": "app /x", "/b/x": 401 });
+
+  const targetRefs = ["hooks", "hooks-open"].map((name) => ({ kind: "HTTPRoute", name }));
+  filter("sso", { basicAuth, targetRefs, except: [{ routes: [{ name: "hooks-open" }] }, { path: { value: "/dav" } }] });
+  route("hooks", [rule("/")]);
+  const open = [
+    rule("/hooks", "app", prefix("/api/hooks")),
+    rule("/de", "app", prefix("/")),
+    rule(regex("(/git)?/(v1|v2).*")),
+    rule(regex("/[A-Z]{2,9}(/.*)?")),
+  ];
+  route("hooks-open", open, { hostnames: ["hooks.example"] });
+  gets("hooks", "keeps its exception", {
+    "/hooks/a": "app /api/hooks/a",
+    "/v1/a%2Fb": "app /v1/a%2Fb",
+    "/NYSE/a%2Fb": "app /NYSE/a%2Fb",
+    "/dav/Invoice%20%2312.pdf": "app /dav/Invoice%20%2312.pdf",
+    "/dav/50%25.png": "app /dav/50%25.png",
+    "/api/hooks/a": 401,
+    "/de/a": 401,
+    "/dav/%252e%252e/a": 401,
+  });
+
+  filter("elsewhere", {
+    basicAuth,
+    targetRefs: [{ kind: "HTTPRoute", name: "mq" }],
+    except: [{ hostnames: ["mq.example"] }],
+  });
+  route("mq", [rule("/")]);
+  it("keeps its own password only on a host that is excepted as a whole", async () => {
+    const headers = password("rabbit:carrot");
+    assert.equal((await ask("mq", "/", { headers })).echo?.headers["authorization"], headers.authorization);
+    assert.equal((await ask("hooks", "/dav", { headers })).echo?.headers["authorization"], undefined);
+  });
+
+  describe("that overrides its method", () => {
+    /** The override that the backend gets with a POST, or the status. */
+    async function overriding(name: string, method: string, more = {}, path = "/a") {
+      const { status, echo } = await ask(name, path, {
+        method: "POST",
+        headers: { "x-http-method-override": method, ...more },
+      });
+      return echo ? echo.headers["x-http-method-override"] : status;
+    }
+
+    cases.backend(
+      "asked",
+      createServer(({ headers }, response) =>
+        response
+          .writeHead(headers["x-forwarded-method"] === "PUT" || headers["x-asked"] !== headers.cookie ? 403 : 200)
+          .end(),
+      ),
+    );
+    filter("ask", { forwardAuth: { backendRef: { name: "asked", port: 80 }, responseHeaders: ["cookie"] } });
+    route("asking", [rule("/", "app", "ask")]);
+    it("passes if the server allows both methods", async () =>
+      assert.deepEqual(
+        await Promise.all(
+          ["DELETE", "put", "GET,PUT"].map((each) => overriding("asking", each, { cookie: "a", "x-asked": "a" })),
+        ),
+        ["DELETE", 403, 400],
+      ));
+
+    route("reads", [rule({ method: "GET" }), rule({ method: "POST" }), rule("/", "app", "login")]);
+    it("needs the guard of all other methods", async () => {
+      assert.deepEqual([await overriding("reads", "GET"), await overriding("reads", "PURGE")], ["GET", 401]);
+      assert.equal(await overriding("reads", "PURGE", password()), "PURGE");
+    });
+
+    const at = (method: string) => ({ path: { value: "/a" }, method });
+    filter("nobody", { directResponse: { status: 403 } });
+    route("writes", [
+      rule(at("DELETE"), "app", "login"),
+      rule(at("PUT"), "", "nobody"),
+      rule(at("PATCH"), "other", "login"),
+      rule("/"),
+    ]);
+    it("cannot name a second method, or another spelling, to skip a guard", async () => {
+      assert.equal(await overriding("writes", "DELETE", password()), "DELETE");
+      assert.equal(await overriding("writes", "PATCH"), "PATCH");
+      assert.equal(await overriding("writes", "DELETE", { ...password(), "x-http-method": "PUT" }), 400);
+      assert.equal(await overriding("writes", "DELETE", {}, "/A"), 400);
+    });
+
+    filter("policy", { rbac: { action: "DENY", policies: [{ name: "a", permissions: [{ method: "DELETE" }] }] } });
+    route("policy", [rule("/", "app", "policy")]);
+    const external = (...allowedHeaders: readonly string[]) => ({
+      type: "ExternalAuth",
+      externalAuth: { protocol: "HTTP", backendRef: { name: "asked", port: 80 }, http: { allowedHeaders } },
+    });
+    route("external", [rule("/a", "app", external()), rule("/b", "app", external("x-http-method-override"))]);
+    it("is refused where its guard cannot judge the override", async () => {
+      assert.deepEqual([await overriding("policy", "PUT"), await overriding("policy", "DELETE")], ["PUT", 400]);
+      assert.deepEqual(
+        [await overriding("external", "PUT"), await overriding("external", "PUT", {}, "/b")],
+        [400, "PUT"],
+      );
+    });
+  });
+});

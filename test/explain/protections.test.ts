@@ -1,0 +1,67 @@
+// `explain` gives the reason for the rows of docs/reference/protections.md.
+import assert from "node:assert/strict";
+import { explain, type Tables } from "../../operator/src/inspect/explain/index.ts";
+import { filterRef } from "../e2e/support/filters.ts";
+import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
+import { manifest, tablesOf } from "./support/tables.ts";
+
+const rule = (value: string, filters: readonly (string | object)[] = [], method?: string) => ({
+  matches: [{ path: { value }, method }],
+  filters: filters.map((each) => (typeof each === "string" ? filterRef(each) : each)),
+  backendRefs: [{ name: "app", port: 80 }],
+});
+const rewrite = (replacePrefixMatch: string) => ({
+  type: "URLRewrite",
+  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch } },
+});
+const except = [{ path: { value: "/admin/help" } }, { path: { value: "/admin/hook" }, methods: ["POST"] }];
+
+const site = joinDocuments(
+  gatewayClass,
+  httpGateway(80),
+  service("app", [{ port: 3000 }]),
+  manifest("Secret", "team-a/users", { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=" } }),
+  manifest("HTTPFilter", "team-a/login", {
+    basicAuth: { usersFrom: { name: "users" }, forwardPassword: false },
+    except,
+  }),
+  manifest("HTTPFilter", "team-a/policy", {
+    rbac: { action: "DENY", policies: [{ name: "writes", permissions: [{ method: "PUT" }] }] },
+  }),
+  manifest("HTTPRoute", "team-a/app", {
+    parentRefs: [{ name: "gw" }],
+    rules: [
+      rule("/admin", ["login"]),
+      rule("/admin/help/out", ["login", rewrite("/admin")]),
+      rule("/items", ["login"], "DELETE"),
+      rule("/files", ["policy"]),
+      rule("/de", [rewrite("/")]),
+      rule("/"),
+    ],
+  }),
+);
+
+const override = (method: string) => `x-http-method-override: ${method}`;
+
+describe("explain, about what Gatewright does by itself", () => {
+  let tables: Tables;
+  before(async () => void (tables = await tablesOf(site)));
+
+  for (const [expected, path, ...headers] of [
+    [/matches without its parameters/, "/admin;x"],
+    [/matches in another case/, "/Admin"],
+    [/400: the path's parameters/, "/a/%2e%2e;x/admin"],
+    [/matches with the method that an override header names/, "/items", override("DELETE")],
+    [/400: a header such as X-HTTP-Method-Override/, "/files", override("PUT")],
+    [/403: its rule would rewrite.*the backend may read the request as one for a guarded rule/, "/de/admin"],
+    [/x-original-url is removed, because/, "/", "x-original-url: /admin"],
+    [/ignores its exception, because the backend may read the path/, "/admin/help/%252e%252e/a"],
+    [/ignores its exception, because an override header/, "/admin/hook", override("PUT")],
+    [/ignores its exception, because the rule could take/, "/admin/help/out"],
+    [/removes the password/, "/admin/help", `authorization: Basic ${btoa("a:b")}`],
+  ] as const)
+    it(`gives the reason for ${[path, ...headers].join(" with ")}`, () => {
+      const question = { kind: "request", url: `http://a.io${path}`, method: "POST", headers } as const;
+      assert.match(JSON.stringify(explain(tables, question, {})), expected);
+    });
+});
