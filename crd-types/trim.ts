@@ -1,9 +1,11 @@
-// Removes the tags `@generated` from the built declarations of Envoy's messages. They repeat what the types say, and take
-// half a megabyte of each installation. Tabs in place of the compiler's four spaces save another 170 kB.
+// Removes the tags `@generated`, and the comments on schemas, from the built declarations of Envoy's messages. They repeat
+// what the types say, and take 700 kB of each installation. Tabs in place of the compiler's four spaces save another 170 kB.
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 
 for (const file of globSync(`${import.meta.dirname}/dist/generated/**/*.d.ts`)) {
-  const text = readFileSync(file, "utf8").replaceAll(/(?:^ *\*\n)?^ *\* @generated from .*\n/gm, "");
+  const text = readFileSync(file, "utf8")
+    .replaceAll(/(?:^ *\*\n)?^ *\* @generated from .*\n/gm, "")
+    .replaceAll(/^\/\*\*\n \* Describes the (?:file|message|enum) \S+\n(?: \* Use `create.*\n)? \*\/\n/gm, "");
   writeFileSync(
     file,
     text.replaceAll(/^ *\/\*\*\n *\*\/\n/gm, "").replaceAll(/^(?: {4})+/gm, (spaces) => "\t".repeat(spaces.length / 4)),
