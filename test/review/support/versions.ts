@@ -1,4 +1,6 @@
+import { translateInputs } from "../../../operator/src/inspect/check/check.ts";
 import { check } from "../../../operator/src/inspect/check/index.ts";
+import type { Translated } from "../../../operator/src/inspect/check/translate.ts";
 import {
   type Allowed,
   diff,
@@ -34,6 +36,10 @@ export const diffOf = (before: string, after: string, maxClasses = 100) => diff(
 
 export const exposureOf = (text: string, allowed?: readonly Allowed[], maxLines = 1_000, isStrict = false) =>
   exposure(translateVersion(readSide(inputsOf("all.yaml", text), options), options), maxLines, allowed, isStrict);
+
+/** The tables of a translation in which missing objects are made up, and modules load. */
+export const translatedOf = (text: string): Translated =>
+  translateInputs(inputsOf("all.yaml", text), { ...options, channel: "experimental", nowMs: 0 }).translated;
 
 export const findingsOf = (text: string) =>
   check([{ name: "all.yaml", bytes: Buffer.from(text) }], { ...options, channel: "experimental", nowMs: 0 }).findings;
