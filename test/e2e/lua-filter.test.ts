@@ -241,6 +241,26 @@ describe("an HTTPFilter with Lua", function () {
       assert.equal(await valueOf("json.encode({b = json.array(), a = {}, c = json.null})"), '{"a":{},"b":[],"c":null}');
     });
 
+    it("keeps the value of each number that the script does not change", async () => {
+      const ids = "1234567890123456789,1234567890123456790";
+      for (const text of [
+        `[1767322800123450,${ids},-9007199254740993,0.1234567890123456789,1e400,1e-400]`,
+        "18446744073709551615",
+      ])
+        assert.equal(await again(text), text);
+      const edited = (edit: string, text: string) =>
+        valueOf(`(function(v) ${edit} return json.encode(v) end)(json.decode(text))`, text);
+      const [order, id] = ['{"id":1234567890123456789,"us":1767322800123449}', "1234567890123456789"];
+      assert.equal(
+        await edited("v.us = v.us + 1 v.is = type(v.id)", order),
+        `{"id":${id},"is":"number","us":1767322800123450}`,
+      );
+      assert.equal(await edited("v = {{v.id}}", order), `[[${id}]]`);
+      assert.equal(await edited("v.id, v.us = 1", order), '{"id":1}');
+      assert.match(await edited("table.remove(v, 1)", `[${ids}]`), /^json: cannot tell/);
+      assert.equal(await valueOf(`json.encode(${id})`), "1.2345678901234568e+18", "an earlier request has no effect");
+    });
+
     it("rejects what is no JSON", async () => {
       const texts = String.raw`[ [1,] [,1] {"a"} {"a":1,} {a:1} 01 1. .5 +1 - 1e nul truex "a "\x" "\u12" [1]] NaN 0x1 {"a":1,"a":2}`;
       for (const text of [" ", '"\n"', "1 2", ...texts.split(" ")]) assert.match(await again(text), /^json: /, text);

@@ -16,7 +16,7 @@ each spec:
             name: envoy.filters.http.lua
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, a5b42227)
+              default_source_code.inline_string: (long text, 9d1d8976)
               stat_prefix: httpfilter_shop.filter
               clear_route_cache: false
               shared_vm_id: httpfilter_shop.filter
@@ -41,7 +41,7 @@ each spec:
             name: envoy.filters.http.lua
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, 44e10960)
+              default_source_code.inline_string: (long text, 616162cf)
               stat_prefix: httpfilter_shop.filter
               clear_route_cache: false
               shared_vm_id: httpfilter_shop.filter
@@ -74,7 +74,7 @@ the last spec with except:
                 name: filters
                 typed_config:
                   "@type": ExecuteFilterAction
-                  filter_chain.typed_config: (as in lua, 2d10056c)
+                  filter_chain.typed_config: (as in lua, 9af56cf8)
         name: shop/app/0/0
         request_body_buffer_limit: "1048576"
     typed_per_filter_config: (as in backendCredential, a8ecc31d)

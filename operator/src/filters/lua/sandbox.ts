@@ -31,6 +31,7 @@ function env.require(module)
   return modules[module] or error("module " .. tostring(module) .. " is not available to extensions", 2)
 end
 local find, gmatch = string.find, string.gmatch
+local forgetNumbers
 `;
 
 /**
@@ -78,6 +79,7 @@ end
 local function confined(hook)
   return hook and function(handle)
     if not isSealed then seal() end
+    if forgetNumbers then forgetNumbers() end
     local limit = limited(hook, handle)
     if not limit then return end
     handle:stats():counter("over_" .. limit):inc()
@@ -165,7 +167,8 @@ function restrict(class, methods)
 end
 `;
 
-const [jsonLibrary, isFixed] = [luaFiles("lua/json.lua"), luaFiles("kit/is-fixed.lua")];
+const [jsonLibrary, jsonNumbers] = [luaFiles("lua/json.lua"), luaFiles("lua/json-numbers.lua")];
+const isFixed = luaFiles("kit/is-fixed.lua");
 const limiting = luaFiles("lua/limits.lua", "lua/patterns.lua");
 
 const limitedTo = (limits: ScriptLimits, source: string) => `
@@ -178,12 +181,13 @@ local function limited(body, handle) body(handle) end
 local function meter() end`;
 
 /**
- * The library's patterns are linear, so it calls the string functions as they are before the limits replace them. Its
- * file cannot do that itself: the bootstrap has it too, and a change there replaces every Envoy.
+ * The library's patterns are linear, so it calls the string functions as they are before the limits replace them. It
+ * also keeps long numbers. Its file can do neither itself: the bootstrap has it too, and a change there replaces every
+ * Envoy.
  */
 const json = () => `do
 local concat, gsub, match = table.concat, string.gsub, string.match
-${jsonLibrary()
+${`${jsonLibrary().replace(/end\n$/, "")}${jsonNumbers()}end\n`
   .replaceAll(/(\w+):(find|gsub|match)\(/g, "$2($1, ")
   .replaceAll("table.concat", "concat")}end
 `;
