@@ -258,6 +258,25 @@ describe("the reasons why the gateway ends a request", function () {
       assert.match(String((await open("password")).headers["www-authenticate"]), /^Basic/);
     });
 
+    it("are Envoy's text for programs that name HTML", async () => {
+      const textFor = async (headers: Readonly<Record<string, string>>) => {
+        const answer = await send(site.at("office"), "/", { headers });
+        return String(answer.headers["grpc-message"] ?? answer.body);
+      };
+      for (const accept of [
+        "application/json, text/html;q=0",
+        "text/html; level=1; Q=0.000 , */*",
+        "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2",
+      ])
+        assert.equal(await textFor({ accept }), "RBAC: access denied", accept);
+      assert.equal(
+        await textFor({ accept: "text/html,*/*", "content-type": "application/grpc" }),
+        "RBAC: access denied",
+      );
+      for (const accept of ["text/html;q=0.001", "text/html, text/plain;q=0"])
+        assert.match(await textFor({ accept }), /<h1>/, accept);
+    });
+
     it("leave out an ID that is markup or a message", async () => {
       for (const id of ["<b>x</b>", "call 555 0100", "&lt;", "\u00FF", "a".repeat(200)])
         assert.match((await open("office", "/", id)).body, /<code>not shown<\/code>/);

@@ -22,7 +22,11 @@ export const formerSettings = {
 export const namedDefaults = {
   /** The defaults of the fields themselves, which a class without the annotation has too. */
   none: {},
-  "0.7": { ...formerSettings, telemetry: { ...formerSettings.telemetry, dropIdleMetrics: true } },
+  "0.7": {
+    ...formerSettings,
+    clients: { ...formerSettings.clients, errorPageSkipsPrograms: true },
+    telemetry: { ...formerSettings.telemetry, dropIdleMetrics: true },
+  },
 } as const satisfies Readonly<Record<string, MeshConfigSpec>>;
 
 export type DefaultsName = keyof typeof namedDefaults;
@@ -43,7 +47,7 @@ export const switchedOff = {
   defaultGateways: { namespaces: ["*"] },
   proxy: { drainSeconds: 30, resources: { limits: { memory: "0" } } },
   namespaceBudget: { configuration: "0", bufferedBytes: "0" },
-  clients: { errorPage: false },
+  clients: { errorPage: false, errorPageSkipsPrograms: false },
   paths: { escapedSlashes: "UnescapeAndRedirect" },
   telemetry: { accessLog: { enabled: false }, failureDetails: false, dropIdleMetrics: false },
 } as const satisfies MeshConfigSpec;

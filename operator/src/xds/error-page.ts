@@ -55,12 +55,20 @@ const isEmpty = `response.code_details == 'lua_response' && (!('content-length' 
 
 const isOwn = [...ownDetails.map((pattern) => `response.code_details.matches('${pattern}')`), isEmpty].join(" || ");
 
-export const errorPage: Init<typeof LocalReplyConfigSchema> = {
+/** A client that refuses HTML, calls gRPC, or sends the default of older Java, although its `Accept` has `text/html`. */
+const isProgram = [
+  "request.headers['accept'].matches('text/html[^,]*; *[qQ]=0[.0]* *(,|;|$)')",
+  "request.headers['accept'].contains(', *; q=.2')",
+  "'content-type' in request.headers && request.headers['content-type'].startsWith('application/grpc')",
+].join(" || ");
+
+export const buildErrorPage = (skipsPrograms: boolean): Init<typeof LocalReplyConfigSchema> => ({
   mappers: [
     {
       filter: allOf([
         statusAtLeast(400),
         byHeader("accept", "contains", "text/html"),
+        ...(skipsPrograms ? [byExpression(`!(${isProgram})`)] : []),
         // A `directResponse` with a body has its content type by now.
         byExpression(`!('content-type' in response.headers) && (${isOwn})`),
       ]),
@@ -68,4 +76,4 @@ export const errorPage: Init<typeof LocalReplyConfigSchema> = {
       bodyFormatOverride: { format: textFormat(page), contentType: "text/html; charset=utf-8" },
     },
   ],
-};
+});

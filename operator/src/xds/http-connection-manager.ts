@@ -30,7 +30,7 @@ import { buildAccessLog } from "./access-log.ts";
 import { refuseUnreadable } from "./client-address.ts";
 import { clientCertificateHeader } from "./client-certificate-header.ts";
 import { ageJitter } from "./connection-age.ts";
-import { errorPage } from "./error-page.ts";
+import { buildErrorPage } from "./error-page.ts";
 import { forwarding } from "./forwarding.ts";
 import { keepingHeaderCase } from "./header-case.ts";
 import { statedHttp2 } from "./http2-options.ts";
@@ -84,7 +84,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       ...(accessLog === undefined ? [] : [buildAccessLog(accessLog, http.tracing !== undefined)]),
       ...buildRequestLogs(http),
     ],
-    ...(clients.errorPage && { localReplyConfig: errorPage }),
+    ...(clients.errorPage && { localReplyConfig: buildErrorPage(clients.errorPageSkipsPrograms === true) }),
     ...withTracing(
       isReceiver
         ? receiverSettings

@@ -112,7 +112,13 @@ const settings = {
   trafficExtensions: { luaNamespaces: ["team-a"] },
   rateLimitService: ref("down"),
   telemetry: { accessLog: {}, failureDetails: true },
-  clients: { errorPage: true, requestID: "Preserve", headersWithUnderscores: "Reject", trustedProxies: { hops: 1 } },
+  clients: {
+    errorPage: true,
+    errorPageSkipsPrograms: true,
+    requestID: "Preserve",
+    headersWithUnderscores: "Reject",
+    trustedProxies: { hops: 1 },
+  },
 };
 
 const { certificate, privateKey } = makeCertificate({ dnsNames: ["*.example.com"] });

@@ -111,6 +111,12 @@ type ClientPolicy struct {
 	// +optional
 	ErrorPage *bool `json:"errorPage,omitempty"`
 
+	// ErrorPageSkipsPrograms keeps that page from clients that name HTML in `Accept` but are no browsers: gRPC calls,
+	// clients that refuse HTML with `q=0`, and older Java clients. Default: false.
+	//
+	// +optional
+	ErrorPageSkipsPrograms *bool `json:"errorPageSkipsPrograms,omitempty"`
+
 	// TLSFingerprints computes the JA3 and JA4 fingerprints of each TLS connection over TCP, so that filters can use
 	// `%TLS_JA3_FINGERPRINT%` and `%TLS_JA4_FINGERPRINT%`. Default: only if the format of the access log has one of them.
 	//

@@ -46,6 +46,7 @@ export type ClientSettings = {
   readonly keepsRequestId?: true;
   /** Browsers get a page for Envoy's own errors. */
   readonly errorPage?: true;
+  readonly errorPageSkipsPrograms?: true;
   /** Undefined: the format of the access log decides. */
   readonly tlsFingerprints?: boolean;
   readonly maxHeadersKibibytes?: number;

@@ -116,8 +116,8 @@ const headerSettings = ({
   ...(certificate?.enabled && { certificateDetails: certificate.details ?? ["Subject", "URI", "DNS"] }),
 });
 
-const diagnostics = ({ errorPage, tlsFingerprints }: ClientPolicy): ClientSettings => ({
-  ...(errorPage && { errorPage }),
+const diagnostics = ({ errorPage, errorPageSkipsPrograms, tlsFingerprints }: ClientPolicy): ClientSettings => ({
+  ...(errorPage && { errorPage, ...(errorPageSkipsPrograms && { errorPageSkipsPrograms }) }),
   ...(tlsFingerprints !== undefined && { tlsFingerprints }),
 });
 
