@@ -325,6 +325,20 @@ describe("the findings of an app", () => {
     assert.deepEqual([printed, Findings.of(app)], [[], []]);
   });
 
+  it("can be acknowledged by an annotation, also those that only apps have", () => {
+    const { app, route } = createShop({ strict: true });
+    const objects = { "no-backend": route(), "bypassed-guard": shareHost(createShop(), "/", "/blog") };
+    for (const [rule, object] of Object.entries(objects)) {
+      assert.deepEqual(
+        Findings.of(object).map((each) => each.rule),
+        [rule],
+      );
+      object.metadata.addAnnotation("gatewright.dev/acknowledge", rule);
+      assert.deepEqual(Findings.of(object), []);
+    }
+    app.synthYaml();
+  });
+
   it("are errors for objects outside of a complete app", () => {
     const { app, route, cart } = createShop({ isComplete: true });
     route({ backends: [cart] });

@@ -1,6 +1,7 @@
 // What is wrong with an app: by the checks of `gatewright check`, and by those that only constructs allow.
 import type { Finding } from "@gatewright/check";
-import type { ApiObject } from "cdk8s";
+import { acknowledgedBy } from "@gatewright/crd-types/internal";
+import { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
 import { type ConstructProblem, missingValues, mistakesOf, unquotedNumbers } from "./app-mistakes.ts";
 import { editedInVain } from "./copies.ts";
@@ -28,6 +29,12 @@ export function acknowledge(construct: IConstruct, ...rules: readonly [string, .
 const isOpen = ({ construct, rule }: Pick<ConstructProblem, "construct" | "rule">): boolean =>
   !construct.node.scopes.some((scope) => acknowledged.get(scope)?.has(rule));
 
+/** The checks of manifests read the annotation themselves. This reads it for the warnings that only apps have. */
+const isUnannotated = ({ construct, severity, rule }: ConstructProblem): boolean =>
+  severity === "error" ||
+  !ApiObject.isApiObject(construct) ||
+  !acknowledgedBy({ metadata: construct.metadata.toJson() }).includes(rule);
+
 /** The problems of one cluster that are not acknowledged. There is no examination if its objects cannot be read. */
 export function problemsIn(cluster: Cluster): {
   readonly problems: readonly ConstructProblem[];
@@ -45,11 +52,18 @@ export function problemsIn(cluster: Cluster): {
   if (holes.length > 0) return { problems: holes };
   const examination = examine(cluster, asWritten(cluster, own));
   const byPath = new Map(objects.map((object) => [object.node.path, object]));
-  const problems = [
+  const ofApp = [
     ...ofReferences,
     ...mistakesOf(cluster),
     ...objects.flatMap((object, index) => unquotedNumbers(object, own[index]?.object)),
-    ...examination.findings().flatMap((finding) => problemOf(finding, byPath.get(finding.name), examination)),
+  ];
+  const problems = [
+    ...ofApp.filter(isUnannotated),
+    ...examination.findings().flatMap((finding) => {
+      const object = byPath.get(finding.name);
+      // No annotation silences what the app causes in another app's object.
+      return problemOf(finding, object, examination).filter((each) => object === undefined || isUnannotated(each));
+    }),
   ];
   return { problems: problems.filter(isOpen), examination };
 }
@@ -129,9 +143,9 @@ export function reportOn(clusters: readonly Cluster[]): Report {
   const [first] = clusters;
   const fails = (problem: Problem) => clusters.some(({ settings }) => failsWith(settings, problem));
   const canBeWritten = first !== undefined && results.every(({ examination }) => examination !== undefined);
-  const ofOutput = (canBeWritten ? [...mistakesOfOutput(first.root), ...unwrittenObjects(first.root)] : []).filter(
-    isOpen,
-  );
+  const ofOutput = (canBeWritten ? [...mistakesOfOutput(first.root), ...unwrittenObjects(first.root)] : [])
+    .filter(isOpen)
+    .filter(isUnannotated);
   const notes = results.flatMap(({ cluster: { name, objects }, examination }) =>
     (examination?.notes() ?? [])
       .filter(({ rule }) => objects.some((construct) => isOpen({ construct, rule })))

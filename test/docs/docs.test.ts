@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { rules } from "../../operator/src/inspect/check/rules.ts";
+import { checkRules as rules } from "../../operator/src/core/ir/index.ts";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { type Block, blocksOf, fileOf } from "./examples.ts";

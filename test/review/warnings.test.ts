@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import type { WarningRule } from "../../operator/src/core/ir/index.ts";
-import { translateInputs } from "../../operator/src/inspect/check/check.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { manifest } from "../explain/support/tables.ts";
+import { acknowledging } from "./support/acknowledged.ts";
 import { document } from "./support/gitops.ts";
 import {
   allowing,
@@ -20,7 +20,7 @@ import {
   rule,
   script,
 } from "./support/site.ts";
-import { findingsOf, options } from "./support/versions.ts";
+import { findingsOf, options, translatedOf } from "./support/versions.ts";
 
 /** Each case has its manifests, and a pattern for its warnings, unless it must have none. */
 type Cases = Readonly<Record<string, readonly [text: string, expected?: RegExp]>>;
@@ -43,15 +43,14 @@ function describeRule(id: WarningRule, cases: Cases): void {
           expected ?? /^$/,
         );
         if (expected === undefined) return;
-        const { translated } = translateInputs([{ name: "all.yaml", bytes: Buffer.from(text) }], {
-          ...options,
-          channel: "experimental",
-          nowMs: 0,
-        });
+        const [stated, acknowledged] = [translatedOf(text), translatedOf(acknowledging(text, id))];
         for (const { kind, namespace, name, message } of found) {
           const key = namespace ? `${namespace}/${name}` : name;
-          const status = JSON.stringify(translated.statuses.get(`${kind} ${key}`)?.status);
-          assert(status.includes(JSON.stringify(message).slice(1, -1)), status);
+          const status = JSON.stringify(stated.statuses.get(`${kind} ${key}`)?.status);
+          const silent = JSON.stringify(acknowledged.statuses.get(`${kind} ${key}`));
+          const quoted = JSON.stringify(message).slice(1, -1);
+          assert(status.includes(quoted), status);
+          assert(!silent.includes(quoted), `acknowledged: ${silent}`);
         }
       });
   });

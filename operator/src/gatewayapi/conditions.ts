@@ -1,6 +1,6 @@
 import { cutMessage } from "./messages.ts";
 import { describeProblem, describeProblems, partsOf, type Problem } from "./problem.ts";
-import type { DesiredCondition, RulesView } from "./views.ts";
+import type { DesiredCondition, RulesView, Wording } from "./views.ts";
 
 /** A condition that is true. `told` becomes its message: a sentence, or warnings. */
 export const isTrue = (type: string, reason: string, told: string | readonly Problem[] = ""): DesiredCondition => ({
@@ -8,7 +8,7 @@ export const isTrue = (type: string, reason: string, told: string | readonly Pro
   status: "True",
   reason,
   message: cutMessage(typeof told === "string" ? told : describeProblems(told)),
-  ...(typeof told !== "string" && told.length > 0 && { warnings: told }),
+  ...(typeof told !== "string" && told.length > 0 && { warnings: told, wording: { parts: [told] } }),
 });
 
 export const isFalse = (type: string, problem: Problem): DesiredCondition => ({
@@ -26,11 +26,33 @@ export const verdict = (
   told?: string | readonly Problem[],
 ): DesiredCondition => (problem === undefined ? isTrue(type, type, told) : isFalse(type, problem));
 
+export function messageIn({ parts, signature }: Wording): string {
+  const texts = parts.map((part) => (typeof part === "string" ? part : describeProblems(part)));
+  const message = cutMessage(texts.filter((text) => text !== "").join("; "));
+  return signature === undefined ? message : `${message || "accepted"} ${signature}`;
+}
+
+/** Adds a sentence or warnings to the message of a condition. */
+export function saying<C extends Pick<DesiredCondition, "message" | "wording">>(
+  condition: C,
+  part: Wording["parts"][number],
+): C {
+  if (part.length === 0) return condition;
+  const wording = { ...condition.wording, parts: [...(condition.wording?.parts ?? [condition.message]), part] };
+  const hasWarnings = wording.parts.some((each) => typeof each !== "string");
+  return { ...condition, message: messageIn(wording), ...(hasWarnings && { wording }) };
+}
+
+/** Ends the message of a condition with a signature, whatever else is added or left out. */
+export function signed(condition: DesiredCondition, signature: string): DesiredCondition {
+  const wording = { parts: condition.wording?.parts ?? [condition.message], signature };
+  return { ...condition, message: messageIn(wording), wording };
+}
+
 /** Adds warnings to a condition that is true. */
 export function withWarnings(condition: DesiredCondition, warnings: readonly Problem[]): DesiredCondition {
   if (warnings.length === 0 || condition.status !== "True") return condition;
-  const message = cutMessage([condition.message || [], describeProblems(warnings)].flat().join("; "));
-  return { ...condition, message, warnings: [...(condition.warnings ?? []), ...warnings] };
+  return { ...saying(condition, warnings), warnings: [...(condition.warnings ?? []), ...warnings] };
 }
 
 /** A false condition that repeats what other conditions report, and so carries no `Problem` of its own. */
@@ -55,14 +77,15 @@ export const reasonsOf = (conditions: readonly DesiredCondition[]): string =>
     .map(({ message }) => message)
     .join("; ");
 
-/** Converts conditions to their form in a status. */
+/** Converts conditions to their form in a status. `withAcknowledgements` removes the wording at the end. */
 export const observedAt = (generation: number, conditions: readonly DesiredCondition[]): readonly DesiredCondition[] =>
-  conditions.map(({ type, status, reason, message }) => ({
+  conditions.map(({ type, status, reason, message, wording }) => ({
     type,
     status,
     reason,
     message,
     observedGeneration: generation,
+    ...(wording && { wording }),
   }));
 
 /** Gives rules the unresolved reference that `find` returns, unless they have one already. */

@@ -1,3 +1,4 @@
+export { ruleOfWarning, unknownAcknowledgements } from "./acknowledgements.ts";
 export {
   anyHost,
   compareSpecificity,

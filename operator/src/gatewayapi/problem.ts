@@ -20,7 +20,7 @@ export type Problem = {
 export type Remark = { readonly field: string; readonly message: string };
 
 /** A warning for the status of a route. Without a `rule`, `check` reports it as `no-effect`. */
-export type RouteRemark = Remark & { readonly rule?: WarningRule };
+export type RouteRemark = Remark & { readonly rule?: WarningRule | "filter-order" };
 
 /** A warning for a condition that is true. `check` reports it under the name `rule`. */
 export const warningOf = (rule: WarningRule, message: string, field?: string): Problem => ({

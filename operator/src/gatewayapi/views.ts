@@ -35,7 +35,12 @@ export type DesiredCondition = Omit<Condition, "lastTransitionTime"> & {
   readonly problem?: Problem;
   /** The warnings behind the message. Not written to the status. */
   readonly warnings?: readonly Problem[];
+  /** Set if the message has warnings, so that it can be written again without those that are acknowledged. */
+  readonly wording?: Wording;
 };
+
+/** What a message is made of: sentences and lists of warnings, and what must end it. Not written to the status. */
+export type Wording = { readonly parts: readonly (string | readonly Problem[])[]; readonly signature?: string };
 
 /** A GatewayClass of ours, with its resolved parameters. By class name. */
 export type ClassView = {

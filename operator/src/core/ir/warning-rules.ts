@@ -65,6 +65,7 @@ export const warningRules = {
   "unused-settings": "Nothing refers to a MeshConfig in the operator's namespace, while the class refers to another.",
   "futile-setting": "A setting for connections cannot take effect on its backend or Gateway.",
   "hindered-filter": "A setting under clients keeps a filter from working as usual.",
+  "unknown-acknowledgement": "The annotation `gatewright.dev/acknowledge` names a warning that does not exist.",
   "unused-for-udp": "A ServicePolicy targets a port for UDP, on which it has no effect.",
 } as const;
 

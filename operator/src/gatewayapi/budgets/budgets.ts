@@ -139,7 +139,8 @@ function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }
 export function withExcess(view: RulesView, problem: BudgetProblem | undefined): RulesView {
   if (problem === undefined) return view;
   const { accepted, remarks = [] } = view;
-  if (problem.isWarning) return { ...view, remarks: [{ field: "spec.rules", message: problem.message }, ...remarks] };
+  if (problem.isWarning)
+    return { ...view, remarks: [{ field: "spec.rules", message: problem.message, rule: "over-budget" }, ...remarks] };
   const message = [describeProblem(problem), ...(accepted.kind === "ok" ? [] : [accepted.message])].join("; ");
   const kind = problem.isPartial && accepted.kind !== "problem" ? "partial" : "problem";
   return { ...view, accepted: { kind, reason: problem.reason, message } };

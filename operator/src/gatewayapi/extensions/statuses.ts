@@ -1,7 +1,7 @@
 import { gatewayOf, keyOfOrigin, type Listener, type VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { StoredKinds } from "../../core/store/index.ts";
-import { isFalse, observedAt, problemsIn, verdict } from "../conditions.ts";
+import { isFalse, observedAt, problemsIn, signed, verdict } from "../conditions.ts";
 import type { Inputs } from "../inputs.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { ClassView, DesiredCondition, DesiredStatus } from "../views.ts";
@@ -41,9 +41,7 @@ export function createExtensionStatuses(
   const { sites, sitesOf, selectedBy, plans, envoyFilters } = translated;
   const signature = `(${settings.controllerName})`;
   const sign = (condition: DesiredCondition) =>
-    condition.type === "Accepted"
-      ? { ...condition, message: `${condition.message || "accepted"} ${signature}` }
-      : condition;
+    condition.type === "Accepted" ? signed(condition, signature) : condition;
 
   const ownNamespaces = graph.index("namespaces with extensions", classes, ({ mesh }) => {
     const { rootNamespace = [], trafficExtensions: { luaNamespaces = [], wasmNamespaces = [] } = {} } =

@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { acknowledgeAnnotation } from "@gatewright/crd-types/internal";
 import type { DynamicModuleConfig, TrafficExtension, WasmConfig } from "@gatewright/crd-types/extensions/v1alpha1";
 import { configText, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
 import { parseDurationMs, Sensitive } from "../../core/lib/index.ts";
@@ -81,8 +82,9 @@ function wasmSource({ metadata }: TrafficExtension, wasm: WasmConfig, { rootName
   const { url, sha256 = "" } = wasm;
   const { HOST = [], INLINE = [] } = Object.groupBy(wasm.vmConfig?.env ?? [], ({ valueFrom = "INLINE" }) => valueFrom);
   // `revision` changes with each edit of the object. The resourceVersion would also change with each write of the
-  // status.
-  const revision = hash("sha256", configText([generation, labels, annotations]));
+  // status. To acknowledge a warning must not bring other code.
+  const { [acknowledgeAnnotation]: _, ...others } = annotations ?? {};
+  const revision = hash("sha256", configText([generation, labels, annotations && others]));
   return {
     request: { kind: "wasm", url, ...(sha256 === "" ? { revision } : { sha256 }) },
     secret: { namespace, name: wasm.imagePullSecret, field: "spec.wasm.imagePullSecret" },

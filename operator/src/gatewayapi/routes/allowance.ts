@@ -26,7 +26,7 @@ export const disallowancesOf = ({ rules }: RulesView, filters: ClassFilters | un
  * filters or their order, and with warnings where it changes that order.
  */
 export function rulesWhere(filters: ClassFilters | undefined, stated: RulesView): RulesView {
-  const swaps = swapsOf(stated, filters);
+  const swaps = swapsOf(stated, filters).map((swap) => ({ ...swap, rule: "filter-order" as const }));
   const warned = swaps.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...swaps] };
   const rules = withMisorders(warned, misordersOf(stated, filters));
   const problems = disallowancesOf(rules, filters);

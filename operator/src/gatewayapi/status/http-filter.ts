@@ -8,7 +8,7 @@ import { nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { isRefilledByEdits, opaqueWarningsOf, remainingRemoval, traitsOfName } from "../../filters/index.ts";
 import { asService } from "../backends/index.ts";
-import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
+import { isFalse, isTrue, observedAt, problemsIn, saying } from "../conditions.ts";
 import {
   allowedBy,
   carriesConnections,
@@ -34,7 +34,7 @@ import {
 } from "../filters/index.ts";
 import { databaseField } from "../databases.ts";
 import { stopConditions } from "../script-stops.ts";
-import { cutMessage, listed } from "../messages.ts";
+import { listed } from "../messages.ts";
 import { describeProblems, joinProblems, type Problem, warningOf } from "../problem.ts";
 import type { ClassView, DesiredCondition, DesiredStatus, FilterNeed, FilterView } from "../views.ts";
 import type { Warnings } from "../warnings/index.ts";
@@ -249,7 +249,7 @@ function withGaps(condition: DesiredCondition, gaps: readonly Gap[]): DesiredCon
   if (gaps.length === 0) return condition;
   const why = listed([...new Set(gaps.map(({ message }) => message))], "; ");
   const state = gaps.some(({ isPartial }) => isPartial) ? "in effect on some of its targets" : "not in effect";
-  return { ...condition, message: cutMessage([condition.message || [], `${state}: ${why}`].flat().join("; ")) };
+  return saying(condition, `${state}: ${why}`);
 }
 
 const refilled =

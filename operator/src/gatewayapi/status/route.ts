@@ -6,7 +6,7 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { formatOrigin } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
-import { isFalse, isTrue, verdict, withUnresolved, withWarnings } from "../conditions.ts";
+import { isFalse, isTrue, saying, verdict, withUnresolved, withWarnings } from "../conditions.ts";
 import type { UnservedRule } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
@@ -61,11 +61,8 @@ function conditionsOf(
   const resolved = verdict(RouteConditionResolvedRefs, resolvedRefs.kind === "ok" ? undefined : resolvedRefs);
   if (attached.status !== "True") return [attached, resolved];
   if (accepted.kind === "problem") return [isFalse(RouteConditionAccepted, accepted), resolved];
-  const message = listed(
-    remarks.map((remark) => `${remark.field}: ${remark.message}`),
-    "; ",
-  );
-  const taken = withWarnings(isTrue(RouteConditionAccepted, attached.reason, message), warnings);
+  const ofRules = remarks.map(({ rule = "no-effect", ...remark }) => ({ reason: rule, ...remark }));
+  const taken = withWarnings(saying(isTrue(RouteConditionAccepted, attached.reason), ofRules), warnings);
   // The API allows this condition only on accepted routes, and prescribes the start of its message.
   return accepted.kind === "partial"
     ? [taken, resolved, isTrue(RouteConditionPartiallyInvalid, accepted.reason, droppedRule(accepted.message))]

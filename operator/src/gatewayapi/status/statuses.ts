@@ -22,6 +22,7 @@ import type { ClassView, DesiredStatus, ListenerSetView, ParentView } from "../v
 import { createWarnings, type Warnings } from "../warnings/index.ts";
 import { type ParentKey, parentKey } from "../listener-parents.ts";
 import { type RouteKindName, routeKey } from "../route-objects.ts";
+import { withAcknowledgements } from "./acknowledged.ts";
 import { createAncestors, createPolicyStatuses } from "./backend-tls.ts";
 import { createBackendStatuses } from "./backends.ts";
 import { databaseConditions } from "./databases.ts";
@@ -99,7 +100,7 @@ function mergeStatuses(graph: Graph, tables: StatusTables, { invalidObjects, sto
     compute: (merged) => {
       const blank = merged.indexOf(" ");
       const found = byKind.get(merged.slice(0, blank))?.get(merged.slice(blank + 1));
-      const status = found && withPrunedFields(found, store);
+      const status = found && withPrunedFields(withAcknowledgements(found, store), store);
       return status && invalidObjects
         ? withInvalidObjects(status, (name) => invalidObjects.get(name) !== undefined)
         : status;

@@ -10,7 +10,7 @@ import { fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
 import type { CheckResult } from "./check.ts";
 import { parsePath, type WrittenObject } from "./documents.ts";
 import { arrange, type Finding, type Identity } from "./finding.ts";
-import type { RuleId } from "./rules.ts";
+import type { RuleId } from "../../core/ir/index.ts";
 
 /** The rules that an API server checks too, so that our verdicts can be compared with its verdicts. */
 const ofServers: ReadonlySet<RuleId> = new Set([

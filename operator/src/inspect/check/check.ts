@@ -1,11 +1,12 @@
 import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { type Change, storedKinds } from "../../core/store/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
+import { unknownAcknowledgements } from "../../gatewayapi/index.ts";
 import type { LateValues } from "./as-applied.ts";
 import { askEnvoy, type Validate } from "./ask-envoy.ts";
 import { assume } from "./assumed.ts";
 import { tellListenerOrder } from "./filter-order.ts";
-import { arrange, type Finding, type Identity, nobody } from "./finding.ts";
+import { arrange, type Finding, formatIdentity, type Identity, isOpen, nobody } from "./finding.ts";
 import type { WrittenObject } from "./documents.ts";
 import { tellWithStandIns } from "./lacking.ts";
 import { tellDanglingReferences } from "./dangling.ts";
@@ -85,8 +86,11 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
   const served = { ...createServed(options.channel, options.kubernetesMinor), hasOverlay: options.hasOverlay === true };
   const tally = createTally();
   const { objects, changes, written, passedOver, skipped, foreign } = readInputs(inputs, served, tally, options);
+  const byPlace = new Map(objects.map((each) => [`${each.document.file} ${formatIdentity(each)}`, each.value]));
   const result = (): CheckResult => ({
-    findings: arrange(tally.findings()),
+    findings: arrange(
+      tally.findings().filter((each) => isOpen(each, byPlace.get(`${each.file} ${formatIdentity(each)}`))),
+    ),
     objects,
     files: inputs.length - skipped,
     passedOver,
@@ -101,6 +105,9 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
   }
   const mayAllowMore = !isComplete && !hasClassSettings(changes, controllerName);
   const reporter = createReporter({ tally, written, isComplete, mayAllowMore, existing: options.existing });
+  for (const [name, { kind, value }] of written)
+    for (const problem of unknownAcknowledgements(value))
+      reporter.tellProblem(kind, name.slice(kind.length + 1), problem);
   const isWritten = (kind: string, key: string) =>
     written.has(`${kind} ${key}`) || (kind === "GatewayClass" && key === gatewayClass);
   const own = written.has(`GatewayClass ${gatewayClass}`) ? [] : [classOf(gatewayClass, controllerName)];

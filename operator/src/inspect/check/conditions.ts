@@ -23,7 +23,7 @@ import { assumedMesh } from "./assumed.ts";
 import { tellExtensions } from "./extensions.ts";
 import { tellDatabaseSecrets, tellModuleSources } from "./module-sources.ts";
 import type { Reporter } from "./reporter.ts";
-import { ruleOfReason } from "./rules.ts";
+import { ruleOfReason } from "../../core/ir/index.ts";
 import type { Translated } from "./translate.ts";
 
 export type ConditionOptions = {

@@ -1,5 +1,6 @@
+import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import { compareText } from "../../core/lib/index.ts";
-import type { RuleId } from "./rules.ts";
+import type { RuleId } from "../../core/ir/index.ts";
 
 /** The object of a finding. All fields are empty if there is none; `group` is empty for the core group. */
 export type Identity = {
@@ -46,6 +47,10 @@ export function arrange(findings: readonly Finding[]): readonly Finding[] {
   );
   return [...byText.values()].toSorted(compareFindings);
 }
+
+/** Whether a finding is a warning that its own object does not acknowledge, or an error. */
+export const isOpen = ({ severity, rule }: Finding, object: unknown): boolean =>
+  severity === "error" || !acknowledgedBy(object).includes(rule);
 
 /** Names an object for messages, such as `HTTPRoute team-a/x`. */
 export const formatIdentity = ({ kind, namespace, name }: Identity): string =>

@@ -29,7 +29,7 @@ import { type Finding, type Identity, nobody } from "./finding.ts";
 import { type Sorted, sortOut } from "./folder.ts";
 import type { Input } from "./input.ts";
 import { replacementHint, withAnyHash } from "./istio.ts";
-import type { RuleId } from "./rules.ts";
+import type { RuleId } from "../../core/ir/index.ts";
 import type { KnownKind, Served } from "./served.ts";
 import type { Tally } from "./tally.ts";
 

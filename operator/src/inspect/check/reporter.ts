@@ -1,8 +1,7 @@
-import { isWarningRule } from "../../core/ir/index.ts";
-import type { Problem, Subject } from "../../gatewayapi/index.ts";
+import { type Problem, ruleOfWarning, type Subject } from "../../gatewayapi/index.ts";
 import { parsePath, type WrittenObject } from "./documents.ts";
 import type { Identity } from "./finding.ts";
-import { type RuleId, ruleOfReason } from "./rules.ts";
+import { type RuleId, ruleOfReason } from "../../core/ir/index.ts";
 import type { Tally } from "./tally.ts";
 
 /** A finding of translation about an object in the files. */
@@ -44,11 +43,6 @@ export type ReporterOptions = {
   readonly existing?: ReadonlySet<string> | undefined;
 };
 
-/** The rules of the warnings whose reason is that of a condition. */
-const rulesOfReasons: Readonly<Record<string, RuleId>> = {
-  ClaimsUnknown: "ClaimsUnknown",
-  OverlappingHostnames: "overlap",
-};
 export const orderHint =
   "write the filters in the order in which they run, or set extensionFilters.ordering: AsWritten in the MeshConfig of the GatewayClass, and add both to the files";
 const allowHint = "the MeshConfig of the GatewayClass may allow it, but the files do not contain that";
@@ -74,10 +68,7 @@ export function createReporter({ tally, written, isComplete, mayAllowMore, exist
     const { reason, field = "spec", message, subject } = problem;
     const told = { kind, key, field, message };
     if (reason === "filter-order") return tell({ ...told, rule: reason, severity: "warning", hint: orderHint });
-    if (problem.isWarning === true) {
-      const rule = isWarningRule(reason) ? reason : (rulesOfReasons[reason] ?? "no-effect");
-      return tell({ ...told, rule, severity: "warning" });
-    }
+    if (problem.isWarning === true) return tell({ ...told, rule: ruleOfWarning(problem), severity: "warning" });
     if (reason === "ClaimsUnknown" && !isComplete)
       return tell({ ...told, rule: reason, severity: "warning", hint: loginHint });
     if (subject === undefined) return tell({ ...told, rule: ruleOfReason(reason) });

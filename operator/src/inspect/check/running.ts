@@ -2,7 +2,7 @@ import { invalidObjects, type Problem, problemsOfFiles, withOpenRoutes } from ".
 import { createFieldLocator, type FileSource } from "../../cluster/source/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { type Document, unwritten } from "./documents.ts";
-import { arrange, type Finding, type Identity } from "./finding.ts";
+import { arrange, type Finding, type Identity, isOpen } from "./finding.ts";
 import { tellDangling } from "./dangling.ts";
 import { withoutField } from "./read.ts";
 import { createReporter } from "./reporter.ts";
@@ -52,7 +52,11 @@ export function checkRunning(
     });
   tellTranslated(translated, { reporter, assumed: new Set(), isWritten, isComplete: true });
   tellDangling(dangling, reporter);
-  return arrange(tally.findings());
+  const objectOf = ({ kind, namespace, name }: Identity) =>
+    isStoredKind(kind)
+      ? translated.store.objects[kind].get(namespace === "" ? name : `${namespace}/${name}`)
+      : undefined;
+  return arrange(tally.findings().filter((each) => isOpen(each, objectOf(each))));
 }
 
 function identityOf(object: string): Identity {

@@ -49,6 +49,17 @@ describe("review()", () => {
     );
   });
 
+  it("leaves out an acknowledged warning, and warns of an unknown name even if the spec stays", () => {
+    const spec = { lua: { inlineCode: "function envoy_on_request() io.open() end" } };
+    const naming = (rules: string) => filterWith(spec, { annotations: { "gatewright.dev/acknowledge": rules } });
+    assert.match(JSON.stringify(ask(reviewOf(naming("no-effect")))?.answer), /io is not available/);
+    assert.deepEqual(ask(reviewOf(naming("script")))?.answer, allowed());
+    assert.match(
+      JSON.stringify(ask(reviewOf(naming("scripts"), filterWith(spec)))?.answer),
+      /"allowed":true.*no warning has the name/,
+    );
+  });
+
   it("warns of each setting that an update of a MeshConfig removes, and of none that it changes", () => {
     const service = { type: "LoadBalancer", annotations: { a: "1", b: "2" } };
     const oldObject = meshConfig({

@@ -1,3 +1,4 @@
+import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import {
   deepEqual,
   fieldAt,
@@ -10,6 +11,7 @@ import {
 } from "../../core/lib/index.ts";
 import { readClusterObject } from "../../cluster/source/kubernetes/index.ts";
 import { storedKindOf, storedKinds, unreadFieldsOf } from "../../core/store/index.ts";
+import { ruleOfWarning, unknownAcknowledgements } from "../../gatewayapi/index.ts";
 import {
   isValidated,
   validate,
@@ -42,10 +44,17 @@ export function review(text: string, surroundings: Surroundings): Reviewed | und
   if (request === undefined || typeof uid !== "string") return undefined;
   const kind = kindOf(request);
   const { object, oldObject } = request;
-  if (kind === undefined || !isFields(object) || leavesSpec(object, oldObject))
+  if (kind === undefined || !isFields(object))
     return { ...(kind && { kind }), outcome: "allowed", answer: answerOf({ uid, allowed: true }) };
-  const { problems, warnings } = validateObject(kind, { object, isNew: !isFields(oldObject) }, surroundings);
-  const all = [...warnings, ...(kind === "MeshConfig" && problems.length === 0 ? removals(object, oldObject) : [])];
+  const { problems, warnings } = leavesSpec(object, oldObject)
+    ? { problems: [], warnings: [] }
+    : validateObject(kind, { object, isNew: !isFields(oldObject) }, surroundings);
+  const acknowledged = acknowledgedBy(object);
+  const all = [
+    ...warnings.filter(({ reason }) => reason === undefined || !acknowledged.includes(ruleOfWarning({ reason }))),
+    ...unknownAcknowledgements(object),
+    ...(kind === "MeshConfig" && problems.length === 0 ? removals(object, oldObject) : []),
+  ];
   const said = all.length > 0 && { warnings: all.map(describe) };
   if (problems.length === 0) return { kind, outcome: "allowed", answer: answerOf({ uid, allowed: true, ...said }) };
   const status = statusOf(kind, object, problems, isFields(oldObject) ? [] : consequenceFor(object));

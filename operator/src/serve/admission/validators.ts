@@ -4,7 +4,12 @@ import { type Change, isStoredKind, type StoredKind, type StoredKinds, storedKin
 import { checkExtension, deprecatedFields } from "../../xds/index.ts";
 
 /** A message about a field, or about the whole object if `field` is missing. */
-export type FieldMessage = { readonly field?: string; readonly message: string };
+export type FieldMessage = {
+  readonly field?: string;
+  readonly message: string;
+  /** Set if a status says the same. Only such a warning has a rule, by which it can be acknowledged. */
+  readonly reason?: string;
+};
 
 export type Validation = {
   /** Problems that make the object unusable for every GatewayClass. Any of them rejects the object. */

@@ -1,7 +1,7 @@
 import { pathToFileURL } from "node:url";
 import { isAbsolute } from "node:path";
 import { type Finding, formatIdentity, withHint } from "../finding.ts";
-import { describeRule } from "../rules.ts";
+import { describeRule } from "../../../core/ir/index.ts";
 
 /** Formats findings as SARIF: https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html */
 export function formatSarif(findings: readonly Finding[], version: string): string {

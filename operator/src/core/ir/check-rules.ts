@@ -1,7 +1,7 @@
-import { warningRules } from "../../core/ir/index.ts";
+import { warningRules } from "./warning-rules.ts";
 
 /** The rules that findings refer to by id, with their descriptions. Ids in CamelCase are reasons of conditions, which are not listed here. */
-export const rules = {
+export const checkRules = {
   file: "The file cannot be read: it is too large, not UTF-8, or does not exist.",
   yaml: "The text is not valid YAML or JSON for kubectl.",
   "not-an-object": "A document is not a Kubernetes object.",
@@ -44,9 +44,9 @@ export const rules = {
 } as const;
 
 /** A key of `rules`, or the reason of a condition that translation sets, such as `BackendNotFound`. */
-export type RuleId = keyof typeof rules | Capitalize<string>;
+export type RuleId = keyof typeof checkRules | Capitalize<string>;
 
-const descriptions: ReadonlyMap<string, string> = new Map(Object.entries(rules));
+const descriptions: ReadonlyMap<string, string> = new Map(Object.entries(checkRules));
 
 export const describeRule = (id: RuleId): string =>
   descriptions.get(id) ?? `The reason in the condition of the object's status: ${id}.`;

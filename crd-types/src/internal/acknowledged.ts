@@ -1,0 +1,10 @@
+export const acknowledgeAnnotation = "gatewright.dev/acknowledge";
+
+/** The rules of the warnings that an object acknowledges for itself. The object need not be valid. */
+export function acknowledgedBy(object: unknown): readonly string[] {
+  const stated = ["metadata", "annotations", acknowledgeAnnotation].reduce(
+    (value, field): unknown => (typeof value === "object" && value !== null ? Reflect.get(value, field) : undefined),
+    object,
+  );
+  return typeof stated === "string" ? stated.split(/[\s,]+/).filter((name) => name !== "") : [];
+}

@@ -1,0 +1,36 @@
+// An annotation takes a warning out of what we say of its own object: docs/reference/commands/check.md#acknowledge-a-warning
+import { acknowledgeAnnotation, acknowledgedBy } from "@gatewright/crd-types/internal";
+import { checkRules, isWarningRule, type RuleId } from "../core/ir/index.ts";
+import { listed } from "./messages.ts";
+import { type Problem, warningOf } from "./problem.ts";
+
+/** The rules of the warnings whose reason is no rule of statuses. */
+const rulesOfReasons: Readonly<Record<string, RuleId>> = {
+  ClaimsUnknown: "ClaimsUnknown",
+  OverlappingHostnames: "overlap",
+  "filter-order": "filter-order",
+};
+
+/** The rule under which `check` reports a warning, and by which it is acknowledged. */
+export const ruleOfWarning = ({ reason }: Pick<Problem, "reason">): RuleId =>
+  isWarningRule(reason) ? reason : (rulesOfReasons[reason] ?? "no-effect");
+
+const knownNames: ReadonlySet<string> = new Set([
+  ...Object.keys(checkRules),
+  // The reasons of conditions that are warnings where the files do not show the whole cluster.
+  ..."ClaimsUnknown NoMatchingListenerHostname NotAllowed NotAllowedByListeners RefNotPermitted".split(" "),
+  // The warnings that only apps have.
+  ...`already-written bypassed-guard generated-name guard-order missing-weight no-https no-namespace several-ports
+  shared-route`.split(/\s+/),
+  // A rule that a release has had moves here when it goes, since stored objects name it.
+]);
+
+/** Warns of the names in an object's annotation that acknowledge nothing. */
+export function unknownAcknowledgements(object: unknown): readonly Problem[] {
+  const names = acknowledgedBy(object);
+  const unknown = names.filter((name) => !knownNames.has(name));
+  if (unknown.length === 0 || names.includes("unknown-acknowledgement")) return [];
+  const quoted = listed(unknown.map((name) => JSON.stringify(name.slice(0, 63))));
+  const message = `no warning has the name ${quoted}; use the rule that gatewright check prints, such as hidden-rule`;
+  return [warningOf("unknown-acknowledgement", message, `metadata.annotations[${acknowledgeAnnotation}]`)];
+}

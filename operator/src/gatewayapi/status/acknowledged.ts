@@ -1,0 +1,57 @@
+import { acknowledgedBy } from "@gatewright/crd-types/internal";
+import { isFields, listOf } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
+import { ruleOfWarning, unknownAcknowledgements } from "../acknowledgements.ts";
+import { messageIn, saying } from "../conditions.ts";
+import type { Problem } from "../problem.ts";
+import type { DesiredCondition, DesiredStatus } from "../views.ts";
+
+/** A status, or one of its entries that have conditions of their own. */
+type Holder = DesiredStatus["status"];
+
+const lists = ["listeners", "parents", "ancestors"];
+
+const isCondition = (value: unknown): value is DesiredCondition => isFields(value) && "message" in value;
+const conditionsIn = (holder: Holder) => listOf(holder["conditions"]).filter(isCondition);
+const entriesIn = (holder: Holder, list: string) => listOf(holder[list]).filter(isFields);
+
+const hasWording = (holder: Holder): boolean =>
+  conditionsIn(holder).some(({ wording }) => wording) || lists.some((list) => entriesIn(holder, list).some(hasWording));
+
+/** Gives the messages of a status their final text, without the warnings that its object acknowledges. */
+export function withAcknowledgements(desired: DesiredStatus, { objects }: Store): DesiredStatus {
+  const object = objects[desired.kind].get(desired.key);
+  const names = acknowledgedBy(object);
+  if (names.length === 0 && !hasWording(desired.status)) return desired;
+  const unknown = unknownAcknowledgements(object);
+  const silenced = new Set<string>();
+
+  function remaining(warnings: readonly Problem[]): readonly Problem[] {
+    const isAcknowledged = (warning: Problem) => names.includes(ruleOfWarning(warning));
+    for (const { message } of warnings.filter(isAcknowledged)) silenced.add(message);
+    return warnings.filter((warning) => !isAcknowledged(warning));
+  }
+
+  function settle(stated: DesiredCondition, added: readonly Problem[]): DesiredCondition {
+    const isAccepted = stated.type === "Accepted" && stated.status === "True";
+    const { wording, ...condition } = isAccepted ? saying(stated, added) : stated;
+    if (wording === undefined || names.length === 0) return condition;
+    const parts = wording.parts.map((part) => (typeof part === "string" ? part : remaining(part)));
+    return { ...condition, message: messageIn({ ...wording, parts }) };
+  }
+
+  const settled = (holder: Holder, added: readonly Problem[]): Holder => ({
+    ...holder,
+    ...("conditions" in holder && { conditions: conditionsIn(holder).map((each) => settle(each, added)) }),
+    ...Object.fromEntries(
+      lists
+        .filter((list) => list in holder)
+        .map((list) => [list, entriesIn(holder, list).map((each) => settled(each, list === "listeners" ? [] : added))]),
+    ),
+  });
+
+  const status = settled(desired.status, unknown);
+  if (names.length === 0) return { ...desired, status };
+  const problems = (desired.problems ?? []).filter(({ message }) => !silenced.has(message));
+  return { ...desired, status, ...((desired.problems ?? unknown[0]) && { problems: [...problems, ...unknown] }) };
+}
