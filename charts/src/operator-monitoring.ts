@@ -138,6 +138,14 @@ const alerts: readonly Alert[] = [
       "Its condition KeysFresh has the cause, and says when the last keys expire and requests start to fail.",
   },
   {
+    name: "GatewrightPluginCrashes",
+    severity: "warning",
+    for: "0m",
+    expression: "max by (extension) (gatewright_plugin_crashed{OF})",
+    summary: "The wasm plugin of the TrafficExtension {{ $labels.extension }} has crashed",
+    description: "Envoy starts it again, and refuses its traffic meanwhile. Envoy's log has the error.",
+  },
+  {
     name: "GatewrightModuleWithdrawn",
     severity: "warning",
     for: "0m",

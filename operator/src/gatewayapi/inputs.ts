@@ -85,6 +85,8 @@ export type Inputs = {
   readonly sessionKeys?: Table<Sensitive>;
   /** The scripts that Envoys have stopped at a limit, by `scriptNameOf`. Only statuses read them. */
   readonly stoppedScripts?: Table<readonly ScriptStop[]>;
+  /** The proxies whose Envoys have lately started a crashed wasm plugin again, by its key. Only statuses read them. */
+  readonly crashedPlugins?: Table<readonly string[]>;
   /** Keys of TrafficExtensions whose download has outlasted the time for which we hold back other changes. */
   readonly slowModules?: Table<true>;
   /** Keys of TrafficExtensions whose last change a connected Envoy has yet to apply. */

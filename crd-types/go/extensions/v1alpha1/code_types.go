@@ -63,7 +63,7 @@ type WasmConfig struct {
 	// +kubebuilder:validation:MaxLength=256
 	PluginName *string `json:"pluginName,omitempty"`
 
-	// FailStrategy says what happens to traffic while the code cannot run. Default: `FAIL_CLOSE`.
+	// FailStrategy says what happens to traffic while the code cannot run. Default: `FAIL_RELOAD`.
 	//
 	// +optional
 	FailStrategy *FailStrategy `json:"failStrategy,omitempty"`

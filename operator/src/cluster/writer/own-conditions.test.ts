@@ -22,6 +22,7 @@ describe("ownConditions", () => {
         "ModuleCompatible",
         "RolloutStuck",
         "SplitRouteTable",
+        "Stable",
         "WithinLimits",
       ].toSorted(),
       [...ownConditions].toSorted(),

@@ -25,6 +25,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
   "ResolvedRefs",
   "RolloutStuck",
   "Scheduled",
+  "Stable",
   "SupportedVersion",
   "WithinLimits",
 ]);

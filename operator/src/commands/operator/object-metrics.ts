@@ -8,6 +8,7 @@ type Tables = Pick<Reconciler, "statuses"> & { readonly translation?: Reconciler
 export const objectMetrics = (tables: Tables): readonly MetricDefinition[] => [
   notServed(tables),
   staleKeys(tables),
+  crashedPlugins(tables),
   ...namespaceCosts(tables),
 ];
 
@@ -37,6 +38,19 @@ const staleKeys = ({ statuses }: Tables): MetricDefinition => ({
       const fresh = conditionsIn(desired?.status).find((each) => fieldOf(each, "type") === "KeysFresh");
       if (desired === undefined || fresh === undefined) return [];
       return [{ labels: { object: desired.key }, value: fieldOf(fresh, "status") === "True" ? 0 : 1 }];
+    }),
+});
+
+const crashedPlugins = ({ statuses }: Tables): MetricDefinition => ({
+  name: "gatewright_plugin_crashed",
+  help: "1 for each TrafficExtension whose wasm plugin has crashed within the last ten minutes.",
+  kind: "gauge",
+  labels: ["extension"],
+  read: () =>
+    [...statuses.keys()].flatMap((name) => {
+      const desired = name.startsWith("TrafficExtension ") ? statuses.get(name) : undefined;
+      const hasCrashed = conditionsIn(desired?.status).some((each) => fieldOf(each, "type") === "Stable");
+      return desired && hasCrashed ? [{ labels: { extension: desired.key }, value: 1 }] : [];
     }),
 });
 

@@ -122,7 +122,8 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     providers,
     readStatistics: (proxy, path) => {
       const socketPath = fleet.members().get(gatewayOf(proxy))?.adminSocketPath;
-      return socketPath === undefined ? [] : [askAdmin({ socketPath }, "GET", path).then((answer) => answer?.body)];
+      if (socketPath === undefined) return new Map();
+      return new Map([[socketPath, askAdmin({ socketPath }, "GET", path).then((answer) => answer?.body)]]);
     },
   });
   const stopRenewing = reconciler.onRound(() => {

@@ -21,6 +21,11 @@ export type TrafficExtension = {
    */
   readonly ofService?: { readonly key: string; readonly isGuard: boolean };
   readonly code: ExtensionCode;
+  /**
+   * Set for a wasm plugin that states no fail strategy, which Envoy starts again after a crash. It is no part of `code`,
+   * since a change of that drains the connections of a network guard.
+   */
+  readonly restarts?: true;
   /** Names of the clusters that the code may call. */
   readonly callouts: readonly string[];
 };

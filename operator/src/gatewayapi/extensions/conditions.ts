@@ -58,8 +58,17 @@ export function extensionConditions(
     accepted,
     obstacle ? isFalse("Programmed", obstacle) : programmedAt(sites, states.flatMap(trialNotes), inputs),
     ...(spec.dynamicModule && states.length > 0 ? [compatibility(states)] : []),
+    ...crashConditions(object, inputs),
     ...stopConditions("TrafficExtension", object, effects[closureOf(spec) ? "error" : fallbackOf(spec)], inputs),
   ];
+}
+
+function crashConditions(object: TrafficExtension, { crashedPlugins }: Inputs): readonly DesiredCondition[] {
+  const proxies = object.spec.wasm && crashedPlugins?.get(keyOf(object));
+  if (proxies === undefined) return [];
+  const effect = "Envoy starts it again, and refuses its traffic meanwhile; Envoy's log has the error";
+  const message = `the plugin has crashed in an Envoy of ${listed(proxies)} within the last ten minutes; ${effect}`;
+  return [isFalse("Stable", { reason: "PluginCrashed", field: "spec.wasm", message })];
 }
 
 function trialNotes(state: ModuleState): readonly string[] {

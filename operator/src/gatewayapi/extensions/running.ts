@@ -92,6 +92,9 @@ function stageOf({ phase, wasm, dynamicModule }: TrafficExtensionSpec): TrafficE
   return phase === "AUTHN" ? "authn" : phase === "AUTHZ" ? "authz" : "last";
 }
 
+const restartOf = ({ wasm }: TrafficExtensionSpec, { kind }: ExtensionCode): Pick<TrafficExtension, "restarts"> =>
+  kind === "wasm" && wasm?.failStrategy === undefined ? { restarts: true } : {};
+
 const bufferOf = ({ spec: { bufferSize = "0" } }: Stated, plan: ExtensionPlan): number =>
   plan.kind === "valid" ? bytesOfSize(bufferSize) : 0;
 
@@ -134,7 +137,8 @@ export function createRunning(
     const callouts = plan.kind === "valid" ? plan.callouts : [];
     const stage = stageOf(object.spec);
     const network = { isGuard: isGuard(object.spec), failsOpen: fallbackOf(object.spec) === "allow" };
-    const extension = { origin, stage, code, callouts, ...(stage === "network" && { network }) };
+    const own = { origin, code, callouts, ...restartOf(object.spec, code) };
+    const extension = { ...own, stage, ...(stage === "network" && { network }) };
     const download = state?.kind !== "pending" ? undefined : state.previous === undefined ? "first" : "later";
     const common = {
       download,
@@ -149,7 +153,7 @@ export function createRunning(
       { ...common, extension, ports: matchedPorts(object, site) },
       {
         ...common,
-        extension: { origin, stage: "last", ofService, code, callouts },
+        extension: { ...own, stage: "last", ofService },
         ports: portsForServices(object, site),
         closesRules: plan.kind === "forbidden",
       },

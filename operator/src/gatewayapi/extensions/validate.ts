@@ -63,10 +63,16 @@ export const specWarnings = (object: TrafficExtension): readonly Problem[] => [
     const { url = "", imagePullSecret } = object.spec[form] ?? {};
     return imagePullSecret && isFileUrl(url) ? invalid(`spec.${form}.imagePullSecret`, "is ignored for a file") : [];
   }),
+  ...(object.spec.wasm?.failStrategy === "FAIL_CLOSE"
+    ? [warningOf("stays-crashed", staysCrashed, "spec.wasm.failStrategy")]
+    : []),
   ...(object.spec.wasm?.verificationKey
     ? [invalid("spec.wasm.verificationKey", "is ignored; set sha256 to verify the plugin")]
     : []),
 ];
+
+const staysCrashed =
+  "after one request has crashed the plugin, Envoy refuses its traffic until the next edit, and no status says so; use FAIL_RELOAD, which starts it again and also lets nothing pass";
 
 /** Checks a module's URL. The message does not quote it, since it may contain credentials. */
 function urlProblem(url: string | undefined, field: string): Problem | undefined {

@@ -21,7 +21,7 @@ import type { Memory } from "./memory.ts";
 import type { Publisher } from "./publisher.ts";
 import type { SharedRejection } from "./rejections.ts";
 import type { Round } from "./round.ts";
-import type { ReadStatistics } from "./stopped-scripts.ts";
+import type { ReadStatistics } from "./envoy-statistics.ts";
 
 export type ReconcilerOptions = {
   readonly logger: Logger;

@@ -15,6 +15,7 @@ import { followRunningExtensions } from "./running-extensions.ts";
 import { createSetters } from "./setters.ts";
 import { createModuleFeed } from "./slow-modules.ts";
 import { createSources } from "./sources.ts";
+import { createCrashFeed } from "./crashed-plugins.ts";
 import { createStopFeed } from "./stopped-scripts.ts";
 import { createTables } from "./tables.ts";
 import { createTime } from "./time.ts";
@@ -65,8 +66,12 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     databases &&
     translation.databaseOrders &&
     createFeed(supplyOfDatabases(databases, translation.databaseOrders), sources.databases, enqueue);
-  const stopFeed =
-    options.readStatistics && createStopFeed(ir, sources.stoppedScripts, options.readStatistics, { clock, enqueue });
+  const statisticsFeeds = options.readStatistics
+    ? [
+        createStopFeed(ir, sources.stoppedScripts, options.readStatistics, { clock, enqueue }),
+        createCrashFeed(ir, sources.crashedPlugins, options.readStatistics, { clock, enqueue }),
+      ]
+    : [];
   const removedTables = createRemovedTables(graph, ir, xds, {
     subscriptions: publisher?.tableSubscriptions,
     clock,
@@ -110,7 +115,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     if (removedTables.sync()) await settle();
     while (moveTime()) await settle();
     if (noteUnserved()) await settle();
-    stopFeed?.sync();
+    for (const feed of statisticsFeeds) feed.sync();
     noteRunning();
   }
 
@@ -196,7 +201,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     close: async () => {
       stopAnswers?.();
       stopFallbacks?.();
-      for (const feed of [moduleFeed, providerFeed, databaseFeed, stopFeed]) feed?.close();
+      for (const feed of [moduleFeed, providerFeed, databaseFeed, ...statisticsFeeds]) feed?.close();
       transitions.close();
       enrolmentSteps.close();
       answers.close();

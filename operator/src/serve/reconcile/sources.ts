@@ -43,6 +43,7 @@ export function createSources(graph: Graph) {
     providers: graph.source<ProviderState>("providerStates", deepEqual),
     databases: graph.source<DatabaseState>("databaseStates", deepEqual),
     stoppedScripts: graph.source<readonly ScriptStop[]>("stoppedScripts", deepEqual),
+    crashedPlugins: graph.source<readonly string[]>("crashedPlugins", deepEqual),
     slowModules: graph.source<true>("slowModules"),
     unappliedExtensions: graph.source<true>("unappliedExtensions"),
     unavailable: graph.source<Unavailability>("unavailable", deepEqual),

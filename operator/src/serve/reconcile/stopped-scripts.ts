@@ -1,13 +1,10 @@
 // Asks the Envoys that run users' scripts which of them they have stopped at a limit. Only statuses read the result.
 import type { Ir, ScriptStop } from "../../core/ir/index.ts";
-import { type Clock, compareText, deepEqual, pause, type Source, type Table } from "../../core/lib/index.ts";
+import { type Clock, compareText, deepEqual, pause, type Source } from "../../core/lib/index.ts";
 import { type RunningScript, scriptsOfHost, scriptsOfListener, stopsFilter, stopsIn } from "../../filters/index.ts";
+import { follow, pollIntervalMs, type ReadStatistics } from "./envoy-statistics.ts";
 import type { Feed } from "./feeds.ts";
 
-/** Reads a path with statistics from each Envoy of a configuration. Undefined for one that does not answer. */
-export type ReadStatistics = (proxy: string, path: string) => readonly Promise<string | undefined>[];
-
-const intervalMs = 5_000;
 const path = `/stats/prometheus?usedonly&filter=${stopsFilter}`;
 
 export function createStopFeed(
@@ -24,7 +21,7 @@ export function createStopFeed(
   /** Earlier lines count too, since Envoy forgets the statistics of a route table that it replaces. */
   async function stopsAt(proxy: string, scripts: readonly RunningScript[]) {
     const earlier = known.flatMap(({ stop, line }) => (stop.proxy === proxy ? [line] : []));
-    const lines = [...earlier, ...(await Promise.all(read(proxy, path)))].join("\n").split("\n");
+    const lines = [...earlier, ...(await Promise.all(read(proxy, path).values()))].join("\n").split("\n");
     return [...new Map(scripts.map((script) => [script.name, script])).values()].flatMap((script) =>
       stopsIn(lines, script),
     );
@@ -32,10 +29,10 @@ export function createStopFeed(
 
   async function poll(): Promise<void> {
     isPolling = true;
-    while (known.length > 0 || places.some(({ scripts }) => scripts.size > 0)) {
-      await pause(intervalMs, closed.signal, clock);
+    while (known.length > 0 || places.some(({ found }) => found.size > 0)) {
+      await pause(pollIntervalMs, closed.signal, clock);
       if (closed.signal.aborted) return;
-      const all = places.flatMap(({ scripts }) => [...scripts.values()].flat());
+      const all = places.flatMap((place) => [...place.found.values()].flat());
       const byProxy = [...Map.groupBy(all, ({ proxy }) => proxy)].toSorted(([left], [right]) =>
         compareText(left, right),
       );
@@ -62,19 +59,4 @@ export function createStopFeed(
     },
     close: () => closed.abort(),
   };
-}
-
-/** Keeps the scripts of those entries of a table that have some. */
-function follow<Value>(table: Table<Value>, scriptsOf: (value: Value) => readonly RunningScript[]) {
-  const changes = table.watch();
-  const scripts = new Map<string, readonly RunningScript[]>();
-  function update(): void {
-    for (const key of changes.take()) {
-      const value = table.get(key);
-      const own = value === undefined ? [] : scriptsOf(value);
-      if (own.length > 0) scripts.set(key, own);
-      else scripts.delete(key);
-    }
-  }
-  return { scripts, update };
 }

@@ -10,13 +10,16 @@ const policies = {
   FAIL_RELOAD: FailurePolicy.FAIL_RELOAD,
 };
 
-export function buildPlugin({ origin, callouts }: TrafficExtension, code: WasmCode): Init<typeof PluginConfigSchema> {
+export function buildPlugin(
+  { origin, callouts, restarts }: TrafficExtension,
+  code: WasmCode,
+): Init<typeof PluginConfigSchema> {
   const name = `${origin.namespace}.${origin.name}`;
   return {
     name,
     rootId: code.rootId,
     ...(code.config !== "" && { configuration: packAny(StringValueSchema, { value: code.config }) }),
-    failurePolicy: policies[code.failStrategy],
+    failurePolicy: policies[restarts ? "FAIL_RELOAD" : code.failStrategy],
     // Envoy 1.40 deprecates this field in favour of one in the VM's configuration. We keep it, because an Envoy that
     // does not know the new field would allow everything.
     capabilityRestrictionConfig: buildCapabilities({ call: callouts.length > 0, isPrivileged: code.isPrivileged }),

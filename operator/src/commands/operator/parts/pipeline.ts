@@ -120,7 +120,11 @@ export async function createPipeline(
     modules,
     providers,
     readStatistics: (proxy, path) =>
-      isLeader() ? pods.podsOf(proxy).flatMap(({ statistics }) => statistics?.(path) ?? []) : [],
+      new Map(
+        (isLeader() ? pods.podsOf(proxy) : []).flatMap(({ envoy, statistics }) =>
+          statistics ? [[envoy, statistics(path)] as const] : [],
+        ),
+      ),
   });
   meshKeys.follow(reconciler);
   return { pods, modules, savedKeys, providers, clusterDomain, nodeAuthorizer, meshKeys, ads, logs, reconciler };
