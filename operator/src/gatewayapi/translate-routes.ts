@@ -92,6 +92,7 @@ export type RouteSide = RouteTables & {
 /** Tables that routes share with listeners. */
 export type RouteSources = {
   readonly proxies: Table<Proxy, GatewayKey>;
+  readonly inFlightSettings?: Table<Pick<Proxy, "namespaceBudget">>;
   /** The mesh's settings. Read them with `meshSettingsOf`. */
   readonly mesh: Table<MeshView>;
   readonly enrolments?: Enrolments;
@@ -190,7 +191,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     filters,
     serviceFilters,
   });
-  const routeDefaults = createRouteDefaults(graph, gatewaySide.clientSettings, proxies);
+  const routeDefaults = createRouteDefaults(graph, gatewaySide.clientSettings, gatewaySide.inFlightSettings);
   // Clusters come after rules: a Gateway's client certificate creates a variant of a cluster.
   const routeClusters = createRouteClusters(graph, { attachments, clientCertificates }, rules, routeDefaults);
   const { clusters, endpoints } = createClusters(

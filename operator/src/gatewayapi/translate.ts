@@ -13,6 +13,7 @@ import {
   createClusterUses,
   createHttp3,
   createInFlight,
+  createInFlightSettings,
   createListenerNeeds,
   createListeners,
   createUnclaimedGateways,
@@ -119,7 +120,8 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const side = createGatewaySide(graph, inputs);
   const { classes, gateways, listenerGroups, attachments, proxies, mesh, enrolments, telemetry } = side;
   const { classFilters, clientSettings, clientCertificates, backendLimits, xmeshes } = side;
-  const routes = createRouteSide(graph, inputs, side);
+  const inFlightSettings = createInFlightSettings(graph, side.proxies);
+  const routes = createRouteSide(graph, inputs, { ...side, inFlightSettings });
   const { rules, filters, virtualHosts, clusters, endpoints } = routes;
   const guards = routes.guards && { guards: routes.guards };
   // Listeners come after rules, because their filter chains contain the backends of TCP, TLS and UDP routes.
@@ -157,7 +159,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const clusterUses = createClusterUses(graph, routes.clusterUses, allListeners, (use) =>
     isDeniedCluster(use, backendLimits, clusters),
   );
-  const inFlight = createInFlight(graph, inputs, { ...routes, clusters, proxies, listeners, clusterUses });
+  const inFlight = createInFlight(graph, inputs, inFlightSettings, { ...routes, clusters, listeners, clusterUses });
   const { splitViews, routeTables } = createSplitTables(graph, proxies, listenerGroups, routes, inputs.settings);
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   return {

@@ -12,6 +12,7 @@ import {
   type Ir,
   keyOfOrigin,
   parseUseKey,
+  type Proxy,
   type Route,
   useKey,
 } from "../../core/ir/index.ts";
@@ -49,16 +50,21 @@ type Demand = {
   readonly breaker?: { readonly group: string; readonly bytes: number; readonly limit: number };
 };
 
+type InFlightSettings = Table<Pick<Proxy, "ports" | "namespaceBudget">>;
+
+/** A table of their own, so that other edits of a Gateway reach neither its clusters nor its rules. */
+export const createInFlightSettings = (graph: Graph, proxies: Ir["proxies"]): InFlightSettings =>
+  graph.map("inFlightSettings", {
+    from: proxies,
+    compute: ({ ports, namespaceBudget }) => ({ ports, ...(namespaceBudget && { namespaceBudget }) }),
+  });
+
 export function createInFlight(
   graph: Graph,
   inputs: Inputs,
-  ir: Pick<Ir, "proxies" | "listeners" | "clusters" | "endpoints" | "virtualHosts" | "clusterUses">,
+  proxies: InFlightSettings,
+  ir: Pick<Ir, "listeners" | "clusters" | "endpoints" | "virtualHosts" | "clusterUses">,
 ): InFlight {
-  // Other edits of a Gateway must not reach its clusters.
-  const proxies = graph.map("inFlightSettings", {
-    from: ir.proxies,
-    compute: ({ ports, namespaceBudget }) => ({ ports, namespaceBudget }),
-  });
   const budgetAt = (use: string) => proxies.get(gatewayOf(parseUseKey(use).proxy))?.namespaceBudget ?? {};
   const mayLoop = createLoopFinder(inputs, { ...ir, proxies });
 

@@ -36,5 +36,5 @@ export { indexDefaultGateways } from "./default-gateways.ts";
 export { type CertificateView, parseTlsSecret } from "./certificate.ts";
 export { createGuardRequirements } from "./guard-requirements.ts";
 export { createGuardedRoutes } from "./guarded-routes.ts";
-export { createInFlight, type InFlight } from "./in-flight.ts";
+export { createInFlight, createInFlightSettings, type InFlight } from "./in-flight.ts";
 export { lostProtections } from "./overrides.ts";

@@ -4,7 +4,6 @@ import {
   type ClientSettings,
   filtersOfBackend,
   filtersOfRule,
-  type GatewayKey,
   type Proxy,
   type Route,
   type RouteDefaults,
@@ -41,15 +40,15 @@ function translateRuleDefaults(stated: api.RuleDefaults): RuleDefaults {
 export const createRouteDefaults = (
   graph: Graph,
   settings: Table<ClientSettings>,
-  proxies: Table<Proxy, GatewayKey>,
+  budgets?: Table<Pick<Proxy, "namespaceBudget">>,
 ): Table<RouteDefaults> =>
   graph.join<RouteDefaults>("routeDefaults", {
-    keysOf: [settings, proxies],
+    keysOf: budgets ? [settings, budgets] : [settings],
     compute: (key) => {
       const { routeDefaults, buffers: { connectionBytes = connectionBufferBytes } = {} } = settings.get(key) ?? {};
       const ofAll: RuleDefaults = {
         ...(connectionBytes > connectionBufferBytes && { connectionBytes }),
-        ...(proxies.get(key)?.namespaceBudget?.bufferedBytes !== undefined && { countsBuffers: true }),
+        ...(budgets?.get(key)?.namespaceBudget?.bufferedBytes !== undefined && { countsBuffers: true }),
       };
       if (Object.keys(ofAll).length === 0) return routeDefaults;
       return Object.fromEntries(
