@@ -122,6 +122,11 @@ describe("the limits of Lua", function () {
     assert.equal(await count("instructions"), endless.length + 1);
   });
 
+  it("withholds the body of a response whose script fails", async () => {
+    const { status, body } = await send(gateway.target, "/run", { headers: { "x-response": "error()" } });
+    assert.deepEqual([status, body], [500, ""]);
+  });
+
   it("stops a script that takes too much memory at once", async () => {
     for (const code of greedy) assert.equal(await run(code), 500, code);
     assert.equal(await count("memory"), greedy.length);

@@ -16,7 +16,7 @@ each spec:
             name: envoy.filters.http.lua
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, 9d1d8976)
+              default_source_code.inline_string: (long text, 42c45e2e)
               stat_prefix: httpfilter_shop.filter
               clear_route_cache: false
               shared_vm_id: httpfilter_shop.filter
@@ -41,7 +41,7 @@ each spec:
             name: envoy.filters.http.lua
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, 616162cf)
+              default_source_code.inline_string: (long text, e5d7e535)
               stat_prefix: httpfilter_shop.filter
               clear_route_cache: false
               shared_vm_id: httpfilter_shop.filter
@@ -74,7 +74,7 @@ the last spec with except:
                 name: filters
                 typed_config:
                   "@type": ExecuteFilterAction
-                  filter_chain.typed_config: (as in lua, 9af56cf8)
+                  filter_chain.typed_config: (as in lua, 679486ff)
         name: shop/app/0/0
         request_body_buffer_limit: "1048576"
     typed_per_filter_config: (as in backendCredential, a8ecc31d)

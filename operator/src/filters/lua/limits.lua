@@ -205,7 +205,7 @@ do
     local body, bodyChunks = methods.body, methods.bodyChunks
     methods.body = body and function(...)
       local buffer, run = body(...), current()
-      if buffer and not run.hasBody then run.hasBody, run.credit = true, perByte * buffer:length() end
+      if buffer and run and not run.hasBody then run.hasBody, run.credit = true, perByte * buffer:length() end
       return buffer
     end
     methods.bodyChunks = bodyChunks and function(handle)
