@@ -21,7 +21,7 @@ const knownNames: ReadonlySet<string> = new Set([
   ..."ClaimsUnknown NoMatchingListenerHostname NotAllowed NotAllowedByListeners RefNotPermitted".split(" "),
   // The warnings that only apps have.
   ...`already-written bypassed-guard generated-name guard-order missing-weight no-https no-namespace several-ports
-  shared-route`.split(/\s+/),
+  shared-route unused-prefix`.split(/\s+/),
   // A rule that a release has had moves here when it goes, since stored objects name it.
 ]);
 
