@@ -25,10 +25,17 @@ export type Publisher = reconcile.Publisher & {
 };
 
 /** @deprecated */
-export type ReconcilerOptions = Omit<reconcile.ReconcilerOptions, "publisher"> & { readonly publisher?: Publisher };
+export type ReconcilerOptions = Omit<reconcile.ReconcilerOptions, "publisher" | "readStatistics"> & {
+  readonly publisher?: Publisher;
+  readonly readStatistics?: (proxy: string, path: string) => readonly Promise<string | undefined>[];
+};
 
 /** @deprecated Creates the reconciler, also for a publisher that has `locate` and `amend` in place of `adapt`. */
-export function createReconciler(options: ReconcilerOptions): reconcile.Reconciler {
+export function createReconciler({ readStatistics: read, ...others }: ReconcilerOptions): reconcile.Reconciler {
+  // The position of an Envoy's answer stands in for its name.
+  const readStatistics = (proxy: string, path: string) =>
+    new Map(read?.(proxy, path).map((answer, at) => [String(at), answer]));
+  const options = { ...others, ...(read && { readStatistics }) };
   const { publisher } = options;
   if (publisher === undefined) return reconcile.createReconciler(options);
   const adapt: reconcile.Publisher["adapt"] = (nodeId, owner, adaptations) =>

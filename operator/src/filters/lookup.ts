@@ -211,7 +211,8 @@ export const hasSettings = ({ filter }: RequestFilter): boolean => byName.get(fi
 
 /** A filter as it runs with the `settings` of a class. */
 export function withSettings<F extends RequestFilter>(filter: F, settings: Readonly<Record<string, unknown>>): F {
-  const config = byName.get(filter.filter)?.withSettings?.(filter, settings[filter.filter]) ?? filter.config;
+  const config =
+    byName.get(filter.filter)?.withSettings?.(filter.config, settings[filter.filter], filter.origin) ?? filter.config;
   return config === filter.config ? filter : { ...filter, config };
 }
 

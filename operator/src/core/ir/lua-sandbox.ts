@@ -29,8 +29,8 @@ export type ScriptLimits = { readonly instructions: number; readonly memoryBytes
 
 export const defaultScriptLimits: ScriptLimits = { instructions: 10_000_000, memoryBytes: 64 * 2 ** 20 };
 
-/** The limits of one script, if they are not the default ones. `none` also gives the script LuaJIT's compiler. */
-export type OwnLimits = ScriptLimits | "none";
+/** The limits of one script, if they are not the default ones. An exempt script has none, and gets LuaJIT's compiler. */
+export type OwnLimits = { readonly limits?: ScriptLimits; readonly isExempt?: true };
 
 /** When a script's request gets 500: at any `error`, which includes a limit, or only at a `limit`. */
 export type ScriptClosure = "error" | "limit";

@@ -32,7 +32,7 @@ export type TrafficExtension = {
 
 export type ExtensionCode =
   /** `closesAt` is for a script that is no guard. A guard fails closed at any error. */
-  | { readonly kind: "lua"; readonly source: string; readonly limits?: OwnLimits; readonly closesAt?: ScriptClosure }
+  | ({ readonly kind: "lua"; readonly source: string; readonly closesAt?: ScriptClosure } & OwnLimits)
   | WasmCode
   | NativeCode
   /** The first download has just started, and a new listener waits for it. */

@@ -144,7 +144,7 @@ export type Filter<Config = unknown, Settings = unknown> = {
   /** Reads the filter's settings from the MeshConfig of a class. */
   settingsIn?(spec: MeshConfigSpec): ClassSettings<Settings>;
   /** Puts those settings into the configuration, for a filter whose `build` needs them. */
-  withSettings?(filter: RequestFilter<Config>, settings: Settings): Config;
+  withSettings?(config: Config, settings: Settings, origin?: RequestFilter["origin"]): Config;
   build(filter: RequestFilter<Config>): Built;
   /**
    * The script that runs last on a host that has the filter. `settings` come from `settingsIn`, which the filter must

@@ -11,7 +11,7 @@ import { type ClassLimits, limitsOfNamespace, scriptLimitsIn } from "./limits.ts
 import { sandboxed } from "./sandbox.ts";
 import { fixedHeaderWarnings, parseScript, scriptWarnings } from "./script.ts";
 
-export type LimitedScript = LuaScript & { readonly limits?: OwnLimits };
+export type LimitedScript = LuaScript & OwnLimits;
 
 const field = "inlineCode";
 
@@ -64,10 +64,8 @@ export const lua: Filter<LimitedScript, ClassLimits | undefined> = {
       inlineCode.includes(word),
     ) && /:\s*set\b/.test(inlineCode),
   settingsIn: scriptLimitsIn,
-  withSettings: ({ config, origin }, ofClass) => {
-    const limits = limitsOfNamespace(ofClass, origin?.namespace ?? "");
-    return limits ? { ...config, limits } : config;
-  },
+  withSettings: (config, ofClass, origin) =>
+    ofClass ? { ...config, ...limitsOfNamespace(ofClass, origin?.namespace ?? "") } : config,
   build: (filter) => {
     const { config, origin, servers = [] } = filter;
     const names = serverNamesOf(config);
@@ -75,7 +73,7 @@ export const lua: Filter<LimitedScript, ClassLimits | undefined> = {
       name: origin ? scriptNameOf(origin) : "",
       clusters: Object.fromEntries(servers.map(({ cluster }, index) => [names[index] ?? "", cluster])),
       closesAt: "error",
-      limits: config.limits,
+      own: config,
       fixedHeaders: fixedHeadersOf(filter, config.allowPathChange),
     });
     const typedConfig = packAny(LuaSchema, { ...script, clearRouteCache: false });

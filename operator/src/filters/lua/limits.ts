@@ -21,10 +21,10 @@ export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): ClassSett
   };
 }
 
-export function limitsOfNamespace(ofClass: ClassLimits | undefined, namespace: string): OwnLimits | undefined {
-  if (ofClass === undefined) return undefined;
+export function limitsOfNamespace(ofClass: ClassLimits | undefined, namespace: string): OwnLimits {
+  if (ofClass === undefined) return {};
   const { exemptNamespaces = [], ...limits } = ofClass;
-  return exemptNamespaces.includes("*") || exemptNamespaces.includes(namespace) ? "none" : limits;
+  return exemptNamespaces.includes("*") || exemptNamespaces.includes(namespace) ? { isExempt: true } : { limits };
 }
 
 /** A number above 0 that changes with a script's text and limits. Envoy reports it when it stops the script. */

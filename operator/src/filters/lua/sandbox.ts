@@ -201,11 +201,11 @@ type Confinement = {
   readonly closesAt: ScriptClosure | undefined;
   /** The headers that the script cannot change. Set if the request must keep its route. */
   readonly fixedHeaders?: FixedHeaders;
-  readonly limits: OwnLimits | undefined;
+  readonly own: OwnLimits;
 };
 
 export function sandboxed(source: string, confinement: Confinement) {
-  const { name, clusters, closesAt, fixedHeaders: fixed, limits = defaultScriptLimits } = confinement;
+  const { name, clusters, closesAt, fixedHeaders: fixed, own } = confinement;
   const script = [
     `local name = ${quote(name)}`,
     `local clusters = ${tableOf(Object.entries(clusters))}`,
@@ -214,7 +214,7 @@ export function sandboxed(source: string, confinement: Confinement) {
     // These two take the functions of `string` before the limits replace them.
     ...(source.includes("json") ? [json()] : []),
     ...(fixed ? [isFixed()] : []),
-    limits === "none" ? unlimited : limitedTo(limits, source),
+    own.isExempt ? unlimited : limitedTo(own.limits ?? defaultScriptLimits, source),
     sandbox,
     ...(fixed
       ? [

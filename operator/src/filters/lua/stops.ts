@@ -17,20 +17,22 @@ import { scriptVersionOf } from "./limits.ts";
 /** A user's script in the configuration `proxy`. */
 export type RunningScript = Omit<ScriptStop, "limit"> & { readonly name: string; readonly source: string };
 
-const running = (proxy: string, origin: Origin, source: string, limits: OwnLimits = defaultScriptLimits) =>
-  limits === "none" ? [] : [{ proxy, name: scriptNameOf(origin), source, limits }];
+const running = (
+  proxy: string,
+  origin: Origin,
+  source: string,
+  { limits = defaultScriptLimits, isExempt }: OwnLimits,
+) => (isExempt ? [] : [{ proxy, name: scriptNameOf(origin), source, limits }]);
 
 const isScript = (filter: RequestFilter): filter is RequestFilter<LimitedScript> => filter.filter === lua.name;
 
 export const scriptsOfHost = (host: VirtualHost): readonly RunningScript[] =>
   filtersOfHost(host)
     .filter(isScript)
-    .flatMap(({ origin, config }) => (origin ? running(host.proxy, origin, config.inlineCode, config.limits) : []));
+    .flatMap(({ origin, config }) => (origin ? running(host.proxy, origin, config.inlineCode, config) : []));
 
 export const scriptsOfListener = ({ proxy, extensions = [] }: Listener): readonly RunningScript[] =>
-  extensions.flatMap(({ origin, code }) =>
-    code.kind === "lua" ? running(proxy, origin, code.source, code.limits) : [],
-  );
+  extensions.flatMap(({ origin, code }) => (code.kind === "lua" ? running(proxy, origin, code.source, code) : []));
 
 /** Selects the statistics that `stopsIn` reads. */
 export const stopsFilter = "version_over_";

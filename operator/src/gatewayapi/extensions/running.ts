@@ -117,7 +117,7 @@ export function createRunning(
     if (spec.lua) {
       const { settings } = scriptLimitsIn({ trafficExtensions: site.policy.trafficExtensions ?? {} });
       const [limits, closesAt] = [limitsOfNamespace(settings, metadata.namespace ?? ""), closureOf(spec)];
-      return { kind: "lua", source: spec.lua.inlineCode, ...(limits && { limits }), ...(closesAt && { closesAt }) };
+      return { kind: "lua", source: spec.lua.inlineCode, ...limits, ...(closesAt && { closesAt }) };
     }
     const module = servingModule(state);
     return module && codeOf(module);

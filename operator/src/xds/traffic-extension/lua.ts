@@ -6,7 +6,7 @@ import { sandboxed } from "../../filters/index.ts";
 
 export function buildLua(
   extension: TrafficExtension,
-  { source, limits, closesAt }: ExtensionCode & { kind: "lua" },
+  { source, closesAt, ...own }: ExtensionCode & { kind: "lua" },
 ): Any {
   const { origin, callouts, ofService } = extension;
   const name = scriptNameOf(origin);
@@ -14,7 +14,7 @@ export function buildLua(
   const script = sandboxed(source, {
     name,
     clusters,
-    limits,
+    own,
     closesAt: isGuardExtension(extension) ? "error" : closesAt,
   });
   // A Service's script may change the path and headers, but the request must stay with that Service.
