@@ -57,6 +57,8 @@ async function start(started: AsyncDisposableStack, options: Partial<ModuleProxy
   const base = { folder: join(folder, "pod"), cluster: "team-a/gw", adsPort: operator.port, identity, hasAgent: false };
   const envoy = await startModuleProxy({ ...base, ...options });
   started.defer(envoy.stop);
+  // After an error of a script, Envoy goes on without it.
+  started.defer(() => assert.doesNotMatch(envoy.log(), /\[error\]\[lua\]/));
   const navigation = { headers: { accept: "text/html" }, withinMs: 60_000 };
   const begin = () => eventually(target, "/", ({ status }) => status === 302, navigation);
   await begin();
@@ -89,6 +91,8 @@ const withFigures = (...changes: readonly (readonly [RegExp, string])[]): Partia
     return JSON.parse(text) as object;
   },
 });
+
+const oneSlot = withFigures([/= 128, 64/, "= 1, 1"], [/hash:sub\(1, 16\)/, "'0'"]);
 
 describe("a login in a pod", function () {
   this.timeout(120_000);
@@ -124,13 +128,21 @@ describe("a login in a pod", function () {
     assert.deepEqual([await within(), await within(), await beyond(), await beyond()], [200, 200, 200, 401]);
   });
 
-  it("holds a bounded number of entries for made-up cookies", async () => {
+  it("caches the refreshes of made-up cookies in a fixed set of slots", async () => {
     await using started = new AsyncDisposableStack();
-    const { envoy, statusWith, startSession } = await start(started, withFigures([/= 128, 64/, "= 2, 4"]));
+    // With one holder for all, each refresh gets the first slot, as it does once the last lease has ended.
+    const { envoy, statusWith, startSession } = await start(started, oneSlot);
     const [name = ""] = /[\w-]+-refresh=/.exec(await startSession()) ?? [];
-    for (let count = 0; count < 60; count++) assert.equal(await statusWith(`${name}made-up-${count}`), 401);
-    // Each bucket has its slots, and an entry for their leases.
-    assert.match(await envoy.admin("/stats?filter=cache_sessions_entries"), /: 10\n/);
+    for (let count = 0; count < 20; count++) assert.equal(await statusWith(`${name}made-up-${count}`), 401);
+    // The second entry has the leases.
+    assert.match(await envoy.admin("/stats?filter=cache_sessions_entries"), /: 2\n/);
+  });
+
+  it("serves a refresh that finds no free slot, and stores nothing for it", async () => {
+    await using started = new AsyncDisposableStack();
+    const { expiredSession } = await start(started, withFigures([/= 128, 64/, "= 1, 1"]));
+    const [first, second] = [await expiredSession(), await expiredSession()];
+    assert.deepEqual([await first(), await second(), await first(), await second()], [200, 200, 200, 401]);
   });
 
   it("redeems each token once while parallel refreshes of many compete for one bucket", async () => {
@@ -143,8 +155,7 @@ describe("a login in a pod", function () {
 
   it("gives nobody the tokens that another's refresh has left in a slot", async () => {
     await using started = new AsyncDisposableStack();
-    const oneHolder = withFigures([/= 128, 64/, "= 1, 1"], [/hash:sub\(1, 16\)/, "'0'"]);
-    const { expiredSession, statusWith, startSession } = await start(started, oneHolder);
+    const { expiredSession, statusWith, startSession } = await start(started, oneSlot);
     const [name = ""] = /[\w-]+-refresh=/.exec(await startSession()) ?? [];
     const [first, second] = [await expiredSession(), await expiredSession()];
     assert.deepEqual([await first(), await statusWith(`${name}made-up`), await second()], [200, 401, 200]);

@@ -66,6 +66,8 @@ function envoy_on_request(handle)
     local path = lease(handle, hash)
     -- After 429, the caller asks the provider itself.
     if path == nil then return handle:respond({ [":status"] = "429" }) end
+    -- A call ends the life of the headers' wrapper.
+    request = handle:headers()
     request:replace(":path", path)
     request:add("x-hash", hash)
   end
