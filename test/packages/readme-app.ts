@@ -1,4 +1,4 @@
-// Serves the cdk8s app of the README. Only its registry and its port change.
+// Serves the cdk8s app of the README. Only its port changes.
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
@@ -37,12 +37,11 @@ export async function serveReadmeApp({ folder, environment }: Required<Pick<Plac
   const reader = await openReader({
     folder,
     environment: { ...environment, NODE_EXTRA_CA_CERTS: path.join(folder, "registry.pem") },
-    adapt: (text) => text.replaceAll("registry.example.com", registryHost).replace("port: 8080", `port: ${port}`),
+    adapt: (text) => text.replace("port: 8080", `port: ${port}`),
   });
   closing.defer(reader.close);
   const commands = `${compiler} -shared -fPIC -DGREETING='"hello"' -o libgreeting.so ${root}/examples/native-module/greeting.c
-    gatewright module push registry.example.com/greeting:1 libgreeting.so
-    sha256sum libgreeting.so | cut -c-64 > greeting.sha256
+    gatewright module push ${registryHost}/greeting:1 libgreeting.so --out greeting.yaml
     node main.ts`;
   await reader.follow(
     ...(await blocksIn("README.md")).filter(({ language }) => language === "ts"),
