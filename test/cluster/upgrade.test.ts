@@ -65,7 +65,9 @@ function describeUpgrade(
     // The class as the docs show it. Its MeshConfig is another, since the files of a release have no mesh.
     const [gatewayClass = ""] = (await classWithMesh()).split("---");
     const settings = { ...meshConfig(), metadata: { name: "default", namespace: systemNamespace } };
-    await until("the webhook answers", () => apply(JSON.stringify(settings)), patienceMs);
+    // The operator of 0.6.0 owns the fields that it has given this MeshConfig.
+    const byForce = ["apply", "--server-side", "--force-conflicts", "--filename=-"];
+    await until("the webhook answers", () => lab.kubectl(byForce, JSON.stringify(settings)), patienceMs);
     await apply(gatewayClass);
     shop = await openShop(lab, { folder, hasLogins, hasBundles: options.kubernetes === undefined }, closing);
   });
