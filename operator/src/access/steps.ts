@@ -1,9 +1,9 @@
 // Puts the routes of a host in order. Before each rule come the steps for those of its requests that a backend may read as
 // another rule's, so that no request is taken from a rule that is not concerned.
 import type { VirtualHost } from "../core/ir/index.ts";
-import { regexProblem } from "../core/lib/index.ts";
 import {
   anyMethodBut,
+  fitsEnvoy,
   leavingPrefix,
   overridingHeaders,
   pathInAnyCase,
@@ -82,7 +82,7 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
   function within(taker: Rule, step: Step): readonly Step[] {
     const { match } = taker.route;
     const paths = atPaths(host.ignoresCase ? pathInAnyCase(match.path) : match.path);
-    const isNeeded = paths.pattern !== ".*" && (paths.pattern.length < 200 || !regexProblem(paths.pattern, 7_500));
+    const isNeeded = paths.pattern !== ".*" && fitsEnvoy(paths.pattern);
     return alsoMatching(isNeeded ? narrowed(step, paths) : step, match);
   }
 
@@ -103,8 +103,8 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
       .filter(({ match }) => coversPaths(path, match.path) && !match.method)
       .slice(0, maxPairs)
       .flatMap(({ match }) => {
-        if (!hasRoom(taker)) return [];
         const rest = wholePathPattern({ ...match.path, value: match.path.value.slice(path.value.length) });
+        if (!hasRoom(taker) || !fitsEnvoy(head + rest)) return [];
         const narrowing = [byPath(withQuery(head + rest)), byPath(leavingPrefix, true), ...overrides];
         return spend(taker, alsoMatching(narrowed(stepOf(taker), ...narrowing), match)).flatMap(serving);
       });

@@ -2,6 +2,7 @@
 import { hash } from "node:crypto";
 import type { FilterException, RequestFilter } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
+import { fitsEnvoy } from "./path-parameters.ts";
 
 /**
  * The escapes that are safe in a path. Those of `#`, `%`, `.`, `/`, `;`, `?`, a backslash and control characters are
@@ -93,5 +94,6 @@ export function disguisesOf(entries: readonly FilterException[]): string {
   const paths = entries.flatMap(({ path }) => path ?? []);
   if (paths.some(({ kind }) => kind === "regex")) return ".*";
   const loose = paths.map(({ value }) => value.split("/").map(escapeRegex).join("[^?]*"));
-  return `${leavingPrefix}|[^?]*%25[0-9a-f]{2}.*|(?:${loose.join("|")}).*`;
+  const pattern = `${leavingPrefix}|[^?]*%25[0-9a-f][0-9a-f].*|(?:${loose.join("|")}).*`;
+  return fitsEnvoy(pattern) ? pattern : ".*";
 }

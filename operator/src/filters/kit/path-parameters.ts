@@ -47,11 +47,12 @@ function matchesAny(token: string, characters: readonly string[]): boolean {
  */
 export function ignoringParameters(pattern: string): string | undefined {
   const result = `(?:${skippingParameters(pattern)})${end}`;
-  if (result.length < 1_000 && !result.includes("{")) return result;
-  // We stay 25 % below the limit, because our sizes are estimates, and Envoy would reject the whole host for one
-  // pattern that is too large.
-  return regexProblem(result, maxRegexProgramSize * 0.75) === undefined ? result : undefined;
+  return fitsEnvoy(result) ? result : undefined;
 }
+
+/** We stay 25 % below the limit: our sizes are estimates, and Envoy would reject a whole host for one pattern. */
+export const fitsEnvoy = (pattern: string): boolean =>
+  (pattern.length < 1_000 && !pattern.includes("{")) || regexProblem(pattern, maxRegexProgramSize * 0.75) === undefined;
 
 /**
  * Like `ignoringParameters`, but for the start of a path. The result does not match the parameters of the last segment.

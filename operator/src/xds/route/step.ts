@@ -1,5 +1,6 @@
 import { type Narrowing, refusals, type Step } from "../../access/index.ts";
-import type { Route } from "../../core/ir/index.ts";
+import { maxRegexProgramSize, type Route } from "../../core/ir/index.ts";
+import { regexProblem } from "../../core/lib/index.ts";
 import { headerByRegex } from "../../filters/index.ts";
 import { otherSpellings } from "./headers.ts";
 import { buildMatch, matchViolations } from "./match.ts";
@@ -8,7 +9,6 @@ import { answering, type RouteInit } from "./route-init.ts";
 /** Envoy's routes for one step. `build` gives those of a route that is served. */
 export function buildStep(step: Step, build: (route: Route) => readonly RouteInit[]): readonly RouteInit[] {
   const { route, refusal, narrowing, removed = new Map<string, boolean>() } = step;
-  if (refusal && matchViolations(route.match).length > 0) return [];
   const built = refusal ? [answering(refusal, buildMatch(route.match), refusals[refusal].status)] : build(route);
   if (narrowing.length + removed.size === 0) return built;
   const names = [...removed].flatMap(([name, stays]) => [...(stays ? [] : [name]), ...otherSpellings(name)]);
@@ -18,6 +18,11 @@ export function buildStep(step: Step, build: (route: Route) => readonly RouteIni
     requestHeadersToRemove: [...(each.requestHeadersToRemove ?? []), ...names],
   }));
 }
+
+/** A step can take its conditions from another route, whose regex may be invalid. That route then gets no requests. */
+export const isValidStep = ({ route, narrowing }: Step): boolean =>
+  matchViolations(route.match).length === 0 &&
+  narrowing.every(({ pattern }) => regexProblem(pattern, maxRegexProgramSize) === undefined);
 
 const buildNarrowing = ({ header, pattern, isNegated = false }: Narrowing) => ({
   ...headerByRegex(header, pattern),

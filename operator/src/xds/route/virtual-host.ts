@@ -23,7 +23,7 @@ import { methodCaseRoutes } from "./method-case.ts";
 import { pinnedFirst } from "./pin.ts";
 import { buildFailing, buildRoute, codeViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
-import { buildStep } from "./step.ts";
+import { buildStep, isValidStep } from "./step.ts";
 import { keepCorsWhole } from "./whole-cors.ts";
 
 export type HostBuild = Build & { readonly encoded: EncodedHost | undefined };
@@ -70,7 +70,8 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
       { ...about, origin: route.origin, effect: buildFailing(route) ? "answers-500" : "left-out", violations: own },
     ];
   });
-  const routes = stepsOf(host).flatMap((step) =>
+  const steps = stepsOf(host).filter((step) => problems.length === 0 || isValidStep(step));
+  const routes = steps.flatMap((step) =>
     buildStep(step, violations[step.index]?.length ? (route) => [buildFailing(route) ?? []].flat() : build),
   );
   const message = assemble(name, host, routes, layout);
