@@ -61,7 +61,8 @@ export async function withGateway<T>(
 
   async function untilDecided(port: number): Promise<readonly string[]> {
     for (const deadline = Date.now() + maxWaitMs; Date.now() < deadline; await pause(20, undefined)) {
-      const final = errors().filter(({ reason }) => reason !== "Pending");
+      // A trial that has timed out is repeated.
+      const final = errors().filter(({ reason }) => reason !== "Pending" && reason !== "TimedOut");
       if (final.length > 0) return final.map(({ message }) => message);
       if ([...session.members().values()].some(({ restarts }) => restarts > 0)) return ["Envoy has exited"];
       if (await serves(port)) return [];

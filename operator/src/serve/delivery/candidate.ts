@@ -14,6 +14,8 @@ export type Candidate = (Omit<NativeCode, "file" | "kind"> | { readonly plugin: 
   /** The module's file, in the cache of this process. */
   readonly path: string;
   readonly overrides?: readonly RouteSettings[];
+  /** How many of its trials have timed out before. */
+  readonly repeats?: number;
 };
 
 /**

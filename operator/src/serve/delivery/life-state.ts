@@ -1,6 +1,6 @@
 import type { ModuleState, ReadyModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
-import { isServed, type Life, needsRetrial, retrialId, withdrawalOf } from "./lifecycle.ts";
+import { isServed, type Life, needsRetrial, repeatId, retrialId, withdrawalOf } from "./lifecycle.ts";
 import { pairsOf, withheldOverrides } from "./override-trials.ts";
 
 /** The states of two module files: the one that Envoys get now, and the one that is to be tried. */
@@ -67,9 +67,8 @@ function servedState(
 function candidateState(life: Life, { serving, candidate = { kind: "pending" } }: Files, onTrial: ModuleState) {
   const module = usableOf(serving);
   const previous = module && { previous: module };
-  const withdrawal = withdrawalOf(life);
-  if (withdrawal)
-    return { kind: "failed", reason: withdrawal.reason, message: withdrawal.message, ...previous } as const;
+  const failure = withdrawalOf(life) ?? life.verdicts[repeatId(life)]?.failure;
+  if (failure) return { kind: "failed", reason: failure.reason, message: failure.message, ...previous } as const;
   if (candidate.kind === "ready") return { ...onTrial, ...previous };
   const { previous: _, ...own } = candidate;
   return { ...own, ...previous };

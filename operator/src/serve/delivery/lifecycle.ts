@@ -110,6 +110,9 @@ export const needsRetrial = ({ served: [latest], envoy }: Life): boolean => (lat
 export const retrialId = ({ edit, envoy, served: [latest] }: Life): string =>
   idOf(edit, envoy, latest && revisionId(latest));
 
+/** The id of the verdict on a wanted revision whose trial has timed out, and will be repeated. */
+export const repeatId = ({ edit, envoy }: Life): string => idOf("repeat", edit, envoy);
+
 export const endOfWait = ({ wanted, served: [latest] }: Life): number =>
   (latest?.sinceMs ?? 0) + (wanted.firstEnvoyMs ?? 0);
 
@@ -161,7 +164,9 @@ function apply(life: Life, event: LifeEvent, nowMs: number): Life {
       return edited(life, event);
     case "tried": {
       const { failure } = event.verdict;
-      return failure ? failed(life, revisionOf(life.wanted), failure) : passed(life, event, nowMs);
+      const { [repeatId(life)]: _, ...verdicts } = life.verdicts;
+      const ended = { ...life, verdicts };
+      return failure ? failed(ended, revisionOf(life.wanted), failure) : passed(ended, event, nowMs);
     }
     case "retried": {
       if (latest === undefined) return life;
@@ -178,7 +183,11 @@ function apply(life: Life, event: LifeEvent, nowMs: number): Life {
       return { ...life, verdicts: { ...life.verdicts, ...event.verdicts } };
     case "pruned": {
       const builds = [...event.builds, ...life.served, revisionOf(life.wanted)];
-      const ids = new Set([retrialId(life), ...builds.flatMap((build) => pairsOf(life, build).map(({ id }) => id))]);
+      const ids = new Set([
+        retrialId(life),
+        repeatId(life),
+        ...builds.flatMap((build) => pairsOf(life, build).map(({ id }) => id)),
+      ]);
       const own = Object.entries(life.verdicts).filter(([id]) => ids.has(id));
       return { ...life, verdicts: { ...Object.fromEntries(own), ...event.recorded } };
     }

@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
 import { NodeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { buildModule, type NativeModule } from "../../../../test/support/native-module.ts";
 import { refusingPlugin } from "../../../../test/support/refusing-plugin.ts";
-import { silentLogger } from "../../core/lib/index.ts";
+import { silentLogger, systemClock } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
 import { createDelivery, type Delivery } from "./delivery.ts";
@@ -291,6 +292,42 @@ describe("the trials of modules", function () {
     assert.equal(stateOf(delivery), "CrashedInTraffic none");
   });
 
+  it("are repeated with growing pauses if they time out, while the last good configuration serves", async () => {
+    const [pauses, states]: [number[], string[]] = [[], []];
+    let isBusy = (_repeats: number) => false;
+    const { after: later } = systemClock;
+    const delivery = createDelivery({
+      logger: silentLogger,
+      cacheFolder: join(folder, "cache-busy"),
+      clock: {
+        after: (delayMs, action) =>
+          delayMs % 60_000 === 0 ? later(delayMs, action) : (pauses.push(delayMs), later(0, action)),
+      },
+      tryModule: async ({ repeats = 0 }) => {
+        if (repeats > 0) states.push(stateOf(delivery));
+        return isBusy(repeats) ? { reason: "TimedOut", message: "slow" } : undefined;
+      },
+    });
+    opened.push(delivery);
+    const ended = async () => {
+      while (delivery.trials.records().get("0")?.isTrying) await setImmediate();
+      return stateOf(delivery);
+    };
+    await use(delivery, "one");
+    isBusy = (repeats) => repeats < 2;
+    await use(delivery, "two");
+    await ended();
+    await delivery.settled();
+    assert.deepEqual(
+      [stateOf(delivery), states, pauses.splice(0)],
+      ["ready two", ["TimedOut one", "TimedOut one"], [5_000, 20_000]],
+    );
+    isBusy = () => true;
+    await use(delivery, "three");
+    assert.deepEqual([await ended(), pauses], ["TimedOut two", [5_000, 20_000, 80_000, 320_000]]);
+    assert.equal(delivery.trials.withdrawals().length, 1);
+  });
+
   it("give no code of a deleted extension to a new one of its name, with or without a restart", async () => {
     const [first, next] = [open(), open()];
     const run = async (delivery: Delivery, config: string, uid: string) => {
@@ -301,10 +338,7 @@ describe("the trials of modules", function () {
     await run(first, "one", "a");
     assert.equal(await run(first, "bad", "a"), "Crashed one");
     next.trials.restore(new Map([["0", readTrialRecord(first.trials.records().get("0"))]]));
-    assert.deepEqual(
-      [await run(first, "bad", "b"), await run(next, "bad", "b")],
-      ["Crashed none", "Crashed none"],
-    );
+    assert.deepEqual([await run(first, "bad", "b"), await run(next, "bad", "b")], ["Crashed none", "Crashed none"]);
   });
 
   it("leave alone what an earlier release has served", async () => {

@@ -13,6 +13,7 @@ import {
   type Life,
   type LifeEvent,
   needsRetrial,
+  repeatId,
   retrialId,
   revisionId,
   revisionOf,
@@ -53,6 +54,9 @@ const patienceMs = { silent: 30_000, trying: 900_000 };
  * team that changes its overrides all the time from holding back the build.
  */
 const maxOverrideRounds = 3;
+
+/** The pauses before a trial that has timed out is repeated. We cannot tell a module that hangs from a busy machine. */
+const repeatPausesMs = [5_000, 20_000, 80_000, 320_000];
 
 const candidateKey = (key: string): string => `candidate ${key}`;
 const isTrying = ({ jobs }: Entry): boolean => jobs.keys().some((id) => !id.startsWith("watch"));
@@ -216,9 +220,15 @@ export class Trials {
   #dueJobs(entry: Entry, files: Files): ReadonlyMap<string, Job> {
     const { life } = entry;
     const due = new Map<string, Job>();
-    const add = (id: string, key: string, build: ReadyModule, trial: (load: Load) => AsyncIterable<LifeEvent>) => {
+    const add = (
+      id: string,
+      key: string,
+      build: ReadyModule,
+      trial: (load: Load, signal: AbortSignal) => AsyncIterable<LifeEvent>,
+    ) => {
       const buildsOf = () => this.#assignments.buildsBeside(key, build.sha256);
-      if (this.#fileOf(build.sha256)) due.set(id, (signal) => trial(this.#loader(entry, build, buildsOf, signal)));
+      if (this.#fileOf(build.sha256))
+        due.set(id, (signal) => trial(this.#loader(entry, build, buildsOf, signal), signal));
     };
     const [candidate, candidateJob] = [candidateKey(entry.key), `candidate ${life.edit} ${life.envoy}`];
     // A trial begins when the builds for all processors are there, so that none of them serves unless all have passed.
@@ -227,7 +237,7 @@ export class Trials {
       (entry.jobs.has(candidateJob) || !this.#assignments.isFetching(candidate))
     ) {
       const build = { ...files.candidate, settings: revisionOf(life.wanted).settings };
-      add(candidateJob, candidate, build, (load) => this.#tryCandidate(entry, build, load));
+      add(candidateJob, candidate, build, (load, signal) => this.#tryCandidate(entry, build, load, signal));
     }
     for (const build of configuredBuilds(files))
       if (untriedPairs(life, build).length > 0)
@@ -260,11 +270,20 @@ export class Trials {
       this.#onChange();
     };
     const trial = { ...this.#options, fileOf: this.#fileOf, settings, buildsOf, signal, onWait };
-    return (overrides) => tryBuilds(entry.life.wanted, overrides, trial);
+    return (overrides, repeats) => tryBuilds(entry.life.wanted, overrides, { ...trial, repeats });
   }
 
-  async *#tryCandidate(entry: Entry, build: ReadyModule, load: Load): AsyncIterable<LifeEvent> {
-    const result = await load();
+  async *#tryCandidate(entry: Entry, build: ReadyModule, load: Load, signal: AbortSignal): AsyncIterable<LifeEvent> {
+    let result = await load();
+    for (const [index, pauseMs] of repeatPausesMs.entries()) {
+      const { reason, message: cause } = result.verdict.failure ?? {};
+      if (reason !== "TimedOut" || signal.aborted) break;
+      const message = `${cause}; the trial is repeated after ${pauseMs / 1000} s, or at once by an edit`;
+      this.#options.logger.warn({ extension: entry.life.wanted.request.requester }, message);
+      yield { kind: "judged", verdicts: { [repeatId(entry.life)]: { failure: { reason, message } } } };
+      await this.#pause(pauseMs, signal);
+      result = await load(undefined, index + 1);
+    }
     // Overrides can arrive during a trial.
     for (let round = 0; round < maxOverrideRounds && !result.verdict.failure && build.acceptsRouteConfig; round++)
       yield* judgeOverrides(untriedPairs(entry.life, build), verdictBy(load));
@@ -346,8 +365,9 @@ export class Trials {
     return entry ? stateOf(entry.life, this.#filesOf(entry), entry) : this.#assignments.state(key);
   }
 
+  /** Whether some module awaits the result of a trial. One that has timed out has a result, although it is repeated. */
   get isTrying(): boolean {
-    return this.#entries.values().some(isTrying);
+    return this.#entries.values().some((entry) => isTrying(entry) && !entry.life.verdicts[repeatId(entry.life)]);
   }
 
   /** The configurations that must not get the image and environment of their class yet, because a module has not passed a trial there. */

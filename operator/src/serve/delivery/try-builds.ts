@@ -12,8 +12,8 @@ export type BuildsOf = () => readonly ProcessorBuild[];
 /** `verdict` is the worst of those in `processors`. */
 type Result = { readonly verdict: Verdict; readonly processors: Verdicts };
 
-/** Tries the builds of one revision, with these overrides or with none. */
-export type Load = (overrides?: readonly RouteSettings[]) => Promise<Result>;
+/** Tries the builds of one revision, with these overrides or with none. `repeats` counts the trials that have timed out. */
+export type Load = (overrides?: readonly RouteSettings[], repeats?: number) => Promise<Result>;
 
 export const verdictBy =
   (load: Load) =>
@@ -26,6 +26,7 @@ type Trial = {
   readonly fileOf: (sha256: string) => string | undefined;
   readonly settings: string | undefined;
   readonly buildsOf: BuildsOf;
+  readonly repeats: number | undefined;
   readonly signal: AbortSignal;
   readonly onWait: (what: string) => void;
 };
@@ -34,7 +35,7 @@ type Trial = {
 export async function tryBuilds(
   wanted: WantedModule,
   overrides: readonly RouteSettings[] | undefined,
-  { tryModule, logger, fileOf, settings = "{}", buildsOf, signal, onWait }: Trial,
+  { tryModule, logger, fileOf, settings = "{}", buildsOf, repeats, signal, onWait }: Trial,
 ): Promise<Result> {
   const processors: Record<string, Verdict> = {};
   if (tryModule === undefined) return { verdict: {}, processors };
@@ -46,6 +47,7 @@ export async function tryBuilds(
       ...candidateOf(wanted, { ...module, settings }, path ?? ""),
       architecture,
       ...(overrides && { overrides }),
+      ...(repeats && { repeats }),
     };
     const trial = path
       ? tryModule(candidate, signal, onWait)

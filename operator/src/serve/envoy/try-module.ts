@@ -8,7 +8,10 @@ import { crashOf, exitCodeOf } from "./crash.ts";
 import type { Watchdog } from "./watchdog.ts";
 
 /** A dynamic module or a wasm plugin with its settings. */
-export type TriedModule = { readonly path: string; readonly use: "http" | "network" } & (Native | Plugin);
+export type TriedModule = { readonly path: string; readonly use: "http" | "network"; readonly repeats?: number } & (
+  | Native
+  | Plugin
+);
 
 /** Envoy's PluginConfig without the code. */
 type Plugin = { readonly plugin: { readonly vmConfig: object } };
@@ -40,11 +43,11 @@ export type TrialOptions = {
 const trialTimeoutMs = 20_000;
 /**
  * The time limit of a trial. It is longer for a plugin, which Envoy compiles first, at about two seconds of CPU time
- * for each MB.
+ * for each MB. It doubles with each of the `repeats`, since the machine may be busy.
  */
 export function timeoutOf(module: TriedModule): number {
   const megabytes = "plugin" in module ? Math.floor(statSync(module.path).size / 2 ** 20) : 0;
-  return Math.min(trialTimeoutMs * (1 + megabytes), 180_000);
+  return Math.min(trialTimeoutMs * (1 + megabytes) * 2 ** (module.repeats ?? 0), 180_000);
 }
 
 const maxLogLength = 65_536;
