@@ -34,6 +34,9 @@ type Standing = { readonly object: ReadObject; readonly place: Place; readonly c
 
 const isValid = ({ isInvalid }: Entry): boolean => !isInvalid;
 
+/** Whoever empties a bundle means to end the trust in its CAs, and GEP-5075 forbids using earlier ones. */
+const isTrust = (name: string): boolean => name.startsWith("ClusterTrustBundle ");
+
 export function createCatalog(): Catalog {
   const files = new Map<string, File>();
   /** Files that contain an object, by object name. */
@@ -59,7 +62,7 @@ export function createCatalog(): Catalog {
         own.set(name, entries);
       }
       for (const { object, severity } of reading.problems)
-        if (severity === "error" && object !== undefined) invalid.add(withNamespace(object));
+        if (severity === "error" && object !== undefined && !isTrust(object)) invalid.add(withNamespace(object));
     }
     // Keep objects that may be missing only because something in the file is invalid.
     for (const [name, entries] of before?.entries ?? []) {

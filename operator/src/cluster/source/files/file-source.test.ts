@@ -5,6 +5,7 @@ import { chmod, mkdir, mkdtemp, rename, rm, symlink, writeFile } from "node:fs/p
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
+import { makeCertificate } from "../../../../../test/support/certificates.ts";
 import { type Clock, silentLogger, systemClock } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
 import { createFileSource, type FileSource } from "./file-source.ts";
@@ -227,6 +228,23 @@ describe("createFileSource()", function () {
     );
     assert.equal(problems[0]?.field, "spec.rules[0].matches[0].path.type");
     assert.equal(generation("HTTPRoute team-a/one"), 1);
+  });
+
+  it("keeps no earlier version of a ClusterTrustBundle that has become empty", async () => {
+    const bundle = (trustBundle: string) =>
+      JSON.stringify({
+        apiVersion: "certificates.k8s.io/v1",
+        kind: "ClusterTrustBundle",
+        metadata: { name: "a" },
+        spec: { trustBundle },
+      });
+    await put("a.yaml", bundle(makeCertificate({ dnsNames: ["root"], authority: true }).certificate));
+    await open();
+    assert.equal(objects.size, 1);
+    await put("a.yaml", bundle(""));
+    await until(() => problems.length > 0);
+    assert.match(texts()[0] ?? "", /at least one trust anchor must be provided$/);
+    await until(() => objects.size === 0);
   });
 
   it("reports unknown fields, unknown kinds of our groups, and documents that are not objects", async () => {
