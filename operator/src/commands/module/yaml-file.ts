@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Path } from "@gatewright/crd-types/schema";
-import { createLocator, parseText } from "../../cluster/source/index.ts";
+import { createLocator, parseText, splitDocuments } from "../../cluster/source/index.ts";
 import { InputError } from "./input-error.ts";
 
 export type YamlFile = {
@@ -22,7 +22,10 @@ export async function findYamlFile(
 ): Promise<YamlFile | undefined> {
   const file = stated ?? join(dirname(module), usualName);
   if (stated === undefined && !existsSync(file)) return undefined;
-  const text = await readFile(file, "utf8");
+  const [document, second] = splitDocuments(await readFile(file, "utf8"));
+  if (second !== undefined)
+    throw new InputError(`${file}:${second.linesBefore + 1}: the file may have only one document`);
+  const text = document === undefined ? "" : "\n".repeat(document.linesBefore) + document.text;
   const parsed = parseText(text);
   if (parsed.kind === "problem") throw new InputError(`${file}:${parsed.line}: ${parsed.message}`);
   return {
