@@ -74,6 +74,15 @@ describe("gatewright module", function () {
     assert.equal(code, 1);
   });
 
+  it("test shows all that a module logs or prints, and nothing else", async () => {
+    const says = `void envoy_dynamic_module_callback_log(int, text); long write(int, const void *, unsigned long);
+      envoy_dynamic_module_callback_log(0, (text){"a trace", 7}); write(1, "printed\\n", 8); write(2, "complained\\n", 11);`;
+    const file = await build("libchatty.so", ['"nobody", 6) == 0) {', `"nobody", 6) == 0) { ${says}`]);
+    const requests = await save("chatty.yaml", "---\n- headers: {x-name: nobody}\n  expect: {status: 403}\n");
+    const { code, err } = await module("test", file, "--requests", requests);
+    assert.deepEqual([code, err.trim().split("\n").toSorted()], [0, ["log: a trace", "log: complained", "printed"]]);
+  });
+
   it("test says why a module does not load", async () => {
     const { code, out } = await module("test", await build("libshy.so", ["strndup(json.data, json.length)", "NULL"]));
     assert.match(out, /^FAIL {2}it does not load: .*Failed to/);

@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { loadText } from "../../cluster/source/index.ts";
 import { fieldOf, type Fields, listOf, type Logger, pause, silentLogger, textOf } from "../../core/lib/index.ts";
 import { statusKey } from "../../gatewayapi/index.ts";
-import { askAdmin, createWatchdog } from "../../serve/envoy/index.ts";
+import { askAdmin, createWatchdog, type Outputs } from "../../serve/envoy/index.ts";
 import { createLogDisplay, createRunFolder, removeRunFolder, startSession } from "../standalone/index.ts";
 import type { Extension } from "./extension.ts";
 
@@ -15,6 +15,8 @@ export type GatewayOptions = {
   readonly env: NodeJS.ProcessEnv;
   /** Gets what Envoy and the module write. */
   readonly logger: Logger;
+  /** Gets the module's standard output. */
+  readonly outputs: Outputs;
 };
 
 /** `problems` say why the extension does not run. */
@@ -40,6 +42,7 @@ export async function withGateway<T>(
     settings: { controllerName, rootNamespace },
     concurrency: 1,
     verbose: false,
+    logsCode: true,
     drainMs: 0,
     bindAddress: loopback,
     display: () => createLogDisplay(silentLogger),

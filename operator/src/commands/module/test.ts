@@ -1,6 +1,6 @@
 import { pathToFileURL } from "node:url";
-import { fieldsOf, type Logger, messageOf, silentLogger } from "../../core/lib/index.ts";
-import { resolveEnvoy } from "../../serve/envoy/index.ts";
+import { fieldOf, fieldsOf, type Logger, messageOf, silentLogger } from "../../core/lib/index.ts";
+import { byLine, resolveEnvoy } from "../../serve/envoy/index.ts";
 import { type Build, readBuild } from "./build.ts";
 import { type Extension, type ExtensionOptions, readExtension } from "./extension.ts";
 import { type Gateway, withGateway } from "./gateway.ts";
@@ -49,19 +49,45 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
     print(`FAIL  ${line}`);
   }
   for (const line of customImage ? [] : build.missing) fail(line);
-  const log: string[] = [];
-  const note = (_: object, message: string) => void log.push(message);
-  const logger: Logger = { ...silentLogger, warn: note, error: note, child: () => logger };
-  const passed = await withGateway(forTest(extension, build), { envoy: envoy.path, env, logger }, (gateway) =>
+  const { logger, log, others } = createLog(tell);
+  const outputs = { stdout: byLine(tell) };
+  const passed = await withGateway(forTest(extension, build), { envoy: envoy.path, env, logger, outputs }, (gateway) =>
     sendAll(gateway, requests, { print, fail }),
   );
 
-  if (failures.length > 0) for (const line of log.slice(0, maxLogLines)) tell(line);
+  if (failures.length > 0) for (const line of others.slice(0, maxLogLines)) tell(line);
   if ([...failures, ...log].some((line) => cgoCheck.test(line)))
     tell(`hint: the module needs GODEBUG=cgocheck=0: set it for this command, and ${godebug}`);
   else if (env["GODEBUG"]?.includes("cgocheck=0")) tell(`hint: this ran with GODEBUG; a cluster needs ${godebug}`);
   print(`${passed} passed, ${failures.length} failed`);
   return failures.length === 0;
+}
+
+/** A logger that tells at once what the code says, at any level. It keeps the `others`, if they are warnings or errors. */
+function createLog(tell: (line: string) => void) {
+  const log: string[] = [];
+  const others: string[] = [];
+  const noting = (isWarning: boolean) => (fields: object, message: string) => {
+    log.push(message);
+    if (isFromCode(fields, message)) tell(message.replace("envoy: ", "log: ").replaceAll("\\n", "\n"));
+    else if (isWarning) others.push(message);
+  };
+  const logger: Logger = {
+    ...silentLogger,
+    debug: noting(false),
+    warn: noting(true),
+    error: noting(true),
+    child: () => logger,
+  };
+  return { logger, log, others };
+}
+
+/** Lines without a component were written to standard error. Envoy's own lines about wasm matter only if they have a backtrace. */
+function isFromCode(fields: object, message: string): boolean {
+  const component = fieldOf(fields, "component");
+  if (component === "wasm") return /^envoy: (wasm log|Function: \S+ failed)/.test(message);
+  if (component === "dynamic_modules") return !/^envoy: ([Dd]ynamic [Mm]odule|Unable to load)/.test(message);
+  return component === undefined && message.startsWith("envoy: ");
 }
 
 /** The extension without the fields that refer to objects of a cluster. */

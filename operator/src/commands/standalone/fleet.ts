@@ -17,7 +17,7 @@ export type FleetOptions = {
   readonly bindAddress: string;
   readonly envoy: Pick<
     EnvoyProcessOptions,
-    "binary" | "concurrency" | "verbose" | "guard" | "backoff" | "stdout" | "outputs" | "prepare"
+    "binary" | "concurrency" | "verbose" | "logsCode" | "guard" | "backoff" | "stdout" | "outputs" | "prepare"
   > & {
     readonly bootstrap: (gateway: GatewayKey, adminSocketPath: string) => string;
   };

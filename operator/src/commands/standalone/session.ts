@@ -41,6 +41,7 @@ export type SessionOptions = {
   readonly outputs?: Outputs;
   readonly concurrency: number;
   readonly verbose: boolean;
+  readonly logsCode?: boolean;
   readonly drainMs: number;
   readonly bindAddress: string;
   readonly adminPort?: number;
@@ -148,6 +149,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
       binary: options.envoy,
       concurrency: options.concurrency,
       verbose: options.verbose,
+      logsCode: options.logsCode,
       guard: options.guard,
       prepare: keeper.check,
       ...(options.stdout === undefined ? {} : { stdout: options.stdout }),

@@ -42,7 +42,7 @@ const tailLength = 32_768;
  * Once Envoy has caught a fatal signal, only its backtrace passes. Envoy follows that with a dump of the request in
  * flight, which has the query, the cookies and the credentials. No option switches the dump off.
  */
-export function forwardLog(stream: Readable, logger: Logger): () => string {
+export function forwardLog(stream: Readable, logger: Logger, isWhole = false): () => string {
   let tail = "";
   let hasCrashed = false;
   createInterface({ input: stream }).on("line", (line) => {
@@ -56,7 +56,7 @@ export function forwardLog(stream: Readable, logger: Logger): () => string {
     hasCrashed ||= line.includes("[critical][backtrace] Caught ");
     tail = `${tail}${line}\n`.slice(-tailLength);
     // Envoy's errors may contain a whole resource.
-    const message = words.length > maxChars ? `${words.slice(0, maxChars)}…` : words;
+    const message = words.length > maxChars && !isWhole ? `${words.slice(0, maxChars)}…` : words;
     if (message === "") return;
     const fields = component === "" ? {} : { component };
     const isExpected = expected.some((phrase) => message.includes(phrase));

@@ -20,6 +20,8 @@ export type EnvoyProcessOptions = {
   readonly concurrency: number;
   /** If set, Envoy also logs its info messages. They appear in our log at debug level. */
   readonly verbose: boolean;
+  /** If set, Envoy logs all that modules and plugins say, and long messages are not cut. */
+  readonly logsCode?: boolean | undefined;
   readonly logger: Logger;
   readonly guard: Watchdog;
   /** File descriptor for Envoy's standard output, unless `outputs` takes that. Default: discarded. */
@@ -116,7 +118,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     });
     child = running;
     if (running.pid !== undefined) watchdog.add(running.pid);
-    const readLog = running.stderr ? forwardLog(running.stderr, logger) : undefined;
+    const readLog = running.stderr ? forwardLog(running.stderr, logger, options.logsCode) : undefined;
     running.once("close", (code, signal) => {
       const message = crashOf(exitCodeOf(code, signal), readLog?.());
       if (message !== undefined) lastCrash = { atMs: Date.now(), message, mayBeHang: hasHung(readLog?.()) };
@@ -187,7 +189,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   };
 }
 
-function* flags({ concurrency, verbose }: EnvoyProcessOptions, bootstrapPath: string): Generator<string> {
+function* flags({ concurrency, verbose, logsCode }: EnvoyProcessOptions, bootstrapPath: string): Generator<string> {
   yield* ["--config-path", bootstrapPath];
   // Hot restart uses shared memory, for which each Envoy on a host would need its own `--base-id`.
   yield "--disable-hot-restart";
@@ -197,5 +199,6 @@ function* flags({ concurrency, verbose }: EnvoyProcessOptions, bootstrapPath: st
   // Show requests in the access log at once; by default Envoy buffers lines for 10 s.
   yield* ["--file-flush-interval-msec", "200"];
   yield* ["--log-level", verbose ? "info" : "warning"];
+  if (logsCode) yield* ["--component-log-level", "dynamic_modules:trace,wasm:trace"];
   yield* logFormatFlags;
 }

@@ -151,7 +151,7 @@ export function trialFailure(exitCode: number, log: string): TrialFailure | unde
   const library = missingLibraryMessage(error);
   if (library !== undefined) return { reason: "MissingLibrary", message: library };
   // The lines before the error can have its cause, and what the module has logged.
-  const causes = log.match(/(Attempted call to restricted|Function: \S+ failed).*/g) ?? [];
+  const causes = log.match(/(wasm log\b|Attempted call to restricted|Function: \S+ failed).*/g) ?? [];
   const lines = [...causes.slice(0, 3), ...log.split("\n").slice(-6)];
   const said = [error, ...lines.filter((line) => !line.includes(error))]
     .map((line) => line.replace("Unable to load dynamic module ", "").replaceAll(/ ?\S*\/[^\s/]+\.so\b ?:?/g, ""))
