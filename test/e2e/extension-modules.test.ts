@@ -42,6 +42,8 @@ describe("a TrafficExtension with a dynamic module", function () {
     assert.equal(await gateway.reports("module", "ModuleCompatible=True"), "Envoy 1.40");
     await gateway.apply(module({ filterConfig: { b: 2 } }));
     await gateway.stamps("x-greeting-config", '{"b":2}');
+    await gateway.apply(module({ filterConfigText: "x-auth" }));
+    await gateway.stamps("x-greeting-config", "x-auth");
   });
 
   it("runs only while modules are enabled, and only from the root namespace", async () => {
@@ -191,5 +193,8 @@ describe("a TrafficExtension with a dynamic module", function () {
     await gateway.stamps("x-greeting-config", "{}", "/cart/usual");
     await gateway.answers(400, "/cart;x");
     await gateway.stamps("x-greeting-config", "{}");
+    const asText = objects.map((each) => each.replace('"filterConfig":{"rule":1}', '"filterConfigText":"rule 2"'));
+    await gateway.apply(...asText, grant(root, from, { group: "extensions.istio.io", kind: "TrafficExtension" }));
+    await gateway.stamps("x-greeting-config", "rule 2", "/cart");
   });
 });

@@ -5,6 +5,13 @@ import type { Module, Type } from "./model.ts";
 /** `variant` names the type for the objects that have the field `instead`. */
 const releasedAsRequired = [
   { module: "config/v1", type: "OIDC", field: "clientID", instead: "clientIDFrom", variant: "OIDCWithClientIDFrom" },
+  {
+    module: "config/v1",
+    type: "ModuleOverride",
+    field: "filterConfig",
+    instead: "filterConfigText",
+    variant: "ModuleOverrideWithText",
+  },
 ] as const;
 
 export const isKeptRequired = (module: string, type: string, field: string): boolean =>

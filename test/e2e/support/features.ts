@@ -41,7 +41,7 @@ const serverFor = (feature: string) =>
 const samples: readonly (readonly [path: RegExp, values: readonly unknown[]])[] = [
   [/\.(?:group|kind|namespace|port|grpc|caFrom|keysURL|claims?|apiKeyClient|principals|signInURL)$/, []],
   [/\.(?:absoluteTimeout|maxKeyAge|refreshInterval|publicPaths|asnHeader)$/, []],
-  [/\.(?:tokenFrom|clientIDFrom)$/, []],
+  [/\.(?:tokenFrom|clientIDFrom|filterConfigText)$/, []],
   [/WindowSize$/, ["64Ki", "4Mi"]],
   [/\.add\.name$/, ["x-added"]],
   [/\.remove$/, [["x-removed"]]],
@@ -110,9 +110,9 @@ function valueOf(schema: Schema, path: string, dice: Dice): unknown {
   return undefined;
 }
 
-/** Without these fields, a filter would call its server by URL, or give it too little time. */
+/** Without these fields, a filter would be invalid, call its server by URL, or give it too little time. */
 const wanted =
-  /^(?:oidc\.(?:backendRef|clientID)|backendCredential\.oauth2\.backendRef|jwt\.providers\.keysFrom|.*\.timeout)$/;
+  /^(?:oidc\.(?:backendRef|clientID)|backendCredential\.oauth2\.backendRef|jwt\.providers\.keysFrom|moduleOverride\.filterConfig|.*\.timeout)$/;
 
 const objectOf = ({ properties = {}, required = [] }: Schema, path: string, dice: Dice): Fields =>
   Object.fromEntries(

@@ -29,6 +29,7 @@ export const extensionCases: readonly Case[] = [
       { ...module, name: "a" },
       { ...module, url: "ftp://a/b" },
       { ...module, failStrategy: "FAIL_RELOAD" },
+      { ...module, filterConfig: {}, filterConfigText: "a" },
     ].map((dynamicModule) => ({ dynamicModule })),
   ]),
   ...cases("EnvoyFilter", "networking.istio.io/v1alpha3", [
@@ -36,6 +37,13 @@ export const extensionCases: readonly Case[] = [
     { workloadSelector: { labels: { a: "*" } } },
     elsewhere,
   ]),
+  ...cases(
+    "HTTPFilter",
+    "config.aether.io/v1",
+    [{}, { filterConfigText: "a" }, { filterConfig: {}, filterConfigText: "a" }].map((config) => ({
+      moduleOverride: { name: "a", ...config },
+    })),
+  ),
   ...cases("MeshConfig", "config.aether.io/v1", [
     { modules: { registered: [{ ...module, name: "a", url: "ftp://a/b" }] } },
   ]),

@@ -3,6 +3,8 @@ package v1
 import extensions "gatewright.dev/crd-types/extensions/v1alpha1"
 
 // ModuleOverride is a rule's own configuration for the dynamic module of a TrafficExtension.
+//
+// +kubebuilder:validation:XValidation:message="exactly one of filterConfig or filterConfigText must be set",rule="has(self.filterConfig) != has(self.filterConfigText)"
 type ModuleOverride struct {
 	// Name is the name of the TrafficExtension.
 	//
@@ -21,6 +23,12 @@ type ModuleOverride struct {
 
 	// FilterConfig is passed to the module as JSON, of at most 65536 bytes.
 	//
-	// +required
-	FilterConfig extensions.CodeConfig `json:"filterConfig"`
+	// +optional
+	FilterConfig *extensions.CodeConfig `json:"filterConfig,omitempty"`
+
+	// FilterConfigText is passed to the module as it is, in place of `filterConfig`.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxLength=65536
+	FilterConfigText *string `json:"filterConfigText,omitempty"`
 }

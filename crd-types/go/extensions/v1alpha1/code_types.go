@@ -27,7 +27,8 @@ type WasmConfig struct {
 	// +kubebuilder:validation:Pattern=`(^$|^[a-f0-9]{64}$)`
 	SHA256 *string `json:"sha256,omitempty"`
 
-	// ImagePullPolicy says whether an edit of the extension fetches the code again. It has no effect with a hash.
+	// ImagePullPolicy says whether an edit of the extension fetches the code again. With a hash, it has no effect:
+	// an edit then fetches the code only if the last fetch has failed.
 	// Default: `Always` for the tag `latest`, else `IfNotPresent`.
 	//
 	// +optional
@@ -119,7 +120,8 @@ type EnvVar struct {
 // registers under `name`.
 //
 // +kubebuilder:validation:XValidation:message="url, sha256 and filterName are required unless name is set",rule="has(self.name) || (has(self.url) && has(self.sha256) && has(self.filterName))"
-// +kubebuilder:validation:XValidation:message="with name, only filterConfig, type and failStrategy can be set",rule="!has(self.name) || !(has(self.url) || has(self.sha256) || has(self.filterName) || has(self.imagePullPolicy) || has(self.imagePullSecret) || has(self.doNotClose) || has(self.loadGlobally))"
+// +kubebuilder:validation:XValidation:message="with name, only filterConfig, filterConfigText, type and failStrategy can be set",rule="!has(self.name) || !(has(self.url) || has(self.sha256) || has(self.filterName) || has(self.imagePullPolicy) || has(self.imagePullSecret) || has(self.doNotClose) || has(self.loadGlobally))"
+// +kubebuilder:validation:XValidation:message="only one of filterConfig or filterConfigText can be set",rule="!(has(self.filterConfig) && has(self.filterConfigText))"
 // +kubebuilder:validation:XValidation:message="failStrategy FAIL_RELOAD is only for wasm",rule="!has(self.failStrategy) || self.failStrategy != 'FAIL_RELOAD'"
 type DynamicModuleConfig struct {
 	// Name is that of a module in `spec.modules.registered` of the MeshConfig.
@@ -157,6 +159,12 @@ type DynamicModuleConfig struct {
 	// +optional
 	FilterConfig *CodeConfig `json:"filterConfig,omitempty"`
 
+	// FilterConfigText is passed to the filter as it is, in place of `filterConfig`.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxLength=65536
+	FilterConfigText *string `json:"filterConfigText,omitempty"`
+
 	// Type says whether the code handles requests or connections. Default: `HTTP`.
 	//
 	// +optional
@@ -167,7 +175,8 @@ type DynamicModuleConfig struct {
 	// +optional
 	FailStrategy *FailStrategy `json:"failStrategy,omitempty"`
 
-	// ImagePullPolicy says whether an edit of the extension fetches the code again. It has no effect with a hash.
+	// ImagePullPolicy says whether an edit of the extension fetches the code again. With a hash, it has no effect:
+	// an edit then fetches the code only if the last fetch has failed.
 	// Default: `Always` for the tag `latest`, else `IfNotPresent`.
 	//
 	// +optional

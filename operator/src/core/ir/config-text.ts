@@ -22,3 +22,9 @@ export function sizeProblem(
     ? { reason: "Invalid", field, message: `has ${bytes} bytes; the limit is ${maxBytes}` }
     : undefined;
 }
+
+/** The text that a dynamic module gets for a TrafficExtension or an override, and the field that states it. */
+export const moduleConfigOf = (stated: { readonly filterConfig?: unknown; readonly filterConfigText?: string }) =>
+  stated.filterConfigText === undefined
+    ? { field: "filterConfig", text: configText(stated.filterConfig) }
+    : { field: "filterConfigText", text: stated.filterConfigText };

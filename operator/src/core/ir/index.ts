@@ -8,8 +8,8 @@ export {
   type SessionCookies,
 } from "./client-settings.ts";
 export { type AddressRange, mappedRange, parseRanges, unmappedRange, withMappedRanges } from "./address-ranges.ts";
-export { configText, sizeProblem } from "./config-text.ts";
 export { checkRules, describeRule, type RuleId, ruleOfReason } from "./check-rules.ts";
+export { configText, moduleConfigOf, sizeProblem } from "./config-text.ts";
 export type { CorsPolicy } from "./cors.ts";
 export type { Header, HeaderChange } from "./header-change.ts";
 export type { HttpConnectionManager, KeptSlashes } from "./http-connection-manager.ts";

@@ -1,4 +1,4 @@
-import { configText, parseExtensionName, sizeProblem } from "../../core/ir/index.ts";
+import { moduleConfigOf, parseExtensionName, sizeProblem } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import type { RouteSettings } from "../../modules/index.ts";
@@ -39,8 +39,8 @@ export function createStatedOverrides(
   const ofRules = reader("HTTPFilter", (key, own) => {
     const { moduleOverride } = objects.HTTPFilter.get(key)?.spec ?? {};
     if (moduleOverride === undefined) return [];
-    const { namespace = own, name, filterConfig } = moduleOverride;
-    const config = configText(filterConfig);
+    const { namespace = own, name } = moduleOverride;
+    const config = moduleConfigOf(moduleOverride).text;
     return sizeProblem(config, "") ? [] : [{ target: objectKey(namespace, name), settings: { config } }];
   });
   const ofPatches = reader("EnvoyFilter", (key) =>

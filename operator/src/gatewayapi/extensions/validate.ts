@@ -2,7 +2,7 @@ import type { TrafficExtension, TrafficExtensionSpec } from "@gatewright/crd-typ
 import { calloutCluster } from "../backends/index.ts";
 import { formatKind } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
-import { configText, sizeProblem } from "../../core/ir/index.ts";
+import { moduleConfigOf, sizeProblem } from "../../core/ir/index.ts";
 import { isOfConnections } from "./of-services.ts";
 import { outsideRoot } from "./permission.ts";
 import { closureOf, isGuard } from "./phase.ts";
@@ -35,13 +35,11 @@ export function specProblem({ lua, wasm, dynamicModule, bufferSize }: TrafficExt
   if (wasm?.pluginConfig !== undefined && wasm.pluginConfigText !== undefined)
     return invalid("spec.wasm.pluginConfigText", "only one of pluginConfig or pluginConfigText can be set");
   if (wasm !== undefined) return urlProblem(wasm.url, "spec.wasm.url");
-  const { name, url, sha256, filterName, filterConfig } = dynamicModule ?? {};
+  const { name, url, sha256, filterName } = dynamicModule ?? {};
+  const config = moduleConfigOf(dynamicModule ?? {});
   if (name === undefined && [url, sha256, filterName].includes(undefined))
     return invalid("spec.dynamicModule", "url, sha256 and filterName are required unless name is set");
-  return (
-    urlProblem(url, "spec.dynamicModule.url") ??
-    sizeProblem(configText(filterConfig), "spec.dynamicModule.filterConfig")
-  );
+  return urlProblem(url, "spec.dynamicModule.url") ?? sizeProblem(config.text, `spec.dynamicModule.${config.field}`);
 }
 
 export const specWarnings = (object: TrafficExtension): readonly Problem[] => [

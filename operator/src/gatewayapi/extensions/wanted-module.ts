@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { acknowledgeAnnotation } from "@gatewright/crd-types/internal";
 import type { DynamicModuleConfig, TrafficExtension, WasmConfig } from "@gatewright/crd-types/extensions/v1alpha1";
-import { configText, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
+import { configText, moduleConfigOf, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
 import { parseDurationMs, Sensitive } from "../../core/lib/index.ts";
 import type { ModuleRequest, ReadyModule, WantedModule } from "../../modules/index.ts";
 import { keyOf, objectKey } from "../../core/store/index.ts";
@@ -128,7 +128,7 @@ function nativeSource(
     secret: registered
       ? { namespace: settings.rootNamespace, name, field }
       : { namespace: metadata.namespace ?? "", name, field: "spec.dynamicModule.imagePullSecret" },
-    settings: { kind: "native", filterName, config: configText(stated.filterConfig), doNotClose, loadGlobally },
+    settings: { kind: "native", filterName, config: moduleConfigOf(stated).text, doNotClose, loadGlobally },
   };
 }
 

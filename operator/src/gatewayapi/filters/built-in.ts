@@ -1,5 +1,5 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import { configText, sizeProblem } from "../../core/ir/index.ts";
+import { moduleConfigOf, sizeProblem } from "../../core/ir/index.ts";
 import { fieldOf, parseDurationMs } from "../../core/lib/index.ts";
 import type { RuleSetting } from "../views.ts";
 import { translatePathRewrite } from "./path-rewrite.ts";
@@ -28,9 +28,9 @@ export function translateBuiltIn(spec: HTTPFilterSpec, values: ValueReader): Rul
   const { idleTimeout, pathRewrite } = spec;
   if (idleTimeout !== undefined) return { form: "idleTimeout", timeoutMs: parseDurationMs(idleTimeout) ?? 0 };
   if (spec.moduleOverride !== undefined) {
-    const { filterConfig, ...target } = spec.moduleOverride;
-    const config = configText(filterConfig);
-    return sizeProblem(config, "moduleOverride.filterConfig") ?? { form: "moduleOverride", ...target, config };
+    const { filterConfig: _, filterConfigText: _text, ...target } = spec.moduleOverride;
+    const { field, text: config } = moduleConfigOf(spec.moduleOverride);
+    return sizeProblem(config, `moduleOverride.${field}`) ?? { form: "moduleOverride", ...target, config };
   }
   if (pathRewrite === undefined) return undefined;
   const path = translatePathRewrite(pathRewrite);

@@ -1,5 +1,5 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { configText } from "../../core/ir/index.ts";
+import { moduleConfigOf } from "../../core/ir/index.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { extensionFilterNames, knownFilters, traitsOfName, typedForms } from "../../filters/index.ts";
@@ -78,7 +78,7 @@ function extensionProblem(
   const key = `${moduleOverride.namespace ?? namespace}/${moduleOverride.name}`;
   const problem =
     overrideProblem(key, { kind: "HTTPFilter", namespace }, inputs, grants) ??
-    overrideFailure(key, { config: configText(moduleOverride.filterConfig) }, inputs);
+    overrideFailure(key, { config: moduleConfigOf(moduleOverride).text }, inputs);
   return problem && { ...problem, field: "spec.moduleOverride" };
 }
 
