@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { charts } from "../conformance/charts-command.ts";
 import { installGatewright } from "../conformance/installation.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
@@ -29,6 +28,8 @@ const namespace = "bundles";
 const signed = "example.com:internal-signer:v1";
 const operatorName = `system:serviceaccount:${systemNamespace}:gatewright`;
 const tlsHost = "clients.example";
+/** The port whose clients are verified by `clusterTrustBundleRef`. */
+const draftPort = 8443;
 
 type Conditions = readonly {
   readonly type: string;
@@ -77,6 +78,7 @@ function describeBundles(): void {
   const bundleRef = (name: string) => ({
     caCertificateRefs: [{ group: "certificates.k8s.io", kind: "ClusterTrustBundle", name }],
   });
+  const draftRef = (name: string) => ({ clusterTrustBundleRef: { name } });
   const service = (name: string) => ({
     apiVersion: "v1",
     kind: "Service",
@@ -90,18 +92,18 @@ function describeBundles(): void {
   ];
 
   const address = async () => kubectl("get", "gateway/web", "--output=jsonpath={.status.addresses[0].value}");
-  const ask = async (host: string, tls: readonly string[] = []): Promise<string> => {
-    const [scheme, port] = tls.length > 0 ? ["https", 443] : ["http", 80];
+  const ask = async (host: string, tls: readonly string[] = [], tlsPort = 443): Promise<string> => {
+    const [scheme, port] = tls.length > 0 ? ["https", tlsPort] : ["http", 80];
     const { stdout } = await lab.run(
       `curl --silent --insecure --output /dev/null --write-out %{http_code} --max-time 10`
         .split(" ")
-        .concat(["--resolve", `${host}:${port}:${await address()}`, ...tls, `${scheme}://${host}/`]),
+        .concat(["--resolve", `${host}:${port}:${await address()}`, ...tls, `${scheme}://${host}:${port}/`]),
     );
     return stdout;
   };
-  const answers = (host: string, status: string, tls?: readonly string[]) =>
+  const answers = (host: string, status: string, tls?: readonly string[], tlsPort?: number) =>
     until(`${status} from ${host}`, async () => {
-      const found = await ask(host, tls);
+      const found = await ask(host, tls, tlsPort);
       if (found !== status) throw new Error(`it is ${found}`);
       return true;
     });
@@ -119,12 +121,23 @@ function describeBundles(): void {
     });
   const policySays = (name: string, ...wanted: readonly string[]) =>
     expectConditions(`backendtlspolicy/${name}`, (status) => status?.ancestors?.[0]?.conditions ?? [], ...wanted);
-  const listenerSays = (...wanted: readonly string[]) =>
+  const listenerSays = (listener: string, ...wanted: readonly string[]) =>
     expectConditions(
       "gateway/web",
-      (status) => status?.listeners?.find(({ name }) => name === "server")?.conditions ?? [],
+      (status) => status?.listeners?.find(({ name }) => name === listener)?.conditions ?? [],
       ...wanted,
     );
+
+  // Each of these four asks both forms of the reference.
+  const policiesSay = (...wanted: readonly string[]) =>
+    Promise.all(["bundled", "draft"].map((name) => policySays(name, ...wanted)));
+  const backendsAnswer = (status: string) =>
+    Promise.all(["bundled", "draft"].map((name) => answers(`${name}.example`, status)));
+  const listenersSay = (...wanted: readonly string[]) =>
+    Promise.all(["server", "draft"].map((name) => listenerSays(name, ...wanted)));
+  const clientsGet = (status: string, tls: readonly string[]) =>
+    Promise.all([443, draftPort].map((port) => answers(tlsHost, status, tls, port)));
+
   const featureIs = (isThere: boolean) =>
     until(`the feature is ${isThere ? "" : "not "}advertised`, async () => {
       const { status } = await read("gatewayclass/gatewright");
@@ -194,22 +207,28 @@ function describeBundles(): void {
   before(async function () {
     this.timeout(30 * 60_000);
     await startLab({ clusterTrustBundle: false });
-    await installGatewright(lab, { folder, replicas: 1, version: "test" });
+    await installGatewright(lab, { folder, replicas: 1, version: "test", hasOverlay: true });
     // Often enough for a test.
     await addArgument("--discovery-seconds=2");
     await writeFile(path.join(folder, "client.crt"), client.certificate);
     await writeFile(path.join(folder, "client.key"), client.privateKey);
     await lab.kubectl(["create", "namespace", namespace]);
-    const web = gateway("web", [httpListener, httpsListener(tlsHost, "server")]);
+    const secure = httpsListener(tlsHost, "server");
+    const web = gateway("web", [httpListener, secure, { ...secure, name: "draft", port: draftPort }]);
+    const frontend = {
+      default: { validation: bundleRef("clients") },
+      perPort: [{ port: draftPort, tls: { validation: draftRef("clients") } }],
+    };
     await apply(
       meshConfig({ replicas: 1 }),
       secret("server", makeCertificate({ dnsNames: [tlsHost] })),
       secret("backend", makeCertificate({ dnsNames: ["backend.example.com"], issuer: ours })),
       ...backend("echo", 1, { tlsSecret: "backend" }),
       { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "ours" }, data: { "ca.crt": ours.certificate } },
-      { ...web, spec: { ...web.spec, tls: { frontend: { default: { validation: bundleRef("clients") } } } } },
+      { ...web, spec: { ...web.spec, tls: { frontend } } },
       ...served("configured", { caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ours" }] }),
       ...served("bundled", bundleRef(signed)),
+      ...served("draft", draftRef(signed)),
       { ...route("clients", { gateway: "web", backend: "configured" }) },
     );
     await kubectl("rollout", "status", "deployment/echo", "--timeout=240s");
@@ -218,11 +237,11 @@ function describeBundles(): void {
 
   it("are an invalid kind without their API, are not requested, and block nothing", async () => {
     await answers("configured.example", "200");
-    await policySays("bundled", "ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
+    await policiesSay("ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
     await policySays("configured", "ResolvedRefs=True ResolvedRefs", "Accepted=True Accepted");
-    await listenerSays("ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
-    await answers("bundled.example", "503");
-    await answers(tlsHost, "000", withCertificate());
+    await listenersSay("ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
+    await backendsAnswer("503");
+    await clientsGet("000", withCertificate());
     await featureIs(false);
     auditPosition = 0;
     assert.deepEqual((await audited()).objects, []);
@@ -233,14 +252,14 @@ function describeBundles(): void {
   it("are used as soon as they exist, without a restart", async () => {
     await lab.up({ clusterTrustBundle: true });
     await featureIs(true);
-    await policySays("bundled", "ResolvedRefs=False InvalidCACertificateRef");
-    await answers("bundled.example", "503");
+    await policiesSay("ResolvedRefs=False InvalidCACertificateRef");
+    await backendsAnswer("503");
     await apply(bundle(signed, ours), bundle("clients", clients));
-    await answers("bundled.example", "200");
-    await policySays("bundled", "ResolvedRefs=True ResolvedRefs", "Accepted=True Accepted");
-    await listenerSays("ResolvedRefs=True ResolvedRefs", "Accepted=True Accepted", "Programmed=True Programmed");
-    await answers(tlsHost, "200", withCertificate());
-    await answers(tlsHost, "000", ["--tlsv1.2"]);
+    await backendsAnswer("200");
+    await policiesSay("ResolvedRefs=True ResolvedRefs", "Accepted=True Accepted");
+    await listenersSay("ResolvedRefs=True ResolvedRefs", "Accepted=True Accepted", "Programmed=True Programmed");
+    await clientsGet("200", withCertificate());
+    await clientsGet("000", ["--tlsv1.2"]);
     const verbs = new Set((await audited()).objects.map(({ verb }) => verb));
     assert.deepEqual([...verbs].toSorted(), ["list", "watch"]);
     await operatorIsWell();
@@ -248,30 +267,22 @@ function describeBundles(): void {
 
   it("are not trusted after deletion, also across restarts", async () => {
     await kubectl("delete", "clustertrustbundle", signed);
-    await answers("bundled.example", "503");
-    await policySays("bundled", "ResolvedRefs=False InvalidCACertificateRef", "Accepted=False NoValidCACertificate");
+    await backendsAnswer("503");
+    await policiesSay("ResolvedRefs=False InvalidCACertificateRef", "Accepted=False NoValidCACertificate");
     await restartEnvoys();
     await answers("configured.example", "200");
-    await answers("bundled.example", "503");
+    await backendsAnswer("503");
     await restartOperator();
     await answers("configured.example", "200");
-    await answers("bundled.example", "503");
+    await backendsAnswer("503");
     await apply(bundle(signed, ours));
-    await answers("bundled.example", "200");
+    await backendsAnswer("200");
   });
 
-  slow.it("work by the field of the overlay, once its CRDs are installed", async () => {
-    await lab.kubectl(
-      ["apply", "--server-side", "--force-conflicts", "--filename=-"],
-      await charts("crds", "--channel=experimental", "--overlay=cluster-trust-bundle-ref"),
-    );
-    await until("the API server knows the field", () =>
-      apply(...served("seed", { clusterTrustBundleRef: { name: signed } })),
-    );
-    await answers("seed.example", "200");
+  it("get defaults and rules for clusterTrustBundleRef from the CRDs of the overlay", async () => {
     const kept = await kubectl(
       "get",
-      "backendtlspolicy/seed",
+      "backendtlspolicy/draft",
       "--output=jsonpath={.spec.validation.clusterTrustBundleRef}",
     );
     assert.deepEqual(JSON.parse(kept), {
@@ -310,36 +321,36 @@ function describeBundles(): void {
       const ending = "--output=jsonpath={.items[*].metadata.deletionTimestamp}";
       return (await lab.kubectl(["get", "pods", `--namespace=${systemNamespace}`, ending])).trim() === "" || undefined;
     });
-    await policySays("bundled", "ResolvedRefs=False InvalidCACertificateRef", "Accepted=False NoValidCACertificate");
+    await policiesSay("ResolvedRefs=False InvalidCACertificateRef", "Accepted=False NoValidCACertificate");
     const { status } = await read("backendtlspolicy/bundled");
     assert.match(status?.ancestors?.[0]?.conditions[0]?.message ?? "", /cannot be read: .*403.*forbidden/i);
     await featureIs(true);
-    await answers("bundled.example", "503");
+    await backendsAnswer("503");
     await answers("configured.example", "200");
     await operatorIsWell();
     await setRules(rules);
-    await answers("bundled.example", "200");
-    await policySays("bundled", "ResolvedRefs=True ResolvedRefs");
+    await backendsAnswer("200");
+    await policiesSay("ResolvedRefs=True ResolvedRefs");
     await operatorIsWell();
   });
 
   slow.it("are an invalid kind if they are disabled in the operator", async () => {
     await addArgument("--no-cluster-trust-bundles");
-    await policySays("bundled", "ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
+    await policiesSay("ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
     await featureIs(false);
-    await answers("bundled.example", "503");
+    await backendsAnswer("503");
     await answers("configured.example", "200");
     await changeArguments({ op: "remove", path: `${argumentsPath}/1` });
-    await answers("bundled.example", "200");
+    await backendsAnswer("200");
     await featureIs(true);
   });
 
   slow.it("are an invalid kind again when their API is removed, and are no longer requested", async () => {
     await lab.up({ clusterTrustBundle: false });
-    await policySays("bundled", "ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
-    await listenerSays("ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
-    await answers("bundled.example", "503");
-    await answers(tlsHost, "000", withCertificate());
+    await policiesSay("ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
+    await listenersSay("ResolvedRefs=False InvalidKind", "Accepted=False NoValidCACertificate");
+    await backendsAnswer("503");
+    await clientsGet("000", withCertificate());
     await answers("configured.example", "200");
     await featureIs(false);
     await onlyProbes();

@@ -17,6 +17,8 @@ export type InstallOptions = {
   readonly replicas: number;
   /** Also installs the DaemonSet of the mesh, and enables it with consumer routes. */
   readonly mesh?: boolean;
+  /** Installs the CRDs that have `clusterTrustBundleRef`. */
+  readonly hasOverlay?: boolean;
   /** Variables for the operator's container. */
   readonly environment?: Readonly<Record<string, string>>;
   /** The tag of the image. */
@@ -47,7 +49,11 @@ export async function installGatewright(lab: Lab, options: InstallOptions): Prom
   const tag = await loadImage(lab, options);
   report("installing the CRDs, experimental channel");
   signal?.throwIfAborted();
-  await installCrds(lab, "--channel=experimental");
+  await installCrds(
+    lab,
+    "--channel=experimental",
+    ...(options.hasOverlay ? ["--overlay=cluster-trust-bundle-ref"] : []),
+  );
   report(`installing Gatewright, ${replicas} replicas`);
   // Tests store objects that the webhook refuses.
   const values = path.join(options.folder, "values.yaml");
