@@ -19,3 +19,19 @@ export const mcp = application("an MCP server, with the SDK's client", "mcp.cjs"
   "reports progress for 35 s over streamable HTTP": "http",
   "reports progress for 35 s over server-sent events": "sse",
 });
+
+export const wordpress: Application = {
+  ...application("WordPress's client `@wordpress/api-fetch`, with a mock of the REST API", "api-fetch.cjs", {
+    "deletes a post": "DELETE",
+    "replaces a post": "PUT",
+  }),
+  cure: {
+    text: "nothing; the test adds a `forwardAuth`",
+    patches: {
+      "HTTPFilter/sso": {
+        targetRefs: [{ kind: "HTTPRoute", name: "app" }],
+        forwardAuth: { backendRef: { name: "app", port: 80 }, path: "/verify", responseHeaders: ["remote-user"] },
+      },
+    },
+  },
+};

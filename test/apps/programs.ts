@@ -6,7 +6,12 @@ import type { Check } from "./application.ts";
 
 const ofCondaForge = ["etcd=3.4.16", "rclone=1.73.3", "seaweedfs=4.18"];
 const ofPyPI = ["boto3==1.45.11", "django==5.2.20", "gunicorn==27.0.1", "jupyterlab==4.7.0", "requests==2.34.2"];
-const ofNpm = ["@modelcontextprotocol/sdk@1.32.3", "socket.io@4.8.4", "socket.io-client@4.8.4"];
+const ofNpm = [
+  "@modelcontextprotocol/sdk@1.32.3",
+  "@wordpress/api-fetch@7.56.0",
+  "socket.io@4.8.4",
+  "socket.io-client@4.8.4",
+];
 
 export const script = (name: string): string => path.join(import.meta.dirname, "scripts", name);
 
