@@ -20,6 +20,9 @@ export type Arrival = {
 };
 export type Outcome = { readonly status: number; readonly arrival?: Arrival };
 
+/** The order of headers has no meaning, so backends report them sorted. */
+const fields = ["backend", "method", "url", "headers"];
+
 const session = { cookie: "sid=ok" };
 
 export const headersOf = (host: Host, request: Request): Headers =>
@@ -40,7 +43,10 @@ export async function startPlatform(closing: AsyncDisposableStack) {
     servers.set(
       backend,
       await start(
-        ({ method, url, headers }, response) => void response.end(JSON.stringify({ backend, method, url, headers })),
+        ({ method, url, headers }, response) =>
+          void response.end(
+            JSON.stringify({ backend, method, url, headers }, [...fields, ...Object.keys(headers).toSorted()]),
+          ),
       ),
     );
   const authorizer = await start(
