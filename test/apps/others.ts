@@ -4,6 +4,7 @@ import { django } from "./django.ts";
 import { etcd } from "./etcd.ts";
 import { jupyter } from "./jupyter.ts";
 import { mcp, socketIo, wordpress } from "./node-servers.ts";
+import { rabbitmq } from "./rabbitmq.ts";
 import { s3 } from "./s3.ts";
 
 describeApplications("real applications from conda-forge, PyPI and npm", [
@@ -13,5 +14,6 @@ describeApplications("real applications from conda-forge, PyPI and npm", [
   mcp,
   django,
   jupyter,
+  rabbitmq,
   wordpress,
 ]);
