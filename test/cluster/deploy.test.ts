@@ -1,18 +1,13 @@
 // `npm run deploy` with a real registry and cluster.
 import assert from "node:assert/strict";
-import { readFile, symlink, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { withLock } from "../../codegen/src/run/lock.ts";
 import { defaultOutput } from "../../image/src/arguments.ts";
-import { ownArchitecture } from "../../image/src/platform.ts";
-import { projectRoot } from "../../image/src/project.ts";
-import { unpackImage } from "../../image/src/unpack.ts";
 import { imageName } from "../conformance/installation.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
-import { type Registry, startRegistry } from "../support/registry.ts";
+import { useDeployLab } from "./support/deploy-lab.ts";
 import { systemNamespace } from "./support/manifests.ts";
-import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("one command to a cluster", function () {
   this.timeout(20 * 60_000);
@@ -20,34 +15,7 @@ describeInLab("one command to a cluster", function () {
 });
 
 function describeDeploy(): void {
-  const { lab, folder, startLab, removeLab } = ownLab("deploy");
-  const host = "127.0.0.1:5000";
-  let registry: Registry;
-  let stopServing: (() => Promise<void>) | undefined;
-
-  const deploy = (...args: readonly string[]) =>
-    lab.run(
-      [
-        "env",
-        `PATH=${folder}:${process.env["PATH"]}`,
-        `DOCKER_CONFIG=${folder}`,
-        `GATEWRIGHT_DEFAULT_BASE=${host}/none`,
-      ].concat(["npm", `--prefix=${projectRoot}`, "run", "--silent", "deploy", "--", `--registry=${host}/team`], args),
-    );
-
-  before(async () => {
-    await startLab();
-    const kubectl = (await lab.kubectlCommand([])).find((part) => part.endsWith("/kubectl"));
-    await symlink(kubectl ?? assert.fail(), path.join(folder, "kubectl"));
-    registry = await startRegistry();
-    stopServing = await registry.serveAt(host, lab.inside);
-    await writeFile(path.join(folder, "config.json"), registry.dockerConfig.replace(registry.host, host));
-  });
-  after(async () => {
-    await stopServing?.();
-    await registry?.remove();
-    await removeLab();
-  });
+  const { lab, folder, run, deploy, install, registry } = useDeployLab("deploy", "127.0.0.1:5000");
 
   it("rejects wrong values before it builds", async () => {
     await writeFile(path.join(folder, "wrong.yaml"), "replica: 1\n");
@@ -63,27 +31,16 @@ function describeDeploy(): void {
   );
 
   async function deployTwice(): Promise<void> {
-    let ended: string | undefined;
-    const running = deploy("--insecure", "--channel=experimental").then((result) => ((ended = result.stderr), result));
-    const imageOfPods = ["get", "deployment/gatewright", `--namespace=${systemNamespace}`, "-o=jsonpath={..image}"];
-    const image = await until(
-      "the operator is applied",
-      () => Promise.resolve(ended ?? lab.kubectl(imageOfPods)),
-      600_000,
-    );
-    assert.equal(ended, undefined);
-    // The lab's node pulls nothing, so it gets the files of the image that the registry has.
-    const tags = `${registry.dataFolder}/docker/registry/v2/repositories/team/${imageName}/_manifests/tags`;
+    const { image, ...first } = await install("--insecure", "--channel=experimental");
+    const tags = `${registry().dataFolder}/docker/registry/v2/repositories/team/${imageName}/_manifests/tags`;
     const [, tag, digest] = /operator:(.*)@(.*)/.exec(image) ?? [];
     assert.equal(await readFile(`${tags}/${tag}/current/link`, "utf8"), digest);
-    await lab.addImage({ match: imageName, ...(await unpackImage(defaultOutput, ownArchitecture, `${folder}/image`)) });
-    const first = await running;
     assert.deepEqual([first.code, first.stdout], [0, `${image}\n`], first.stderr);
     assert.match(first.stderr, /pushing [^]*layer node, \d[^]*GatewayClass gatewright is accepted/);
 
     const printed = first.stderr.match(/^ {2}(kubectl|curl) .*/gm) ?? [];
     const script = ["trap 'kill $!' EXIT", ...printed].join("\n");
-    const request = await lab.run(["env", `PATH=${folder}:${process.env["PATH"]}`, "bash", "-ec", script]);
+    const request = await run("bash", "-ec", script);
     assert.match(request.stdout, /"path": "\/hello"/, request.stderr);
 
     const [ours, istios] = ["crd/trafficextensions.extensions.istio.io", "crd/envoyfilters.networking.istio.io"];
