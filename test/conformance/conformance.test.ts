@@ -25,8 +25,10 @@ const variants = (name: string, ...of: readonly string[]) => of.map((variant) =>
 
 /** For features without upstream tests. One test runs only in clusters without ClusterTrustBundles. */
 const ownTests = [
-  ...variants("BackendTLSPolicyClusterTrustBundle", "", "Nonexistent", "Malformed", "Update", "Delete"),
-  "GatewayFrontendClusterTrustBundle",
+  ...variants("BackendTLSPolicyClusterTrustBundle", "", "Ref").flatMap((form) =>
+    variants(form, "", "Nonexistent", "Malformed", "Update", "Delete"),
+  ),
+  ...variants("GatewayFrontendClusterTrustBundle", "", "Ref"),
   ...variants("GatewayListenerFilters", "", "Invalid", "Protocol", "HTTPFilter"),
   ...variants("GatewayAddressRoutability", "Validation", "Features", "Sentinel", "Unsupported", "Default"),
   ...variants("GatewayAddressRoutabilityCluster", "", "AndDefault", "Static", "StaticOutside"),

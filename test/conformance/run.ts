@@ -65,7 +65,7 @@ export async function run(options: Options, context: RunContext): Promise<number
 /** Makes sure that there is something to test, and names its GatewayClass. */
 async function prepare(
   lab: Lab,
-  { gatewayClass, output, profiles, replicas, version }: Options,
+  { gatewayClass, output, ownTests, profiles, replicas, version }: Options,
   context: RunContext,
   report: (line: string) => void,
 ): Promise<string> {
@@ -76,6 +76,7 @@ async function prepare(
       signal: context.signal,
       replicas,
       mesh: hasMesh(profiles),
+      hasOverlay: ownTests,
       version: version ?? context.version,
     });
   await waitUntilAccepted(lab, gatewayClass);

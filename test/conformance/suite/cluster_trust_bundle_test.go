@@ -42,9 +42,24 @@ const etcd = "CONFORMANCE_ETCD"
 
 func init() {
 	if os.Getenv(ownTests) != "" {
-		tests.ConformanceTests = append(tests.ConformanceTests, rows...)
+		tests.ConformanceTests = slices.Concat(tests.ConformanceTests, rowsOf(released), rowsOf(draft))
 	}
 }
+
+// form is a way to refer to a bundle.
+type form struct {
+	// suffix follows ClusterTrustBundle in the names of the tests.
+	suffix string
+	// prefix starts the names of the objects.
+	prefix string
+	// trust is the field of a validation, in YAML, with %s for the bundle's name.
+	trust string
+}
+
+var (
+	released = form{"", "ctb-", "caCertificateRefs: [{group: certificates.k8s.io, kind: ClusterTrustBundle, name: %s}]"}
+	draft    = form{"Ref", "ctbref-", "clusterTrustBundleRef: {name: %s}"}
+)
 
 //go:embed cluster-trust-bundle
 var manifests embed.FS
@@ -63,128 +78,130 @@ func with(list []features.FeatureName) []features.FeatureName {
 	return append(slices.Clone(list), features.SupportClusterTrustBundle)
 }
 
-var rows = []suite.ConformanceTest{
-	{
-		ShortName:   "BackendTLSPolicyClusterTrustBundle",
-		Description: "A ClusterTrustBundle that caCertificateRefs names is what a backend is known by",
-		Features:    with(backendFeatures),
-		Parallel:    true,
-		Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
-			row := openRow(t, s, "resolved")
-			row.create(row.authority("tls-checks-ca-certificate"))
-			row.mustBeResolved()
-			row.mustAnswer(200)
+func rowsOf(f form) []suite.ConformanceTest {
+	return []suite.ConformanceTest{
+		{
+			ShortName:   "BackendTLSPolicyClusterTrustBundle" + f.suffix,
+			Description: "A ClusterTrustBundle that a policy names is what a backend is known by",
+			Features:    with(backendFeatures),
+			Parallel:    true,
+			Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
+				row := openRow(t, s, f, "resolved")
+				row.create(row.authority("tls-checks-ca-certificate"))
+				row.mustBeResolved()
+				row.mustAnswer(200)
+			},
 		},
-	},
-	{
-		ShortName:   "BackendTLSPolicyClusterTrustBundleNonexistent",
-		Description: "A ClusterTrustBundle that does not exist is an invalid reference, and no backend is spoken to",
-		Features:    with(backendFeatures),
-		Parallel:    true,
-		Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
-			row := openRow(t, s, "nonexistent")
-			row.mustBeInvalid(gatewayv1.BackendTLSPolicyReasonInvalidCACertificateRef)
-			row.mustAnswer(500, 502, 503)
+		{
+			ShortName:   "BackendTLSPolicyClusterTrustBundle" + f.suffix + "Nonexistent",
+			Description: "A ClusterTrustBundle that does not exist is an invalid reference, and no backend is spoken to",
+			Features:    with(backendFeatures),
+			Parallel:    true,
+			Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
+				row := openRow(t, s, f, "nonexistent")
+				row.mustBeInvalid(gatewayv1.BackendTLSPolicyReasonInvalidCACertificateRef)
+				row.mustAnswer(500, 502, 503)
+			},
 		},
-	},
-	{
-		ShortName:   "BackendTLSPolicyClusterTrustBundleUnavailable",
-		Description: "Where the cluster has no ClusterTrustBundles, a reference to one is of an invalid kind, and all else goes on",
-		// Without the feature: nobody may claim it there.
-		Features: backendFeatures,
-		Parallel: true,
-		Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
-			if bundleVersion(t, s) != "" {
-				t.Skip("the cluster has ClusterTrustBundles")
-			}
-			row := openRow(t, s, "unavailable")
-			row.mustBeInvalid(gatewayv1.BackendTLSPolicyReasonInvalidKind)
-			row.mustAnswer(500, 502, 503)
-			t.Run("another source of trust is reconciled", func(t *testing.T) {
-				other := *row
-				other.T = t
-				other.trust(map[string]any{"group": "", "kind": "ConfigMap", "name": "tls-checks-ca-certificate"})
-				other.mustBeResolved()
-				other.mustAnswer(200)
-			})
-			t.Run("the feature is not advertised", func(t *testing.T) {
-				class := &gatewayv1.GatewayClass{}
-				require.NoError(t, s.Client.Get(t.Context(), types.NamespacedName{Name: s.GatewayClassName}, class))
-				for _, feature := range class.Status.SupportedFeatures {
-					require.NotEqual(t, string(features.SupportClusterTrustBundle), string(feature.Name))
+		{
+			ShortName:   "BackendTLSPolicyClusterTrustBundle" + f.suffix + "Unavailable",
+			Description: "Where the cluster has no ClusterTrustBundles, a reference to one is of an invalid kind, and all else goes on",
+			// Without the feature: nobody may claim it there.
+			Features: backendFeatures,
+			Parallel: true,
+			Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
+				if bundleVersion(t, s) != "" {
+					t.Skip("the cluster has ClusterTrustBundles")
 				}
-			})
-		},
-	},
-	{
-		ShortName:   "BackendTLSPolicyClusterTrustBundleMalformed",
-		Description: "A ClusterTrustBundle that is empty or cannot be parsed is an invalid reference, and no backend is spoken to",
-		Features:    with(backendFeatures),
-		Parallel:    true,
-		Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
-			for name, content := range map[string]string{
-				"empty":      "",
-				"unparsable": "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n",
-			} {
-				t.Run(name, func(t *testing.T) {
-					row := openRow(t, s, name)
-					row.createMalformed(content)
-					row.mustBeInvalid(gatewayv1.BackendTLSPolicyReasonInvalidCACertificateRef)
-					row.mustAnswer(500, 502, 503)
+				row := openRow(t, s, f, "unavailable")
+				row.mustBeInvalid(gatewayv1.BackendTLSPolicyReasonInvalidKind)
+				row.mustAnswer(500, 502, 503)
+				t.Run("another source of trust is reconciled", func(t *testing.T) {
+					other := *row
+					other.T = t
+					other.trust(map[string]any{"group": "", "kind": "ConfigMap", "name": "tls-checks-ca-certificate"})
+					other.mustBeResolved()
+					other.mustAnswer(200)
 				})
-			}
+				t.Run("the feature is not advertised", func(t *testing.T) {
+					class := &gatewayv1.GatewayClass{}
+					require.NoError(t, s.Client.Get(t.Context(), types.NamespacedName{Name: s.GatewayClassName}, class))
+					for _, feature := range class.Status.SupportedFeatures {
+						require.NotEqual(t, string(features.SupportClusterTrustBundle), string(feature.Name))
+					}
+				})
+			},
 		},
-	},
-	{
-		ShortName:   "BackendTLSPolicyClusterTrustBundleUpdate",
-		Description: "A ClusterTrustBundle that changes changes what a backend is known by",
-		Features:    with(backendFeatures),
-		Parallel:    true,
-		Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
-			row := openRow(t, s, "updated")
-			stranger, right := row.authority("tls-validity-checks-ca-certificate"), row.authority("tls-checks-ca-certificate")
-			row.create(stranger)
-			row.mustBeResolved()
-			row.mustAnswer(500, 502, 503)
-			row.update(right)
-			row.mustAnswer(200)
-			row.update(stranger)
-			row.mustAnswer(500, 502, 503)
-			row.mustBeResolved()
+		{
+			ShortName:   "BackendTLSPolicyClusterTrustBundle" + f.suffix + "Malformed",
+			Description: "A ClusterTrustBundle that is empty or cannot be parsed is an invalid reference, and no backend is spoken to",
+			Features:    with(backendFeatures),
+			Parallel:    true,
+			Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
+				for name, content := range map[string]string{
+					"empty":      "",
+					"unparsable": "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n",
+				} {
+					t.Run(name, func(t *testing.T) {
+						row := openRow(t, s, f, name)
+						row.createMalformed(content)
+						row.mustBeInvalid(gatewayv1.BackendTLSPolicyReasonInvalidCACertificateRef)
+						row.mustAnswer(500, 502, 503)
+					})
+				}
+			},
 		},
-	},
-	{
-		ShortName:   "BackendTLSPolicyClusterTrustBundleDelete",
-		Description: "A ClusterTrustBundle that is deleted is an invalid reference, and no new session is begun by it",
-		Features:    with(backendFeatures),
-		Parallel:    true,
-		Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
-			row := openRow(t, s, "deleted")
-			bundle := row.create(row.authority("tls-checks-ca-certificate"))
-			row.mustBeResolved()
-			row.mustAnswer(200)
-			require.NoError(t, s.Client.Delete(t.Context(), bundle))
-			row.mustBeInvalid(gatewayv1.BackendTLSPolicyReasonInvalidCACertificateRef)
-			row.mustAnswer(500, 502, 503)
-			row.create(row.authority("tls-checks-ca-certificate"))
-			row.mustBeResolved()
-			row.mustAnswer(200)
+		{
+			ShortName:   "BackendTLSPolicyClusterTrustBundle" + f.suffix + "Update",
+			Description: "A ClusterTrustBundle that changes changes what a backend is known by",
+			Features:    with(backendFeatures),
+			Parallel:    true,
+			Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
+				row := openRow(t, s, f, "updated")
+				stranger, right := row.authority("tls-validity-checks-ca-certificate"), row.authority("tls-checks-ca-certificate")
+				row.create(stranger)
+				row.mustBeResolved()
+				row.mustAnswer(500, 502, 503)
+				row.update(right)
+				row.mustAnswer(200)
+				row.update(stranger)
+				row.mustAnswer(500, 502, 503)
+				row.mustBeResolved()
+			},
 		},
-	},
-	{
-		ShortName:   "GatewayFrontendClusterTrustBundle",
-		Description: "A ClusterTrustBundle that a Gateway names for its clients is what they are known by",
-		Features:    with(frontendFeatures),
-		Parallel:    true,
-		Test:        frontend,
-	},
+		{
+			ShortName:   "BackendTLSPolicyClusterTrustBundle" + f.suffix + "Delete",
+			Description: "A ClusterTrustBundle that is deleted is an invalid reference, and no new session is begun by it",
+			Features:    with(backendFeatures),
+			Parallel:    true,
+			Test: func(t *testing.T, s *suite.ConformanceTestSuite) {
+				row := openRow(t, s, f, "deleted")
+				bundle := row.create(row.authority("tls-checks-ca-certificate"))
+				row.mustBeResolved()
+				row.mustAnswer(200)
+				require.NoError(t, s.Client.Delete(t.Context(), bundle))
+				row.mustBeInvalid(gatewayv1.BackendTLSPolicyReasonInvalidCACertificateRef)
+				row.mustAnswer(500, 502, 503)
+				row.create(row.authority("tls-checks-ca-certificate"))
+				row.mustBeResolved()
+				row.mustAnswer(200)
+			},
+		},
+		{
+			ShortName:   "GatewayFrontendClusterTrustBundle" + f.suffix,
+			Description: "A ClusterTrustBundle that a Gateway names for its clients is what they are known by",
+			Features:    with(frontendFeatures),
+			Parallel:    true,
+			Test:        func(t *testing.T, s *suite.ConformanceTestSuite) { frontend(t, s, f) },
+		},
+	}
 }
 
-func frontend(t *testing.T, s *suite.ConformanceTestSuite) {
-	row := &row{T: t, s: s, name: "ctb-frontend"}
+func frontend(t *testing.T, s *suite.ConformanceTestSuite, f form) {
+	row := newRow(t, s, f, "frontend")
 	row.create(row.authority("tls-validity-checks-ca-certificate"))
 	row.apply("cluster-trust-bundle/frontend.yaml")
-	gateway := types.NamespacedName{Name: "cluster-trust-bundle-frontend", Namespace: infra}
+	gateway := types.NamespacedName{Name: row.name, Namespace: infra}
 	resolved := []metav1.Condition{{
 		Type:   string(gatewayv1.ListenerConditionResolvedRefs),
 		Status: metav1.ConditionTrue,
@@ -229,21 +246,38 @@ func frontend(t *testing.T, s *suite.ConformanceTestSuite) {
 type row struct {
 	*testing.T
 	s    *suite.ConformanceTestSuite
+	form form
 	name string
 }
 
+// newRow skips the test if the cluster's CRDs lack the form.
+func newRow(t *testing.T, s *suite.ConformanceTestSuite, f form, name string) *row {
+	if f == draft {
+		crd := &unstructured.Unstructured{}
+		crd.SetAPIVersion("apiextensions.k8s.io/v1")
+		crd.SetKind("CustomResourceDefinition")
+		require.NoError(t, s.Client.Get(t.Context(), types.NamespacedName{Name: "backendtlspolicies.gateway.networking.k8s.io"}, crd))
+		spec, err := json.Marshal(crd.Object["spec"])
+		require.NoError(t, err)
+		if !bytes.Contains(spec, []byte(`"clusterTrustBundleRef":`)) {
+			t.Skip("the cluster's CRDs have no clusterTrustBundleRef")
+		}
+	}
+	return &row{T: t, s: s, form: f, name: f.prefix + name}
+}
+
 // openRow makes the objects of a row, without the bundle.
-func openRow(t *testing.T, s *suite.ConformanceTestSuite, name string) *row {
-	row := &row{T: t, s: s, name: "ctb-" + name}
+func openRow(t *testing.T, s *suite.ConformanceTestSuite, f form, name string) *row {
+	row := newRow(t, s, f, name)
 	row.apply("cluster-trust-bundle/policies.yaml")
 	kubernetes.NamespacesMustBeReady(t, s.Client, s.TimeoutConfig, []string{infra})
 	return row
 }
 
-// apply creates the objects of a manifest, which say BUNDLE for the name.
+// apply creates the objects of a manifest, which say BUNDLE for the name and TRUST for the reference.
 func (r *row) apply(path string) {
 	applier := r.s.Applier
-	applier.ManifestFS = []fs.FS{named{manifests, strings.TrimPrefix(r.name, "ctb-")}}
+	applier.ManifestFS = []fs.FS{named{manifests, strings.NewReplacer("BUNDLE", r.name, "TRUST", fmt.Sprintf(r.form.trust, r.name))}}
 	applier.MustApplyWithCleanup(r.T, r.s.Client, r.s.TimeoutConfig, path, r.s.CleanupTestResources)
 }
 
@@ -298,7 +332,7 @@ func (r *row) createMalformed(content string) {
 		r.Skipf("the API server refuses such a bundle, and %s is not set", etcd)
 	}
 	r.removeLater(bundle)
-	bundle.SetUID(types.UID("00000000-0000-4000-8000-" + fmt.Sprintf("%012x", len(content))))
+	bundle.SetUID(types.UID("00000000-0000-4000-8000-" + fmt.Sprintf("%06x%06x", len(r.form.suffix), len(content))))
 	bundle.SetCreationTimestamp(metav1.Now())
 	value, err := json.Marshal(bundle)
 	require.NoError(r, err)
@@ -317,7 +351,7 @@ func (r *row) createMalformed(content string) {
 
 // trust makes the policy name one other object.
 func (r *row) trust(ref map[string]any) {
-	patch, err := json.Marshal(map[string]any{"spec": map[string]any{"validation": map[string]any{"caCertificateRefs": []any{ref}}}})
+	patch, err := json.Marshal(map[string]any{"spec": map[string]any{"validation": map[string]any{"caCertificateRefs": []any{ref}, "clusterTrustBundleRef": nil}}})
 	require.NoError(r, err)
 	policy := &gatewayv1.BackendTLSPolicy{ObjectMeta: metav1.ObjectMeta{Name: r.name, Namespace: infra}}
 	require.NoError(r, r.s.Client.Patch(r.Context(), policy, client.RawPatch(types.MergePatchType, patch)))

@@ -3,13 +3,14 @@ package suite
 import (
 	"bytes"
 	"io/fs"
+	"strings"
 	"time"
 )
 
-// named is files that say BUNDLE where a name is to be.
+// named is files whose placeholders are filled in.
 type named struct {
 	fs.ReadFileFS
-	name string
+	names *strings.Replacer
 }
 
 func (n named) Open(path string) (fs.File, error) {
@@ -17,13 +18,12 @@ func (n named) Open(path string) (fs.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	content = bytes.ReplaceAll(content, []byte("BUNDLE"), []byte(n.name))
 	return &memoryFile{bytes.NewReader(content), path}, nil
 }
 
 func (n named) ReadFile(path string) ([]byte, error) {
 	content, err := n.ReadFileFS.ReadFile(path)
-	return bytes.ReplaceAll(content, []byte("BUNDLE"), []byte(n.name)), err
+	return []byte(n.names.Replace(string(content))), err
 }
 
 type memoryFile struct {

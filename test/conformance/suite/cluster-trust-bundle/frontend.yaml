@@ -1,7 +1,7 @@
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
-  name: cluster-trust-bundle-frontend
+  name: BUNDLE
   namespace: gateway-conformance-infra
 spec:
   gatewayClassName: "{GATEWAY_CLASS_NAME}"
@@ -9,10 +9,7 @@ spec:
     frontend:
       default:
         validation:
-          caCertificateRefs:
-            - group: certificates.k8s.io
-              kind: ClusterTrustBundle
-              name: ctb-frontend
+          TRUST
   listeners:
     - name: https
       port: 443
@@ -39,11 +36,11 @@ spec:
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
-  name: cluster-trust-bundle-frontend
+  name: BUNDLE
   namespace: gateway-conformance-infra
 spec:
   parentRefs:
-    - name: cluster-trust-bundle-frontend
+    - name: BUNDLE
   rules:
     - backendRefs:
         - name: infra-backend-v1

@@ -2,7 +2,7 @@
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
-  name: ctb-BUNDLE
+  name: BUNDLE
   namespace: gateway-conformance-infra
 spec:
   parentRefs:
@@ -10,13 +10,13 @@ spec:
   hostnames:
     - abc.example.com
   rules:
-    - matches: [{ path: { type: Exact, value: /ctb-BUNDLE } }]
-      backendRefs: [{ name: ctb-BUNDLE, port: 443 }]
+    - matches: [{ path: { type: Exact, value: /BUNDLE } }]
+      backendRefs: [{ name: BUNDLE, port: 443 }]
 ---
 apiVersion: v1
 kind: Service
 metadata:
-  name: ctb-BUNDLE
+  name: BUNDLE
   namespace: gateway-conformance-infra
 spec:
   selector:
@@ -31,16 +31,13 @@ spec:
 apiVersion: gateway.networking.k8s.io/v1
 kind: BackendTLSPolicy
 metadata:
-  name: ctb-BUNDLE
+  name: BUNDLE
   namespace: gateway-conformance-infra
 spec:
   targetRefs:
     - group: ""
       kind: Service
-      name: ctb-BUNDLE
+      name: BUNDLE
   validation:
     hostname: abc.example.com
-    caCertificateRefs:
-      - group: certificates.k8s.io
-        kind: ClusterTrustBundle
-        name: ctb-BUNDLE
+    TRUST
