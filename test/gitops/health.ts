@@ -4,6 +4,8 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { reportedKinds } from "../../charts/src/operator-roles.ts";
+import { charts } from "../conformance/charts-command.ts";
+import { applyManifests } from "../conformance/install-crds.ts";
 import { installGatewright, meshSettings } from "../conformance/installation.ts";
 import { inferencePoolCrd } from "../lab/index.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
@@ -32,6 +34,7 @@ describe("the health checks", function () {
   before(async () => {
     await startLab({ maxGraceSeconds: 1 });
     await lab.kubectl(["apply", "--server-side", `--filename=${await inferencePoolCrd()}`]);
+    await applyManifests(lab, await charts("crds", "--channel=none", "--extension-crds"));
     await installGatewright(lab, { folder, replicas: 1, mesh: true, version: "test" });
     argo = await startArgoCd(lab, folder, closing);
     await argo.commit({ all: { "all.yaml": asDocuments(objects) } });

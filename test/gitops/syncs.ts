@@ -37,7 +37,7 @@ const edited = (object: typeof route, metadata: object, spec?: object): Manifest
 
 /** The example's route and guard for a host. Routes sort before guards, so Argo CD would apply them first. */
 function site(host: string, routeVersion = 1, guardVersion = 1, ofGuard: object = {}): readonly Manifest[] {
-  const [labels, keysFrom] = [{ access: host }, { name: `${host}-keys-${guardVersion}` }];
+  const [labels, keysFrom] = [{ access: host }, { name: `${host}-keys` }];
   const targetSelectors = [{ kind: "HTTPRoute", matchLabels: labels }];
   return [
     edited(route, { name: `admin-${host}-${routeVersion}`, labels }, { hostnames: [host] }),
@@ -160,6 +160,7 @@ describe("the recipe for GitOps", function () {
     takeVisits = async () => (visitors.stdin.write("\n"), JSON.parse((await answers.next()).value ?? ""));
     await commit({ platform: [], shop: [], blog: [] });
     for (const name of ["platform", "shop", "blog"]) await argo.create(name);
+    await watch({ shop: 200 }, () => deploy({ platform, shop: site("shop") }));
   });
   after(async () => {
     await closing.disposeAsync();
@@ -167,7 +168,6 @@ describe("the recipe for GitOps", function () {
   });
 
   it("holds through an upgrade from the last release", async () => {
-    await watch({ shop: 200 }, () => deploy({ platform, shop: site("shop") }));
     const upgrade = async () => {
       await install(path.join(folder, "release"), image);
       await lab.kubectl(["rollout", "status", "deployment/web-gatewright", "--timeout=240s"]);
@@ -190,7 +190,7 @@ describe("the recipe for GitOps", function () {
     watch({ shop: 200, blog: 200 }, () => deploy({ shop: site("shop", 3, 3), blog: site("blog") })));
 
   it("keeps the old guard and route if the webhook rejects the new guard", () =>
-    unnoticed(() => assert.rejects(deploy({ shop: site("shop", 4, 4, rejected) }), /192\.0\.2\.0\/33|cidr/)));
+    unnoticed(() => assert.rejects(deploy({ shop: site("shop", 4, 4, rejected) }), /denied the request.*not 33/)));
 
   it("closes a route whose guard is pruned, and says so", () =>
     watch({ shop: 500, blog: 200 }, async () => {
@@ -230,10 +230,20 @@ describe("the recipe for GitOps", function () {
   it("holds through a first sync of everything, with a guard that names its target", async () => {
     await Promise.all(["shop", "blog"].map(argo.remove));
     await lab.kubectl(["delete", "gateway/web", "meshconfig/web"]);
-    await watch({ shop: 0 }, () => lab.kubectl(["wait", "pods", "--all", "--for=delete", "--timeout=240s"]));
+    await lab.kubectl(["wait", "pods", "--all", "--for=delete", "--timeout=240s"]);
     const naming = { targetSelectors: undefined, targetRefs: [{ kind: "HTTPRoute", name: "admin-shop-1" }] };
     await argo.create("platform");
-    await unnoticed(() => deploy({ platform: [...platform, ...site("shop", 1, 1, naming)] }), { shop: 200 });
+    const syncAll = async () => {
+      await deploy({ platform: [...platform, ...site("shop", 1, 1, naming)] });
+      // The lab lets a released address rest, and tries to assign it again only when the Service changes.
+      const asking = ["annotate", "--overwrite", "service/web-gatewright", "--output=jsonpath={.status}"];
+      await until(
+        "the address",
+        async () => (await lab.kubectl([...asking, `asked=${Date.now()}`])).includes(address) || undefined,
+        patienceMs,
+      );
+    };
+    await unnoticed(syncAll, { shop: 200 });
     await untilHealth("platform", "Healthy");
   });
 
