@@ -47,12 +47,12 @@ describe("an honest request", function () {
   }
 
   /** A route of another namespace, which has no grant. */
-  const neighbour = (name: string, rules: readonly object[]) =>
+  const neighbour = (name: string, rules: readonly object[], namespace = "team-b") =>
     cases.add(
       JSON.stringify({
         apiVersion: "gateway.networking.k8s.io/v1",
         kind: "HTTPRoute",
-        metadata: { name, namespace: "team-b" },
+        metadata: { name, namespace },
         spec: { parentRefs: [{ name: "gw", namespace: "team-a" }], hostnames: [`${name}.example`], rules },
       }),
     );
@@ -154,6 +154,18 @@ describe("an honest request", function () {
     "/de/a": 401,
     "/dav/%252e%252e/a": 401,
   });
+
+  cases.listener("hidden", { protocol: "HTTP", tls: undefined, allowedRoutes: { namespaces: { from: "All" } } });
+  filter("front", {
+    basicAuth,
+    targetRefs: ["hidden", "hidden-open"].map((name) => ({ kind: "HTTPRoute", name })),
+    except: [{ routes: [{ name: "hidden-open" }] }],
+  });
+  // Of equal matches, the first by namespace and name wins.
+  route("hidden", [rule("/")]);
+  route("hidden-open", [rule("/de", "app", prefix("/")), rule("/hooks")], { hostnames: ["hidden.example"] });
+  neighbour("hidden", [rule("/", "own")], "rival");
+  gets("hidden", "gains nothing if a neighbour hides the guarded rule", { "/de/a": 401, "/hooks": "app /hooks" });
 
   filter("elsewhere", {
     basicAuth,

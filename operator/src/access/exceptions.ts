@@ -70,7 +70,7 @@ const isOfService = (filter: RequestFilter, route: Route): boolean =>
     );
 
 /** The routes that may get a request of the exception. */
-export function routesReachedBy({ path }: FilterException, { routes }: VirtualHost): readonly Route[] {
+export function routesReachedBy({ path }: FilterException, { routes }: Pick<VirtualHost, "routes">): readonly Route[] {
   const end = routes.findIndex(({ match }) => takesAll(match, path));
   return routes.slice(0, end + 1 || undefined).filter(({ match }) => overlap(path && lower(path), lower(match.path)));
 }
@@ -132,14 +132,21 @@ function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Ro
   const hasFilter = (other: Route) =>
     isStandIn(other.action) ||
     waysOf(rules.host, other).some((way) => sequenceOf(way).some(({ origin }) => deepEqual(origin, filter.origin)));
-  const guarded = rules
-    .beside(route)
+  const beside = rules.beside(route);
+  const guarded = beside
     .filter((other) => hasFilter(other) && !isExcepted(other.origin, other.match.path));
   if (asksForAny || change === undefined) return guarded.length > 0;
   const result = rewritten(own, own, change);
   if (filter.except?.some((other) => other.path && isAsWide(other, entry) && coversPaths(other.path, result)))
     return false;
-  const reached = new Set(routesReachedBy({ path: result }, rules.host));
+  // Another team's rule for another backend can hide a guarded rule, but does not open its paths.
+  const sharing = new Set(beside);
+  const reached = new Set(
+    [...new Set(guarded.map(({ origin }) => origin.namespace))].flatMap((namespace) => {
+      const routes = rules.host.routes.filter((each) => each.origin.namespace === namespace || sharing.has(each));
+      return routesReachedBy({ path: result }, { routes }).filter(({ origin }) => origin.namespace === namespace);
+    }),
+  );
   const leads = guarded
     .filter((other) => pathChangeOf(other) ?? reached.has(other))
     .map((other) => ({ ...leadOf(route, other), isPlain: other.match.method === undefined }))
