@@ -26,8 +26,7 @@ describe("named defaults in an app", () => {
   });
 
   it("are named in a note if they are assumed and change the warnings", () => {
-    const notes = (...args: Parameters<typeof siteWith>) =>
-      /\[defaults\]/.test(String(printedBy(siteWith(...args).app)));
+    const notes = (...args: Parameters<typeof siteWith>) => /\[defaults\]/.test(printedBy(siteWith(...args).app));
     const more = { defaultScope: "All" } as const;
     assert.deepEqual([notes({}, more), notes({ defaults: "none" }, more), notes({})], [true, false, false]);
   });

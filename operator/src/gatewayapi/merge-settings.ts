@@ -42,10 +42,11 @@ function judged(spec: MeshConfigSpec, layers: readonly MeshConfigSpec[]): Merged
 declare const bundledCrdRules: (() => typeof CrdRules) | undefined;
 
 /** An operator starts without the CEL library. Translation is synchronous, so it cannot use `import()`. */
-const crdRules = (): typeof CrdRules =>
-  typeof bundledCrdRules === "function"
-    ? bundledCrdRules()
-    : (createRequire(import.meta.url)(`./crd-rules${extname(import.meta.url)}`) as typeof CrdRules);
+function crdRules(): typeof CrdRules {
+  if (typeof bundledCrdRules === "function") return bundledCrdRules();
+  const load: (file: string) => typeof CrdRules = createRequire(import.meta.url);
+  return load(`./crd-rules${extname(import.meta.url)}`);
+}
 
 const brokenRules = (spec: MeshConfigSpec): readonly string[] => [
   ...crdRules()

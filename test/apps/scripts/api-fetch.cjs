@@ -8,7 +8,7 @@ const { PORT, ORIGIN, ID, LOGIN } = process.env;
 
 function serve() {
   const posts = new Map();
-  createServer(async (request, response) => {
+  async function answer(request, response) {
     const { pathname } = new URL(request.url, "http://localhost");
     if (pathname === "/verify") return void response.writeHead(200, { "remote-user": "ann" }).end();
     const method = request.headers["x-http-method-override"] ?? request.method;
@@ -16,7 +16,8 @@ function serve() {
     if (method === "DELETE") posts.delete(pathname);
     else if (method !== "GET") posts.set(pathname, { ...(await json(request).catch(() => ({}))), method, user });
     response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ post: posts.get(pathname) }));
-  }).listen(PORT, "127.0.0.1");
+  }
+  createServer((request, response) => void answer(request, response)).listen(PORT, "127.0.0.1");
 }
 
 async function change(method) {
