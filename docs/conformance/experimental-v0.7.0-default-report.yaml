@@ -1,5 +1,5 @@
 apiVersion: gateway.networking.k8s.io/v1
-date: "2027-01-01T05:27:34Z"
+date: "2027-01-02T08:47:23Z"
 gatewayAPIChannel: experimental
 gatewayAPIVersion: v1.7.1
 implementation:
@@ -8,7 +8,7 @@ implementation:
   organization: gatewright
   project: gatewright
   url: https://gatewright.dev
-  version: v0.6.0
+  version: v0.7.0
 kind: ConformanceReport
 mode: default
 profiles:
