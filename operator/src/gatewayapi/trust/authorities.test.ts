@@ -243,7 +243,7 @@ describe("createAuthorities()", () => {
     const before = graph.computations();
     putBundle(trustBundle("shared", second.certificate));
     graph.settle();
-    assert.equal(graph.computations() - before, 55);
+    assert.equal(graph.computations() - before, 56);
   });
 
   it("warns that revocation lists do not apply to backends", () => {
@@ -266,7 +266,7 @@ describe("createAuthorities()", () => {
       return graph.computations() - before;
     };
     assert.equal(costOf(configMap("shared", { "ca.crt": `${one.certificate}\n`, more: "" })), 1);
-    assert.equal(costOf(configMap("shared", { "ca.crt": two.certificate })), 55);
+    assert.equal(costOf(configMap("shared", { "ca.crt": two.certificate })), 56);
     assert.equal(answers.get("q7")?.bundle, two.certificate);
   });
 });
