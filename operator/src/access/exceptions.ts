@@ -133,8 +133,7 @@ function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Ro
     isStandIn(other.action) ||
     waysOf(rules.host, other).some((way) => sequenceOf(way).some(({ origin }) => deepEqual(origin, filter.origin)));
   const beside = rules.beside(route);
-  const guarded = beside
-    .filter((other) => hasFilter(other) && !isExcepted(other.origin, other.match.path));
+  const guarded = beside.filter((other) => hasFilter(other) && !isExcepted(other.origin, other.match.path));
   if (asksForAny || change === undefined) return guarded.length > 0;
   const result = rewritten(own, own, change);
   if (filter.except?.some((other) => other.path && isAsWide(other, entry) && coversPaths(other.path, result)))

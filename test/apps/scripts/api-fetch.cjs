@@ -23,10 +23,15 @@ function serve() {
 async function change(method) {
   const { default: apiFetch } = require("@wordpress/api-fetch");
   apiFetch.use(apiFetch.createRootURLMiddleware(`${ORIGIN}/wp-json/`));
-  const ask = async (options) => (await apiFetch({ path: `/wp/v2/posts/${ID}`, headers: { authorization: LOGIN }, ...options })).post;
+  const ask = async (options) =>
+    (await apiFetch({ path: `/wp/v2/posts/${ID}`, headers: { authorization: LOGIN }, ...options })).post;
   // Only the Gateways with HTTPS ask the authorization server.
   const author = ORIGIN.startsWith("https:") ? { user: "ann" } : {};
-  assert.deepEqual(await ask({ method: "POST", data: { title: "draft" } }), { title: "draft", method: "POST", ...author });
+  assert.deepEqual(await ask({ method: "POST", data: { title: "draft" } }), {
+    title: "draft",
+    method: "POST",
+    ...author,
+  });
   await ask({ method, ...(method === "PUT" && { data: { title: "final" } }) });
   assert.deepEqual(await ask({}), method === "DELETE" ? undefined : { title: "final", method, ...author });
 }

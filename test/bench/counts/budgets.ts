@@ -27,7 +27,11 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 
 /** The code that these files below operator/src load, with a margin of 5 %. */
 export const startBudgets = {
-  "commands/cli/index.ts": code(128, 202, "the options of all commands, the names of defaults, and the small modules of core"),
+  "commands/cli/index.ts": code(
+    128,
+    202,
+    "the options of all commands, the names of defaults, and the small modules of core",
+  ),
   "commands/operator/index.ts": code(
     1_825,
     3_710,

@@ -274,10 +274,10 @@ func openRow(t *testing.T, s *suite.ConformanceTestSuite, f form, name string) *
 	return row
 }
 
-// apply creates the objects of a manifest, which say BUNDLE for the name and TRUST for the reference.
+// apply creates the objects of a manifest, which say BUNDLE for the name and "TRUST: REFERENCE" for the reference.
 func (r *row) apply(path string) {
 	applier := r.s.Applier
-	applier.ManifestFS = []fs.FS{named{manifests, strings.NewReplacer("BUNDLE", r.name, "TRUST", fmt.Sprintf(r.form.trust, r.name))}}
+	applier.ManifestFS = []fs.FS{named{manifests, strings.NewReplacer("BUNDLE", r.name, "TRUST: REFERENCE", fmt.Sprintf(r.form.trust, r.name))}}
 	applier.MustApplyWithCleanup(r.T, r.s.Client, r.s.TimeoutConfig, path, r.s.CleanupTestResources)
 }
 

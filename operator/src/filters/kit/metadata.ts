@@ -26,7 +26,10 @@ function entriesIn(message: unknown): readonly MetadataEntry[] {
   if (isMessage(message, FilterStateMatcherSchema)) return [{ key: message.key }];
   if (isMessage(message, MetadataMatcherSchema) || isMessage(message, MetadataKeySchema))
     return [
-      { namespace: "filter" in message ? message.filter : message.key, key: String(message.path[0]?.segment.value ?? "") },
+      {
+        namespace: "filter" in message ? message.filter : message.key,
+        key: String(message.path[0]?.segment.value ?? ""),
+      },
     ];
   return Object.entries(message).flatMap(([field, value]) => (field === "shadowRules" ? [] : entriesIn(value)));
 }

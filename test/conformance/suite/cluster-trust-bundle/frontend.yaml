@@ -9,7 +9,7 @@ spec:
     frontend:
       default:
         validation:
-          TRUST
+          TRUST: REFERENCE
   listeners:
     - name: https
       port: 443

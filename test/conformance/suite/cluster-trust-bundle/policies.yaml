@@ -40,4 +40,4 @@ spec:
       name: BUNDLE
   validation:
     hostname: abc.example.com
-    TRUST
+    TRUST: REFERENCE
