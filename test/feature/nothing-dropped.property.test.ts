@@ -154,6 +154,8 @@ describe("Each field of the API", () => {
     /^ServicePolicy .*targetRefs\[0\]\.kind$/,
     // This cluster has neither an access log nor metrics by route.
     /^MeshConfig .* spec\.telemetry\.(failureDetails|dropIdleMetrics)$/,
+    // This cluster has no built-in error page.
+    /^MeshConfig .* spec\.clients\.errorPageSkipsPrograms$/,
     // No listener has the port, which the status says.
     /perPort\[0\]\.tls\./,
     // Settings for what this cluster lacks: the mesh, modules, code of tenants, and special backends.

@@ -55,7 +55,7 @@ describe("createReconciler(): a removed route table", () => {
     envoy.isSubscribed = false;
     clock.advance(60_000);
     assert.deepEqual(await namesAt(80), []);
-    assert.equal(clock.waiting(), 0);
+    assert.equal(clock.waiting(), 1, "only the tick that follows the wall clock");
   });
 
   it("ends with its Gateway", async () => {

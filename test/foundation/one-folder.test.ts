@@ -58,6 +58,7 @@ describe("a kind of backend is one folder", () => {
         (file) => !leftOut.test(file) && !file.includes("/inference-pool/") && read(file).includes("InferencePool"),
       );
     assert.deepEqual(naming.toSorted(), [
+      "charts/src/health-checks.ts",
       "charts/src/operator-roles.ts",
       "constructs/src/backend.ts",
       "constructs/src/references.ts",

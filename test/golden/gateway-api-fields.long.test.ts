@@ -147,7 +147,7 @@ describe("The fields of the Gateway API", function () {
   it("are also translated in the telemetry of a MeshConfig", () => {
     const logged = (namespace: string, name: string) => [{ kind: "HTTPRoute", namespace, name, sectionName: "0" }];
     const accessLog = { only: { routes: logged("shop", "roaming") }, exceptRoutes: logged("other", "foreign") };
-    const subject = withValue(subjectOf("MeshConfig"), ["spec", "telemetry"], { accessLog });
+    const subject = withValue(subjectOf("MeshConfig"), ["spec", "telemetry"], { accessLog, routeMetrics: true });
     const outcomeOf = openTrials(subject);
     const paths = leavesOf(schemaAt(subject.kind, ["spec", "telemetry"]), ["spec", "telemetry"]);
     // Envoy's names of routes have no kind. So a reference's kind decides only whether its status says that it is missing.

@@ -306,6 +306,10 @@ export const writtenRuleCases: readonly Case[] = [
       nodePorts: [{ port: 80, nodePort: 30_080 }],
     },
   ].map((service) => object("MeshConfig", "config.aether.io/v1", { proxy: { service } })),
+  ...[
+    { format: "%RESPONSE_CODE%", json: { status: "%RESPONSE_CODE%" } },
+    { path: "/dev/stderr", collector: { backendRef } },
+  ].map((accessLog) => object("MeshConfig", "config.aether.io/v1", { telemetry: { accessLog } })),
   object("MeshConfig", "config.aether.io/v1", { clients: { sessionCookies: { sameSite: "None", secure: "Never" } } }),
   object("MeshConfig", "config.aether.io/v1", {
     telemetry: { accessLog: { collector: { backendRef: { name: "a" } } } },
@@ -330,7 +334,10 @@ export const writtenRuleCases: readonly Case[] = [
   ...["DERP", "CONNECT", "h2c"].map((name) =>
     object("MeshConfig", "config.aether.io/v1", { clients: { upgrades: [name] } }),
   ),
-  ...[{ mode: "Enabled", provider: { backendRef: xBackend } }].flatMap((tracing) => [
+  ...[
+    { mode: "Enabled", provider: { backendRef: xBackend } },
+    { mode: "Disabled", provider: { backendRef }, serviceName: "a", spanName: "a", samplingRate: { numerator: 1 } },
+  ].flatMap((tracing) => [
     object("MeshConfig", "config.aether.io/v1", { telemetry: { tracing } }),
     object("XTelemetryPolicy", experimental, { targetRefs: [{ group: "", kind: "Gateway", name: "a" }], tracing }),
   ]),
