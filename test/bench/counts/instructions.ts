@@ -20,7 +20,8 @@ export const underValgrind = (folder: string): string =>
 
 /** Parts of a bootstrap. The watchdog's timer wakes the worker, which on a busy machine would happen during every request. */
 export const slowTimers = {
-  stats_flush_interval: "299s",
+  // Envoy demands less than 300 s, and a divisor of the bootstrap's `stats_eviction_interval`.
+  stats_flush_interval: "240s",
   watchdogs: Object.fromEntries(
     ["main_thread_watchdog", "worker_watchdog"].map((name) => [
       name,
