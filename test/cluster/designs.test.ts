@@ -7,7 +7,7 @@ import { defaultOutput } from "../../image/src/arguments.ts";
 import { projectRoot } from "../../image/src/project.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { addresses } from "../lab/index.ts";
-import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
+import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { buildModule } from "../support/native-module.ts";
@@ -90,7 +90,7 @@ spec:
 
 describeInLab("the three designs in a new installation", function () {
   this.timeout(20 * 60_000);
-  slow.describe("after the steps of their page", describeDesigns);
+  describe("after the steps of their page", describeDesigns);
 });
 
 function describeDesigns(): void {

@@ -20,14 +20,12 @@ import { openShop, type UpgradedShop } from "./support/upgraded-shop.ts";
 
 describeInLab("an upgrade", function () {
   this.timeout(30 * 60_000);
-  for (const each of releases)
-    (each === releases.at(-1) ? describe : slow.describe)(`from the release with ${each.title}`, () =>
-      describeUpgrade(each),
-    );
+  const describeFor = (release: unknown) => (release === releases.at(-1) ? describe : slow.describe);
+  for (const each of releases) describeFor(each)(`from the release with ${each.title}`, () => describeUpgrade(each));
   // Earlier releases saved no guards and no certificates.
-  for (const { title, commit } of releases.slice(5))
-    slow.describe(`while a guard, a certificate and settings are kept by the release with ${title}`, () =>
-      describeKeptInputs(commit),
+  for (const each of releases.slice(5))
+    describeFor(each)(`while the release with ${each.title} keeps a guard, a certificate and settings`, () =>
+      describeKeptInputs(each.commit),
     );
   const kubernetes = supportedReleases.kubernetes.oldest;
   slow.describe("on the oldest Kubernetes", () => describeUpgrade(releases[1], { kubernetes }));
