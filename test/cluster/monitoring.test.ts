@@ -10,7 +10,7 @@ import { filterRef } from "../e2e/support/filters.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
-import { makeCertificate } from "../support/certificates.ts";
+import { makeCertificate, makeRevocationList } from "../support/certificates.ts";
 import { type Collector, startCollector } from "../support/collector.ts";
 import { bareManifest } from "../support/manifest.ts";
 import { checkMetrics } from "../support/promtool.ts";
@@ -32,7 +32,20 @@ const inMesh = (name: string) =>
     rules: [{ name: "all", backendRefs: [{ name, port: 8080 }] }],
   });
 
+function clientAuthority() {
+  const authority = makeCertificate({ dnsNames: ["clients"], authority: true });
+  const data = { "ca.crt": authority.certificate, "ca.crl": makeRevocationList(authority) };
+  return { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "clients" }, data };
+}
+const forClients = {
+  ...httpsListener("new.example", "new.tls"),
+  name: "clients",
+  port: 8443,
+  tls: { certificateRefs: [{ name: "new.tls" }], options: { "gatewright.dev/client-ca": "ConfigMap/clients" } },
+};
+
 const shop = () => [
+  clientAuthority(),
   own("MeshConfig", "proxies", { proxy: { replicas: 1 } }),
   own("MeshConfig", "host", { proxy: { replicas: 1, network: "Host" } }),
   secret("old.tls", makeCertificate({ dnsNames: ["old.example"], notAfter: new Date(Date.now() + 86_400_000) })),
@@ -40,6 +53,7 @@ const shop = () => [
   secret("over.tls", makeCertificate({ dnsNames: ["over.example"], notAfter: new Date(Date.now() - 1_000) })),
   gateway("edge", [
     httpListener,
+    forClients,
     ...["old", "new", "over"].map((name) => httpsListener(`${name}.example`, `${name}.tls`)),
   ]),
   JSON.parse(JSON.stringify(gateway("host", [{ ...httpListener, port: 8088 }])).replace("proxies", "host")),
@@ -198,7 +212,8 @@ function describeMonitoring(): void {
     for (const { alert, expr } of prometheus.rules) {
       const series = expr.match(/\b(gatewright|envoy)_\w+(\{[^}]*\}|(?=\[))/g) ?? assert.fail(alert);
       // These have a series only during their fault, which the tests of modules, faults and reasons cover.
-      const duringFaults = /^gatewright_(module_withdrawn|envoy_behind_seconds|rollout_stuck)|_cut_responses/;
+      const duringFaults =
+        /^gatewright_(module_withdrawn|plugin_crashed|envoy_behind_seconds|rollout_stuck)|_cut_responses/;
       for (const selector of series.filter((each) => !duringFaults.test(each))) await results(selector);
     }
   });
