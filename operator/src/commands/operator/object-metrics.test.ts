@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { gatewayClass, httpRoute, joinDocuments } from "../../../../test/e2e/support/manifests.ts";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
-import { createTranslation } from "../../gatewayapi/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
+import { createTranslation, type DesiredStatus } from "../../gatewayapi/index.ts";
 import { expiryMetrics } from "./expiry-metrics.ts";
 import { objectMetrics } from "./object-metrics.ts";
 
@@ -42,6 +43,16 @@ describe("objectMetrics()", () => {
       world.apply(joinDocuments(route("{}"), secret(new Date(seconds * 1000))));
       assert.deepEqual(samples(), [`team-a/tls ${seconds}`]);
     }
+  });
+
+  it("names only the extensions whose plugin has crashed", () => {
+    const statuses = createGraph().source<DesiredStatus>("statuses");
+    for (const [key, type] of Object.entries({ "a/crashed": "Stable", "a/running": "Programmed" })) {
+      const status = { conditions: [{ type, status: "False" }] };
+      statuses.set(`TrafficExtension ${key}`, { kind: "TrafficExtension", key, generation: 1, status });
+    }
+    const metric = objectMetrics({ statuses }).find(({ name }) => name === "gatewright_plugin_crashed");
+    assert.deepEqual(metric?.read(), [{ labels: { extension: "a/crashed" }, value: 1 }]);
   });
 
   it("tells when the last certificate of each CA expires", () => {
