@@ -132,5 +132,5 @@ export { publicLabel, type RuleAccess } from "./routes/index.ts";
 export { isDeclaredGuard } from "./extensions/index.ts";
 export { standInUid } from "./route-objects.ts";
 export { identityOfMatch } from "./warnings/index.ts";
-export { titleOf } from "./trust/index.ts";
+export { titleOf, warningMs } from "./trust/index.ts";
 export { guardedTargetsOf, isKept, prunedGuardWarning } from "./status/index.ts";

@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
 import type { Secret } from "@gatewright/crd-types/core/v1";
 import type { Condition, ObjectMeta } from "@gatewright/crd-types/meta/v1";
+import { warningMs } from "../../../gatewayapi/index.ts";
 import type { Check } from "../cluster-facts.ts";
 import { pathOf } from "../reader.ts";
 import { error, orOk, type Result, warning } from "../result.ts";
@@ -45,8 +46,6 @@ function problemsOf(kind: string, { metadata: { namespace, name }, status = {} }
   const describe = `kubectl -n ${namespace} describe ${kind.toLowerCase()} ${name}`;
   return [...new Set(messages)].map((message) => warning(message, describe));
 }
-
-const warningMs = 14 * 86_400_000;
 
 /** Checks the dates of the CAs with which the operator signs. No status has them. */
 export const checkAuthorities: Check = async ({ reader, installation, namespace, nowMs }) => {
