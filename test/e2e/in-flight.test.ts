@@ -91,17 +91,19 @@ describe("the requests of one namespace", function () {
     return gateway.close();
   });
 
-  /** How many of ten requests reach the backend at a time. The others must get 503, while another backend answers. */
-  async function admitted(path: string): Promise<number> {
-    let refused = 0;
-    const all = Array.from({ length: 10 }, async () => {
-      if ((await send(gateway.target, path)).status === 503) refused++;
-    });
-    await until("all requests", async () => held.length + refused === all.length || undefined);
+  /**
+   * How many of ten requests reach the backend at a time, while another backend answers. Undefined unless the others get
+   * 503: a status can be written before Envoy has the rule, and `/` then takes the requests.
+   */
+  async function admitted(path: string): Promise<number | undefined> {
+    const statuses: number[] = [];
+    const all = Array.from({ length: 10 }, async () => statuses.push((await send(gateway.target, path)).status));
+    await until("all requests", async () => held.length + statuses.length === all.length || undefined);
+    const count = statuses.every((status) => status === 503) ? held.length : undefined;
     assert.equal((await send(gateway.target, "/")).status, 200);
     for (const response of held.splice(0)) response.end();
     await Promise.all(all);
-    return all.length - refused;
+    return count;
   }
   const admits = (path: string, count: number) =>
     until(`${count} at ${path}`, async () => (await admitted(path)) === count || undefined);
@@ -121,7 +123,7 @@ describe("the requests of one namespace", function () {
   });
 
   it("have only a warning for large buffers without a budget", async () => {
-    assert.equal(await admitted("/roomy"), 10);
+    await admits("/roomy", 10);
     await says("ServicePolicy", "roomy", /can buffer 64 MiB, so 4 at a time .* 512 MiB; the class sets no budget/);
   });
 
