@@ -70,7 +70,7 @@ function createClient(keepsSecureCookies = true) {
     const answer = await send({ host, port: Number(port) }, path, { headers: { ...headers, cookie: cookie() } });
     for (const line of [answer.headers["set-cookie"] ?? []].flat()) {
       const [, name = "", value = ""] = /^([^=]*)=([^;]*)/.exec(line) ?? [];
-      if (/max-age=0|1970/i.test(line)) jar.delete(name);
+      if (/;\s*(max-age=0|expires=[^;]* 1970 )/i.test(line)) jar.delete(name);
       else if (keepsSecureCookies || !/;\s*secure/i.test(line)) jar.set(name, value);
     }
     return answer;
@@ -515,7 +515,8 @@ describe("an HTTPFilter with oidc, at a strict provider", function () {
       for (const line of [headers["set-cookie"] ?? []].flat())
         if (Number(/Max-Age=(\d+)/.exec(line)?.[1]) <= 3_600) client.jar.delete(line.slice(0, line.indexOf("=")));
       const idle = new Map(client.jar);
-      assert.equal((await client.get(url(realm), {})).status, 200);
+      const { status } = await client.get(url(realm), {});
+      assert.equal(status, 200, `cookies: ${[...idle.keys()].join(", ")}\n${gateway.output().slice(-2_000)}`);
       client.jar.clear();
       for (const [name, value] of idle) client.jar.set(name, value);
       const { searchParams } = new URL(await client.next(url(realm, `/oauth2/${realm}/logout`)));
