@@ -43,8 +43,8 @@ const litmus =
     assert.match(output, /of ([1-9]\d*) tests run: \1 passed, 0 failed/);
   };
 
-const manual = readFileSync(new URL("../../docs/reference/edge.md", import.meta.url), "utf8");
-const destinationFilter = parse(/### WebDAV.*?```yaml\n(.*?)```/s.exec(manual)?.[1] ?? "");
+const manual = readFileSync(new URL("../../docs/reference/applications.md", import.meta.url), "utf8");
+const destinationFilter = parse(/## WebDAV.*?```yaml\n(.*?)```/s.exec(manual)?.[1] ?? "");
 
 export const webdav: Application = {
   name: "WebDAV: Apache, with litmus and curl",

@@ -11,7 +11,7 @@ import { type Gateway, openGateway } from "./gateways.ts";
 import { openMachine, openWay, timeoutMs } from "./machine.ts";
 
 const ways = ["direct", "plain route", "example", "during edits"];
-const manual = new URL("../../docs/reference/edge.md", import.meta.url);
+const manual = new URL("../../docs/reference/applications.md", import.meta.url);
 
 export function describeApplications(title: string, applications: readonly Application[]): void {
   describe(title, function () {

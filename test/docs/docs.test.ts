@@ -12,7 +12,7 @@ import { type Block, blocksOf, fileOf } from "./examples.ts";
 
 const docs = fileURLToPath(new URL("../../docs", import.meta.url));
 const pages = (await readdir(docs, { recursive: true })).filter(
-  (name) => name.endsWith(".md") && !/^(adr|conformance|performance|reference\/filters)\//.test(name),
+  (name) => name.endsWith(".md") && !/^(adr|conformance|performance)\//.test(name),
 );
 const commands = join(docs, "reference/commands");
 /** The Gateway and backend that pages share by a link to `base.yaml`. */
@@ -30,7 +30,9 @@ for (const page of pages) {
     let folder: string;
     let blocks: readonly Block[];
     before(async () => {
-      const needsBase = (await readFile(join(docs, page), "utf8")).includes("[`base.yaml`](");
+      const text = await readFile(join(docs, page), "utf8");
+      const showsFilterAlone = page.startsWith("reference/filters/") && !text.includes("\nkind: Gateway\n");
+      const needsBase = showsFilterAlone || text.includes("[`base.yaml`](");
       blocks = [...(needsBase ? base : []), ...(await blocksOf(join(docs, page)))];
     });
     beforeEach(async () => {

@@ -37,7 +37,7 @@ const filtersFor = (issuer: string): Record<string, readonly object[]> => ({
   ],
   cookies: [{ lua: { inlineCode: recipe("guides/rewrite.md", "local function rewrite") } }],
   tokens: [
-    { jwt: parse(recipe("reference/filters/jwt_authn.md", "providers:").replaceAll("https://id.example.com", issuer)) },
+    { jwt: parse(recipe("reference/filters/jwt.md", "providers:").replaceAll("https://id.example.com", issuer)) },
   ],
   oidc: [{ oidc: { issuer, clientID: "app", clientSecretFrom: { name: "values" } } }],
   forwarded: [{ forwardAuth: { backendRef, path: "/?status=401", signInURL: "/start?a&rd={path}" } }],

@@ -1,4 +1,4 @@
-// The typed forms of docs/reference/edge.md on a real Envoy.
+// The typed forms of docs/reference/filters on a real Envoy.
 import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { type IncomingMessage, request, type RequestListener } from "node:http";

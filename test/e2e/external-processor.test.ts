@@ -1,4 +1,4 @@
-// docs/reference/external-processor.md on a real Envoy, with a real gRPC server.
+// docs/reference/filters/externalProcessor.md on a real Envoy, with a real gRPC server.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type IncomingMessage, request, type RequestListener } from "node:http";

@@ -3,9 +3,8 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http2";
 import { buffer } from "node:stream/consumers";
-import { fileURLToPath } from "node:url";
 import { extensionFilterNames, knownFilters, needsOwnRoute, traitsOfName } from "../../operator/src/filters/index.ts";
-import { blocksOf } from "../docs/examples.ts";
+import { exampleOf } from "../docs/filter-pages.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send } from "../support/http-client.ts";
 import { filterEffects, withOwnKey } from "./support/filter-effects.ts";
@@ -34,11 +33,9 @@ async function manifestsOf(
   { page, name, places }: (typeof filters)[number],
   backendPort: number,
 ): Promise<readonly string[]> {
-  const [example] = await blocksOf(fileURLToPath(new URL(`../../docs/reference/filters/${page}.md`, import.meta.url)));
-  assert.ok(example !== undefined, page);
   const targets = places.includes("service") ? `  targetRefs: [{name: ${name}}]\n` : "";
   return [
-    withOwnKey(example.text)
+    withOwnKey(await exampleOf(page))
       .replaceAll(" namespace: demo", " namespace: team-a")
       .replace("spec:\n", `spec:\n${targets}`),
     h2cService(name, backendPort),

@@ -1,4 +1,4 @@
-// docs/reference/lua.md on a real Envoy.
+// docs/reference/filters/lua.md on a real Envoy.
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
@@ -99,7 +99,7 @@ describe("an HTTPFilter with Lua", function () {
       request.resume().on("end", () => response.end("a".repeat(900_000))),
     );
     [port, examplePort] = await Promise.all([freePort(), freePort()]);
-    const [example] = await blocksOf(fileURLToPath(new URL("../../docs/reference/lua.md", import.meta.url)));
+    const [example] = await blocksOf(fileURLToPath(new URL("../../docs/reference/filters/lua.md", import.meta.url)));
     const keys = { apiVersion: "v1", kind: "Secret", metadata: { name: "keys", namespace: "team-a" } };
     const extension = {
       apiVersion: "extensions.istio.io/v1alpha1",

@@ -1,4 +1,4 @@
-// docs/reference/lua.md#limits on a real Envoy.
+// docs/reference/filters/lua.md#limits on a real Envoy.
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";

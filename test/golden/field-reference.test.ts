@@ -1,13 +1,14 @@
 // `npm run golden` generates docs/reference/fields.md and the page of each kind from the CRDs, and the tables from what
 // translation accepts.
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { Schema } from "@gatewright/crd-types/schema";
+import { filterPage } from "../docs/filter-pages.ts";
 import { attachmentTable } from "../support/attachment-table.ts";
 import { fieldReference } from "../support/field-reference.ts";
 import { schemaAt } from "../support/fields.ts";
 import { gatewaySettingsTable } from "../support/gateway-settings-table.ts";
-import { parseDocuments } from "../support/golden.ts";
+import { checkPage, parseDocuments } from "../support/golden.ts";
 
 const definitions = [
   ...["httpfilters", "meshconfigs", "servicepolicies"].map((plural) => `gatewright/config.aether.io_${plural}`),
@@ -20,7 +21,12 @@ const intro = `# Fields of HTTPFilter, MeshConfig, ServicePolicy, TrafficExtensi
 Each kind has a page with every field of \`spec\`, with its type, its limits and its default. \`kubectl explain httpfilter.spec\` shows the same descriptions in a
 cluster. To find the field for a task, see [Where do I set …?](where.md). \`npm run golden\` writes these pages from the Go types and the code.
 
-Write a *duration* like \`500ms\`, \`10s\` or \`1h30m\`. A *size* is a number of bytes, like \`1048576\`, \`512Ki\` or \`8Mi\`.`;
+Write a *duration* like \`500ms\`, \`10s\` or \`1h30m\`. A *size* is a number of bytes, like \`1048576\`, \`512Ki\` or \`8Mi\`. *String ≤253* means at most 253 characters.
+
+## References
+
+A reference to a Secret or ConfigMap has the object's \`name\`, and usually the \`key\` of an entry. Its \`namespace\` defaults to that of the referring object,
+and another one needs a ReferenceGrant. Where both kinds are allowed, \`kind\` defaults to \`Secret\`.`;
 
 const tables = async () => ({
   HTTPFilter: `### Where each form attaches
@@ -42,10 +48,15 @@ describe("docs/reference/fields.md", function () {
   this.timeout(60_000);
 
   it("documents every field of the CRDs", async () => {
-    for (const [name, text] of fieldReference(intro, definitions.flatMap(parseDocuments), await tables())) {
-      const page = new URL(`../../docs/reference/${name}`, import.meta.url);
-      if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, text);
-      else assert.equal(readFileSync(page, "utf8"), text);
+    const { pages, forms } = fieldReference(intro, definitions.flatMap(parseDocuments), await tables());
+    for (const [name, text] of pages) checkPage(new URL(`../../docs/reference/${name}`, import.meta.url), text);
+    for (const [form, fields] of forms) {
+      const text = readFileSync(filterPage(form), "utf8");
+      assert.match(text, new RegExp(`^# .+ \\(\`${form}\`\\)\n\n[^#][^]*?\n## Example\n[^]*\n## Fields\n`));
+      checkPage(
+        filterPage(form),
+        text.replace(/(?<=\n## Fields\n)[^]*?(?=\n## |$)/, () => `\n${fields}\n`),
+      );
     }
   });
 });

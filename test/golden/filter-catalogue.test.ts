@@ -1,46 +1,68 @@
-// `npm run golden` writes the index of docs/reference/filters, and each page down to its example, from the table of filters.
-import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
-import { needsOwnRoute, type Traits, traitsOfName } from "../../operator/src/filters/index.ts";
+// `npm run golden` writes the index of docs/reference/filters, and what each page says of Envoy's filter, from the
+// table of filters. field-reference.test.ts writes the fields of the typed forms.
+import { readFileSync } from "node:fs";
+import { needsOwnRoute, traitsOfName } from "../../operator/src/filters/index.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/index.ts";
 import { type KnownFilter, knownFilters, unavailableFilters } from "../../operator/src/xds/extension/index.ts";
+import { filterPage, isTypedForm, typedFormOf } from "../docs/filter-pages.ts";
+import { wrap } from "../support/field-reference.ts";
+import { schemaAt } from "../support/fields.ts";
+import { checkPage } from "../support/golden.ts";
 
 const short = (name: string) => name.slice(name.lastIndexOf(".") + 1);
-const pageOf = (name: string) => new URL(`../../docs/reference/filters/${name}.md`, import.meta.url);
+const yesOrNo = (value: boolean | undefined) => (value ? "yes" : "no");
 
-function onService(traits: Traits): string {
-  if (needsOwnRoute(traits))
-    return "It is not for Services or backendRefs. In the [fixed order](../filter-order.md#the-fixed-order) of a rule, it runs early";
-  const isLast = traits.changesMessages && !traits.isCors;
-  return `On a Service, it [runs ${isLast ? "after" : "before"}](../httpfilter.md#order) a rule's filters`;
+const allowance = ({ reason, byDefault }: KnownFilter) =>
+  `It is [${byDefault ? "allowed" : "not allowed"} by default](../httpfilter.md#allowed-filters), because ${reason.startsWith("a ") ? reason : `it ${reason}`}.`;
+
+/** A typed form's page ends with Envoy's filter. Any other page begins with it. */
+function withFacts(text: string, filter: KnownFilter): string {
+  const { name, does, perRoute } = filter;
+  if (!(short(name) in typedFormOf))
+    return `# ${short(name)}\n\n${wrap(`\`${name}\` ${does}. ${allowance(filter)}`, "")}\n\n${text.slice(text.indexOf("## Example"))}`;
+  const facts = `The [opaque form](../httpfilter.md#two-forms) is \`${name}\`, with the \`@type\` \`type.googleapis.com/${perRoute.typeName}\`.`;
+  const [before, after = ""] = text.split("\n## Envoy's own form\n\n");
+  const rest = after.slice(after.indexOf("\n\n"));
+  return `${before}\n## Envoy's own form\n\n${wrap(filter.byDefault ? facts : `${facts} ${allowance(filter)}`, "")}${rest}`;
 }
 
-function facts({ name, does, reason, perRoute, byDefault }: KnownFilter): string {
+function rowOf({ name, does, byDefault }: KnownFilter): string {
   const traits = traitsOfName(name);
-  return `# ${short(name)}
-
-\`${name}\` ${does}.
-
-- \`@type\`: \`type.googleapis.com/${perRoute.typeName}\`
-- [${byDefault ? "Allowed" : "Not allowed"} by default](../httpfilter.md#allowed-filters), because ${reason.startsWith("a ") ? reason : `it ${reason}`}.
-- It is ${traits.isGuard ? "a" : "not a"} [guard](../httpfilter.md#invalid-filters), and its opaque form [${traits.isInstant ? "never makes" : "may make"} a request wait](../httpfilter.md#number-of-filters).
-- ${onService(traits)}.
-- It has no effect until you [attach it](../httpfilter.md#attach-a-filter).
-
-`;
+  const onService = needsOwnRoute(traits) ? "never" : traits.changesMessages && !traits.isCors ? "after" : "before";
+  const form = typedFormOf[short(name)];
+  const purpose = form === undefined ? does : `as \`${form}\``;
+  const link = form === undefined ? `${short(name)}.md` : `${form}.md#envoys-own-form`;
+  return `| [${short(name)}](${link}) | ${purpose} | ${[byDefault, traits.isGuard, !traits.isInstant].map(yesOrNo).join(" | ")} | ${onService} |`;
 }
+
+/** The title of a typed form's page, as a link. */
+const itemOf = (form: string) => `- [${/^# (.*)/.exec(readFileSync(filterPage(form), "utf8"))?.[1]}](${form}.md)`;
 
 const unavailable = [...Map.groupBy(unavailableFilters, ([, reason]) => reason)].map(
   ([reason, filters]) => `| ${filters.map(([name]) => short(name)).join(", ")} | ${reason} |`,
 );
 
-const index = `# Catalogue of filters
+const index = () => `# Catalogue of filters
 
-Every HTTP filter of Envoy ${envoyVersion.replace(/\.\d+$/, "")}, and whether an [HTTPFilter](../httpfilter.md) can use it. Each page has an example that the tests run on Envoy.
+An [HTTPFilter](../httpfilter.md) has one of these filters. It has no effect until you [attach it](../httpfilter.md#attach-a-filter).
 
-| filter | what it does | allowed by default |
-|---|---|---|
-${[...knownFilters.values()].map(({ name, does, byDefault }) => `| [${short(name)}](${short(name)}.md) | ${does} | ${byDefault ? "yes" : "no"} |`).join("\n")}
+## Typed filters
+
+${Object.keys(schemaAt("HTTPFilter", ["spec"]).properties ?? {})
+  .filter(isTypedForm)
+  .map(itemOf)
+  .join("\n")}
+
+## Envoy's filters
+
+The [opaque form](../httpfilter.md#two-forms) takes these HTTP filters of Envoy ${envoyVersion.replace(/\.\d+$/, "")}. The table says whether each is
+[allowed by default](../httpfilter.md#allowed-filters), is a [guard](../httpfilter.md#invalid-filters), and
+[may make a request wait](../httpfilter.md#number-of-filters). On a Service, a filter runs before or after the rule's filters. One with "never" works on neither
+a Service nor a backendRef.
+
+| filter | what it does | allowed | guard | waits | on a Service |
+|---|---|---|---|---|---|
+${[...knownFilters.values()].map(rowOf).join("\n")}
 
 ## Not available
 
@@ -49,19 +71,13 @@ ${[...knownFilters.values()].map(({ name, does, byDefault }) => `| [${short(name
 ${unavailable.join("\n")}
 `;
 
-function checkPage(page: URL, text: string): void {
-  if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, text);
-  else assert.equal(readFileSync(page, "utf8"), text);
-}
-
 describe("docs/reference/filters", () => {
-  it("lists every filter of Envoy", () => checkPage(pageOf("README"), index));
+  it("lists every typed form, and every filter of Envoy", () => checkPage(filterPage("README"), index()));
 
   it("has the facts of each filter on its page", () => {
     for (const filter of knownFilters.values()) {
-      const page = pageOf(short(filter.name));
-      const text = readFileSync(page, "utf8");
-      checkPage(page, facts(filter) + text.slice(text.indexOf("## Example")));
+      const page = filterPage(short(filter.name));
+      checkPage(page, withFacts(readFileSync(page, "utf8"), filter));
     }
   });
 });

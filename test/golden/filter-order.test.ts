@@ -90,7 +90,7 @@ describe("golden: the fixed order of filters", function () {
     ));
 
   it("is what the docs show", () => {
-    const page = new URL("../../docs/reference/filter-order.md", import.meta.url);
+    const page = new URL("../../docs/reference/filter-laws.md", import.meta.url);
     const text = readFileSync(page, "utf8");
     const table = `\n\n${tableOf(names, new Map(places))}\n\n`;
     const wanted = text.replace(/(?<=writes this table\. -->)[^]*(?=<!-- end of the table)/, () => table);

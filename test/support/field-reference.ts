@@ -1,18 +1,23 @@
 import { unitOf } from "../../codegen/src/api/describe-fields.ts";
 import { isFields, textOf } from "../../operator/src/core/lib/index.ts";
+import { isTypedForm } from "../docs/filter-pages.ts";
 
 /** Sections of the overview, by kind. */
 type Tables = Readonly<Record<string, string>>;
 
 /**
  * An overview of these kinds, and a page for each with every field that a person writes, by their paths below
- * docs/reference. They are made from the CustomResourceDefinitions.
+ * docs/reference. The fields of HTTPFilter's typed forms come separately, for the pages of the filters. All are made
+ * from the CustomResourceDefinitions.
  */
-export function fieldReference(intro: string, definitions: readonly unknown[], tables: Tables): Map<string, string> {
+export function fieldReference(intro: string, definitions: readonly unknown[], tables: Tables) {
   const listed = new Map<string, string>();
   const kinds = definitions.map((definition) => describeKind(definition, tables, listed));
   const overview = `${[intro, ...kinds.map(({ section }) => section)].join("\n\n")}\n`;
-  return new Map([["fields.md", overview], ...kinds.map(({ file, page }) => [file, page] as const)]);
+  return {
+    pages: new Map([["fields.md", overview], ...kinds.map(({ file, page }) => [file, page] as const)]),
+    forms: new Map(kinds.flatMap(({ forms }) => forms)),
+  };
 }
 
 function describeKind(definition: unknown, tables: Tables, listed: Map<string, string>) {
@@ -29,12 +34,19 @@ function describeKind(definition: unknown, tables: Tables, listed: Map<string, s
     `See [all fields of ${kind}](${file}).`,
     ...(kind in tables ? [tables[kind]] : []),
   ].join("\n\n");
+  const fields = at(at(schema, "properties"), "spec");
+  const isForm = (name: string) => kind === "HTTPFilter" && isTypedForm(name);
+  const own = itemsOf(fields, [kind], listed, (name) => !isForm(name));
+  const forms = Object.keys(at(fields, "properties") ?? {})
+    .filter(isForm)
+    .map((form) => [form, itemsOf(fields, [kind], listed, (name) => name === form).join("\n")] as const);
   const page = [
     `# Fields of ${kind}`,
-    `These are the fields of \`spec\`. The [overview](../fields.md#${kind.toLowerCase()}) describes the kind, and says how to write durations and sizes.`,
-    itemsOf(at(at(schema, "properties"), "spec"), [kind], listed).join("\n"),
+    `These are the fields of \`spec\`. The [overview](../fields.md#${kind.toLowerCase()}) describes the kind, and explains the types.`,
+    ...(forms.length > 0 ? ["Each [typed filter](../filters/README.md) has its fields on its own page."] : []),
+    own.join("\n"),
   ].join("\n\n");
-  return { file, section, page: `${page}\n` };
+  return { file, section, forms, page: `${page}\n` };
 }
 
 /** Kubernetes documents these types. */
@@ -51,25 +63,55 @@ const isPartOfPod = (path: readonly string[], name: string): boolean =>
     : name === "env" && /^(?:initContainers|sidecars)$/.test(path.at(-1) ?? "");
 
 /** An item for each field, with those of its fields below it. `listed` has the first place of each set of fields. */
-function itemsOf(schema: unknown, path: readonly string[], listed: Map<string, string>): readonly string[] {
+function itemsOf(
+  schema: unknown,
+  path: readonly string[],
+  listed: Map<string, string>,
+  isWanted = (_name: string) => true,
+): readonly string[] {
   const properties = at(schema, "properties");
   if (!isFields(properties)) return [];
   const required = at(schema, "required");
   const indent = "  ".repeat(path.length - 1);
   return Object.entries(properties).flatMap(([name, field]) => {
+    if (!isWanted(name)) return [];
     const within = at(field, "type") === "array" ? at(field, "items") : field;
     const fields = JSON.stringify(at(within, "properties"));
+    const reference = name.endsWith("From") ? referenceOf(within) : undefined;
     const earlier = isPartOfPod(path, name) ? "a Pod" : (ofKubernetes.get(name) ?? listed.get(fields));
-    if (fields !== undefined && earlier === undefined) listed.set(fields, `\`${[...path, name].join(".")}\``);
+    const listsFields = earlier === undefined && reference === undefined;
+    if (fields !== undefined && listsFields) listed.set(fields, linkTo([...path, name]));
     const facts = [
-      typeOf(name, field),
+      reference ?? typeOf(name, field),
       defaultOf(field),
       Array.isArray(required) && required.includes(name) ? "required" : "",
       earlier === undefined ? "" : `fields as in ${earlier}`,
     ].filter(Boolean);
     const item = `${indent}- \`${name}\` (${facts.join("; ")})${describe(name, field)}`;
-    return [wrap(item, `${indent}  `), ...(earlier === undefined ? itemsOf(within, [...path, name], listed) : [])];
+    return [wrap(item, `${indent}  `), ...(listsFields ? itemsOf(within, [...path, name], listed) : [])];
   });
+}
+
+function linkTo([kind = "", ...path]: readonly string[]): string {
+  const [first = ""] = path;
+  const page =
+    kind === "HTTPFilter" && isTypedForm(first) ? `filters/${first}.md#fields` : `fields/${kind.toLowerCase()}.md`;
+  return `[\`${path.join(".")}\`](../${page})`;
+}
+
+/** What is special about a reference to a Secret or ConfigMap. The overview describes the fields of them all. */
+function referenceOf(schema: unknown): string | undefined {
+  const properties = at(schema, "properties");
+  if (!/^(key,)?(kind,)?name,namespace$/.test(Object.keys(properties ?? {}).join())) return undefined;
+  const [key, kind] = [at(properties, "key"), at(properties, "kind")];
+  const kinds = kind === undefined ? "Secret" : optionsOf(kind).replaceAll("`", "");
+  const entry =
+    key === undefined
+      ? ""
+      : at(key, "default") === undefined
+        ? " with `key`"
+        : `, default key \`${format(at(key, "default"))}\``;
+  return `${kinds} [reference](../fields.md#references)${entry}`;
 }
 
 /** The type of a field with its limits, such as "list of ≤16 objects". */
@@ -82,7 +124,7 @@ function typeOf(name: string, schema: unknown): string {
   if (type === "array") return `list of ${upTo(schema, "maxItems")}${pluralOf(at(schema, "items"))}`;
   const members = at(schema, "additionalProperties");
   if (members !== undefined) return `map of ${upTo(schema, "maxProperties")}${pluralOf(members)}`;
-  if (at(schema, "maxLength") !== undefined) return `string of ${upTo(schema, "maxLength")}characters`;
+  if (at(schema, "maxLength") !== undefined) return `string ≤${format(at(schema, "maxLength"))}`;
   if (type === "object" && at(schema, "properties") === undefined) return "any object";
   return `${type}${rangeOf(schema)}`;
 }
@@ -123,7 +165,7 @@ function describe(name: string, schema: unknown): string {
 }
 
 /** Breaks lines before 160 characters, but not where Markdown would start a block. */
-function wrap(text: string, indent: string): string {
+export function wrap(text: string, indent: string): string {
   const [first = "", ...words] = text
     .split(/(?<=\S)\s+(?![-+*>#]|\d+[.)])/)
     .map((word) => word.replaceAll(/\s*\n\s*/g, " "));

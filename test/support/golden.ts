@@ -53,3 +53,9 @@ const inputsOf = (folder: string) =>
   globSync("*.in.yaml", { cwd: pathOf(folder) })
     .map(nameOf)
     .sort();
+
+/** Compares a generated page of the manual with its file, or rewrites the file. */
+export function checkPage(page: string | URL, text: string): void {
+  if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, text);
+  else assert.equal(readFileSync(page, "utf8"), text);
+}

@@ -1,11 +1,10 @@
 // The features that a route, a policy or a filter can have, with random values. They come from the schemas and from the
 // examples in docs/reference/filters, so a new one joins by itself.
-import { readdir } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
 import { ruleProblems } from "@gatewright/crd-types/rules";
 import { applyDefaults, validate } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { blocksOf } from "../../docs/examples.ts";
+import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
+import { exampleOf } from "../../docs/filter-pages.ts";
 import { parseDocuments } from "../../support/golden.ts";
 
 type Schema = Parameters<typeof validate>[0];
@@ -134,13 +133,10 @@ export const featuresOf = <Of extends string>(of: Of, schema: Schema | undefined
 
 /** The filters that have no typed form, as their pages show them. */
 async function opaqueFilters(): Promise<readonly Feature[]> {
-  const folder = fileURLToPath(new URL("../../../docs/reference/filters/", import.meta.url));
   const features: Feature[] = [];
-  for (const page of (await readdir(folder)).toSorted()) {
-    const [example] = await blocksOf(folder + page);
-    const [first] = (example?.language === "yaml" ? parseDocuments(example.text) : []) as readonly { spec?: Fields }[];
+  for (const name of extensionFilterNames.map((filter) => filter.slice(filter.lastIndexOf(".") + 1)).toSorted()) {
+    const [first] = parseDocuments(await exampleOf(name)) as readonly { spec?: Fields }[];
     const { spec } = first ?? {};
-    const name = page.replace(".md", "");
     if (spec?.["filter"] !== undefined)
       features.push({
         name,

@@ -1,5 +1,5 @@
 // The filters that a request passes. Only this file knows where hosts, routes and backends store their lists, and in which
-// sequence these run: docs/reference/filter-order.md
+// sequence these run: docs/reference/filter-laws.md
 import { type BackendFilters, type RequestFilter, seenFrom } from "./request-filter.ts";
 import type { WeightedBackend } from "./route-action.ts";
 import type { Route, VirtualHost } from "./route.ts";

@@ -1,5 +1,5 @@
 // One thread fetches the keys of all tenants, so each namespace may use only a share of it:
-// docs/reference/filters/jwt_authn.md#limits
+// docs/reference/filters/jwt.md#limits
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { byAge } from "../created-at.ts";

@@ -1,4 +1,4 @@
-// What the written order of a rule's filters means in a class: docs/reference/filter-order.md
+// What the written order of a rule's filters means in a class: docs/reference/filter-laws.md
 import { filtersOfRule, isStandIn, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { headerModifier, isOf, keptHeaders } from "../../filters/index.ts";
 import { listed } from "../messages.ts";

@@ -1,4 +1,4 @@
-// Wrong values in the settings of docs/reference/edge.md: each is an error at its field.
+// Wrong values in the settings of docs/reference/filters: each is an error at its field.
 import assert from "node:assert/strict";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { check } from "./check.ts";

@@ -1,4 +1,4 @@
-// Reports the rules and listeners whose filters do not run as they are written: docs/reference/filter-order.md
+// Reports the rules and listeners whose filters do not run as they are written: docs/reference/filter-laws.md
 import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import type { Change } from "../../core/store/index.ts";
 import { misordersAt, misordersOf, parseRouteKey, swapsOf } from "../../gatewayapi/index.ts";

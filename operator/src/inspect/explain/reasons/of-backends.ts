@@ -89,7 +89,7 @@ export const ofBackends = {
     text: "no data has flowed for too long",
     field: "`idleTimeout` of an HTTPFilter, or `clients.streamIdleTimeout`",
     cure: "Raise it, or let the application send heartbeats.",
-    page: "edge.md#idle-timeout",
+    page: "filters/idleTimeout.md",
     symptom: "504 or 408 `stream timeout`",
     details: ["stream_idle_timeout"],
     flags: ["SI"],

@@ -72,7 +72,7 @@ export const ofRoutes = {
     text: "the rule answers by itself",
     field: "`RequestRedirect` or `directResponse`",
     cure: "If a backend should answer, remove that filter.",
-    page: "edge.md#direct-responses",
+    page: "filters/directResponse.md",
     symptom: "the status that the rule states",
     details: ["direct_response"],
   },
