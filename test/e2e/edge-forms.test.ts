@@ -44,6 +44,7 @@ const filters = {
     errorPages: { backendRef: to("pages"), path: "/{status}.html", statuses: [401, 404, 410, 413, 503, 504] },
   },
   outer: { errorPages: { backendRef: to("pages"), path: "/outer", statuses: [404] } },
+  fixed: { errorPages: { bodyFrom: { name: "sorry", key: "page" }, statuses: [401, 404, 503] } },
   pageless: { errorPages: { backendRef: to("empty"), statuses: [404] } },
 };
 
@@ -67,6 +68,8 @@ const hosts = {
   slow: ["app", "pages", "idle"],
   down: ["empty", "pages"],
   pageless: ["app", "pageless"],
+  fixed: ["app", "auth", "fixed"],
+  "fixed-down": ["empty", "fixed"],
   all: ["echo", "auth", "body", "pages"],
   tiny: ["echo", "auth", "tiny"],
   "a.inner": ["echo", "auth", "pages"],
@@ -105,6 +108,15 @@ const loginServer: RequestListener = (incoming, response) => {
 };
 
 const largePage = "\0é%00ab".repeat(32_768);
+
+const fixedPage = '<p style="width: 100%">é %00 %RESPONSE_CODE% ]]</p>\n';
+const sorry = (page: string) =>
+  JSON.stringify({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "sorry", namespace: "team-a" },
+    data: { page },
+  });
 
 const pageServer: RequestListener = ({ url, headers }, response) => {
   response.writeHead(url === "/410.html" ? 404 : 200, { "content-type": "text/html" });
@@ -164,7 +176,9 @@ describe("typed forms for an edge", function () {
       httpRoute("moved", "moved", rules({ filters: [filterRef("groups"), redirect] })),
       httpRoute("auth", "auth", rules(byUser, rule("echo", "auth"))),
     ];
-    gateway = await startStandalone({ files: { "all.yaml": joinDocuments(gatewayClass, ...objects) } });
+    gateway = await startStandalone({
+      files: { "all.yaml": joinDocuments(gatewayClass, ...objects), "sorry.yaml": sorry(fixedPage) },
+    });
     await gateway.outputWhen((text) => text.includes("Envoy is ready"));
     await eventually({ port, host: "groups" }, "/", ({ status }) => status === 200);
   });
@@ -353,6 +367,29 @@ describe("typed forms for an edge", function () {
         );
         assert.partialDeepStrictEqual(await ask(host, path, { method: "HEAD" }), { ...page, body: "" });
       });
+
+    it("serves the page of a ConfigMap, and follows its edits", async () => {
+      const headers = { "content-type": "text/html; charset=utf-8" };
+      for (const [host, path, cookie, status] of [
+        ["fixed", "/404/3000000", "200", 404],
+        ["fixed", "/404/0", "200", 404],
+        ["fixed", "/", "401", 401],
+        ["fixed-down", "/", "", 503],
+      ] as const) {
+        const page = { status, headers, body: fixedPage };
+        assert.partialDeepStrictEqual(await ask(host, path, { headers: { cookie } }), page);
+        assert.partialDeepStrictEqual(await ask(host, path, { headers: { cookie }, method: "HEAD" }), {
+          ...page,
+          body: "",
+        });
+      }
+      assert.equal((await ask("fixed", "/500/2", { headers: { cookie: "200" } })).body, "xx");
+      const largest = "y".repeat(65_536);
+      await gateway.write("sorry.yaml", sorry(largest));
+      await eventually({ port, host: "fixed-down" }, "/", ({ body }) => body === largest);
+      await gateway.write("sorry.yaml", sorry(`${largest}y`));
+      await gateway.outputWhen((text) => text.includes("bodyFrom: has 65537 bytes, and a page can have at most 65536"));
+    });
 
     it("serves a page while the client is still sending", async () => {
       assert.equal((await post("all", 2 ** 20 + 1)).body, "/413.html 413 /");

@@ -93,6 +93,17 @@ describe("ServicePolicy", function () {
       response.writeHead(fails ? 500 : 200).end(name);
     });
 
+  /** The pods a and b have three quarters of the weight, and c the rest. Only the first Service has a policy. */
+  const canary = (hashAcrossBackends: boolean) => {
+    const name = `across-${hashAcrossBackends}`;
+    const loadBalancing = { algorithm: "Maglev", hashBy: [{ type: "Header", name: "X-User" }], hashAcrossBackends };
+    const backendRefs = [name, `${name}-next`].map((each, index) => ({ name: each, port: 80, weight: [3, 1][index] }));
+    return joinDocuments(
+      service(`${name}-next`, pods.slice(2)),
+      served(name, pods.slice(0, 2), { loadBalancing }, { backendRefs }),
+    );
+  };
+
   before(async () => {
     pods = await Promise.all(["a", "b", "c"].map(startPod));
     others = await Promise.all([grpcServer(1), grpcServer(2), proxyProtocolServer()].map(listening));
@@ -108,6 +119,7 @@ describe("ServicePolicy", function () {
       ...hashes.map(([by]) =>
         served(by.type.toLowerCase(), pods, { loadBalancing: { algorithm: "RingHash", hashBy: [by] } }),
       ),
+      ...[true, false].map(canary),
       served("turns", pods, roundRobin),
       served("random", pods, { loadBalancing: { algorithm: "Random" } }),
       served("checked", pods, checked),
@@ -154,6 +166,24 @@ describe("ServicePolicy", function () {
       }
       assert.ok(used.size > 1);
     });
+
+  it("keeps a user on one backend of a rule with hashAcrossBackends, and keeps the weights", async () => {
+    for (const host of ["across-true", "across-false"])
+      for (const pod of ["a", "b", "c"]) await eventually({ port, host }, "/", ({ body }) => body === pod);
+    const podsOfUsers = async (host: string) => {
+      const seen = [];
+      for (let user = 0; user < 80; user++) {
+        const three = await Promise.all([1, 2, 3].map(() => ask(host, { headers: { "x-user": `user-${user}` } })));
+        seen.push([...new Set(three.map(({ body }) => body))].join(""));
+      }
+      return seen;
+    };
+    const sticky = await podsOfUsers("across-true");
+    assert.deepEqual([...new Set(sticky)].toSorted(), ["a", "b", "c"]);
+    const onCanary = sticky.filter((pod) => pod === "c").length;
+    assert.ok(onCanary >= 10 && onCanary <= 30, `${onCanary} of 80`);
+    assert.ok((await podsOfUsers("across-false")).some((seen) => seen.length > 1));
+  });
 
   it("takes turns with RoundRobin, and not with Random", async () => {
     assert.match((await bodies("turns", 30)).join(""), /^(...)\1+$/);

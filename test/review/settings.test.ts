@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { run } from "../explain/support/command.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
-import { gateway, route, rule } from "./support/site.ts";
+import { filter, gateway, route, rule } from "./support/site.ts";
 import { diffOf } from "./support/versions.ts";
 
 const having = (name: string, value: string) => rule({ headers: [{ name, value }] }, "special");
@@ -32,6 +32,26 @@ describe("the settings for connections", function () {
       const { changes, gaps } = diffOf(site({}), site(edit));
       assert.equal(("clients" in edit ? gaps : changes).length, 1);
     });
+
+  it("diff reports a hash that chooses among backends, and their order", () => {
+    const canary = (hashAcrossBackends: boolean, ...names: readonly string[]) =>
+      site(
+        { loadBalancing: { ...edits.Maglev.loadBalancing, hashAcrossBackends } },
+        rule("/canary", "", [], { backendRefs: names.map((name) => ({ name, port: 80 })) }),
+      );
+    const sticky = canary(true, "app", "next");
+    const changesFrom = (before: string) => JSON.stringify(diffOf(before, sticky).changes);
+    assert.match(changesFrom(canary(false, "app", "next")), /hashAcrossBackends: false -> true/);
+    assert.match(changesFrom(canary(true, "next", "app")), /a hash of path chooses among .*?app:80, .*?next:80/);
+  });
+
+  it("diff reports an edit of the ConfigMap with an error page", () => {
+    const withPage = (page: string) =>
+      site({}, rule("/shop", "app", ["sorry"])) +
+      filter("sorry", { errorPages: { statuses: [503], bodyFrom: { name: "sorry", key: "page" } } }) +
+      `---\n${JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "sorry", namespace: "shop" }, data: { page } })}\n`;
+    assert.equal(diffOf(withPage("old"), withPage("new")).changes.length, 1);
+  });
 
   const arrivals = [
     [{ httpsPorts: [80], maxConnections: 9 }, having("x-forwarded-proto", "https")],

@@ -596,3 +596,33 @@ describeRule("path-case", {
   "a script that compares the path": [ignoringCase('h:headers():get(":path")'), /also takes \/A, and the script/],
   "a script that ignores case too": [ignoringCase('h:headers():get(":path"):lower()')],
 });
+
+const hashing = (name: string, hashAcrossBackends?: boolean, type = "ClientAddress") =>
+  manifest("ServicePolicy", `shop/${name}`, {
+    targetRefs: [{ name }],
+    loadBalancing: { algorithm: "Maglev", hashBy: [{ type }], hashAcrossBackends },
+  });
+const canary = (weight: number, more: object = {}) =>
+  gateway +
+  manifest("Service", "shop/next", { ports: [{ name: "http", port: 80 }] }) +
+  shop(
+    rule("/", "", [], {
+      backendRefs: [
+        { name: "app", port: 80 },
+        { name: "next", port: 80, weight },
+      ],
+      ...more,
+    }),
+  );
+
+describeRule("unhashed-backends", {
+  "a hash beside a canary": [canary(1) + hashing("app"), /backendRefs\[0\]: .*set loadBalancing.hashAcrossBackends/],
+  "two different hashes": [
+    canary(1) + hashing("app", true) + hashing("next", true, "Path"),
+    /backendRefs\[1\]: .*that of backendRefs\[0\] chooses the backend/,
+  ],
+  "a hash across backends": [canary(1) + hashing("app") + hashing("next", true)],
+  "a hash that is meant only for pods": [canary(1) + hashing("app", false)],
+  "a canary without weight": [canary(0) + hashing("app")],
+  "a rule with sessions": [canary(1, { sessionPersistence: { cookie: {} } }) + hashing("app")],
+});

@@ -78,7 +78,8 @@ export function emitInputs(model: Model, up: string): Inputs {
     const retyped = [
       ...changed.map(({ field, input }) => ({ field, type: input.type })),
       ...all
-        .filter(({ name }) => isKeptRequired(ref.module, ref.name, name))
+        .filter((field) => isKeptRequired(ref.module, ref.name, field.name))
+        .filter((field) => changed.every((each) => each.field !== field))
         .map((field) => ({ field, type: `${plain}[${literal(field.name)}]` })),
     ];
     const properties = retyped.map(({ field, type }) => ({

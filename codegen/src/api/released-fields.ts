@@ -12,6 +12,13 @@ const releasedAsRequired = [
     instead: "filterConfigText",
     variant: "ModuleOverrideWithText",
   },
+  {
+    module: "config/v1",
+    type: "ErrorPages",
+    field: "backendRef",
+    instead: "bodyFrom",
+    variant: "ErrorPagesWithBodyFrom",
+  },
 ] as const;
 
 export const isKeptRequired = (module: string, type: string, field: string): boolean =>

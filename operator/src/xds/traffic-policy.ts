@@ -128,7 +128,7 @@ function balancing({
   };
 }
 
-export const hashPolicies = ({ hashBy = [] }: TrafficPolicy = {}) =>
+export const hashPolicies = ({ hashBy = [] }: Pick<TrafficPolicy, "hashBy"> = {}) =>
   hashBy.map((source) => ({ policySpecifier: hashSpecifier(source) }));
 
 function hashSpecifier(source: HashSource): NonNullable<Init<typeof RouteAction_HashPolicySchema>["policySpecifier"]> {

@@ -70,7 +70,7 @@ each spec:
             - name: gatewright.error_pages
               typed_config:
                 "@type": Lua
-                default_source_code.inline_string: (long text, 887da67d)
+                default_source_code.inline_string: (long text, 57f8d465)
                 stat_prefix: error_pages
                 clear_route_cache: false
                 filter_context:
@@ -102,7 +102,7 @@ each spec:
             - name: gatewright.error_pages
               typed_config:
                 "@type": Lua
-                default_source_code: (as in errorPages, 83929a68)
+                default_source_code: (as in errorPages, 2870ee54)
                 stat_prefix: error_pages
                 clear_route_cache: false
                 filter_context:
@@ -143,7 +143,7 @@ the last spec with except:
           - (as in cache, 758a311a)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in errorPages, 50cbbeb8)
-          - (as in errorPages, f99cd0b8)
+          - (as in errorPages, 6f9d0a63)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
@@ -154,6 +154,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in errorPages, aeb05c0f)
+      gatewright.listener.first: (as in errorPages, ec084840)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -29,6 +29,7 @@ export const edgeCases: readonly Case[] = [
     },
     { loadBalancing: { algorithm: "Random", slowStart: { window: "0s" } } },
     { loadBalancing: { slowStart: { window: "1m30s" } }, healthCheck: {}, outlierDetection: {} },
+    ...[true, false].map((hashAcrossBackends) => ({ loadBalancing: { hashAcrossBackends } })),
     { healthCheck: { http: { path: "/" }, grpc: {}, interval: "0s", timeout: "25h" } },
     { outlierDetection: { ejectionTime: "0s" }, connectTimeout: "25h" },
     { loadShedding: { window: "1500ms" } },
@@ -63,6 +64,12 @@ export const edgeCases: readonly Case[] = [
     { header: { valueFrom: entry } },
     { oauth2: { ...client, caFrom: entry, backendRef: { name: "a", port: 80 } } },
   ].map((backendCredential) => object("HTTPFilter", { backendCredential })),
+  ...[
+    {},
+    { bodyFrom: { name: "a", key: "a" }, contentType: "text/plain" },
+    { bodyFrom: { name: "a", key: "a" }, path: "/a" },
+    { backendRef: { name: "a", port: 80 }, contentType: "text/plain" },
+  ].map((source) => object("HTTPFilter", { errorPages: { statuses: [404], ...source } })),
   ...[{ body: "a" }, { body: "a", bodyFrom: { name: "a", key: "a" } }].map((body) =>
     object("HTTPFilter", { directResponse: { status: 200, ...body } }),
   ),

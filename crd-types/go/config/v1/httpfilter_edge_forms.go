@@ -124,12 +124,28 @@ type ForwardAuth struct {
 	SignInURL *string `json:"signInURL,omitempty"`
 }
 
-// ErrorPages replaces the bodies of error responses with pages from a Service.
+// ErrorPages replaces the bodies of error responses with pages from a Service or a ConfigMap.
+//
+// +kubebuilder:validation:XValidation:message="exactly one of backendRef and bodyFrom is needed",rule="has(self.backendRef) != has(self.bodyFrom)"
+// +kubebuilder:validation:XValidation:message="contentType needs bodyFrom; a server states its own",rule="!has(self.contentType) || has(self.bodyFrom)"
+// +kubebuilder:validation:XValidation:message="path, host and setHeaders need backendRef",rule="has(self.backendRef) || !(has(self.host) || has(self.setHeaders) || (has(self.path) && self.path != '/'))"
 type ErrorPages struct {
 	// BackendRef is the server of the pages.
 	//
-	// +required
-	BackendRef ServiceReference `json:"backendRef"`
+	// +optional
+	BackendRef *ServiceReference `json:"backendRef,omitempty"`
+
+	// BodyFrom is the entry of a ConfigMap with the page, a text of at most 64 KiB.
+	//
+	// +optional
+	BodyFrom *ConfigMapKeyReference `json:"bodyFrom,omitempty"`
+
+	// ContentType is the media type of the page in `bodyFrom`. Default: `text/html; charset=utf-8`.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxLength=256
+	// +kubebuilder:validation:Pattern=`^[!-~]+/[!-~]([ -~]*[!-~])?$`
+	ContentType *string `json:"contentType,omitempty"`
 
 	// Statuses are the statuses whose bodies are replaced.
 	//

@@ -124,7 +124,8 @@ type HTTPFilterSpec struct {
 	// +optional
 	DirectResponse *DirectResponse `json:"directResponse,omitempty"`
 
-	// ErrorPages replaces the bodies of error responses with pages from a Service. It is for rules, listeners and Gateways.
+	// ErrorPages replaces the bodies of error responses with pages from a Service or a ConfigMap. It is for rules, listeners
+	// and Gateways.
 	//
 	// +optional
 	ErrorPages *ErrorPages `json:"errorPages,omitempty"`

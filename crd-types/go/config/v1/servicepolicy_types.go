@@ -181,6 +181,7 @@ type ServicePolicySpec struct {
 // LoadBalancing chooses an endpoint for each request.
 //
 // +kubebuilder:validation:XValidation:message="hashBy and the algorithm Maglev or RingHash go together",rule="has(self.hashBy) == (self.algorithm in ['Maglev', 'RingHash'])"
+// +kubebuilder:validation:XValidation:message="hashAcrossBackends needs hashBy",rule="!has(self.hashAcrossBackends) || !self.hashAcrossBackends || has(self.hashBy)"
 // +kubebuilder:validation:XValidation:message="slowStart needs the algorithm LeastRequest or RoundRobin",rule="!has(self.slowStart) || self.algorithm in ['LeastRequest', 'RoundRobin']"
 type LoadBalancing struct {
 	// Algorithm applies to requests. TCPRoutes and TLSRoutes always use `RoundRobin`. `BackendUtilization` weighs
@@ -199,6 +200,12 @@ type LoadBalancing struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=8
 	HashBy []HashSource `json:"hashBy,omitempty"`
+
+	// HashAcrossBackends lets `hashBy` also choose among the weighted backends of a rule that has this Service, so that a
+	// user stays on one version of a canary. Default: false.
+	//
+	// +optional
+	HashAcrossBackends *bool `json:"hashAcrossBackends,omitempty"`
 
 	// SlowStart raises the share of a new endpoint gradually.
 	//

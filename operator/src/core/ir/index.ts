@@ -121,7 +121,13 @@ export {
 export { ed25519Mark, secretOfCertificate, type TlsCertificate } from "./secret.ts";
 export type { Ir } from "./tables.ts";
 export { tlsCiphers, type TlsParameters, type TlsVersion, tlsVersions } from "./tls-parameters.ts";
-export type { HashSource, HealthCheck, Shedding, TrafficPolicy } from "./traffic-policy.ts";
+export {
+  formatHashSources,
+  type HashSource,
+  type HealthCheck,
+  type Shedding,
+  type TrafficPolicy,
+} from "./traffic-policy.ts";
 export {
   type ExtensionCode,
   buildSuffix,

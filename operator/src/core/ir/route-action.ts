@@ -1,6 +1,7 @@
 import type { HeaderChange } from "./header-change.ts";
 import type { Origin } from "./origin.ts";
 import type { BackendFilters } from "./request-filter.ts";
+import type { HashSource } from "./traffic-policy.ts";
 
 export type RouteAction =
   | ForwardAction
@@ -38,6 +39,8 @@ export type ForwardAction = {
    * Set if some backends are invalid: their share of the requests (`weight` of `total`) is answered 500, or `status`.
    */
   readonly failing?: { readonly weight: number; readonly total: number; readonly status?: number };
+  /** The values whose hash chooses among the backends. If undefined, or if a request has none of them, chance does. */
+  readonly hashBy?: readonly HashSource[];
   readonly rewrite?: Rewrite;
   readonly mirrors: readonly Mirror[];
   /** The timeout of the whole request. 0 and undefined disable it, because the Gateway API has no default. */

@@ -6,6 +6,8 @@ export type TrafficPolicy = {
   readonly algorithm?: "round-robin" | "random" | "ring-hash" | "maglev" | "utilization";
   /** What `ring-hash` and `maglev` hash. Never empty. */
   readonly hashBy?: readonly HashSource[];
+  /** Whether the hash also chooses among the backends of a rule. Undefined if the policy does not say. */
+  readonly hashesBackends?: boolean;
   readonly slowStart?: { readonly windowMs: number; readonly minPercent: number };
   readonly healthCheck?: HealthCheck;
   readonly outliers?: { readonly errors: number; readonly ejectionMs: number; readonly maxPercent: number };
@@ -58,3 +60,6 @@ export type HealthCheck = {
   readonly unhealthyThreshold: number;
   readonly healthyThreshold: number;
 };
+
+export const formatHashSources = (sources: readonly HashSource[]): string =>
+  sources.map((source) => ("name" in source ? `${source.kind} ${source.name}` : source.kind)).join(", ");

@@ -16,6 +16,7 @@ export const warningRules = {
   "cache-key": "A filter tells the backend about the client in a header that the cache does not compare.",
   "unprotected-header": "A client or another team can choose the value of a header that a filter is meant to set.",
   "session-affinity": "A Service has `sessionAffinity`, which Envoy does not apply.",
+  "unhashed-backends": "A hash chooses the pod of a Service, but chance chooses among the backends of the rule.",
 
   // Settings of classes and Gateways
   "dropped-protection":

@@ -52,8 +52,8 @@ const table: Readonly<Record<string, string>> = {
   "config.route.v3.QueryParameterMatcher": "name string_match",
   "config.route.v3.CookieMatcher": "name string_match",
   "config.route.v3.RouteAction": `cluster weighted_clusters cluster_not_found_response_code path_rewrite prefix_rewrite regex_rewrite
-    host_rewrite_literal append_x_forwarded_host timeout idle_timeout retry_policy request_mirror_policies`,
-  "config.route.v3.WeightedCluster": "clusters",
+    host_rewrite_literal append_x_forwarded_host timeout idle_timeout retry_policy request_mirror_policies hash_policy`,
+  "config.route.v3.WeightedCluster": "clusters use_hash_policy",
   "config.route.v3.WeightedCluster.ClusterWeight": `name weight request_headers_to_add request_headers_to_remove
     response_headers_to_add response_headers_to_remove typed_per_filter_config host_rewrite_literal`,
   "config.route.v3.RedirectAction":

@@ -9,6 +9,16 @@ function envoy_on_request(handle)
   handle:streamInfo():dynamicMetadata():set(namespace, "request", request)
 end
 
+local function page_for(handle, context, request)
+  local fixed = context:get("page")
+  if fixed then return {[":status"] = "200", ["content-type"] = context:get("contentType")}, fixed end
+  local response, page = call(handle, context, {
+    [":method"] = "GET", accept = request.accept, ["x-format"] = request.accept,
+    ["x-code"] = request.status, ["x-original-uri"] = request.path, ["x-request-id"] = request.id,
+  }, request)
+  if response["x-envoy-upstream-service-time"] then return response, page or "" end
+end
+
 function envoy_on_response(handle)
   local context, status = handle:filterContext(), handle:headers():get(":status")
   if not context:get("statuses")[status] then return end
@@ -16,12 +26,8 @@ function envoy_on_response(handle)
   if state == nil or state.page ~= nil then return end
   local request = state.request
   request.status = status
-  local response, page = call(handle, context, {
-    [":method"] = "GET", accept = request.accept, ["x-format"] = request.accept,
-    ["x-code"] = status, ["x-original-uri"] = request.path, ["x-request-id"] = request.id,
-  }, request)
-  if not response["x-envoy-upstream-service-time"] then return end
-  page = page or ""
+  local response, page = page_for(handle, context, request)
+  if not response then return end
   local max = handle:filterContext():get("maxBytes")
   if #page > max then return handle:logWarn("the error page for " .. status .. " is larger than " .. max .. " bytes") end
   local headers = handle:headers()

@@ -1,5 +1,7 @@
 // One script fetches the error page, and a second one replaces the response's body with it. One script cannot do both:
 // after waiting for the page, it could replace the body only by buffering it, which fails for large bodies.
+import { isUtf8 } from "node:buffer";
+import type * as api from "@gatewright/crd-types/config/v1";
 import { fieldsOf } from "../../core/lib/index.ts";
 import { type FilterReplay, passes } from "../../core/replay/index.ts";
 import {
@@ -12,10 +14,13 @@ import {
   type ServerCall,
   serverOf,
   typedForm,
+  type ValueReader,
 } from "../kit/index.ts";
 
-/** A server provides the bodies of responses with these statuses. */
-type ErrorPages = ServerCall & { readonly statuses: readonly number[] };
+type FixedPage = { readonly page: string; readonly contentType: string };
+
+/** A server or a ConfigMap provides the bodies of responses with these statuses. */
+type ErrorPages = (ServerCall | FixedPage) & { readonly statuses: readonly number[] };
 
 /**
  * The largest error page. A page must fit into the buffer of its request, and most routes have one of this size for
@@ -23,11 +28,25 @@ type ErrorPages = ServerCall & { readonly statuses: readonly number[] };
  */
 export const maxPageBytes = 262_144n;
 
+/** The largest page in a ConfigMap. It is smaller, because Envoy gets it with the routes. */
+const maxFixedBytes = 65_536;
+
+function fixedPage(from: api.ConfigMapKeyReference, contentType: string | undefined, values: ValueReader): FixedPage {
+  const field = "spec.errorPages.bodyFrom";
+  const bytes = Buffer.from(values.text({ ...from, kind: "ConfigMap" }, field, "base64"), "base64");
+  if (bytes.length > maxFixedBytes)
+    values.reject?.(field, `has ${bytes.length} bytes, and a page can have at most ${maxFixedBytes}`);
+  else if (!isUtf8(bytes) || bytes.includes(0)) values.reject?.(field, "is not a text in UTF-8");
+  return { page: bytes.toString(), contentType: contentType ?? "text/html; charset=utf-8" };
+}
+
 const fetchSource = luaFiles("kit/server-call.lua", "error-pages/fetch.lua");
 const bodySource = luaFiles("error-pages/body.lua");
 
 const replay: FilterReplay = (config) => {
-  const statuses = Object.keys(fieldsOf(contextOf(config)["statuses"])).join(", ");
+  const context = contextOf(config);
+  const statuses = Object.keys(fieldsOf(context["statuses"])).join(", ");
+  if ("page" in context) return { text: `replaces the body with a fixed page, if the response is ${statuses}` };
   return {
     text: "replaces error pages",
     branches: [{ on: "server", text: `the server's page, if the response is ${statuses}` }],
@@ -40,12 +59,17 @@ export const errorPages: Filter<ErrorPages> = {
   form: typedForm({
     field: "errorPages",
     problem: (pages) => callProblems(pages, ["{status}"])[0],
-    servers: ({ backendRef }) => [{ field: "backendRef", ref: backendRef, purpose: "errorPages", isForClients: true }],
-    config: (pages): ErrorPages => ({ ...callOf(pages), statuses: pages.statuses }),
+    servers: ({ backendRef, bodyFrom }) =>
+      bodyFrom ? [] : [{ field: "backendRef", ref: backendRef, purpose: "errorPages", isForClients: true }],
+    config: (pages, values): ErrorPages => ({
+      ...(pages.bodyFrom ? fixedPage(pages.bodyFrom, pages.contentType, values) : callOf(pages)),
+      statuses: pages.statuses,
+    }),
   }),
   build: (filter) => {
     const statuses = Object.fromEntries(filter.config.statuses.map((status) => [status, true]));
-    const context = { ...filter.config, statuses, cluster: serverOf(filter).cluster, maxBytes: Number(maxPageBytes) };
+    const server = "page" in filter.config ? {} : { cluster: serverOf(filter).cluster };
+    const context = { ...filter.config, statuses, ...server, maxBytes: Number(maxPageBytes) };
     // Responses pass these filters from last to first.
     return {
       before: [buildScript("error_page_body", bodySource)],

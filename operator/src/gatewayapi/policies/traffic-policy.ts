@@ -54,9 +54,15 @@ const algorithms = {
   BackendUtilization: "utilization",
 } as const;
 
-const translateBalancing = ({ algorithm = "LeastRequest", hashBy, slowStart }: api.LoadBalancing): TrafficPolicy => ({
+const translateBalancing = ({
+  algorithm = "LeastRequest",
+  hashBy,
+  hashAcrossBackends,
+  slowStart,
+}: api.LoadBalancing): TrafficPolicy => ({
   ...(algorithm !== "LeastRequest" && { algorithm: algorithms[algorithm] }),
   ...(hashBy && { hashBy: hashBy.map(translateHashSource) }),
+  ...(hashAcrossBackends !== undefined && { hashesBackends: hashAcrossBackends }),
   ...(slowStart && { slowStart: { windowMs: milliseconds(slowStart.window), minPercent: slowStart.minPercent ?? 10 } }),
 });
 

@@ -15,6 +15,7 @@ import { traitsOf } from "../../filters/index.ts";
 import { upgradeClustersOf, withRuleRetries } from "../backends/index.ts";
 import type { RuleNeed, WeightedCluster } from "../views.ts";
 import { brokenGuard, bypassOfGuard, sessionOf, translateBackendFilters } from "./backend-filters.ts";
+import { type Candidate, hashOfBackends } from "./backend-hash.ts";
 import { namesOf } from "./clusters-of.ts";
 import { type FilterContext, type Filters, translateFilters } from "./filters.ts";
 import type { FoundBackend } from "./references.ts";
@@ -49,6 +50,7 @@ type Share = {
   readonly weight: number;
   /** The backend of this share. Undefined if it is invalid, and then the share's requests are answered 500. */
   readonly backend?: WeightedBackend;
+  readonly candidate?: Candidate;
   readonly path?: PathChange;
   readonly needs?: readonly RuleNeed[];
 };
@@ -85,6 +87,7 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   );
   // If no backend has a weight, every request without a session fails.
   const failing = total === 0 ? { weight: 1, total: 1 } : { weight: total - served, total };
+  const hashBy = hashOfBackends(kept ? [] : used.flatMap(({ candidate }) => candidate ?? []), report);
   const { host, mirrors } = filters;
   const rewrite = { ...(host !== undefined && { host }), ...(path !== undefined && { path }) };
   const action: ForwardAction = {
@@ -94,6 +97,7 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
     ...(failing.weight > 0 && {
       failing: { ...failing, ...(unavailable.status !== 500 && { status: unavailable.status }) },
     }),
+    ...(hashBy && { hashBy }),
     ...((host ?? path) !== undefined && { rewrite }),
     ...timeouts,
     ...(retry !== undefined && { retry }),
@@ -218,6 +222,7 @@ function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters
       ...(target.extensions && { serviceExtensions: target.extensions }),
       ...(target.receiver && { receiver: target.receiver }),
     },
+    candidate: { field, cluster: cluster.name, traffic: target.cluster.traffic ?? {} },
     needs: own.needs,
     ...(path !== undefined && { path }),
   };

@@ -17,7 +17,7 @@ import type { Backend } from "./explanation.ts";
 import { failedConditions, routeKeyOf } from "./problems.ts";
 import { referencesOf } from "../overview/index.ts";
 import { CannotSay, readEndpoints, type Sent } from "./replay/index.ts";
-import { type Cluster, negotiatesHttp2, type RequestFilter } from "../../core/ir/index.ts";
+import { type Cluster, formatHashSources, negotiatesHttp2, type RequestFilter } from "../../core/ir/index.ts";
 import { matchesPredicate, type Request } from "../../core/replay/index.ts";
 import { failoverBufferBytes, headersOf } from "../../filters/index.ts";
 
@@ -175,9 +175,10 @@ function tellTraffic(context: Context, draft: Draft, name: string): void {
   const isPolicyShown = isVisible(context, { ...refOf(origin), kind: "ServicePolicy" });
   if (buffers && isPolicyShown) draft.steps.push({ label: "policy", text: `${title} has ${describeBuffers(buffers)}` });
   if (Object.keys(ofPolicy).length === 0) return;
-  const keys = hashBy?.map((source) => ("name" in source ? `${source.kind} ${source.name}` : source.kind)).join(", ");
+  const keys = hashBy ? ` of ${formatHashSources(hashBy)}` : "";
+  const across = ofPolicy.hashesBackends ? ", and that hash also chooses among a rule's backends" : "";
   if (isPolicyShown)
-    draft.steps.push({ label: "policy", text: `${title} is balanced by ${algorithm}${keys ? ` of ${keys}` : ""}` });
+    draft.steps.push({ label: "policy", text: `${title} is balanced by ${algorithm}${keys}${across}` });
   const causes = [
     (healthCheck ?? outliers) && "has no healthy endpoint",
     limits && "is at the limits of its ServicePolicy",

@@ -3,6 +3,7 @@ import {
   admitsNobody,
   type FilterChain,
   filtersOnWay,
+  formatHashSources,
   type ForwardAction,
   gatewayOf,
   isGuardedLater,
@@ -228,6 +229,7 @@ export function plansOf(
         ...rewriteCheckSettings(action),
       ],
       timeouts: timeoutSettings(action),
+      remainder: hashSettings(entrance, action),
       filters: [
         ...[
           ...headerSettings("request", route.requestHeaders),
@@ -272,6 +274,13 @@ const classSettings = ({ host }: Entrance, filter: string): Setting =>
 function atNode(receiver: unknown): Filter {
   const name = "the guards at the backend's node";
   return { name, type: name, ref: undefined, id: fingerprint([receiver]), isGuard: true, cases: only("unknown") };
+}
+
+/** The order of the backends counts, since it decides which hashes each of them gets. */
+function hashSettings({ configuration }: Entrance, { hashBy, backends }: ForwardAction): readonly Setting[] {
+  if (hashBy === undefined) return [];
+  const order = backends.map(({ cluster }) => backendOf(configuration, cluster)?.name).join(", ");
+  return [setting(`a hash of ${formatHashSources(hashBy)} chooses among ${order}`)];
 }
 
 const mirrorsOf = ({ configuration }: Entrance, { mirrors }: ForwardAction): readonly Setting[] =>

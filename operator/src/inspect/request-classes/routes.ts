@@ -111,7 +111,7 @@ function outcomesOfRule(
   const remainder = isStandIn(route.action) ? [] : remainderOf(entrance.host, route);
   const own = plansOf(entrance, route, reason, isAdded).map((plan) => ({
     ...plan,
-    settings: { ...plan.settings, remainder },
+    settings: { ...plan.settings, remainder: [...(plan.settings.remainder ?? []), ...remainder] },
   }));
   const outcomes = (plans: Parameters<typeof outcomesOf>[1] = own) => outcomesOf(rule, plans, when, space);
   return isStandIn(route.action) ? outcomes() : withPreflights(entrance, route, outcomes);

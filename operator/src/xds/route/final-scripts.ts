@@ -96,7 +96,8 @@ export function withFinalScripts(
     const to = forward.clusterSpecifier;
     if (to?.case !== "weightedClusters") return adding(each, to?.value, 0);
     const clusters = (to.value.clusters ?? []).map((share, index) => adding(share, share.name, index));
-    const clusterSpecifier = { case: to.case, value: { clusters } };
+    const { $typeName: _weighted, ...weighted } = to.value;
+    const clusterSpecifier = { case: to.case, value: { ...weighted, clusters } };
     return { ...each, action: { case: "route", value: { ...forward, clusterSpecifier } } };
   });
 }

@@ -21,6 +21,7 @@ import {
 } from "../../core/ir/index.ts";
 import { removeSpellings, writeHeader } from "../../filters/index.ts";
 import type { FilterConfigs } from "../filters/index.ts";
+import { hashPolicies } from "../traffic-policy.ts";
 import { nowhere } from "../unresolved-backend.ts";
 import { composeChanges, headerEdit, splitHost } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
@@ -84,7 +85,12 @@ function destination(action: ForwardAction, headers: HeaderChange | undefined, o
   // one random number for all decisions about a request, so after such a route, the backends would see only part of the
   // range, and some would get no requests.
   if (failing !== undefined) clusters.push({ name: nowhere, weight: failing.weight, typedPerFilterConfig: ofShare() });
-  return { clusterSpecifier: { case: "weightedClusters", value: { clusters } }, ...rewrite };
+  const byHash = action.hashBy && { randomValueSpecifier: { case: "useHashPolicy", value: { value: true } } as const };
+  return {
+    clusterSpecifier: { case: "weightedClusters", value: { clusters, ...byHash } },
+    ...(byHash && { hashPolicy: hashPolicies(action) }),
+    ...rewrite,
+  };
 }
 
 function weighted({ cluster, weight, responseHeaders }: WeightedBackend): WeightInit {
