@@ -63,16 +63,17 @@ async function helpOfSubcommand({ runCli, processIo }: typeof Cli, words: readon
 }
 
 function subcommandsIn(help: string): readonly string[] {
-  const listed = /^Commands:\n((?: .*\n)+)/m.exec(help)?.[1]?.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? [];
+  const groups = help.match(/^Commands.*:\n(?: .*\n)+/gm) ?? [];
+  const listed = groups.join("").match(/(?<=^ {2})[a-z][\w-]*/gm) ?? [];
   const inUsage = help.match(/(?<=^(?:Usage:| {6}) gatewright-\w+ )[a-z][\w-]*/gm) ?? [];
   return [...listed, ...inUsage].filter((word) => word !== "help");
 }
 
 export function flagsIn(help: string): readonly string[] {
-  const options = help.matchAll(/^ {2}(?:(-\w), )?(--[\w-]+)( <| \[| [A-Z][A-Z:=|]*\b)?(.*(?:\n {4,}.*)*)/gm);
-  const flags = [...options].flatMap(([, short, long = "", value, text = ""]) => {
+  const options = help.matchAll(/^ {2}(?:(-\w|--[\w-]+), )?(--[\w-]+|-\w)( <| \[| [A-Z][A-Z:=|]*\b)?(.*(?:\n {4,}.*)*)/gm);
+  const flags = [...options].flatMap(([, first, long = "", value, text = ""]) => {
     const choices = /choices:((?:\s+"[^"]*",?)+)/.exec(text)?.[1]?.matchAll(/"([^"]*)"/g) ?? [];
-    const names = short === undefined ? [long] : [short, long];
+    const names = first === undefined ? [long] : [first, long];
     const spellings = { " [": ["", " VALUE"], "": [""] }[value ?? ""] ?? [" VALUE"];
     return [
       ...names.flatMap((name) => spellings.map((spelling) => name + spelling)),

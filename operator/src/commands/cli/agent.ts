@@ -23,7 +23,7 @@ export function agentCommand(io: Io, finish: Finish): Command {
     .description("Pass xDS between an Envoy and the operator, and fetch and verify the modules that Envoy needs.")
     .option("--socket <path>", "the Unix socket on which Envoy connects", "/var/lib/gatewright/xds.sock")
     .option(
-      "--cache-folder <dir>",
+      "--module-cache, --cache-folder <dir>",
       "where modules are kept; Envoy must see the same path",
       "/var/lib/gatewright/modules",
     )

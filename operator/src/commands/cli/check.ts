@@ -34,8 +34,8 @@ export function checkCommand(io: Io, finish: Finish): Command {
     )
     .addOption(valuesOption())
     .option("--envoy", "also validate with a real Envoy: GATEWRIGHT_ENVOY, or found in PATH, or downloaded", false)
-    .option("--against <context>", "also validate by a dry run in the cluster of this kubeconfig context")
-    .option("--kubeconfig <file>", "the kubeconfig for --against; also KUBECONFIG")
+    .option("--context, --against <name>", "also validate by a dry run in the cluster of this kubeconfig context")
+    .option("--kubeconfig <file>", "the kubeconfig for --context; also KUBECONFIG")
     .addOption(classOption())
     .addOption(defaultsOption())
     .addOption(controllerOption())
@@ -52,7 +52,7 @@ Examples:
   gatewright check --strict --complete -o sarif ./manifests > problems.sarif
   kustomize build overlays/prod | gatewright check -
   gatewright check --envoy ./manifests
-  gatewright check --against staging ./manifests
+  gatewright check --context staging ./manifests
 
 Exit codes: 0 no problems, 1 problems, 2 could not run.
 `;

@@ -25,6 +25,27 @@ describe("gatewright", () => {
     }
   });
 
+  it("groups the commands by task, with the internal ones last", async () => {
+    const groups = (await run(["--help"])).out.match(/^Commands.*:\n(?: .*\n)+/gm) ?? [];
+    const names = groups.map((group) => group.match(/(?<=^ {2})[a-z-]+/gm)?.join(" "));
+    assert.equal(names[0], "standalone check explain translate");
+    assert.equal(names.at(-2), "version help");
+    assert.equal(names.at(-1), "operator agent node capture-test");
+  });
+
+  const aliases = [
+    [["doctor"], ["--operator-namespace", "--namespace", "-n"], "A/b", /"A\/b" is not the name of a namespace/],
+    [["import", "x"], ["--operator-namespace", "--root-namespace"], "A/b", /must be the name of a namespace/],
+    [["dashboard"], ["--dashboard-port", "--port"], "70000", /must be a whole number/],
+    [["check", ".", "--kubeconfig", "/no/such/file"], ["--context", "--against"], "x", /\/no\/such\/file/],
+  ] as const;
+  for (const [args, flags, value, words] of aliases) {
+    it(`takes ${flags.join(" and ")} for the same option of ${args[0]}`, async () => {
+      for (const flag of flags) assert.match((await run([...args, flag, value])).err, words);
+      assert.match((await run([...args, `${flags[0]}=${value}`])).err, words);
+    });
+  }
+
   for (const name of ["check", "diff", "exposure", "standalone", "to-typescript", "translate", "version"]) {
     it(`explains ${name} with examples`, async () => {
       const { code, out } = await run([name, "--help"]);

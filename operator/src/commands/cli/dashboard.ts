@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { createLogger, messageOf, printable } from "../../core/lib/index.ts";
 import { exitCodes, type Finish, type Io } from "./io.ts";
-import { rootNamespace, wholeNumber } from "./options.ts";
+import { operatorNamespaceOption, shortNamespaceOption, wholeNumber } from "./options.ts";
 
 type Options = {
   readonly kubeconfig?: string;
@@ -16,9 +16,12 @@ export function dashboardCommand(io: Io, finish: Finish): Command {
     .description("Open the read-only dashboard of a cluster's operator, with your own rights.")
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG")
     .option("--context <name>", "the kubeconfig's context (default: its current one)")
-    .option("-n, --namespace <name>", "the operator's namespace", rootNamespace)
+    .addOption(operatorNamespaceOption())
+    .addOption(shortNamespaceOption())
     .addOption(
-      new Option("--port <port>", "the port on 127.0.0.1 (default: a free one)").argParser(wholeNumber(0, 65_535)),
+      new Option("--dashboard-port, --port <port>", "the port on 127.0.0.1 (default: a free one)").argParser(
+        wholeNumber(0, 65_535),
+      ),
     )
     .option("--as-viewer", "send the operator a token of the ServiceAccount gatewright-viewer instead of your own")
     .addHelpText("after", examples)

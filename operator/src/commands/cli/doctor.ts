@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import type { Finish, Io } from "./io.ts";
-import { rootNamespace } from "./options.ts";
+import { operatorNamespaceOption, shortNamespaceOption } from "./options.ts";
 import type { DoctorCommandOptions } from "./run-doctor.ts";
 
 export function doctorCommand(io: Io, finish: Finish): Command {
@@ -8,7 +8,8 @@ export function doctorCommand(io: Io, finish: Finish): Command {
     .description("Say what will not work in a cluster, before or after installing. It changes nothing.")
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG")
     .option("--context <name>", "the kubeconfig's context (default: its current one)")
-    .option("-n, --namespace <name>", "the operator's namespace", rootNamespace)
+    .addOption(operatorNamespaceOption())
+    .addOption(shortNamespaceOption())
     .option("--mesh", "also check for the mesh if it is not installed", false)
     .option("--production", "also check replicas, requireGuards, alerts and pruning", false)
     .option("--skip-providers", "send no requests to the identity providers of logins", false)

@@ -29,7 +29,7 @@ export function explainCommand(io: Io, finish: Finish): Command {
     )
     .option("--requests <file>", "instead of a question: a file of requests and expectations, or an access log")
     .option(
-      "--before <path>",
+      "--old, --before <path>",
       "list requests that these earlier manifests answer differently; can be repeated",
       collect,
     )
@@ -76,7 +76,7 @@ Examples:
   gatewright explain "$(grep REQUEST_ID access.log)"
   gatewright explain httproute/demo/shop --context staging
   gatewright explain http://shop.io/cart ./manifests --expect demo/shop/cart
-  gatewright explain --requests access.log --before ./old ./manifests
+  gatewright explain --requests access.log --old ./old ./manifests
 
 Exit codes: 0 explained, 1 not as expected or changed, 2 could not run, 3 cannot say.
 `;

@@ -8,7 +8,7 @@ export function fetchModuleCommand(io: Io, finish: Finish): Command {
   return withOperatorAccess(new Command("fetch-module"))
     .description("Copy a module from the operator. The pod that tries a module runs it.")
     .requiredOption("--sha256 <hash>", "the hash of the file")
-    .requiredOption("--output <file>", "where to write it")
+    .requiredOption("--out, --output <file>", "where to write it")
     .addHelpText("after", "\nExit codes: 0 written, 2 could not run.\n")
     .action(async (options: FetchModuleOptions) => {
       const { fetchModule } = await import("../../serve/agent/index.ts");

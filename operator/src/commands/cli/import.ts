@@ -47,7 +47,12 @@ export function importCommand(io: Io, finish: Finish): Command {
       "an existing namespace for the Gateway (default: a new one, gatewright-ingress)",
       namespace,
     )
-    .option("--root-namespace <name>", "the namespace of Gatewright's operator", namespace, rootNamespace)
+    .option(
+      "--operator-namespace, --root-namespace <name>",
+      "the namespace of Gatewright's operator",
+      namespace,
+      rootNamespace,
+    )
     .addOption(controllerOption())
     .addOption(
       new Option("-o, --output <format>", "format of the report").choices(["text", "json", "markdown"]).default("text"),

@@ -42,7 +42,10 @@ export function operatorCommand(io: Io, finish: Finish): Command {
     .description("Serve the Gateways of a Kubernetes cluster: deploy their Envoys, configure them, and write statuses.")
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG (default in a pod: its service account)")
     .option("--context <name>", "the kubeconfig's context (default: its current one)")
-    .option("--namespace <name>", "the namespace of the operator's own objects (default: that of the pod or context)")
+    .option(
+      "--operator-namespace, --namespace <name>",
+      "the namespace of the operator's own objects (default: that of the pod or context)",
+    )
     .addOption(controllerOption())
     .option("--gateway-class <name>", "a GatewayClass to create at the start, unless it exists (default: none)")
     .option(
@@ -110,7 +113,7 @@ export function operatorCommand(io: Io, finish: Finish): Command {
 const examples = `
 Examples:
   gatewright operator
-  gatewright operator --kubeconfig ~/.kube/config --context dev --namespace gatewright-system
+  gatewright operator --kubeconfig ~/.kube/config --context dev --operator-namespace gatewright-system
 
 Exit codes: 0 stopped by a signal, 2 could not run.
 `;

@@ -1,4 +1,5 @@
-// Options that several subcommands have.
+// Options that several subcommands have. A concept has the same flag in all of them. Where a command was released with
+// another flag, that stays as the option's second one, after which commander names the value.
 import { defaultsNames } from "@gatewright/crd-types/internal";
 import { InvalidArgumentError, Option } from "commander";
 import { logFormats, logLevels } from "../../core/lib/index.ts";
@@ -11,6 +12,13 @@ export const controllerOption = (): Option =>
   new Option("--controller-name <name>", "the controllerName of Gatewright's GatewayClasses").default(
     defaultController,
   );
+
+export const operatorNamespaceOption = (): Option =>
+  new Option("--operator-namespace, --namespace <name>", "the operator's namespace").default(rootNamespace);
+
+/** An option can have only two flags, so `-n` is an option of its own for the same value. */
+export const shortNamespaceOption = (): Option =>
+  Object.assign(new Option("-n <name>", "the same as --operator-namespace"), { attributeName: () => "namespace" });
 
 export const classOption = (): Option =>
   new Option("--gateway-class <name>", "a GatewayClass that exists without a file").default(defaultClass);

@@ -20,6 +20,22 @@ import { toTypescriptCommand } from "./to-typescript.ts";
 import { translateCommand } from "./translate.ts";
 import { productVersion, versionCommand } from "./version.ts";
 
+/** The headings of `--help`, each with its commands. */
+const commandsByTask = {
+  "Commands to try and debug manifests:": [standaloneCommand, checkCommand, explainCommand, translateCommand],
+  "Commands to review a change:": [diffCommand, exposureCommand],
+  "Commands to inspect a cluster:": [doctorCommand, dashboardCommand],
+  "Commands to migrate:": [importCommand, toTypescriptCommand],
+  "Commands for dynamic modules:": [moduleCommand, analyzeCommand],
+  "Commands about this program:": [versionCommand],
+  "Commands that Gatewright runs in its pods (internal):": [
+    operatorCommand,
+    agentCommand,
+    nodeCommand,
+    captureTestCommand,
+  ],
+};
+
 /** Runs the command line and returns the exit code. `args` are those after the program's name. */
 export async function runCli(args: readonly string[], io: Io): Promise<ExitCode> {
   let code: ExitCode = exitCodes.ok;
@@ -34,28 +50,13 @@ export async function runCli(args: readonly string[], io: Io): Promise<ExitCode>
     .showSuggestionAfterError(true)
     .configureOutput({ writeOut: io.out, writeErr: (text) => io.err(printableLines(text)) })
     .exitOverride();
-  const commands = [
-    agentCommand,
-    analyzeCommand,
-    captureTestCommand,
-    checkCommand,
-    dashboardCommand,
-    diffCommand,
-    doctorCommand,
-    explainCommand,
-    exposureCommand,
-    importCommand,
-    moduleCommand,
-    nodeCommand,
-    operatorCommand,
-    standaloneCommand,
-    toTypescriptCommand,
-    translateCommand,
-    versionCommand,
-  ];
-  for (const command of commands.map((make) => make(io, finish))) {
-    program.addCommand(command.copyInheritedSettings(program));
-    for (const subcommand of command.commands) subcommand.copyInheritedSettings(program);
+  for (const [heading, commands] of Object.entries(commandsByTask)) {
+    program.commandsGroup(heading);
+    for (const command of commands.map((make) => make(io, finish))) {
+      program.addCommand(command.copyInheritedSettings(program));
+      for (const subcommand of command.commands) subcommand.copyInheritedSettings(program);
+    }
+    if (commands.includes(versionCommand)) program.helpCommand("help [command]", "Print the help of a command.");
   }
   program.addCommand(fetchModuleCommand(io, finish).copyInheritedSettings(program), { hidden: true });
   if (args.length === 0) {
