@@ -7,18 +7,28 @@ export const search = {
   provider: "local",
   options: {
     detailedView: true,
-    _render: (source, env, md) => (unlisted.test(env.relativePath) ? "" : md.render(source, env)),
+    _render: (source, env, md) =>
+      unlisted.test(env.relativePath) || source.startsWith("# Moved: ") ? "" : md.render(source, env),
     // VitePress sends these functions to the browser as text, so they can use nothing from outside.
     miniSearch: {
-      // "mirroring" finds "mirrors".
-      options: { processTerm: (term) => term.toLowerCase().replace(/(?<=\w{4})(ing|ed|(?<!s)s)$/, "") },
+      options: {
+        // The small words of a question are left out, and "mirroring" finds "mirrors".
+        processTerm: (term) =>
+          /^(an?|and|are|at|be|by|can|do|does|for|from|how|i|in|is|it|my|of|on|or|should|the|to|what|why|with)$/i.test(
+            term,
+          )
+            ? undefined
+            : term.toLowerCase().replace(/(?<=\w{4})(ing|ed|(?<!s)s)$/, ""),
+      },
       searchOptions: {
         fuzzy: (term) => (term.length > 5 ? 0.2 : false),
         prefix: (term) => term.length > 2,
         boostDocument: (id) => {
           if (/\/(contributing|performance)\/|ARCHITECTURE|CONTRIBUTING|\/import|\/fields/.test(id)) return 0.4;
           if (id.includes("/guides/from-")) return 1;
-          return id.includes("/guides/") ? 1.5 : id.includes("/filters/") ? 0.7 : 1;
+          if (id.endsWith("#fields") || /\/filters\/(\w+_|cors|csrf|buffer|fault|ratelimit|transform)/.test(id))
+            return 0.7;
+          return id.includes("/guides/") ? 1.5 : 1;
         },
       },
     },
