@@ -10,7 +10,7 @@ import { admit, controllerName, createWorld, rootNamespace as namespace } from "
 
 const docs = path.resolve(import.meta.dirname, "../../docs");
 const pages = readdirSync(docs, { recursive: true, encoding: "utf8" }).filter((name) =>
-  /^(guides|reference|concepts)\/[^/]*\.md$/.test(name),
+  /^(guides|reference|reference\/filters|concepts)\/[^/]*\.md$/.test(name),
 );
 
 const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "default", namespace };

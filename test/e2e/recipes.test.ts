@@ -86,7 +86,7 @@ const overTls = (name: string, backends: readonly TlsBackend[], validation = {},
 function tlsManifests([first, second, withoutSan]: readonly [TlsBackend, TlsBackend, TlsBackend]) {
   const subjectAltNames = recipe("reference/tls.md", /`(\[\{type: Hostname.*?)`/);
   return [
-    ...overTls("shop", [first, second], {}, below("gateway-api.md", "Sessions").rules[0]),
+    ...overTls("shop", [first, second], {}, below("gateway-api.md", "Sticky sessions").rules[0]),
     ...overTls("unlisted", [first], { hostname: "app.example" }),
     ...overTls("listed", [first], { hostname: "app.example", subjectAltNames }),
     ...overTls("no-san", [withoutSan]),

@@ -70,7 +70,9 @@ function subcommandsIn(help: string): readonly string[] {
 }
 
 export function flagsIn(help: string): readonly string[] {
-  const options = help.matchAll(/^ {2}(?:(-\w|--[\w-]+), )?(--[\w-]+|-\w)( <| \[| [A-Z][A-Z:=|]*\b)?(.*(?:\n {4,}.*)*)/gm);
+  const options = help.matchAll(
+    /^ {2}(?:(-\w|--[\w-]+), )?(--[\w-]+|-\w)( <| \[| [A-Z][A-Z:=|]*\b)?(.*(?:\n {4,}.*)*)/gm,
+  );
   const flags = [...options].flatMap(([, first, long = "", value, text = ""]) => {
     const choices = /choices:((?:\s+"[^"]*",?)+)/.exec(text)?.[1]?.matchAll(/"([^"]*)"/g) ?? [];
     const names = first === undefined ? [long] : [first, long];
