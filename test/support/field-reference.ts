@@ -160,7 +160,7 @@ function describe(name: string, schema: unknown): string {
   const unit = unitOf(name, at(schema, "pattern"))?.paragraph ?? "";
   const text = textOf(at(schema, "description")).replace(unit, "").trim();
   const rest = text.replace(new RegExp(`^${name}\\b,? *`, "i"), "");
-  if (text === "" || new RegExp(`^is (its|the) ${name}( of the \\w+)?\\.$`, "i").test(rest)) return "";
+  if (text === "" || new RegExp(`^is (its|the) ${name}\\.$`, "i").test(rest)) return "";
   return rest === text ? `: ${text}` : rest.replace(/^(?:is|are) |^/, (verb) => (verb === "" ? " " : ": "));
 }
 
