@@ -1,6 +1,5 @@
 // Serves Envoy's ExternalProcessor service for a handler that judges whole requests. The filter must send request bodies
-// as `FullDuplex`. Envoy then holds each request until we have answered its headers, which we do last. With `Buffered`,
-// a request that has trailers but no body would pass after its headers.
+// as `FullDuplex`. Envoy then holds each request until we have answered its headers, which we do last.
 import { promisify } from "node:util";
 import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";

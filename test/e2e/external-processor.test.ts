@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type IncomingMessage, request, type RequestListener } from "node:http";
+import { connect } from "node:http2";
 import type { Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import type { JsonObject } from "@bufbuild/protobuf";
@@ -284,6 +285,28 @@ describe("an external processor", function () {
   }
 
   it("changes bodies on a listener", async () => assert.equal((await post("a.processed", "abc")).body, "aabbc"));
+
+  /** Sends a request over HTTP/2, and its trailers after a pause or with its headers. */
+  async function withTrailers(host: string, body: string, pauseMs: number, headers = {}) {
+    const session = connect(`http://127.0.0.1:${port}`);
+    const stream = session.request({ ":method": "POST", ":authority": host, ...headers }, { waitForTrailers: true });
+    stream.once("wantTrailers", () => stream.sendTrailers({ "x-sum": "1" }));
+    if (body !== "") stream.write(body);
+    setTimeout(() => stream.end(), pauseMs);
+    const [response] = await once(stream, "response");
+    return [response[":status"], await text(stream).finally(() => session.destroy())];
+  }
+
+  for (const host of ["buffered", "buffered-only", "a.processed", "after-login"])
+    it(`lets no request with trailers skip its check of a buffered body at ${host}`, async () => {
+      for (const pauseMs of [0, 100]) {
+        for (const headers of [{}, { "content-length": "0" }])
+          assert.equal((await withTrailers(host, "", pauseMs, headers))[0], 400);
+        assert.deepEqual(await withTrailers(host, "a", pauseMs), [200, "aa"]);
+      }
+      for (const headers of [{}, { "transfer-encoding": "chunked" }])
+        assert.equal((await post(host, "", headers)).status, 200);
+    });
 
   it("runs beside another", async () => assert.equal((await post("twice", "abc")).body, "aaaabbbbc"));
 

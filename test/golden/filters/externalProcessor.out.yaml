@@ -197,16 +197,25 @@ each spec:
                   "@type": ExecuteFilterAction
                   filter_chain.typed_config:
                     - (as in externalProcessor, 40ae3e8e)
+                    - name: envoy.filters.http.set_filter_state
+                      typed_config:
+                        "@type": Config
+                        on_request_headers.0:
+                          object_key: gatewright.processor.received
+                          format_string.text_format_source.inline_string: "%BYTES_RECEIVED% %REQUEST_DURATION%"
+                          factory_key: envoy.string
                     - name: gatewright.after_processor
                       typed_config:
                         "@type": Lua
-                        default_source_code.inline_string: (long text, 077d31f6)
+                        default_source_code.inline_string: (long text, f558b31e)
                         stat_prefix: after_processor
                         clear_route_cache: false
                         filter_context:
                           isBuffered: true
                           buffersResponse: false
                           bufferBytes: 1048576
+                          missesTrailers: true
+                          skipsHeaders: false
                         shared_vm_id: gatewright
           name: shop/app/0/0
           request_body_buffer_limit: "1048576"
@@ -266,7 +275,7 @@ the last spec with except:
             "@type": CompositePerRoute
             matcher:
               matcher_list: (as in externalProcessor, 9f950c31)
-              on_no_match.matcher: (as in externalProcessor, 016b42a0)
+              on_no_match.matcher: (as in externalProcessor, 332c9420)
         name: shop/app/0/0
         request_body_buffer_limit: "1048576"
     typed_per_filter_config: (as in externalProcessor, 1a0ab468)

@@ -20,7 +20,10 @@ import {
   ExternalProcessor_RouteCacheAction as RouteCacheAction,
   ExternalProcessorSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";
-import { ProcessingMode_BodySendMode as BodyMode } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
+import {
+  ProcessingMode_BodySendMode as BodyMode,
+  ProcessingMode_HeaderSendMode as HeaderMode,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 import { packAny } from "../../core/proto/index.ts";
 import {
   buildScript,
@@ -66,6 +69,10 @@ export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, b
   const buffersRequest = config.processingMode?.requestBodyMode === BodyMode.BUFFERED;
   const buffersResponse = config.processingMode?.responseBodyMode === BodyMode.BUFFERED;
   const context = { isBuffered: buffersRequest, buffersResponse, bufferBytes };
+  const missesTrailers = buffersRequest && config.processingMode?.requestTrailerMode !== HeaderMode.SEND;
+  const skipsHeaders = config.processingMode?.requestHeaderMode === HeaderMode.SKIP;
+  // Envoy knows the duration once the request has ended.
+  const received = formatFilterState({ "gatewright.processor.received": "%BYTES_RECEIVED% %REQUEST_DURATION%" });
   return {
     before: [
       formatFilterState({ "gatewright.processor.method": "%REQ(:method)%" }),
@@ -78,7 +85,10 @@ export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, b
     ...(buffers(config) && { forUpgrades: [confined(unbuffered(config))] }),
     after: [
       buildScript("restore_method", methodSource),
-      ...(buffers(config) ? [buildScript("after_processor", afterSource, context)] : []),
+      ...(missesTrailers ? [received] : []),
+      ...(buffers(config)
+        ? [buildScript("after_processor", afterSource, { ...context, missesTrailers, skipsHeaders })]
+        : []),
     ],
     ...(buffersResponse && { beforeWaits: true }),
     ...(buffersRequest && { afterWaits: true }),
