@@ -7,11 +7,14 @@ import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
 import { allowingClass } from "../e2e/support/filters.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import type { Application, Machine } from "./application.ts";
+import { firewallLibrary, firewallOf } from "./firewall.ts";
 import { type Gateway, openGateway } from "./gateways.ts";
 import { openMachine, openWay, timeoutMs } from "./machine.ts";
 
 const ways = ["direct", "plain route", "example", "during edits"];
 const manual = new URL("../../docs/reference/applications.md", import.meta.url);
+
+const namespacesOf = (index: number) => ["plain", "example", "edited"].map((role) => `${role}-${index}`);
 
 export function describeApplications(title: string, applications: readonly Application[]): void {
   describe(title, function () {
@@ -20,7 +23,12 @@ export function describeApplications(title: string, applications: readonly Appli
     before(async () => {
       const luaNamespaces = applications.flatMap((_, at) => [`example-${at}`, `edited-${at}`]);
       const files = {
-        "class.yaml": allowingClass([], { ...namedDefaults[latestDefaults], trafficExtensions: { luaNamespaces } }),
+        "class.yaml": allowingClass([], {
+          ...namedDefaults[latestDefaults],
+          trafficExtensions: { luaNamespaces },
+          ...(firewallLibrary && { modules: { enabled: true } }),
+        }),
+        ...(firewallLibrary && { "firewall.yaml": firewallOf(firewallLibrary, applications, namespacesOf) }),
       };
       standalone = await startStandalone({ files, args: ["--drain-seconds=0"] });
     });

@@ -7,11 +7,14 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { captureIo } from "../support/capture-io.ts";
 import { envoyBinary } from "../support/envoy.ts";
+import { envoyFilter, extension } from "../support/extension-manifests.ts";
+import { type Answer, eventually } from "../support/http-client.ts";
 import { classWithModules } from "../support/module-manifests.ts";
 import { forArm64, sha256Of } from "../support/native-module.ts";
 import { needProgram } from "../support/needs.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
+import { startExtendedGateway } from "./support/extensions.ts";
 
 describe("gatewright module", function () {
   this.timeout(120_000);
@@ -53,6 +56,21 @@ describe("gatewright module", function () {
     const { code, out, err } = await module("test", library);
     assert.match(out, /ok {4}refuses nobody \(403\)\n3 passed, 0 failed\n$/, err);
     assert.equal(code, 0);
+  });
+
+  it("init writes a module that counts and logs its refusals, and takes an override", async () => {
+    const gateway = await startExtendedGateway({ hasTrials: false });
+    try {
+      const dynamicModule = { ...(await gateway.ship(await readFile(library))), filterName: "hello" };
+      await gateway.apply(extension("module", { dynamicModule }), envoyFilter("admin", { owner: "admins" }));
+      const isOverridden = ({ headers }: Answer) => headers["x-greeting-config"] === '{"owner":"admins"}';
+      await gateway.when(isOverridden, "/admin", { headers: { "x-ok": "1" } });
+      await gateway.answers(403, "/", { headers: { "x-name": "nobody" } });
+      await eventually(gateway.admin, "/stats?filter=refusals", ({ body }) => /refusals: [1-9]/.test(body));
+      await gateway.product.outputWhen((text) => text.includes("hello: refused nobody"));
+    } finally {
+      await gateway.close();
+    }
   });
 
   it("test names a library that the default image lacks, each wrong answer, and the request that crashes Envoy", async () => {
@@ -99,7 +117,7 @@ describe("gatewright module", function () {
 
   it("rejects bad input, with its place", async () => {
     await mkdir(at("Hello"));
-    const extension = "kind: TrafficExtension\nspec:\n  phase: FIRST\n";
+    const invalid = "kind: TrafficExtension\nspec:\n  phase: FIRST\n";
     for (const [args, message] of [
       [["init", at("hello")], /hello is not empty/],
       [["init", at("Hello")], /"Hello" must be lower-case/],
@@ -109,7 +127,7 @@ describe("gatewright module", function () {
       [["test", await save("text.wasm", "text")], /text\.wasm: it is no WebAssembly/],
       [["test", library, "--requests", await save("a.yaml", "- path: /\n  expct: {}\n")], /a\.yaml:2: .*expct/],
       [["test", library, "--requests", await save("b.yaml", "# none\n")], /b\.yaml:1: .*at least 1/],
-      [["test", library, "--extension", await save("c.yaml", extension)], /c\.yaml:3: spec\.phase/],
+      [["test", library, "--extension", await save("c.yaml", invalid)], /c\.yaml:3: spec\.phase/],
       [["test", library, "--extension", await save("d.yaml", "kind: Secret")], /d\.yaml:1: kind must be/],
       [["push", "127.0.0.1:1/A", library], /names no image/],
       [["push", "127.0.0.1:1/a", library, library], /one library for each processor/],
@@ -141,9 +159,9 @@ describe("gatewright module", function () {
     }
 
     /** Pulls and verifies it as the operator does. */
-    async function verdict(extension: string, version: string, ...args: readonly string[]): Promise<string> {
+    async function verdict(printed: string, version: string, ...args: readonly string[]): Promise<string> {
       const settings = classWithModules({ fetch: { caCertificates: registry.authority } });
-      const objects = [...settings.map((object) => JSON.stringify(object)), extension].join("\n---\n");
+      const objects = [...settings.map((object) => JSON.stringify(object)), printed].join("\n---\n");
       const { out, err } = await run(["analyze", "-", "--envoy-version", version, ...args], objects);
       return out || err;
     }

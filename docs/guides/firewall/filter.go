@@ -4,7 +4,6 @@ package main
 import (
 	"encoding/json"
 	"errors"
-	"log"
 	"net/netip"
 	"strings"
 
@@ -13,9 +12,20 @@ import (
 	"github.com/corazawaf/coraza/v3/types"
 )
 
-type config struct{ waf coraza.WAF }
+type config struct {
+	*override
+	refusals Counter
+}
 
-func newConfig(text []byte) (*config, error) {
+func newConfig(text []byte, metrics Metrics) (*config, error) {
+	rules, err := newOverride(text)
+	return &config{rules, metrics.Counter("waf_refusals")}, err
+}
+
+// A moduleOverride gives a route other directives.
+type override struct{ waf coraza.WAF }
+
+func newOverride(text []byte) (*override, error) {
 	var settings struct{ Directives string }
 	if err := json.Unmarshal(text, &settings); err != nil || settings.Directives == "" {
 		return nil, errors.New("filterConfig.directives must be a string")
@@ -23,15 +33,24 @@ func newConfig(text []byte) (*config, error) {
 	waf, err := coraza.NewWAF(coraza.NewWAFConfig().
 		WithRootFS(coreruleset.FS).
 		WithDirectives(settings.Directives).
-		WithErrorCallback(func(rule types.MatchedRule) { log.Print(rule.ErrorLog()) }))
-	return &config{waf}, err
+		WithErrorCallback(func(rule types.MatchedRule) { Warn(rule.ErrorLog()) }))
+	return &override{waf}, err
 }
 
-type filter struct{ tx types.Transaction }
+type filter struct {
+	config    *config
+	tx        types.Transaction
+	hasPassed bool
+}
 
-func (c *config) newFilter() *filter { return &filter{c.waf.NewTransaction()} }
+func (c *config) newFilter() *filter { return &filter{config: c} }
 
 func (f *filter) onRequestHeaders(stream Stream, isEnd bool) Status {
+	rules := stream.Override()
+	if rules == nil {
+		rules = f.config.override
+	}
+	f.tx = rules.waf.NewTransaction()
 	client, _ := netip.ParseAddrPort(stream.Attribute(SourceAddress))
 	path, _ := stream.Header(Request, ":path")
 	method, _ := stream.Header(Request, ":method")
@@ -46,10 +65,21 @@ func (f *filter) onRequestHeaders(stream Stream, isEnd bool) Status {
 		}
 	}
 	f.tx.ProcessRequestHeaders()
-	return f.decide(stream, isEnd)
+	return f.decide(stream, isEnd || method == "GET" && isWebSocket(stream))
+}
+
+// A handshake ends with its headers. One that announces a body is none, since a backend might read that body.
+func isWebSocket(stream Stream) bool {
+	upgrade, _ := stream.Header(Request, "upgrade")
+	length, _ := stream.Header(Request, "content-length")
+	_, isChunked := stream.Header(Request, "transfer-encoding")
+	return strings.EqualFold(upgrade, "websocket") && (length == "" || length == "0") && !isChunked
 }
 
 func (f *filter) onRequestBody(stream Stream, isEnd bool) Status {
+	if f.hasPassed {
+		return Continue
+	}
 	if _, _, err := f.tx.WriteRequestBody(stream.Body()); err != nil {
 		return fail(stream, err)
 	}
@@ -63,25 +93,30 @@ func (f *filter) decide(stream Stream, isEnd bool) Status {
 			return fail(stream, err)
 		}
 	}
-	switch refusal := f.tx.Interruption(); {
-	case refusal != nil && refusal.Status >= 400:
+	if refusal := f.tx.Interruption(); refusal != nil {
+		stream.Increment(f.config.refusals)
+		if refusal.Status < 400 {
+			return stream.Respond(403, "")
+		}
 		return stream.Respond(refusal.Status, "")
-	case refusal != nil:
-		return stream.Respond(403, "")
-	case isEnd:
+	}
+	if isEnd {
+		f.hasPassed = true
 		return Continue
 	}
 	return Stop
 }
 
 func fail(stream Stream, err error) Status {
-	log.Print(err)
+	Warn(err.Error())
 	return stream.Respond(500, "")
 }
 
 func (f *filter) onResponseHeaders(stream Stream) Status { return Continue }
 
 func (f *filter) close() {
-	f.tx.ProcessLogging()
-	f.tx.Close()
+	if f.tx != nil {
+		f.tx.ProcessLogging()
+		f.tx.Close()
+	}
 }

@@ -41,6 +41,8 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
   if (envoy.kind === "unavailable") throw new InputError(envoy.message);
   if (envoy.warning !== undefined) tell(`warning: ${envoy.warning}`);
   if (extension.spec["backendRefs"]) tell("warning: the Services of backendRefs do not exist here, so calls fail");
+  if (extension.spec["valuesFrom"])
+    tell("warning: valuesFrom fills nothing here; test with --extension and a file that states values");
   for (const warning of customImage ? [] : build.warnings) tell(`warning: ${warning}`);
 
   const failures: string[] = [];
@@ -93,7 +95,7 @@ function isFromCode(fields: object, message: string): boolean {
 /** The extension without the fields that refer to objects of a cluster. */
 function forTest({ spec, ...extension }: Extension, { form }: Build): Extension {
   const { imagePullSecret: _, ...code } = fieldsOf(spec[form]);
-  return { ...extension, spec: { phase: spec["phase"], [form]: code } };
+  return { ...extension, spec: { phase: spec["phase"], bufferSize: spec["bufferSize"], [form]: code } };
 }
 
 /** Sends the test requests, and returns how many passed. */

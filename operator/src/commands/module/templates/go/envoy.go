@@ -19,6 +19,10 @@ size_t envoy_dynamic_module_callback_http_get_body_chunks_size(uintptr_t, int);
 bool envoy_dynamic_module_callback_http_get_body_chunks(uintptr_t, int, text *);
 bool envoy_dynamic_module_callback_http_filter_get_attribute_string(uintptr_t, int, text *);
 void envoy_dynamic_module_callback_http_send_response(uintptr_t, uint32_t, header *, size_t, text, text);
+uintptr_t envoy_dynamic_module_callback_get_most_specific_route_config(uintptr_t);
+int envoy_dynamic_module_callback_http_filter_config_define_counter(uintptr_t, text, text *, size_t, size_t *);
+int envoy_dynamic_module_callback_http_filter_increment_counter(uintptr_t, size_t, text *, size_t, uint64_t);
+void envoy_dynamic_module_callback_log(int, text);
 */
 import "C"
 
@@ -100,6 +104,35 @@ func (s Stream) Respond(status int, body string) Status {
 	return Stop
 }
 
+// Override returns the moduleOverride of the request's route, or nil.
+func (s Stream) Override() *override {
+	if handle := C.envoy_dynamic_module_callback_get_most_specific_route_config(s.envoy); handle != 0 {
+		return cgo.Handle(handle).Value().(*override)
+	}
+	return nil
+}
+
+// Metrics defines statistics of Envoy. Use it only in newConfig.
+type Metrics struct{ envoy C.uintptr_t }
+
+type Counter C.size_t
+
+func (m Metrics) Counter(name string) Counter {
+	var id C.size_t
+	C.envoy_dynamic_module_callback_http_filter_config_define_counter(m.envoy, lend(name), nil, 0, &id)
+	return Counter(id)
+}
+
+func (s Stream) Increment(counter Counter) {
+	C.envoy_dynamic_module_callback_http_filter_increment_counter(s.envoy, C.size_t(counter), nil, 0, 1)
+}
+
+// Warn writes a line to Envoy's log.
+func Warn(message string) {
+	const warning = 3
+	C.envoy_dynamic_module_callback_log(warning, lend("my-module: "+message))
+}
+
 func lend(s string) C.text {
 	return C.text{data: (*C.char)(unsafe.Pointer(unsafe.StringData(s))), length: C.size_t(len(s))}
 }
@@ -125,7 +158,21 @@ func envoy_dynamic_module_on_program_init() *C.char { return abiVersion }
 
 //export envoy_dynamic_module_on_http_filter_config_new
 func envoy_dynamic_module_on_http_filter_config_new(envoy C.uintptr_t, filterName, json C.text) C.uintptr_t {
-	config, err := newConfig([]byte(read(json)))
+	return handleOf(newConfig([]byte(read(json)), Metrics{envoy}))
+}
+
+//export envoy_dynamic_module_on_http_filter_per_route_config_new
+func envoy_dynamic_module_on_http_filter_per_route_config_new(filterName, json C.text) C.uintptr_t {
+	return handleOf(newOverride([]byte(read(json))))
+}
+
+//export envoy_dynamic_module_on_http_filter_per_route_config_destroy
+func envoy_dynamic_module_on_http_filter_per_route_config_destroy(handle C.uintptr_t) {
+	cgo.Handle(handle).Delete()
+}
+
+// handleOf returns 0 for an error, which makes Envoy reject the configuration.
+func handleOf(config any, err error) C.uintptr_t {
 	if err != nil {
 		log.Printf("my-module: %v", err)
 		return 0
