@@ -41,6 +41,20 @@ describe("TrafficExtensions on a mesh node", function () {
     assert.ok(has("x-greeting", undefined)(await send(`http://${clusterIPs.tax}/`)));
   });
 
+  it("let the excepted requests skip them", async () => {
+    const spec = {
+      targetRefs: [{ kind: "Service", name: "cart" }],
+      phase: "AUTHN",
+      except: [{ path: { value: "/open" } }],
+    };
+    const guard = (name: string) => extension("guard", { ...spec, ...greeting(name) }, "shop");
+    node.apply(guard("guard "));
+    await eventually(send, has("x-greeting", "guard cart"));
+    await eventually(() => send(new URL("/open", url).href), has("x-greeting", "cart"));
+    node.apply(guard(""));
+    await eventually(send, has("x-greeting", "cart"));
+  });
+
   it("load a dynamic module of the root namespace, which an EnvoyFilter overrides", async () => {
     const { bytes, sha256 } = await buildModule();
     await writeFile(join(folder, "hello.so"), bytes);

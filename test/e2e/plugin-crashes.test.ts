@@ -13,7 +13,7 @@ describe("a wasm plugin without a fail strategy that a request crashes", functio
   const crash = { "x-crash": "1" };
 
   before(async () => {
-    gateway = await startExtendedGateway({ hasTrials: false });
+    gateway = await startExtendedGateway({ hasTrials: false, hasDashboard: true });
     wasm = await gateway.ship(refusingPlugin("x-crash", "good", "crashes"));
     await gateway.apply(extension("my-plugin", { wasm }));
     await gateway.answers(503, "/", { headers: crash });
@@ -26,6 +26,16 @@ describe("a wasm plugin without a fail strategy that a request crashes", functio
     for (const { ask } of [...connections, ...connections]) assert.equal(await ask("/", crash), 503);
     for (const { ask } of connections) await until("the plugin", async () => (await ask("/", {})) === 200 || undefined);
     for (const { close } of connections) close();
+  });
+
+  it("is named in the dashboard", async () => {
+    const [, origin, key] = /(http:\S+?)\/?#key=([\w-]+)/.exec(gateway.product.output()) ?? [];
+    const { body } = await fetch(`${origin}/api/stream`, { headers: { authorization: `Bearer ${key}` } });
+    assert.ok(body);
+    let text = "";
+    for await (const chunk of body)
+      if ((text += Buffer.from(chunk).toString()).includes("the plugin has crashed")) break;
+    assert.match(text, /my-plugin.*the plugin has crashed/);
   });
 
   it("says so in its status, until an edit", async () => {

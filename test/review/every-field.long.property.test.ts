@@ -107,7 +107,7 @@ async function features() {
     ...featuresOf("MeshConfig", specOf("MeshConfig"), /^$/),
     ...featuresOf("Gateway", specOf("Gateway"), /^(?:gatewayClassName|listeners)$/),
     ...featuresOf("listener", specOf("Gateway")?.properties?.["listeners"]?.items, /^$/),
-    ...featuresOf("TrafficExtension", specOf("TrafficExtension"), /^target/),
+    ...featuresOf("TrafficExtension", specOf("TrafficExtension"), /^(?:target|except)/),
     // The schemas do not say which objects these references need.
     fixed("listener", { tls: { certificateRefs: [{ name: "tls" }] } }),
     fixed("Gateway", {

@@ -135,6 +135,29 @@ describe("exposure", () => {
       "/: open",
       "/admin: cannot-say",
     ],
+    ...Object.fromEntries(
+      Object.entries({
+        Gateway: {},
+        Service: { targetRefs: [{ kind: "Service", name: "app" }], atGateways: true },
+      }).map(([kind, targets]) => [
+        `an extension of a ${kind} with exceptions`,
+        [
+          gateway +
+            classWith("gatewright", { trafficExtensions: { luaNamespaces: ["shop"] } }) +
+            route("shop/shop", [rule("/")]) +
+            route("shop/hooks", [rule("/hooks")]) +
+            manifest("TrafficExtension", "shop/check", {
+              ...targets,
+              phase: "AUTHN",
+              except: [{ routes: [{ name: "hooks" }] }, { path: { value: "/public" } }],
+              lua: { inlineCode: "function envoy_on_request(handle) end" },
+            }),
+          "/: cannot-say",
+          "/hooks: open",
+          "/public: open",
+        ],
+      ]),
+    ),
     "a rate limit": [guardedBy({ localRateLimit: { requests: 5, per: "1s" } }), "/: open"],
     "a policy that only audits": [guardedBy(rbac(near, { mode: "AUDIT" })), "/: open"],
     "a deny list": [guardedBy(rbac(near, { action: "DENY" })), "/: open"],

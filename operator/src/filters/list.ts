@@ -16,7 +16,7 @@ export { decompressor } from "./decompressor/index.ts";
 export { directResponse } from "./direct-response/index.ts";
 export { errorPages } from "./error-pages/index.ts";
 export { exceptionGate } from "./exception-gate/index.ts";
-export { extensionMark } from "./extension-mark/index.ts";
+export { extensionGate, extensionMark } from "./extension-mark/index.ts";
 export { extAuthz, externalAuth } from "./external-auth/index.ts";
 export { endpointPicker, externalProcessor, extProc } from "./external-processor/index.ts";
 export { fault } from "./fault/index.ts";

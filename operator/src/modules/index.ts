@@ -39,3 +39,5 @@ export { restrictCalls } from "./wasm/restrict-calls.ts";
 /** What only `gatewright module` needs. Other commands do not pay for loading it. */
 export const loadAuthoring = () => import("./authoring/index.ts");
 export const loadSigning = () => import("./authoring/signing.ts");
+export type { ModuleValues } from "./types.ts";
+export { canFill, filledSettings, withoutSecrets } from "./values.ts";

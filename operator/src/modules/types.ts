@@ -56,6 +56,7 @@ export type WantedModule = {
    * that an old build keeps its old settings until the new build is ready.
    */
   readonly settings?: string;
+  readonly values?: ModuleValues;
   /** Whether the module refuses or authenticates requests, so that traffic must not pass while its file is late. */
   readonly isGuard?: boolean;
   /** Keys of the configurations that use the module. Only their Envoys may download it. */
@@ -88,6 +89,9 @@ export type WantedModule = {
   /** The settings that single routes use in place of `settings`. */
   readonly overrides?: readonly RouteSettings[];
 };
+
+/** The values of an extension's `valuesFrom`, by the fields that they fill. */
+export type ModuleValues = { readonly byField: Readonly<Record<string, Sensitive>>; readonly hasSecrets: boolean };
 
 /** A route's override of an extension's settings. The default `filterName` is that of the extension. */
 export type RouteSettings = { readonly config: string; readonly filterName?: string };

@@ -47,3 +47,4 @@ export { asInPart, keyModuleFiles, scopeCollections } from "./split/index.ts";
 export { refusingSuffix } from "./listener-chains.ts";
 export { buildDryHost, buildDryStage, buildDryTable, type DryRun } from "./dry-run.ts";
 export { echoedMethods, isByPath, skipsCredential } from "./upstream-filters/index.ts";
+export { firstGates } from "./filters/index.ts";

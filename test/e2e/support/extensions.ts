@@ -25,7 +25,7 @@ async function passingTrials(folder: string): Promise<string> {
 }
 
 /** It has two HTTP ports. At `app.example`, the rule `admin` for `/admin` requires `x-ok: 1`. */
-export async function startExtendedGateway({ hasTrials = true } = {}) {
+export async function startExtendedGateway({ hasTrials = true, hasDashboard = false } = {}) {
   const folder = await mkdtemp(join(tmpdir(), "gatewright-extensions-"));
   const [app, helper, port, secondPort, adminPort] = await Promise.all([
     startEchoBackend("app"),
@@ -36,7 +36,12 @@ export async function startExtendedGateway({ hasTrials = true } = {}) {
   ]);
   const admin = { name: "admin", ...atPath("/admin"), filters: [filterRef("guard")], backendRefs };
   const product = await startStandalone({
-    args: ["--admin-port", String(adminPort), ...(hasTrials ? [] : ["--envoy", await passingTrials(folder)])],
+    args: [
+      "--admin-port",
+      String(adminPort),
+      ...(hasDashboard ? ["--dashboard"] : []),
+      ...(hasTrials ? [] : ["--envoy", await passingTrials(folder)]),
+    ],
     env: { XDG_RUNTIME_DIR: folder },
     files: {
       "class.yaml": extensionClass({ modules: { enabled: true } }),

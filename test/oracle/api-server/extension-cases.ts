@@ -44,6 +44,7 @@ export const extensionCases: readonly Case[] = [
       moduleOverride: { name: "a", ...config },
     })),
   ),
+  ...cases("HTTPFilter", "config.aether.io/v1", [{ lua, valuesFrom: [{ field: "a", name: "b", key: "c" }] }]),
   ...cases("MeshConfig", "config.aether.io/v1", [
     { modules: { registered: [{ ...module, name: "a", url: "ftp://a/b" }] } },
   ]),

@@ -11,6 +11,11 @@ type LuaScript struct {
 	// +kubebuilder:validation:MaxLength=65536
 	InlineCode string `json:"inlineCode"`
 
+	// FilterContext holds the script's parameters, which it reads with `handle:filterContext():get("NAME")`.
+	//
+	// +optional
+	FilterContext *CodeConfig `json:"filterContext,omitempty"`
+
 	// BackendRefs are the servers that `httpCall` can reach. The script calls each by its `name`.
 	//
 	// +optional

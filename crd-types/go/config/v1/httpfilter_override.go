@@ -1,7 +1,5 @@
 package v1
 
-import extensions "gatewright.dev/crd-types/extensions/v1alpha1"
-
 // ModuleOverride is a rule's own configuration for the dynamic module of a TrafficExtension.
 //
 // +kubebuilder:validation:XValidation:message="exactly one of filterConfig or filterConfigText must be set",rule="has(self.filterConfig) != has(self.filterConfigText)"
@@ -24,7 +22,7 @@ type ModuleOverride struct {
 	// FilterConfig is passed to the module as JSON, of at most 65536 bytes.
 	//
 	// +optional
-	FilterConfig *extensions.CodeConfig `json:"filterConfig,omitempty"`
+	FilterConfig *CodeConfig `json:"filterConfig,omitempty"`
 
 	// FilterConfigText is passed to the module as it is, in place of `filterConfig`.
 	//
@@ -32,3 +30,8 @@ type ModuleOverride struct {
 	// +kubebuilder:validation:MaxLength=65536
 	FilterConfigText *string `json:"filterConfigText,omitempty"`
 }
+
+// CodeConfig is any JSON object.
+//
+// +kubebuilder:pruning:PreserveUnknownFields
+type CodeConfig struct{}

@@ -59,7 +59,7 @@ type HTTPFilterList struct {
 //
 // +kubebuilder:validation:XValidation:message="filter and typedConfig go together",rule="has(self.filter) == has(self.typedConfig)"
 // +kubebuilder:validation:XValidation:message="exactly one form is needed: filter with typedConfig, or one of apiKeyAuth, backendCredential, basicAuth, bodyLimit, cache, compression, directResponse, errorPages, externalProcessor, forwardAuth, geoIP, globalRateLimit, headerMutation, headerToMetadata, idleTimeout, jwt, localRateLimit, lua, moduleOverride, oidc, pathRewrite and rbac",rule="[has(self.filter) || has(self.typedConfig), has(self.apiKeyAuth), has(self.backendCredential), has(self.basicAuth), has(self.bodyLimit), has(self.cache), has(self.compression), has(self.directResponse), has(self.errorPages), has(self.externalProcessor), has(self.forwardAuth), has(self.geoIP), has(self.globalRateLimit), has(self.headerMutation), has(self.headerToMetadata), has(self.idleTimeout), has(self.jwt), has(self.localRateLimit), has(self.lua), has(self.moduleOverride), has(self.oidc), has(self.pathRewrite), has(self.rbac)].exists_one(form, form)"
-// +kubebuilder:validation:XValidation:message="valuesFrom needs typedConfig",rule="!has(self.valuesFrom) || size(self.valuesFrom) == 0 || has(self.typedConfig)"
+// +kubebuilder:validation:XValidation:message="valuesFrom needs typedConfig or lua",rule="!has(self.valuesFrom) || size(self.valuesFrom) == 0 || has(self.typedConfig) || has(self.lua)"
 // +kubebuilder:validation:XValidation:message="backendRef needs typedConfig",rule="!has(self.backendRef) || has(self.typedConfig)"
 // +kubebuilder:validation:XValidation:message="a filter of scope chain needs targetRefs",rule="!has(self.scope) || !(self.scope in ['chain', 'CHAIN', 'SCOPE_CHAIN']) || (has(self.targetRefs) && size(self.targetRefs) > 0) || (has(self.targetSelectors) && size(self.targetSelectors) > 0)"
 type HTTPFilterSpec struct {
@@ -81,7 +81,8 @@ type HTTPFilterSpec struct {
 	// +optional
 	BackendRef *ServiceReference `json:"backendRef,omitempty"`
 
-	// ValuesFrom fills fields of `typedConfig` with values of Secrets and ConfigMaps, such as passwords and keys.
+	// ValuesFrom fills fields of `typedConfig` or `lua.filterContext` with values of Secrets and ConfigMaps, such as passwords
+	// and keys. A script can read only those of its own namespace.
 	//
 	// +optional
 	// +listType=map

@@ -6,7 +6,7 @@ import (
 
 // ValueFrom fills a field of the configuration with a value of a Secret or ConfigMap.
 type ValueFrom struct {
-	// Field is the path of the field in `typedConfig`, for example `users.inlineString` or `credentials[0].key`.
+	// Field is the path of the field in the configuration, for example `users.inlineString` or `credentials[0].key`.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1

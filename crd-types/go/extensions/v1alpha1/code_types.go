@@ -8,6 +8,11 @@ type LuaConfig struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=65536
 	InlineCode string `json:"inlineCode"`
+
+	// FilterContext holds the script's parameters, which it reads with `handle:filterContext():get("NAME")`. Istio's CRD lacks it.
+	//
+	// +optional
+	FilterContext *CodeConfig `json:"filterContext,omitempty"`
 }
 
 // WasmConfig is a Proxy-Wasm plugin.

@@ -1,6 +1,7 @@
 package v1alpha1
 
 import (
+	config "gatewright.dev/crd-types/config/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -102,6 +103,14 @@ type TrafficExtensionSpec struct {
 	// +kubebuilder:validation:MaxItems=64
 	Match []TrafficSelector `json:"match,omitempty"`
 
+	// Except lists the requests that skip the extension. A request skips it if it matches one of the entries. Istio's
+	// CRD lacks it.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	Except []config.FilterException `json:"except,omitempty"`
+
 	// Wasm is a Proxy-Wasm plugin.
 	//
 	// +optional
@@ -116,6 +125,15 @@ type TrafficExtensionSpec struct {
 	//
 	// +optional
 	DynamicModule *DynamicModuleConfig `json:"dynamicModule,omitempty"`
+
+	// ValuesFrom fills fields of `lua.filterContext`, `wasm.pluginConfig` or `dynamicModule.filterConfig` with values of
+	// Secrets and ConfigMaps in the extension's own namespace. Istio's CRD lacks it.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=field
+	// +kubebuilder:validation:MaxItems=64
+	ValuesFrom []config.ValueFrom `json:"valuesFrom,omitempty"`
 
 	// BufferSize is the size of the largest body that the code can hold back, from `256Ki` to `64Mi`. Each request in
 	// progress can take that much of Envoy's memory. Default: `256Ki`. Istio's CRD lacks it.

@@ -6,20 +6,27 @@ import { entryText } from "../../gatewayapi/index.ts";
 const minPartLength = 6;
 const redacted = "[redacted]";
 
-/** The values of Secrets that HTTPFilters put into Envoy's configuration as they are, each with a placeholder. */
-function placeholdersIn({ objects: { HTTPFilter, Secret } }: Store): readonly (readonly [string, string])[] {
+/** The values of Secrets that HTTPFilters and TrafficExtensions put into Envoy's configuration as they are, each with a placeholder. */
+function placeholdersIn({
+  objects: { HTTPFilter, TrafficExtension, Secret },
+}: Store): readonly (readonly [string, string])[] {
   const noKeys = standInProvider({ issuer: "" }).keys;
-  const found = [...HTTPFilter.keys()].flatMap((filter) => {
-    const { metadata, spec } = HTTPFilter.get(filter) ?? {};
-    const refs = [
-      ...(spec?.valuesFrom ?? []),
-      ...(spec?.jwt?.providers ?? []).flatMap(({ keysFrom }) => keysFrom ?? []),
-    ];
+  const readers = [HTTPFilter, TrafficExtension].flatMap((table) => [...table.keys()].map((key) => table.get(key)));
+  const found = readers.flatMap((reader) => {
+    const { metadata, spec } = reader ?? {};
+    const providers = reader?.kind === "HTTPFilter" ? reader.spec.jwt?.providers : undefined;
+    const refs = [...(spec?.valuesFrom ?? []), ...(providers ?? []).flatMap(({ keysFrom }) => keysFrom ?? [])];
     return refs.flatMap(({ kind = "Secret", namespace = metadata?.namespace ?? "", name, key }) => {
       const secret = kind === "Secret" ? Secret.get(objectKey(namespace, name)) : undefined;
-      const value = (secret && entryText(secret, key)?.trim()) ?? "";
+      const entry = (secret && entryText(secret, key)) ?? "";
+      const value = entry.trim();
+      if (value === "") return [];
       // The placeholder for a key set must itself be a key set, or Envoy would reject it.
-      return value === "" ? [] : [[value, /^\{[^]*"keys"/.test(value) ? noKeys : redacted] as const];
+      return [
+        [value, /^\{[^]*"keys"/.test(value) ? noKeys : redacted] as const,
+        // A module gets its configuration as a text of JSON.
+        ...(reader?.kind === "TrafficExtension" ? [[JSON.stringify(entry), `"${redacted}"`] as const] : []),
+      ];
     });
   });
   return found.toSorted(([left], [right]) => right.length - left.length);
@@ -44,7 +51,8 @@ export function withoutSecretValues(json: unknown, store: Store): unknown {
   const placeholders = placeholdersIn(store);
   const hide = (stated: string): string =>
     placeholders.reduce((text, [value, placeholder]) => {
-      if (value.length >= minPartLength) return text.replaceAll(value, () => placeholder);
+      if (value.length >= minPartLength || placeholder.startsWith('"'))
+        return text.replaceAll(value, () => placeholder);
       return text.trim() === value ? placeholder : text;
     }, stated);
   const isSecretPattern = (pattern: string) => placeholders.some(([value]) => isMadeOf(pattern, value));

@@ -20,6 +20,8 @@ export type TrafficExtension = {
    * route has marked them with `key`, the key of the TrafficExtension.
    */
   readonly ofService?: { readonly key: string; readonly isGuard: boolean };
+  /** Set if some requests of the listener skip the extension: the key of the TrafficExtension, which their mark names. */
+  readonly skipKey?: string;
   readonly code: ExtensionCode;
   /**
    * Set for a wasm plugin that states no fail strategy, which Envoy starts again after a crash. It is no part of `code`,
@@ -31,8 +33,13 @@ export type TrafficExtension = {
 };
 
 export type ExtensionCode =
-  /** `closesAt` is for a script that is no guard. A guard fails closed at any error. */
-  | ({ readonly kind: "lua"; readonly source: string; readonly closesAt?: ScriptClosure } & OwnLimits)
+  /** `closesAt` is for a script that is no guard. A guard fails closed at any error. `config` is JSON. */
+  | ({
+      readonly kind: "lua";
+      readonly source: string;
+      readonly closesAt?: ScriptClosure;
+      readonly config?: string;
+    } & OwnLimits)
   | WasmCode
   | NativeCode
   /** The first download has just started, and a new listener waits for it. */

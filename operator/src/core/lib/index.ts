@@ -112,3 +112,4 @@ export { type DatabaseKind, databaseKinds, type Lookup, lookupScript } from "./d
 export { type Adaptation, type Amendment, appending, preferring } from "./xds-resource.ts";
 export { getText } from "./get-text.ts";
 export { type IpRange, parseIpRange } from "./ip-range.ts";
+export { fillField, stepsOfField } from "./fill-field.ts";

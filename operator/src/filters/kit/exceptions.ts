@@ -67,17 +67,25 @@ export const gateName = "exceptionGate";
 /** How many settings of a rule can have exceptions, and how many of its CORS filters. Each doubles the rule's routes. */
 export const maxExceptedSettings = 3;
 
+/** The name of the filter that decides on the exceptions of a listener's TrafficExtension. */
+export const extensionGateName = "extensionGate";
+
+/** The mark of the requests that skip a listener's TrafficExtension, by the key of that object. */
+export const skipMarkOf = (extension: string): string => `${markPrefix}extension/${extension}`;
+
 export const credentialName = "backendCredential";
 
 /**
  * The key of the filter state that is `true` if a request has skipped the filter. HTTPFilters cannot write it. It
  * differs for each list of exceptions, since these depend on the route. A gate has one list on a host, and a
- * credential's mark is read in its cluster, which all routes share.
+ * credential's or an extension's mark is read in its cluster or stage, which all routes share.
  */
-export const markOf = ({ filter, origin, except, exceptOnHost = except }: RequestFilter): string =>
-  filter === gateName || filter === credentialName
+export function markOf({ filter, origin, except, exceptOnHost = except }: RequestFilter): string {
+  if (filter === extensionGateName) return skipMarkOf(`${origin?.namespace}/${origin?.name}`);
+  return filter === gateName || filter === credentialName
     ? `${markPrefix}${origin?.namespace}/${origin?.name}`
     : `${markPrefix}${hash("sha256", JSON.stringify([origin, exceptOnHost])).slice(0, 12)}`;
+}
 
 /** The namespace of a route's metadata in which it has its flags. */
 export const flagsNamespace = "gatewright.except";

@@ -4,7 +4,7 @@
 // depth.
 import type { LuaScript } from "@gatewright/crd-types/config/v1";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { type OwnLimits, scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
+import { configText, type OwnLimits, scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { bufferSizeProblem, bytesOfSize, type Filter, fixedHeadersOf, typedForm } from "../kit/index.ts";
 import { type ClassLimits, limitsOfNamespace, scriptLimitsIn } from "./limits.ts";
@@ -74,6 +74,7 @@ export const lua: Filter<LimitedScript, ClassLimits | undefined> = {
       clusters: Object.fromEntries(servers.map(({ cluster }, index) => [names[index] ?? "", cluster])),
       closesAt: "error",
       own: config,
+      parameters: config.filterContext && configText(config.filterContext),
       fixedHeaders: fixedHeadersOf(filter, config.allowPathChange),
     });
     const typedConfig = packAny(LuaSchema, { ...script, clearRouteCache: false });

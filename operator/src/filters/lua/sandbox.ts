@@ -202,10 +202,12 @@ type Confinement = {
   /** The headers that the script cannot change. Set if the request must keep its route. */
   readonly fixedHeaders?: FixedHeaders;
   readonly own: OwnLimits;
+  /** What the script gets from `handle:filterContext()`, as JSON. It is no part of the text, so a change keeps the globals. */
+  readonly parameters?: string | undefined;
 };
 
 export function sandboxed(source: string, confinement: Confinement) {
-  const { name, clusters, closesAt, fixedHeaders: fixed, own } = confinement;
+  const { name, clusters, closesAt, fixedHeaders: fixed, own, parameters } = confinement;
   const script = [
     `local name = ${quote(name)}`,
     `local clusters = ${tableOf(Object.entries(clusters))}`,
@@ -229,6 +231,7 @@ export function sandboxed(source: string, confinement: Confinement) {
   ].join("\n");
   return {
     defaultSourceCode: { specifier: { case: "inlineString", value: script } },
+    ...(parameters !== undefined && { filterContext: JSON.parse(parameters) }),
     statPrefix: name,
     // All filter chains and routes share one VM for this script, which keeps its globals when another script changes.
     sharedVmId: name,

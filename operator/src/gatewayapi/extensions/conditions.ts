@@ -28,6 +28,7 @@ type Circumstances = {
   readonly sites: readonly MatchedSite[];
   readonly missed: readonly Problem[];
   readonly needs: readonly Problem[];
+  readonly warnings?: readonly Problem[];
 };
 
 /**
@@ -37,7 +38,7 @@ type Circumstances = {
 export function extensionConditions(
   object: TrafficExtension,
   plans: readonly ExtensionPlan[],
-  { sites, missed, needs }: Circumstances,
+  { sites, missed, needs, warnings = [] }: Circumstances,
   inputs: Inputs,
 ): readonly DesiredCondition[] {
   const { spec } = object;
@@ -49,7 +50,7 @@ export function extensionConditions(
     const effect = effects[fails ? fallbackOf(spec) : "allow"];
     return [isFalse("Accepted", problem), repeats("Programmed", "Invalid", `where it is not accepted, ${effect}`)];
   }
-  const accepted = isTrue("Accepted", "Accepted", [...missed, ...specWarnings(object)]);
+  const accepted = isTrue("Accepted", "Accepted", [...missed, ...warnings, ...specWarnings(object)]);
   const states = [...(inputs.modules?.get(keyOf(object))?.values() ?? [])];
   const obstacle = obstacleOf(object, states, sites, inputs);
   // Commands that only read files fetch no code, so they cannot tell whether the extension would be `Programmed`.

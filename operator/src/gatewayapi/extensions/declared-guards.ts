@@ -2,6 +2,7 @@ import type { TrafficExtension as Stated } from "@gatewright/crd-types/extension
 import { keyOfOrigin } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { guardLabel } from "../../access/index.ts";
+import { guardingGate } from "../../filters/index.ts";
 import type { ExtensionGuard } from "../routes/index.ts";
 import { isGuard } from "./phase.ts";
 import { fallbackOf, type Running } from "./running.ts";
@@ -21,11 +22,12 @@ export const createDeclaredGuards = (
     compute: (all) => {
       const declared = all
         .filter((each) => each.isGuard && each.download !== "first")
-        .map(({ ports, extension: { origin, stage, ofService } }) => ({
+        .map(({ ports, except, extension: { origin, stage, ofService } }) => ({
           isDeclared: isDeclaredGuard(objects.get(keyOfOrigin(origin))),
           ports,
           isForConnections: stage === "network",
           ofService: ofService?.key,
+          ...(except && { gate: guardingGate(origin, except) }),
         }));
       return declared.length === 0 ? undefined : declared;
     },

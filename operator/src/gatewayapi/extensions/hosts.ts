@@ -5,6 +5,7 @@ import {
   type HttpStage,
   listsOfBackend,
   mapBackends,
+  type RequestFilter,
   type Route,
   type TrafficExtension,
   type VirtualHost,
@@ -13,10 +14,10 @@ import {
 } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { extensionMark } from "../../filters/index.ts";
+import { extensionGate, extensionMark } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { isSameOverride } from "../refs/index.ts";
-import { closedAction, withheld as closedRoute } from "../routes/index.ts";
+import { closedAction, withFittedExceptions, withheld as closedRoute } from "../routes/index.ts";
 import { withEarlyAuthentication } from "./authentication.ts";
 import type { EnvoyFilterView, RoutePatch } from "./envoy-filters.ts";
 import { matchesContext, matchesHost, matchesRoute } from "./patch.ts";
@@ -33,7 +34,7 @@ type Sources = {
   readonly patching: Table<readonly string[]>;
 };
 
-type HttpExtension = Pick<Running, "ports" | "bufferBytes" | "builds" | "withheld"> & {
+type HttpExtension = Pick<Running, "ports" | "except" | "bufferBytes" | "builds" | "withheld"> & {
   readonly origin: TrafficExtension["origin"];
   readonly name: string;
   readonly stage: HttpStage;
@@ -86,6 +87,7 @@ export function createHostExtender(
         ({
           extension: { origin, stage, ofService },
           ports,
+          except,
           bufferBytes,
           builds,
           withheld,
@@ -96,7 +98,7 @@ export function createHostExtender(
           const name = extensionName(origin);
           return stage === "network"
             ? []
-            : [{ origin, name, stage, ofService, services, ports, bufferBytes, builds, withheld }];
+            : [{ origin, name, stage, ofService, services, ports, except, bufferBytes, builds, withheld }];
         },
       );
       const forbidden = closing.flatMap(({ extension }) => extension.ofService?.key ?? []);
@@ -107,9 +109,10 @@ export function createHostExtender(
   return (stated) => {
     const { site, port } = siteOf(stated.routeTable);
     const all = needs.get(site);
-    const host = closedFor(all?.forbidden ?? [], stated);
+    const open = closedFor(all?.forbidden ?? [], stated);
     const extensions = all?.extensions.filter(({ ports }) => ports.includes(port)) ?? [];
-    if (all === undefined || extensions.length === 0) return host;
+    if (all === undefined || extensions.length === 0) return open;
+    const host = withStandIns(open, extensions);
     const patches = all.patches.filter(({ match, services }) => services ?? matchesHost(match, host.host, port));
     const routes = host.routes.map((route) => {
       const own = extensions.filter((each) => !each.ofService || backendsFor(each, route).length > 0);
@@ -117,7 +120,7 @@ export function createHostExtender(
       const hasExceptions = [...(host.filters ?? []), ...filtersOfRoute(route)].some(({ except }) => except);
       const extensionNamespaces = [...new Set(own.map(({ origin }) => origin.namespace))];
       const extended = {
-        ...withMarks(route, own),
+        ...route,
         ...(bufferBytes > 0 && { bufferBytes }),
         ...(hasExceptions && { extensionNamespaces }),
       };
@@ -146,15 +149,38 @@ const runsFor = ({ ofService }: HttpExtension, { serviceExtensions }: WeightedBa
 const backendsFor = (extension: HttpExtension, route: Route): readonly WeightedBackend[] =>
   backendsOf(route).filter((backend) => runsFor(extension, backend));
 
+/** Adds the filters that stand for extensions, and that tell the stages for which requests to run them. */
+function withStandIns(host: VirtualHost, extensions: readonly HttpExtension[]): VirtualHost {
+  // A host on which no exception holds keeps the gate, so that no request can be moved there after it has skipped one.
+  const gates = extensions.flatMap(({ origin, stage, ofService, except }): readonly RequestFilter[] => {
+    const config = { isGuard: stage !== "last", isFirst: stage === "authn" };
+    return except && !ofService ? [{ filter: extensionGate.name, config, origin, except }] : [];
+  });
+  const marked = {
+    ...host,
+    ...(gates.length > 0 && { filters: [...gates, ...(host.filters ?? [])] }),
+    routes: host.routes.map((route) => withMarks(route, extensions)),
+  };
+  return extensions.some(({ except }) => except)
+    ? withFittedExceptions(marked, ({ origin }) => origin?.kind === "TrafficExtension")
+    : marked;
+}
+
 /** Makes each backend mark its requests for the extensions of its Service. */
 function withMarks(route: Route, extensions: readonly HttpExtension[]): Route {
-  if (!extensions.some(({ ofService }) => ofService)) return route;
+  if (extensions.every((each) => !each.ofService || backendsFor(each, route).length === 0)) return route;
   return mapBackends(route, (backend) => {
     const marks = extensions
       .filter((each) => runsFor(each, backend))
       .map(
-        ({ origin, ofService }) =>
-          ({ filter: extensionMark.name, config: ofService, origin, isOfService: true }) as const,
+        ({ origin, ofService, except }) =>
+          ({
+            filter: extensionMark.name,
+            config: ofService,
+            origin,
+            isOfService: true,
+            ...(except && { except }),
+          }) as const,
       );
     return withLists(backend, { serviceChanges: [...listsOfBackend(backend.filters).serviceChanges, ...marks] });
   });

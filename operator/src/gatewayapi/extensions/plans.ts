@@ -1,17 +1,21 @@
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
+import type { FilterException } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
 import { keyOf, storedKinds } from "../../core/store/index.ts";
 import { type BackendReader, calloutCluster, resolverFor } from "../backends/index.ts";
+import { translateExceptions } from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 import { specProblem } from "./validate.ts";
 import { privilegedField, prohibitions } from "./permission.ts";
+import { isOfConnections } from "./of-services.ts";
 import { isGuard } from "./phase.ts";
 import type { Selection } from "./selection.ts";
 import type { ExtensionPolicy, Site } from "./sites.ts";
 import { createStatedOverrides } from "./stated-overrides.ts";
+import { readParameters } from "./values.ts";
 import { wantedModule } from "./wanted-module.ts";
 import { unreadProblem } from "../unread.ts";
 
@@ -21,7 +25,15 @@ export type ExtensionPlan =
   | { readonly kind: "forbidden"; readonly problem: Problem }
   /** The extension is invalid, and its fail strategy applies. */
   | { readonly kind: "invalid"; readonly problem: Problem }
-  | { readonly kind: "valid"; readonly callouts: readonly string[]; readonly wanted?: WantedModule };
+  | {
+      readonly kind: "valid";
+      readonly callouts: readonly string[];
+      /** Never empty. */
+      readonly except?: readonly FilterException[];
+      /** The parameters of a script, as JSON. */
+      readonly config?: string;
+      readonly wanted?: WantedModule;
+    };
 
 /** The plans, by the key of the TrafficExtension, then by class. */
 export type ExtensionPlans = Table<ReadonlyMap<string, ExtensionPlan>>;
@@ -46,17 +58,20 @@ export function createPlans(
       (metadata.namespace === policy.rootNamespace ? undefined : privilegedField(spec)) ??
       calloutProblem(object, sources);
     if (problem !== undefined) return { kind: "invalid", problem };
+    const parameters = readParameters(object, inputs.store, sources.grants);
+    if (typeof parameters === "object") return { kind: "invalid", problem: parameters };
     const callouts = (spec.backendRefs ?? []).map((ref) =>
       calloutCluster({ namespace: metadata.namespace ?? "", ...ref }),
     );
-    if (spec.lua !== undefined) return { kind: "valid", callouts };
+    const except = isOfConnections(spec) ? [] : translateExceptions(spec, metadata.namespace);
+    const valid = { kind: "valid", callouts, ...("length" in except && except.length > 0 && { except }) } as const;
+    if (spec.lua !== undefined) return { ...valid, ...(parameters !== undefined && { config: parameters }) };
     const wanted = wantedModule(object, policy, inputs);
     const overrides = spec.dynamicModule ? overridesOf(keyOf(object)) : [];
     return "reason" in wanted
       ? { kind: "invalid", problem: wanted }
       : {
-          kind: "valid",
-          callouts,
+          ...valid,
           wanted: {
             ...wanted,
             proxies,

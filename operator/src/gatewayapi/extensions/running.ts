@@ -1,9 +1,15 @@
 import { hash } from "node:crypto";
 import type { TrafficExtension as Stated, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
-import type { ConfigurationKey, ExtensionCode, NativeCode, TrafficExtension } from "../../core/ir/index.ts";
+import type {
+  ConfigurationKey,
+  ExtensionCode,
+  FilterException,
+  NativeCode,
+  TrafficExtension,
+} from "../../core/ir/index.ts";
 import { compareText, type Graph, isScriptOverLimit, type Table } from "../../core/lib/index.ts";
 import type { ModuleState, ReadyModule, RouteSettings } from "../../modules/index.ts";
-import { keyOf } from "../../core/store/index.ts";
+import { keyOf, type Store } from "../../core/store/index.ts";
 import { bytesOfSize, limitsOfNamespace, scriptLimitsIn } from "../../filters/index.ts";
 import { createdAt } from "../created-at.ts";
 import { contentOf, type Inputs, quarantineKeyIn } from "../inputs.ts";
@@ -11,6 +17,7 @@ import { closureOf, isGuard } from "./phase.ts";
 import type { ExtensionPlan, ExtensionPlans } from "./plans.ts";
 import { matchedPorts, portsForServices, type Selection } from "./selection.ts";
 import type { Site } from "./sites.ts";
+import { valuesVersionOf } from "./values.ts";
 import { codeOf } from "./wanted-module.ts";
 
 /** An extension as it runs at one site: a Gateway, or a Service in the mesh. */
@@ -30,6 +37,8 @@ export type Running = {
   /** Whether the extension's class requires signatures. */
   readonly needsSignature: boolean;
   readonly ports: readonly number[];
+  /** The requests that skip the extension, also while its code cannot run. */
+  readonly except: readonly FilterException[] | undefined;
   readonly bufferBytes: number;
   /**
    * The builds of a native module that must get the overrides of routes: the current build and, while Envoys switch,
@@ -47,12 +56,12 @@ export const servingModule = (state: ModuleState | undefined): ReadyModule | und
 
 /**
  * Identifies the version of an extension to which a rejection refers (`Rejection.content`). It includes the module's
- * code, so that new code gets another chance even if the extension was not edited.
+ * code and values, so that new ones get another chance even if the extension was not edited.
  */
-export function extensionContent(object: Stated, modules: Inputs["modules"]): string {
+export function extensionContent(object: Stated, modules: Inputs["modules"], store?: Store): string {
   const served = [...(modules?.get(keyOf(object))?.values() ?? [])].flatMap((state) => servingModule(state) ?? []);
   const marks = served.map(({ sha256, settings }) => hash("sha256", `${sha256}${settings}`).slice(0, 8));
-  return [contentOf(object), ...marks.toSorted()].join("+");
+  return [contentOf(object), ...marks.toSorted(), ...(store ? valuesVersionOf(object, store) : [])].join("+");
 }
 
 /**
@@ -62,11 +71,11 @@ export function extensionContent(object: Stated, modules: Inputs["modules"]): st
 export function rejectionOf(
   object: Stated,
   proxy: ConfigurationKey,
-  { quarantine, modules }: Inputs,
+  { quarantine, modules, store }: Inputs,
 ): string | undefined {
   const key = `TrafficExtension ${keyOf(object)}`;
   const rejections = [quarantineKeyIn(key, proxy), key].flatMap((each) => quarantine.get(each) ?? []);
-  return rejections.find(({ content }) => content === extensionContent(object, modules))?.message;
+  return rejections.find(({ content }) => content === extensionContent(object, modules, store))?.message;
 }
 
 /**
@@ -77,7 +86,8 @@ export function fallbackOf(spec: TrafficExtensionSpec, rejection?: string): "all
   const module = spec.wasm ?? spec.dynamicModule;
   if (module !== undefined) return module.failStrategy === "FAIL_OPEN" ? "allow" : "deny";
   if (isGuard(spec)) return "error";
-  if (rejection === undefined) return "allow";
+  // Whoever deletes a Secret must not switch off a script that refuses requests.
+  if (rejection === undefined) return spec.valuesFrom?.length && closureOf(spec) === "error" ? "error" : "allow";
   return closureOf(spec) === "error" || (closureOf(spec) === "limit" && isScriptOverLimit(rejection))
     ? "error"
     : "allow";
@@ -94,6 +104,8 @@ function stageOf({ phase, wasm, dynamicModule }: TrafficExtensionSpec): TrafficE
 
 const restartOf = ({ wasm }: TrafficExtensionSpec, { kind }: ExtensionCode): Pick<TrafficExtension, "restarts"> =>
   kind === "wasm" && wasm?.failStrategy === undefined ? { restarts: true } : {};
+
+const withoutCode: ExtensionPlan & { kind: "valid" } = { kind: "valid", callouts: [] };
 
 const bufferOf = ({ spec: { bufferSize = "0" } }: Stated, plan: ExtensionPlan): number =>
   plan.kind === "valid" ? bytesOfSize(bufferSize) : 0;
@@ -117,10 +129,16 @@ export function createRunning(
     if (spec.lua) {
       const { settings } = scriptLimitsIn({ trafficExtensions: site.policy.trafficExtensions ?? {} });
       const [limits, closesAt] = [limitsOfNamespace(settings, metadata.namespace ?? ""), closureOf(spec)];
-      return { kind: "lua", source: spec.lua.inlineCode, ...limits, ...(closesAt && { closesAt }) };
+      return {
+        kind: "lua",
+        source: spec.lua.inlineCode,
+        ...limits,
+        ...(closesAt && { closesAt }),
+        ...(plan.config !== undefined && { config: plan.config }),
+      };
     }
     const module = servingModule(state);
-    return module && codeOf(module);
+    return module && codeOf(module, plan.wanted?.values);
   }
 
   function runningAt(site: Site, object: Stated): readonly Running[] {
@@ -129,19 +147,25 @@ export function createRunning(
     const { namespace = "", name = "" } = object.metadata;
     const state = inputs.modules?.get(keyOf(object))?.get(site.policy.className);
     const code = codeFor(site, object, plan, state) ?? { kind: fallbackOf(object.spec) };
+    const { callouts, except, wanted } = plan.kind === "valid" ? plan : withoutCode;
     const module = code.kind === "native" ? servingModule(state) : undefined;
     const builds = [...(module?.replaced?.toReversed() ?? []), module]
-      .map((build) => (build?.acceptsRouteConfig ? codeOf(build) : undefined))
+      .map((build) => (build?.acceptsRouteConfig ? codeOf(build, wanted?.values) : undefined))
       .filter((build) => build?.kind === "native");
     const origin = { kind: "TrafficExtension", namespace, name };
-    const callouts = plan.kind === "valid" ? plan.callouts : [];
     const stage = stageOf(object.spec);
     const network = { isGuard: isGuard(object.spec), failsOpen: fallbackOf(object.spec) === "allow" };
     const own = { origin, code, callouts, ...restartOf(object.spec, code) };
-    const extension = { ...own, stage, ...(stage === "network" && { network }) };
+    const extension = {
+      ...own,
+      stage,
+      ...(stage === "network" && { network }),
+      ...(except && { skipKey: keyOf(object) }),
+    };
     const download = state?.kind !== "pending" ? undefined : state.previous === undefined ? "first" : "later";
     const common = {
       download,
+      except,
       isGuard: network.isGuard,
       needsSignature: site.policy.delivery.signatures !== undefined,
       bufferBytes: bufferOf(object, plan),

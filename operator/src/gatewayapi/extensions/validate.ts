@@ -1,5 +1,6 @@
 import type { TrafficExtension, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import { calloutCluster } from "../backends/index.ts";
+import { translateExceptions } from "../filters/index.ts";
 import { formatKind } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { moduleConfigOf, sizeProblem } from "../../core/ir/index.ts";
@@ -8,6 +9,7 @@ import { outsideRoot } from "./permission.ts";
 import { closureOf, isGuard } from "./phase.ts";
 import { bufferSizeProblem, parseScript, scriptWarnings } from "../../filters/index.ts";
 import { isSupportedTarget, targetedServices } from "../refs/index.ts";
+import { parametersProblem } from "./values.ts";
 import { isFileUrl, skipAnnotation } from "./wanted-module.ts";
 
 const invalid = (field: string, message: string): Problem => ({ reason: "Invalid", field, message });
@@ -26,11 +28,16 @@ export function validateExtension(
 }
 
 /** Repeats the CEL rules that translation depends on: the cluster may have another CRD than ours. */
-export function specProblem({ lua, wasm, dynamicModule, bufferSize }: TrafficExtensionSpec): Problem | undefined {
+export function specProblem(spec: TrafficExtensionSpec): Problem | undefined {
+  const { lua, wasm, dynamicModule, bufferSize } = spec;
   if ([lua, wasm, dynamicModule].filter(Boolean).length !== 1)
     return invalid("spec", "exactly one of wasm, lua or dynamicModule must be set");
   const ofBuffer = bufferSizeProblem(bufferSize);
   if (ofBuffer !== undefined) return invalid(`spec.${ofBuffer.field}`, ofBuffer.message);
+  const except = translateExceptions(spec);
+  if ("message" in except) return invalid(except.field, except.message);
+  const ofParameters = parametersProblem(spec);
+  if (ofParameters !== undefined) return ofParameters;
   if (lua !== undefined) return luaProblem(lua.inlineCode);
   if (wasm?.pluginConfig !== undefined && wasm.pluginConfigText !== undefined)
     return invalid("spec.wasm.pluginConfigText", "only one of pluginConfig or pluginConfigText can be set");
@@ -54,7 +61,7 @@ export const specWarnings = (object: TrafficExtension): readonly Problem[] => [
   ...(object.spec.atGateways !== undefined && targetedServices(object).length === 0
     ? [invalid("spec.atGateways", "is ignored; it needs a Service in targetRefs")]
     : []),
-  ...(isOfConnections(object.spec) ? (["atGateways", "bufferSize"] as const) : []).flatMap((field) =>
+  ...(isOfConnections(object.spec) ? (["atGateways", "bufferSize", "except"] as const) : []).flatMap((field) =>
     object.spec[field] ? invalid(`spec.${field}`, "is ignored for a module of type NETWORK") : [],
   ),
   ...(["wasm", "dynamicModule"] as const).flatMap((form) => {

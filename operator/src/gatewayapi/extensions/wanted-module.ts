@@ -3,12 +3,20 @@ import { acknowledgeAnnotation } from "@gatewright/crd-types/internal";
 import type { DynamicModuleConfig, TrafficExtension, WasmConfig } from "@gatewright/crd-types/extensions/v1alpha1";
 import { configText, moduleConfigOf, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
 import { parseDurationMs, Sensitive } from "../../core/lib/index.ts";
-import type { ModuleRequest, ReadyModule, WantedModule } from "../../modules/index.ts";
+import {
+  canFill,
+  filledSettings,
+  type ModuleRequest,
+  type ModuleValues,
+  type ReadyModule,
+  type WantedModule,
+} from "../../modules/index.ts";
 import { keyOf, objectKey } from "../../core/store/index.ts";
 import { contentOf, type Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { entryText } from "../entry-text.ts";
 import type { ExtensionPolicy } from "./sites.ts";
+import { moduleValuesOf, valuesVersionOf } from "./values.ts";
 
 /**
  * The settings of an extension's code. They are kept with the module, so that old code keeps its configuration until
@@ -37,6 +45,7 @@ export function wantedModule(
   const pullSecret = isFileUrl(source.request.url) ? undefined : readPullSecret(source.secret, inputs);
   if (pullSecret !== undefined && "reason" in pullSecret) return pullSecret;
   const { type, failStrategy, imagePullPolicy: pullPolicy = "UNSPECIFIED_POLICY" } = wasm ?? dynamicModule;
+  const values = moduleValuesOf(object, inputs.store);
   return {
     request: {
       ...source.request,
@@ -47,11 +56,12 @@ export function wantedModule(
       ...(pullSecret && { pullSecret }),
     },
     policy: policy.delivery,
-    edition: `${object.metadata.uid ?? ""} ${contentOf(object)}`,
+    edition: [object.metadata.uid ?? "", contentOf(object), ...valuesVersionOf(object, inputs.store)].join(" "),
     ...(object.metadata.uid !== undefined && { uid: object.metadata.uid }),
     ...(object.spec.dynamicModule && { firstEnvoyMs: firstEnvoyMsOf(object, policy) }),
     ...(policy.envoy && { envoy: policy.envoy }),
-    settings: JSON.stringify(source.settings),
+    settings: JSON.stringify({ ...source.settings, filled: values && Object.keys(values.byField) }),
+    ...(values && { values }),
   };
 }
 
@@ -67,9 +77,12 @@ function firstEnvoyMsOf({ metadata }: TrafficExtension, { modules }: ExtensionPo
   return parseDurationMs(modules?.firstEnvoyDuration ?? "") ?? defaultFirstEnvoyMs;
 }
 
-export function codeOf({ settings, source, sha256, startsThreads }: ReadyModule): NativeCode | WasmCode | undefined {
-  if (settings === undefined || source.kind !== "http") return undefined;
-  const parsed: CodeSettings = JSON.parse(settings);
+export function codeOf(
+  { settings, source, sha256, startsThreads }: ReadyModule,
+  values?: ModuleValues,
+): NativeCode | WasmCode | undefined {
+  if (settings === undefined || source.kind !== "http" || !canFill(settings, values)) return undefined;
+  const parsed: CodeSettings = JSON.parse(filledSettings({ settings, ...(values && { values }) }));
   return {
     ...parsed,
     ...(startsThreads && { doNotClose: true }),

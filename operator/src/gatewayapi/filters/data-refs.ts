@@ -4,12 +4,17 @@ import { standInProvider } from "../../filters/index.ts";
 import { databasesNamedBy } from "../databases.ts";
 import { parseForm } from "./form.ts";
 
-/** The Secrets and ConfigMaps whose entries an HTTPFilter or the databases of a MeshConfig read. None for other kinds. */
+/** The Secrets and ConfigMaps whose entries an HTTPFilter, a TrafficExtension or the databases of a MeshConfig read. None for other kinds. */
 export function dataRefsOf(change: Change): readonly { readonly kind: "Secret" | "ConfigMap"; readonly key: string }[] {
   if (change.kind === "MeshConfig")
     return databasesNamedBy(change.object).flatMap(([, { credentialsSecret: name }]) =>
       name === undefined ? [] : { kind: "Secret", key: objectKey(change.object?.metadata.namespace ?? "", name) },
     );
+  if (change.kind === "TrafficExtension")
+    return (change.object?.spec.valuesFrom ?? []).map(({ kind = "Secret", name }) => ({
+      kind,
+      key: objectKey(change.object?.metadata.namespace ?? "", name),
+    }));
   if (change.kind !== "HTTPFilter" || change.object === undefined) return [];
   const { metadata, spec } = change.object;
   const refs: Pick<KeyReference, "kind" | "name" | "namespace">[] = [];

@@ -11,8 +11,11 @@ import { type FormProblem, ignoringParameters, isUnambiguousPath } from "../../f
 
 type Stated = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
 
-/** The requests that skip an HTTPFilter, or the first mistake among them. The paths of `oidc.publicPaths` are such requests too. */
-export function translateExceptions(spec: HTTPFilterSpec, namespace = ""): readonly FilterException[] | FormProblem {
+/** The requests that skip an HTTPFilter or a TrafficExtension, or the first mistake among them. The paths of `oidc.publicPaths` are such requests too. */
+export function translateExceptions(
+  spec: Pick<HTTPFilterSpec, "except" | "oidc">,
+  namespace = "",
+): readonly FilterException[] | FormProblem {
   const [except, publicPaths] = [spec.except ?? [], spec.oidc?.publicPaths ?? []];
   const stated: readonly Stated[] = [
     ...except.map((entry, index) => ({ ...entry, field: `spec.except[${index}].path.value`, isPublicPath: false })),

@@ -1,4 +1,4 @@
-import type { HTTPFilterSpec, TargetRef } from "@gatewright/crd-types/config/v1";
+import type { HTTPFilterSpec, LuaScript, TargetRef } from "@gatewright/crd-types/config/v1";
 import { GroupName } from "@gatewright/crd-types/gateway/v1";
 import type { ExtensionSpec } from "../../core/ir/index.ts";
 import {
@@ -13,7 +13,7 @@ import type { Problem } from "../problem.ts";
 import type { RuleSetting } from "../views.ts";
 import { builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
 import { selectorProblem } from "./selectors.ts";
-import { withValues } from "./values-from.ts";
+import { withValues, withValuesForCode } from "./values-from.ts";
 import { targetedBackend } from "../backend-objects.ts";
 
 /** The Envoy configuration from an HTTPFilter's spec, in any of its forms. */
@@ -125,7 +125,9 @@ function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: Va
   const isOfBackends = backend !== undefined && places.every(({ isBackend }) => isBackend);
   if (traitsOfName(typed.filter).runsInCluster && !isOfBackends)
     return problem("spec.targetRefs", `${typed.field} needs targets, and all of them must be backends`);
-  const spec = typed.specOf(values);
+  const script = stated.lua && withParameters(stated.lua, stated, values);
+  if (script && "message" in script) return problem(script.field, script.message);
+  const spec = script ? { filter: typed.filter, typedConfig: script } : typed.specOf(values);
   // The traits of a filter in `knownFilters` are looked up by name alone, because `traitsOf` needs an encoded
   // configuration, and this one is not encoded yet.
   const traits = knownFilters.has(spec.filter)
@@ -134,6 +136,12 @@ function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: Va
   const other = places.find(({ isRoute }) => !isRoute);
   if (other && traits.rewritesPath) return problem(other.field, `a filter that may change the path ${onlyForRoutes}`);
   return { kind: "form", spec, scope, typed: true, authorsPath: typed.authorsPath };
+}
+
+function withParameters(lua: LuaScript, { valuesFrom = [] }: HTTPFilterSpec, values: ValueReader) {
+  if (lua.filterContext === undefined && valuesFrom.length === 0) return lua;
+  const filled = withValuesForCode("lua.filterContext", lua.filterContext, valuesFrom, values);
+  return "message" in filled ? filled : { ...lua, filterContext: filled.config };
 }
 
 function parseBuiltIn(stated: HTTPFilterSpec, values: ValueReader): Form | undefined {

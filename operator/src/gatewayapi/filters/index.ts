@@ -44,4 +44,6 @@ export { createUrlDeadlines } from "./url-deadlines.ts";
 export { indexUrlBackends, withUrlBackends } from "./url-server.ts";
 export { isMeantAsCredential } from "./guard.ts";
 export { filtersAt } from "./service-filters.ts";
-export { kindsOfExcepted } from "./exceptions.ts";
+export { kindsOfExcepted, translateExceptions } from "./exceptions.ts";
+export { createValueReader } from "./values.ts";
+export { withValuesForCode } from "./values-from.ts";

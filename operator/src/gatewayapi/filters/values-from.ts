@@ -1,5 +1,7 @@
 import type { ValueFrom } from "@gatewright/crd-types/config/v1";
-import { leadsToBytes, type ValueReader } from "../../filters/index.ts";
+import { configText, sizeProblem } from "../../core/ir/index.ts";
+import { fillField, stepsOfField } from "../../core/lib/index.ts";
+import { type FormProblem, leadsToBytes, type ValueReader } from "../../filters/index.ts";
 
 type Tree = { [key: string]: unknown };
 
@@ -12,13 +14,34 @@ export function withValues(
   const copy: Tree = structuredClone(config);
   for (const [index, source] of valuesFrom.entries()) {
     const at = `spec.valuesFrom[${index}]`;
-    const [steps, text] = [stepsOf(source.field), values.text(source, at)];
+    const [steps, text] = [stepsOfField(source.field), values.text(source, at)];
     // JSON has bytes in base64. An entry that is in base64 already stays as it is.
     const isRaw = /[^\w\s+/=-]/.test(text) && leadsToBytes(copy, steps);
-    const message = fill(copy, steps, isRaw ? values.text(source, at, "base64") : text);
+    const message = fillField(copy, "typedConfig", steps, isRaw ? values.text(source, at, "base64") : text);
     if (message !== undefined) return { field: `${at}.field`, message: `${source.field} ${message}` };
   }
   return { config: copy };
+}
+
+/**
+ * Fills in the parameters of a script, a plugin or a module, whose field has this `name`. A grant lets a filter use a
+ * Secret, but code could hand it to its author, so code reads only its own namespace.
+ */
+export function withValuesForCode(
+  name: string,
+  config: Readonly<Record<string, unknown>> = {},
+  valuesFrom: readonly ValueFrom[],
+  values: Pick<ValueReader, "text">,
+): { readonly config: Tree } | FormProblem {
+  const copy: Tree = structuredClone(config);
+  for (const [index, source] of valuesFrom.entries()) {
+    const at = `spec.valuesFrom[${index}]`;
+    if (source.namespace !== undefined)
+      return { field: `${at}.namespace`, message: "must be left out: code reads only the values of its own namespace" };
+    const message = fillField(copy, name, stepsOfField(source.field), values.text(source, at));
+    if (message !== undefined) return { field: `${at}.field`, message: `${source.field} ${message}` };
+  }
+  return sizeProblem(configText(copy), `spec.${name}`) ?? { config: copy };
 }
 
 /**
@@ -42,28 +65,4 @@ export function withoutSecrets(valuesFrom: readonly ValueFrom[], field: string, 
   return source === undefined
     ? message
     : `is invalid with entry ${JSON.stringify(source.key)} of Secret ${source.name}, which is not shown; look for a line break at its end, and write %% for a percent sign in a header`;
-}
-
-/** Splits a path into steps: `a.b[0].c` gives `a`, `b`, 0 and `c`. */
-const stepsOf = (path: string): readonly (string | number)[] =>
-  [...path.matchAll(/[^.[\]]+/g)].map(([step], index) => (index > 0 && /^\d+$/.test(step) ? Number(step) : step));
-
-function fill(root: Tree, steps: readonly (string | number)[], value: string): string | undefined {
-  let here: unknown = root;
-  for (const [index, step] of steps.entries()) {
-    if (typeof step === "string" && ["__proto__", "constructor", "prototype"].includes(step)) return "is no field";
-    if (typeof here !== "object" || here === null || Array.isArray(here) !== (typeof step === "number"))
-      return `does not fit typedConfig: ${steps.slice(0, index).join(".")} is something else`;
-    if (typeof step === "number" && Array.isArray(here) && step > here.length) return "leaves entries out";
-    const present: unknown = Reflect.get(here, step);
-    if (index === steps.length - 1) {
-      if (present !== undefined) return "has a value in typedConfig, too";
-      Reflect.set(here, step, value);
-      return undefined;
-    }
-    const next = present ?? (typeof steps[index + 1] === "number" ? [] : {});
-    if (present === undefined) Reflect.set(here, step, next);
-    here = next;
-  }
-  return "is no field";
 }

@@ -18,16 +18,20 @@ import { withCorsCopies } from "./skipped-settings.ts";
 
 const hasExceptions = ({ except }: RequestFilter): boolean => except !== undefined;
 
-export function withFittedExceptions(host: VirtualHost): VirtualHost {
+/** Fits the exceptions of all filters, or of those that are `isNew` since the last time. */
+export function withFittedExceptions(host: VirtualHost, isNew?: (filter: RequestFilter) => boolean): VirtualHost {
   const { filters, routes } = host;
   const isConcerned = (route: Route) => filtersOfRoute(route).some(hasExceptions);
   if (!filters?.some(hasExceptions) && !routes.some(isConcerned)) return host;
-  const fitted = createFitting(host);
+  const fit = createFitting(host);
+  const fitted = <F extends RequestFilter>(filter: F, route?: Route): F =>
+    isNew?.(filter) === false ? filter : fit(filter, route);
+  const copiesOf = (route: Route) => (isNew ? [route] : withCorsCopies(route));
   const inRoute = (route: Route) => mapRouteFilters(route, (list) => list.map((filter) => fitted(filter, route)));
   return {
     ...host,
     ...(filters && { filters: filters.map((filter) => fitted(filter)) }),
-    routes: routes.flatMap((route) => (isConcerned(route) ? withCorsCopies(route).map(inRoute) : route)),
+    routes: routes.flatMap((route) => (isConcerned(route) ? copiesOf(route).map(inRoute) : route)),
   };
 }
 

@@ -65,7 +65,10 @@ const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
     reason: "all later passes go by the position of a filter, and a repeated guard needs its exceptions fitted too",
   },
 
-  { apply: withFittedExceptions, reason: "it judges what authors wrote, before we add filters of our own" },
+  {
+    apply: (host) => withFittedExceptions(host),
+    reason: "it judges what authors wrote, before we add filters of our own",
+  },
   {
     apply: (host, { forwardsCertificates }) => withGuardedHeaders(host, forwardsCertificates),
     reason: "it encloses the filters of authors, which are now final",

@@ -30,3 +30,4 @@ export { publicLabel } from "../route-objects.ts";
 export type { ExtensionGuard, RuleAccess } from "./route-access.ts";
 export { mergedStandIns, standInsOf } from "./stand-ins.ts";
 export { closedAction, unavailableTo, withheld } from "./unavailable.ts";
+export { withFittedExceptions } from "./exceptions.ts";

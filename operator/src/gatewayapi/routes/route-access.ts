@@ -1,12 +1,16 @@
 // Whether strangers reach the backends of a route's rules at its listeners, and whether its author has declared that.
 import {
   backendsOf,
+  checksOf,
   type ClientSettings,
   filtersOfRoute,
   keyOfOrigin,
+  mapBackends,
   parseRouteTableKey,
   type RequestFilter,
   type Route,
+  type WeightedBackend,
+  withLists,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
@@ -67,6 +71,8 @@ export type ExtensionGuard = {
   readonly ports: readonly number[];
   readonly isForConnections: boolean;
   readonly ofService: string | undefined;
+  /** Set if it has exceptions. It is then judged as this filter. */
+  readonly gate?: RequestFilter;
 };
 
 /** The listeners that have filters or check connections, by `parentKey` and then by name. */
@@ -108,14 +114,17 @@ export type AccessSources = {
 
 export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
   const placeOf = (listener: ListenerGuards | undefined, code: readonly ExtensionGuard[], network: Network): Place => ({
-    filters: listener?.filters ?? [],
+    filters: [...code.flatMap(({ ofService, gate }) => (ofService ? [] : (gate ?? []))), ...(listener?.filters ?? [])],
     besides: (backend) => [
       ...(listener?.certificates ?? []),
       ...code
         .filter(({ ofService }) => ofService === undefined || backend?.serviceExtensions?.includes(ofService))
+        .filter(({ gate }) => gate === undefined)
         .map(judgeExtension),
     ],
     circumstancesOf: ({ origin }) => {
+      const extension = code.find(({ gate }) => gate && gate.origin === origin);
+      if (extension) return { ...circumstancesOf(undefined, network), isDeclared: extension.isDeclared };
       const object = origin?.kind === "HTTPFilter" ? objects.HTTPFilter.get(keyOfOrigin(origin)) : undefined;
       return object?.metadata.uid === standInUid ? undefined : circumstancesOf(object, network);
     },
@@ -140,7 +149,8 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
       if (view.tcp ?? view.udp)
         return [{ rule: 0, listener, routeTable, ...accessOf(ofConnections(view, own, code, network), isPublic) }];
       const place = placeOf(own, code, network);
-      return view.rules.map((rule, index) => {
+      return view.rules.map((stated, index) => {
+        const rule = withServiceGates(stated, code);
         const isRequired = sources.requirements.get(gateway) !== undefined;
         const isIntact = !isRequired || sources.missedSection(parent, rule) === undefined;
         const isOpen = (isPublic && isIntact) || isDeclared(rule);
@@ -154,6 +164,16 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
       });
     });
   };
+}
+
+/** Gives each backend the gates of its Service's extensions. */
+function withServiceGates(rule: RuleView, code: readonly ExtensionGuard[]): RuleView {
+  if (!code.some(({ ofService, gate }) => ofService && gate)) return rule;
+  const withGates = (backend: WeightedBackend) => {
+    const own = code.filter(({ ofService = "" }) => backend.serviceExtensions?.includes(ofService));
+    return withLists(backend, { serviceChecks: [...checksOf(backend), ...own.flatMap(({ gate }) => gate ?? [])] });
+  };
+  return { ...rule, routes: rule.routes.map((each) => ({ ...each, route: mapBackends(each.route, withGates) })) };
 }
 
 const judgeExtension = ({ isDeclared }: ExtensionGuard): Judgement =>

@@ -38,7 +38,9 @@ export function createDoubtedGuards(
           .flatMap(({ passages = [] }) => passages.flatMap(({ doubted }) => doubted))
           .flatMap(({ filter, premises }) =>
             premises.flatMap(({ warning }): Doubt | [] =>
-              warning ? { filter: keyOfOrigin(filter?.origin), ...warning } : [],
+              warning && filter?.origin?.kind !== "TrafficExtension"
+                ? { filter: keyOfOrigin(filter?.origin), ...warning }
+                : [],
             ),
           ),
       );

@@ -44,7 +44,7 @@ import { databaseConditions } from "./databases.ts";
 import { deriveStatuses } from "./derive.ts";
 import { keysConditions } from "./keys.ts";
 import { createDoubtedGuards } from "./doubted-guards.ts";
-import { createLostExceptions } from "./lost-exceptions.ts";
+import type { LostExceptions } from "./lost-exceptions.ts";
 import { createLostPaths } from "./lost-paths.ts";
 import { createMeshGaps } from "./mesh-gaps.ts";
 import { createOrderGaps } from "./order-gaps.ts";
@@ -74,7 +74,7 @@ type Targets = {
 export function createFilterStatuses(
   graph: Graph,
   inputs: Inputs,
-  sources: StatusSources & { readonly warnings: Warnings },
+  sources: StatusSources & { readonly warnings: Warnings; readonly lostExceptionsOf: LostExceptions },
   { requesting, sending }: Ancestors,
 ): Table<DesiredStatus> {
   const { classes, classFilters, filters, serviceFilters, virtualHosts } = sources;
@@ -88,7 +88,6 @@ export function createFilterStatuses(
 
   const lostPathsAt = createLostPaths(graph, virtualHosts);
   const doubtsOf = createDoubtedGuards(graph, sources);
-  const lostExceptionsOf = createLostExceptions(graph, virtualHosts);
   const orderGapsAt = createOrderGaps(graph, virtualHosts, classFilters);
 
   /** Reports a filter that no class allows. While there is no GatewayClass at all, it reports nothing. */
@@ -169,9 +168,8 @@ export function createFilterStatuses(
           ...meshGapsOf(filter, backends),
           ...sharedSecrets(filter, backends, requesting, sources.grants),
           ...lostPathsAt(key),
-          ...lostExceptionsOf(key),
+          ...sources.lostExceptionsOf(filter),
           ...doubtsOf(key, filter.spec),
-          ...routes.missingExceptedOf(filter),
           ...ofOrder,
           ...sources.warnings.ofFilter(filter),
           ...(sources.inFlight?.warningsOf(`HTTPFilter ${key}`) ?? []),

@@ -1,27 +1,48 @@
+import { type HTTPFilter, HTTPFilterReasonTargetNotFound } from "@gatewright/crd-types/config/v1";
+import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { startOf } from "../../access/index.ts";
 import { filtersOfHost, keyOfOrigin, type PathMatch, type VirtualHost } from "../../core/ir/index.ts";
 import { type Graph, parseRegex, type Table } from "../../core/lib/index.ts";
+import { keyOf, objectKey, type Store } from "../../core/store/index.ts";
+import { kindsOfExcepted } from "../filters/index.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { indexFindings } from "./findings.ts";
 
-/** Returns a warning if an exception of an HTTPFilter does not hold for some rules, because of their rewrites or headers. */
-export function createLostExceptions(graph: Graph, hosts: Table<VirtualHost>): (filter: string) => readonly Problem[] {
+/** The warnings of exceptions that name a missing route, or do not hold for some rules because of their rewrites or headers. */
+export type LostExceptions = (object: HTTPFilter | TrafficExtension) => readonly Problem[];
+
+export function createLostExceptions(graph: Graph, store: Store, hosts: Table<VirtualHost>): LostExceptions {
   const losing = indexFindings(graph, "hostsWithLostExceptions", hosts, lostOn);
-  return (key) => {
-    const found = [...new Set(losing(key).flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
-    if (found.length === 0) return [];
+  return (object) => {
+    const lost = losing(`${object.kind} ${keyOf(object)}`);
+    const found = [...new Set(lost.flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
+    if (found.length === 0) return missingRoutesOf(object, store);
     const message = `an exception does not hold for ${listed(found)}, where a rewrite, or another namespace's header such as X-Original-URL, may lead to what the filter guards; remove that header, or move the open requests to a route that rewrites only to their own paths, and name it in except.routes`;
-    return [{ reason: "no-effect", message, isWarning: true }];
+    return [{ reason: "no-effect", message, isWarning: true }, ...missingRoutesOf(object, store)];
   };
 }
+
+const missingRoutesOf = ({ metadata, spec }: HTTPFilter | TrafficExtension, store: Store): readonly Problem[] =>
+  (spec.except ?? []).flatMap(({ routes = [] }, entry) =>
+    routes.flatMap((route, index): Problem | [] => {
+      const [key, kinds] = [objectKey(route.namespace ?? metadata.namespace ?? "", route.name), kindsOfExcepted(route)];
+      if (kinds.some((kind) => store.objects[kind].get(key))) return [];
+      return {
+        reason: HTTPFilterReasonTargetNotFound,
+        field: `spec.except[${entry}].routes[${index}]`,
+        subject: { kind: route.kind ?? "HTTPRoute", key, trouble: "missing" },
+        message: `${kinds.join(" or ")} ${key} does not exist`,
+      };
+    }),
+  );
 
 const lostOn = (host: VirtualHost) =>
   filtersOfHost(host).flatMap(({ origin, except = [] }) =>
     except
       .flatMap(({ path, unless = [] }) => unless.filter((rule) => path === undefined || mayShare(path, rule.path)))
       .map(({ rule }) => ({
-        about: keyOfOrigin(origin),
+        about: `${origin?.kind} ${keyOfOrigin(origin)}`,
         rule: `${rule.field ?? "a rule"} of ${rule.kind} ${keyOfOrigin(rule)}`,
       })),
   );

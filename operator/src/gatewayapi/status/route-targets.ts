@@ -7,14 +7,7 @@ import {
 import { configurationTraits } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, objectKey } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
-import {
-  carriesConnections,
-  connectionRoleOf,
-  kindsOfExcepted,
-  notInMesh,
-  routeTargetsOf,
-  unfitTargets,
-} from "../filters/index.ts";
+import { carriesConnections, connectionRoleOf, notInMesh, routeTargetsOf, unfitTargets } from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import { absent, type Problem } from "../problem.ts";
@@ -37,8 +30,6 @@ export type RouteReach = {
   readonly placesOf: (filter: string) => readonly RoutePlace[];
   /** The problems of the routes and rules in `targetRefs` that the filter does not reach. */
   readonly lostOf: (filter: HTTPFilter) => readonly Problem[];
-  /** The routes in `except` that do not exist. */
-  readonly missingExceptedOf: (filter: HTTPFilter) => readonly Problem[];
   /** The problems of the routes for connections on which the filter cannot be enforced. A warning means that it can at some parents. */
   readonly unfitOf: (filter: HTTPFilter) => readonly Problem[];
 };
@@ -114,27 +105,9 @@ export function createRouteReach(
     }));
   }
 
-  const missingExceptedOf = ({ metadata, spec }: HTTPFilter): readonly Problem[] =>
-    (spec.except ?? []).flatMap(({ routes = [] }, entry) =>
-      routes.flatMap((route, index): Problem | [] => {
-        const [key, kinds] = [
-          objectKey(route.namespace ?? metadata.namespace ?? "", route.name),
-          kindsOfExcepted(route),
-        ];
-        if (kinds.some((kind) => store.objects[kind].get(key))) return [];
-        return {
-          reason: HTTPFilterReasonTargetNotFound,
-          field: `spec.except[${entry}].routes[${index}]`,
-          subject: { kind: route.kind ?? "HTTPRoute", key, trouble: "missing" },
-          message: `${kinds.join(" or ")} ${key} does not exist`,
-        };
-      }),
-    );
-
   return {
     placesOf,
     unfitOf,
-    missingExceptedOf,
     lostOf: (filter) => routeTargetsOf(filter).flatMap(lost),
   };
 }

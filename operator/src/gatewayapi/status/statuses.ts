@@ -36,6 +36,7 @@ import { createClosedRules } from "./order-gaps.ts";
 import { createUnusedSettings, type UnusedSettings } from "./unused-settings.ts";
 import type { ListenerSurroundings } from "./listener.ts";
 import { createExtensionStatuses } from "../extensions/index.ts";
+import { createLostExceptions } from "./lost-exceptions.ts";
 import { listenerSetStatus } from "./listener-set.ts";
 import {
   hasEntriesOf,
@@ -69,6 +70,7 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
   const surround = createListenerSurroundings(graph, inputs, sources, routes);
   const ancestors = createAncestors(graph, sources, createPrimaries(graph, inputs.store, sources.servicePolicies));
   const unused = createUnusedSettings(graph, inputs);
+  const lostExceptionsOf = createLostExceptions(graph, inputs.store, sources.virtualHosts);
   const tables: StatusTables = {
     GatewayClass: createClassStatuses(graph, inputs, sources.classes, unused),
     XMesh: createXMeshStatuses(graph, inputs, sources.xmeshes),
@@ -81,8 +83,11 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
     UDPRoute: createRouteStatuses(graph, "UDPRoute", inputs, routes),
     BackendTLSPolicy: createPolicyStatuses(graph, inputs, sources, ancestors),
     ServicePolicy: createServicePolicyStatuses(graph, inputs, sources, ancestors),
-    HTTPFilter: createFilterStatuses(graph, inputs, { ...sources, warnings }, ancestors),
-    ...createExtensionStatuses(graph, inputs, sources),
+    HTTPFilter: createFilterStatuses(graph, inputs, { ...sources, warnings, lostExceptionsOf }, ancestors),
+    ...createExtensionStatuses(graph, inputs, {
+      ...sources,
+      exceptionWarningsOf: (object) => [...lostExceptionsOf(object), ...warnings.ofExceptions(object)],
+    }),
     MeshConfig: createMeshConfigStatuses(graph, inputs, sources, unused),
     ...createBackendStatuses(graph, inputs, sources, ancestors),
     XTelemetryPolicy: createTelemetryPolicyStatuses(graph, inputs, sources.telemetry),

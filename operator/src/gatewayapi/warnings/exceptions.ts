@@ -1,5 +1,6 @@
 // Warns a guard of what its exceptions open besides what they name: docs/reference/exceptions.md
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import {
   exceptedRouteKey,
   filtersOfHost,
@@ -15,6 +16,7 @@ import type { Graph } from "../../core/lib/index.ts";
 import { keyOf, objectKey, type Store } from "../../core/store/index.ts";
 import { restrictsAccess } from "../../filters/index.ts";
 import { covers, widerHostnames } from "../attach/index.ts";
+import { isDeclaredGuard } from "../extensions/index.ts";
 import { isMeantTo, kindsOfExcepted } from "../filters/index.ts";
 import { listed } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
@@ -26,6 +28,15 @@ import type { WarningSources } from "./sources.ts";
 
 const label = `the label ${publicLabel}: "true"`;
 
+type Excepting = HTTPFilter | TrafficExtension;
+
+const titleOf = (filter: RequestFilter | undefined): string => `${filter?.origin?.kind} ${keyOfOrigin(filter?.origin)}`;
+
+const choosesClients = (object: Excepting): boolean =>
+  object.kind === "TrafficExtension"
+    ? isDeclaredGuard(object)
+    : isMeantTo((traits) => restrictsAccess(traits) && traits.limit === undefined, object.spec);
+
 export function createExceptionWarnings(
   graph: Graph,
   { objects }: Store,
@@ -33,11 +44,11 @@ export function createExceptionWarnings(
 ) {
   const exceptedHosts = graph.index("hostsThatSkipFilter", virtualHosts, (host) =>
     filtersOfHost(host).flatMap((each) =>
-      isSkippedOnRule(each) || each.except?.some(({ hostnames }) => hostnames) ? keyOfOrigin(each.origin) : [],
+      isSkippedOnRule(each) || each.except?.some(({ hostnames }) => hostnames) ? titleOf(each) : [],
     ),
   );
 
-  function* ofRoute(kind: "HTTPRoute" | "GRPCRoute", key: string, { metadata }: HTTPFilter): Generator<string> {
+  function* ofRoute(kind: "HTTPRoute" | "GRPCRoute", key: string, { metadata }: Excepting): Generator<string> {
     const route = objects[kind].get(key);
     const parents = attachments.get(routeKey(kind, key))?.parents ?? [];
     if (route === undefined || parents.length === 0) return;
@@ -85,7 +96,7 @@ export function createExceptionWarnings(
       .some(({ passed }) => {
         const guarding = passed.filter(({ effect }) => effect === "guards").map((each) => each.filter);
         const isSkipped = (each?: RequestFilter) => each?.except?.some(({ hostnames }) => hostnames?.some(isExcepted));
-        return guarding.some((each) => keyOfOrigin(each?.origin) === filter) && guarding.every(isSkipped);
+        return guarding.some((each) => titleOf(each) === filter) && guarding.every(isSkipped);
       });
   }
 
@@ -98,13 +109,9 @@ export function createExceptionWarnings(
       yield `strangers who ask for ${hostname} reach routes that do not name it: ${listed(names)}; give each its own hostnames, or ${label}`;
   }
 
-  return function* (filter: HTTPFilter): Generator<Problem> {
+  return function* (filter: Excepting): Generator<Problem> {
     const { except = [] } = filter.spec;
-    if (
-      except.length === 0 ||
-      !isMeantTo((traits) => restrictsAccess(traits) && traits.limit === undefined, filter.spec)
-    )
-      return;
+    if (except.length === 0 || !choosesClients(filter)) return;
     const excepted = except.flatMap(({ hostnames = [] }) => hostnames);
     for (const [entry, { routes = [], hostnames = [], path, methods, clientCIDRs }] of except.entries()) {
       // An entry with several fields is narrow on purpose.
@@ -117,7 +124,7 @@ export function createExceptionWarnings(
             at(`routes[${index}]`),
           );
       for (const [index, hostname] of hostnames.entries())
-        yield* ofHostname(hostname, excepted, keyOf(filter)).map(at(`hostnames[${index}]`));
+        yield* ofHostname(hostname, excepted, `${filter.kind} ${keyOf(filter)}`).map(at(`hostnames[${index}]`));
     }
   };
 }

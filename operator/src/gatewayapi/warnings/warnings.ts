@@ -29,6 +29,7 @@ export type Warnings = {
     parents: readonly ParentView[],
   ) => readonly Problem[];
   readonly ofFilter: (filter: HTTPFilter) => readonly Problem[];
+  readonly ofExceptions: ReturnType<typeof createExceptionWarnings>;
 };
 
 const finders = [
@@ -94,6 +95,7 @@ export function createWarnings(
   return {
     ofRoute: (key, view, parent, parents) =>
       firstOfEach([...ofHosts(key, parent), ...ofListeners(key, view, parent, parents)]),
+    ofExceptions,
     ofFilter: (filter) => {
       const about = `HTTPFilter ${keyOf(filter)}`;
       const onHosts = [...(hostsOf.get(about) ?? [])].toSorted().flatMap((host) => foundAt(host, about));

@@ -33,7 +33,7 @@ export function referencesOf({ kind, key }: Ref, object: unknown): readonly Refe
     if (Array.isArray(value)) for (const [index, item] of value.entries()) visit(item, `${field}[${index}]`, name);
     if (name === "gatewayClassName") add(field, { name: value }, "GatewayClass");
     if (name === "imagePullSecret") add(field, { name: value }, "Secret");
-    if (!isFields(value) || name.endsWith("Config")) return;
+    if (!isFields(value) || name.endsWith("Config") || name === "filterContext") return;
     const defaultKind = defaultKinds.find(([pattern]) => pattern.test(name))?.[1];
     if (defaultKind !== undefined) add(field, value, defaultKind);
     for (const [inner, item] of Object.entries(value)) visit(item, `${field}.${inner}`, inner);

@@ -63,9 +63,13 @@ function describe(configuration: Configuration, filter: RequestFilter, network: 
     ...(pages && { pages }),
     ...(traitsOf(filter).limit && { count: { name: filter.counter ?? ref?.key ?? "", isLocal: "counter" in filter } }),
     ...own,
-    cases: reachable([...exceptionsOf(filter).map((each): Case => ({ ...each, effect: "skipped" })), ...own.cases]),
+    cases: afterExceptions(filter, own.cases),
   };
 }
+
+/** Puts the cases in which a request skips the filter before its other ones. */
+export const afterExceptions = (filter: RequestFilter, cases: readonly Case[]): readonly Case[] =>
+  reachable([...exceptionsOf(filter).map((each): Case => ({ ...each, effect: "skipped" })), ...cases]);
 
 const reachable = (cases: readonly Case[]): readonly Case[] =>
   cases.slice(0, cases.findIndex(({ when }) => when === always) + 1).filter(({ when }) => when !== never);

@@ -8,6 +8,7 @@ import {
   gatewayOf,
   isGuardedLater,
   isGuardExtension,
+  keyOfOrigin,
   isStandIn,
   type RequestFilter,
   type Route,
@@ -19,23 +20,23 @@ import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import {
   type Case,
-  declaredGuard,
+  circumstancesOf,
+  effectsOf,
   everywhere,
   judgeClientValidation,
   type Judgement,
   type Network,
   networkOf,
 } from "../../access/index.ts";
-import { extensionMark, gateName, hasSettings, isOf } from "../../filters/index.ts";
+import { extensionGate, extensionMark, gateName, guardingGate, hasSettings, isOf } from "../../filters/index.ts";
 import { isDeclaredGuard, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { connectionWinner, labelOf, problemsOfRule, refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
 import { describeAddressList } from "./address-lists.ts";
 import { type Backend, backendOf, partsOf } from "./backends.ts";
 import { all, always, type Condition, type Described, findRequest, not, type Space } from "./condition.ts";
-import type { Configuration } from "./configuration.ts";
 import { withSkips } from "./credentials.ts";
-import { describeFilter, type Filter, only } from "./filters.ts";
+import { afterExceptions, describeFilter, type Filter, only } from "./filters.ts";
 import { fingerprint } from "./fingerprint.ts";
 import {
   createHandling,
@@ -91,7 +92,9 @@ export function filtersOfChain({ configuration, listener, chain }: Entrance): re
       describeAddressList(list, listener?.udp !== undefined, networkAt({ configuration, listener })),
     ),
     ...clientCertificates(chain),
-    ...extensions.filter(({ stage }) => chain?.http ?? stage === "network").map((each) => program(configuration, each)),
+    ...extensions
+      .filter(({ stage }) => chain?.http ?? stage === "network")
+      .map((each) => program({ configuration, listener }, each)),
   ];
 }
 
@@ -102,24 +105,33 @@ function clientCertificates(chain: FilterChain | undefined): readonly Filter[] {
   return [{ name, type: name, ref: undefined, id: fingerprint(clients), isGuard: true, cases }];
 }
 
-function program({ store }: Configuration, extension: TrafficExtension): Filter {
+/** `standIn` is the filter that has the extension's exceptions on a rule. */
+function program(
+  entrance: Pick<Entrance, "configuration" | "listener">,
+  extension: TrafficExtension,
+  standIn?: RequestFilter,
+): Filter {
+  const { store } = entrance.configuration;
   const ref = refOf(extension.origin);
   // The spec stands for the code, since modules are not fetched.
-  const spec = { ...store.objects.TrafficExtension.get(ref.key)?.spec, targetRefs: undefined };
+  const spec = { ...store.objects.TrafficExtension.get(ref.key)?.spec, targetRefs: undefined, except: undefined };
+  const isDeclared = isDeclaredGuard(store.objects.TrafficExtension.get(ref.key));
+  const gate = guardingGate(extension.origin, standIn?.except);
+  const { cases } = effectsOf(gate, { ...circumstancesOf(undefined, networkAt(entrance)), isDeclared });
   return {
     name: `${ref.kind} ${ref.key}`,
     type: "program",
     ref,
-    id: fingerprint(spec),
+    id: fingerprint([spec, spec.valuesFrom && "config" in extension.code && extension.code.config]),
     isGuard: isGuardExtension(extension),
-    cases: isDeclaredGuard(store.objects.TrafficExtension.get(ref.key)) ? everywhere(declaredGuard) : only("unknown"),
+    cases: standIn ? afterExceptions(standIn, cases) : cases,
   };
 }
 
-/** The filters of the chain that every request passes. A Service's extension runs only where a route has its mark. */
+/** The filters of the chain that every request passes. An extension for a Service, or with exceptions, is among those of a rule. */
 function commonFilters(entrance: Entrance): readonly Filter[] {
   const { listener } = entrance;
-  const extensions = listener?.extensions?.filter(({ ofService }) => ofService === undefined);
+  const extensions = listener?.extensions?.filter(({ ofService, skipKey }) => (ofService ?? skipKey) === undefined);
   return filtersOfChain(listener && extensions ? { ...entrance, listener: { ...listener, extensions } } : entrance);
 }
 
@@ -128,9 +140,10 @@ const describeAll = (
   filters: readonly RequestFilter[] = [],
 ): readonly Filter[] =>
   filters.flatMap((filter) => {
-    if (isOf(extensionMark, filter)) {
-      const marked = listener?.extensions?.find(({ ofService }) => ofService?.key === filter.config.key);
-      return marked ? program(configuration, marked) : [];
+    if (isOf(extensionMark, filter) || isOf(extensionGate, filter)) {
+      const key = keyOfOrigin(filter.origin);
+      const own = listener?.extensions?.find(({ ofService, skipKey }) => (ofService?.key ?? skipKey) === key);
+      return own ? program({ configuration, listener }, own, filter) : [];
     }
     return filter.filter === gateName
       ? []

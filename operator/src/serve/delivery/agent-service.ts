@@ -7,7 +7,7 @@ import {
   status,
 } from "../ads/index.ts";
 import { configurationTraits } from "../../core/ir/index.ts";
-import type { RunningModuleStore } from "../../modules/index.ts";
+import { filledSettings, type RunningModuleStore } from "../../modules/index.ts";
 import { formatReference, type Assignment, usableOf } from "../relay/index.ts";
 import { type AgentAssignment, encodeAssignments, parseReport } from "./agent-protocol.ts";
 import { type Assignments, assignmentsFor } from "./assignments.ts";
@@ -36,7 +36,7 @@ export function serveAgent(call: Call, { assignments, envoys, authorize, watcher
     const own = new Map<string, AgentAssignment>();
     for (const assignment of assignmentsFor(assignments.byProxy.get(agent.proxy) ?? new Map(), nodeId).values()) {
       const forAgent = assignmentFor(assignment, agent, assignments.builds);
-      const { settings = "{}", isGuard = false } = assignment.wanted;
+      const [settings, { isGuard = false }] = [filledSettings(assignment.wanted), assignment.wanted];
       const { id, wanted: _, ...marks } = assignment;
       if (forAgent) own.set(id, { ...forAgent, settings, isGuard, ...marks });
     }

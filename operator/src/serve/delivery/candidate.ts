@@ -1,6 +1,13 @@
 import { calloutsVariable, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
-import type { ModuleFailure, ReadyModule, RouteSettings, WantedModule } from "../../modules/index.ts";
+import {
+  filledSettings,
+  type ModuleFailure,
+  type ReadyModule,
+  type RouteSettings,
+  type WantedModule,
+  withoutSecrets,
+} from "../../modules/index.ts";
 import { buildCapabilities } from "../../xds/native/index.ts";
 import type { Revision, Verdict } from "./trial-record.ts";
 
@@ -31,7 +38,7 @@ export type TryModule = (
 
 export function candidateOf(wanted: WantedModule, build: ReadyModule, path: string): Candidate {
   const { sha256, settings = "{}", startsThreads = false } = build;
-  const code: Omit<NativeCode, "file"> | Omit<WasmCode, "file"> = JSON.parse(settings);
+  const code: Omit<NativeCode, "file"> | Omit<WasmCode, "file"> = JSON.parse(filledSettings({ ...wanted, settings }));
   const file = { wanted, use: wanted.request.use, sha256, path };
   if (code.kind === "wasm") return { ...file, plugin: triedPlugin(code, wanted) };
   return { ...code, doNotClose: code.doNotClose || startsThreads, ...file };
@@ -42,7 +49,9 @@ export const verdictOf = (trial: ReturnType<TryModule>, { wanted }: Candidate): 
   trial.then(
     (failure) => {
       if (failure === undefined) return {};
-      return missedBackend(failure, wanted) ? { untried: "it needs a backend to start" } : { failure };
+      return missedBackend(failure, wanted)
+        ? { untried: "it needs a backend to start" }
+        : { failure: withoutSecrets(failure, wanted) };
     },
     (error: unknown) => ({ untried: messageOf(error) }),
   );

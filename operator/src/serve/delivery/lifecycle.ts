@@ -1,6 +1,6 @@
 // The life cycle of one extension's code, as a pure function of state and event. Each revision is fetched, tried, run
 // on the first Envoys, and then either served by all or withdrawn. docs/adr/0086-one-life-cycle-of-modules.md
-import type { ModuleFailure, WantedModule } from "../../modules/index.ts";
+import { canFill, type ModuleFailure, type WantedModule, withoutSecrets } from "../../modules/index.ts";
 import { usualArchitecture } from "./builds.ts";
 import { type Build, pairsOf, type Verdicts } from "./override-trials.ts";
 import { idOf, type Revision, type Served, type TrialRecord, type Verdict, type Withdrawal } from "./trial-record.ts";
@@ -149,9 +149,13 @@ export const createLife = (wanted: WantedModule): Life => ({
 export function step(before: Life, event: LifeEvent, nowMs: number): Life {
   const life = apply(before, event, nowMs);
   const { kind, use } = revisionOf(life.wanted);
-  // Drop withdrawn revisions, and those for another kind of filter, which cannot serve as a fallback.
+  // Drop withdrawn revisions, and those that cannot serve as a fallback: for another kind of filter, or for other values.
   const served = life.served.filter(
-    (each) => each.kind === kind && each.use === use && !life.withdrawal?.revisions.includes(revisionId(each)),
+    (each) =>
+      each.kind === kind &&
+      each.use === use &&
+      canFill(each.settings, life.wanted.values) &&
+      !life.withdrawal?.revisions.includes(revisionId(each)),
   );
   const next = served.length === life.served.length ? life : { ...life, served };
   return served[0]?.first === undefined || canWait(next) ? next : everywhere(next, nowMs);
@@ -192,7 +196,7 @@ function apply(life: Life, event: LifeEvent, nowMs: number): Life {
       return { ...life, verdicts: { ...Object.fromEntries(own), ...event.recorded } };
     }
     case "failed":
-      return failed(life, event.revision, event.failure);
+      return failed(life, event.revision, withoutSecrets(event.failure, life.wanted));
     case "moved":
       return latest?.first ? { ...life, served: [{ ...latest, first: event.first }, ...earlier] } : life;
     case "watched":

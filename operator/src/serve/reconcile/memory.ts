@@ -141,7 +141,9 @@ const rules: Readonly<Record<Kept["kind"], (key: string, tables: Tables) => Kept
     if (before?.change.object && findPrunedFields(before.change.object, object).length > 0) return before;
     if (object.kind === "Gateway" && tables.translation.gateways.get(change.key) === undefined) return undefined;
     // Istio's CRD lacks these fields, and may replace ours while no replica runs.
-    const isAtRisk = object.kind === "TrafficExtension" && (object.spec.atGateways || object.spec.dynamicModule);
+    const isAtRisk =
+      object.kind === "TrafficExtension" &&
+      (object.spec.atGateways || object.spec.dynamicModule || object.spec.valuesFrom || object.spec.lua?.filterContext);
     return isAtRisk || prunedFieldsOf(object).length > 0 ? { kind: "Spec", key, change } : undefined;
   },
 };

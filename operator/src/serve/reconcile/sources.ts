@@ -27,7 +27,7 @@ export function createSources(graph: Graph) {
   function contentOfSuspect(suspect: string): string | undefined {
     const { kind, key } = parseQuarantineKey(suspect);
     const object = isStoredKind(kind) ? store.objects[kind].get(key) : undefined;
-    if (object?.kind === "TrafficExtension") return extensionContent(object, modules);
+    if (object?.kind === "TrafficExtension") return extensionContent(object, modules, store);
     return object && contentOf(object);
   }
 

@@ -1,6 +1,6 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { NativeCode } from "../../core/ir/index.ts";
-import type { ReadyModule, WantedModule } from "../../modules/index.ts";
+import { filledSettings, type ReadyModule, type WantedModule } from "../../modules/index.ts";
 import { buildNativeFilter } from "../../xds/native/index.ts";
 import type { Assignment } from "./assignment.ts";
 import { formatReference, mirrorCluster, type ModuleReference } from "./reference.ts";
@@ -10,10 +10,10 @@ export type Build = ModuleReference &
   Pick<Assignment, "published"> &
   Pick<ReadyModule, "startsThreads"> & { readonly use: "http" | "network"; readonly settings: string };
 
-export const buildOf = (reference: ModuleReference, { request, settings = "{}" }: WantedModule): Build => ({
+export const buildOf = (reference: ModuleReference, wanted: WantedModule): Build => ({
   ...reference,
-  use: request.use,
-  settings,
+  use: wanted.request.use,
+  settings: filledSettings(wanted),
 });
 
 /** The filter that loads a build: for a probe, or to run in place of a later build. */

@@ -20,7 +20,9 @@ import { onCountingRoute } from "./counting-route.ts";
 import { lockingSteps, needsLocks, recheckOf } from "./exceptions.ts";
 import { chooseRoute, corsOfListener, type Layout, ownEntries } from "./layout.ts";
 import {
+  extensionGate,
   gateName,
+  isOf,
   keepsPath,
   markOf,
   maxExceptedSettings,
@@ -31,7 +33,7 @@ import {
 } from "../../filters/index.ts";
 import { foreignCookies, withoutRepeatedLogins } from "./logins.ts";
 import { readingFlags } from "./route-flags.ts";
-import { excessOf, inLists, inListsOfListener, inSlots } from "./sections.ts";
+import { excessOf, inFirstGates, inLists, inListsOfListener, inSlots } from "./sections.ts";
 import type { FilterStep } from "./step.ts";
 import { backendFiltersOf, hasOwnEntry, stepsOf, stepsOfListener } from "./steps.ts";
 
@@ -48,7 +50,10 @@ export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
   const counting = reroutes ? countingLimits(host.filters ?? []) : [];
   const countingCluster = counting[0]?.servers?.[0]?.cluster;
   const stepsOfHost = (filters: readonly RequestFilter[]) =>
-    stepsOfListener(filters, (steps, filter) => (counting.includes(filter) ? onCountingRoute(steps) : steps));
+    stepsOfListener(
+      filters.filter((filter) => !isFirstGate(filter)),
+      (steps, filter) => (counting.includes(filter) ? onCountingRoute(steps) : steps),
+    );
   const needsSlots = (steps: readonly FilterStep[]) =>
     reroutes || steps.some(({ forUpgrades, exception }) => forUpgrades ?? exception);
   const place = (steps: readonly FilterStep[]) => (needsSlots(steps) ? inSlots(steps) : inLists(steps));
@@ -59,12 +64,22 @@ export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
     inListsOfListener(reroutes ? choosingRoute(steps, marks) : [...steps, ...marks], hasBackstops);
   const ofUpgrades = host.filters?.some(treatsUpgradesApart) && stepsOfHost(host.filters).map(asForUpgrades);
   // The temporary route of an upgrade has no flags, so the upgrade leaves it before a step reads them.
-  const toOwnRoute = readingFlags(ofHost).map(() => ({ filters: [markFiltered, chooseRoute] }));
+  const toOwnRoute = (filters: readonly RequestFilter[]) =>
+    readingFlags(filters).map(() => ({ filters: [markFiltered, chooseRoute] }));
+  const gates = ofHost.filter(isFirstGate);
   return {
-    listener: (filters) => merged(corsOfListener(filters), ofListener(stepsOfHost(filters), markIfBuffered(filters))),
+    listener: (filters) =>
+      merged(
+        inFirstGates(stepsOfListener(gates)),
+        corsOfListener(filters),
+        ofListener(stepsOfHost(filters), markIfBuffered(filters)),
+      ),
     ...(countingCluster !== undefined && { countingCluster }),
     ...(ofUpgrades && {
-      forUpgrades: ofListener([...toOwnRoute, ...ofUpgrades], [{ filters: [markFiltered] }]).configs,
+      forUpgrades: merged(
+        inFirstGates([...toOwnRoute(gates), ...stepsOfListener(gates)]),
+        ofListener([...toOwnRoute(ofHost), ...ofUpgrades], [{ filters: [markFiltered] }]),
+      ).configs,
     }),
     route: (route, first) =>
       merged(ownEntries(filtersOfRule(route)), place(isByShare(route) ? [] : stepsOfShare(route, first))),
@@ -84,6 +99,8 @@ export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
     reroutes,
   };
 }
+
+const isFirstGate = (filter: RequestFilter): boolean => isOf(extensionGate, filter) && filter.config.isFirst;
 
 /**
  * The global limits of a listener that run while a request's route is not final. Envoy skips such a limit unless the

@@ -12,6 +12,7 @@ export { hasLimits, type Layout, limitsOf } from "./layout.ts";
 export {
   entriesWithLimits,
   containing,
+  firstGates,
   listenerEntryName,
   nested,
   sharedEntries,

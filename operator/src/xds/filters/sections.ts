@@ -69,6 +69,9 @@ const listenerSection: Section = {
   last: { name: "gatewright.listener", slots: [] },
 };
 
+/** Starts the stage `authn` if requests can skip one of its extensions. Each host fills it with its decisions. */
+const gatesPart: Part = { name: "gatewright.authn.except", slots: [] };
+
 export const listenerEntryName = listenerSection.last.name;
 /** The names of a listener's lists, in the order in which they run. */
 export const listenerParts = [listenerSection.first.name, listenerSection.middle.name, listenerEntryName];
@@ -146,6 +149,14 @@ export function nested(name: string, filters: readonly NamedFilter[], xdsMatcher
 
 export const containing = (filters: readonly NamedFilter[]) =>
   packAny(FilterChainConfigSchema, filters.length === 0 ? {} : { defaultFilterChain: { filters: [...filters] } });
+
+export const firstGates = nested(gatesPart.name, [], skipWhileSwitched);
+
+export const inFirstGates = (steps: readonly FilterStep[]): Placed =>
+  merged(listOf(gatesPart, withSwitches(steps)), {
+    configs: steps.some(({ exception }) => exception) ? switchConfigs : {},
+    limits: [],
+  });
 
 /** Cuts off the tiers of slots that no route of a virtual host needs. `used` has the names that these routes configure. */
 export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {

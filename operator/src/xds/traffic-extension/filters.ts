@@ -4,23 +4,29 @@ import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { RBACSchema as NetworkRbacSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
 import { extensionName, type TrafficExtension } from "../../core/ir/index.ts";
-import { markKeyOf } from "../../filters/index.ts";
-import { buildRespond, type NamedFilter } from "../filters/index.ts";
+import { markKeyOf, skipMarkOf } from "../../filters/index.ts";
+import { buildRespond, type NamedFilter, not, type Predicate, stateIsTrue } from "../filters/index.ts";
 import { buildNativeFilter } from "../native/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { buildLua } from "./lua.ts";
-import { forMarked } from "./marked.ts";
+import { onlyFor } from "./marked.ts";
 import { nativeName } from "./native.ts";
 import { buildSlot } from "./slot.ts";
 import { buildPlugin } from "./wasm.ts";
 
 export function buildHttpExtension(extension: TrafficExtension): NamedFilter {
-  const { code, origin, ofService } = extension;
+  const { code, origin } = extension;
   const name = extensionName(origin);
-  const markKey = ofService && markKeyOf(ofService.key);
-  if (code.kind === "native") return buildSlot(nativeName(name, code), buildNativeFilter(code), markKey);
+  const requests = requestsOf(extension);
+  if (code.kind === "native") return buildSlot(nativeName(name, code), buildNativeFilter(code), requests);
   const filter = buildWithoutSlot(name, extension);
-  return markKey === undefined ? filter : forMarked(name, markKey, [filter]);
+  return requests ? onlyFor(name, requests, [filter]) : filter;
+}
+
+/** The requests for which an extension runs. Undefined if it runs for all. */
+function requestsOf({ ofService, skipKey }: TrafficExtension): Predicate | undefined {
+  if (ofService !== undefined) return stateIsTrue(markKeyOf(ofService.key));
+  return skipKey === undefined ? undefined : not(stateIsTrue(skipMarkOf(skipKey)));
 }
 
 function buildWithoutSlot(name: string, extension: TrafficExtension): NamedFilter {

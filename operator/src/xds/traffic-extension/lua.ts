@@ -6,7 +6,7 @@ import { sandboxed } from "../../filters/index.ts";
 
 export function buildLua(
   extension: TrafficExtension,
-  { source, closesAt, ...own }: ExtensionCode & { kind: "lua" },
+  { source, closesAt, config, ...own }: ExtensionCode & { kind: "lua" },
 ): Any {
   const { origin, callouts, ofService } = extension;
   const name = scriptNameOf(origin);
@@ -15,6 +15,7 @@ export function buildLua(
     name,
     clusters,
     own,
+    parameters: config,
     closesAt: isGuardExtension(extension) ? "error" : closesAt,
   });
   // A Service's script may change the path and headers, but the request must stay with that Service.

@@ -10,7 +10,7 @@ import {
   useKey,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { containing, stageName } from "../filters/index.ts";
+import { containing, firstGates, stageName } from "../filters/index.ts";
 import { type Encoded, encodeResource } from "../resource.ts";
 import { buildHttpExtension, buildNetworkExtension } from "./filters.ts";
 import { nativeName } from "./native.ts";
@@ -81,6 +81,7 @@ function configOf(group: ExtensionGroup): Any {
   const ofServices = extensions.filter(({ ofService }) => ofService !== undefined);
   const filters = [
     ...(stage === "authn" && mayReroute ? [recordHost()] : []),
+    ...(stage === "authn" && extensions.some(({ skipKey }) => skipKey) ? [firstGates] : []),
     ...(stage === "authz" && extensions.length > 0 ? [recordRule("early")] : []),
     ...(stage === "last" && extensions.length > 0 ? [recordRule("rule")] : []),
     ...ofServices.map(buildHttpExtension),

@@ -12,16 +12,16 @@
 // Fixed entries in the chain would cost every request, and limit the number of extensions. With all extensions in the
 // table, each edit of a route would create them all again.
 import type { Any } from "@bufbuild/protobuf/wkt";
-import { type FilterConfigs, list, type NamedFilter, nested } from "../filters/index.ts";
-import { skipUnmarked } from "./marked.ts";
+import { type FilterConfigs, list, type NamedFilter, nested, type Predicate } from "../filters/index.ts";
+import { skipUnless } from "./marked.ts";
 
 /**
- * A position in a stage. It runs the filter with which the route table fills it, else `fallback`. With `markKey`, it
- * runs only for the requests with that mark.
+ * A position in a stage. It runs the filter with which the route table fills it, else `fallback`. With `requests`, it
+ * runs only for those.
  */
-export function buildSlot(name: string, fallback: Any, markKey?: string): NamedFilter {
+export function buildSlot(name: string, fallback: Any, requests?: Predicate): NamedFilter {
   // Envoy skips a wrapped filter that has no matcher.
-  return nested(name, [{ name, typedConfig: fallback }], markKey === undefined ? {} : skipUnmarked(markKey));
+  return nested(name, [{ name, typedConfig: fallback }], requests ? skipUnless(requests) : {});
 }
 
 export const fillSlot = (name: string, typedConfig: Any): FilterConfigs => ({ [name]: list([{ name, typedConfig }]) });

@@ -74,7 +74,9 @@ function coverOf(object: Stored, isSelected: LabelTest): readonly string[] {
     case "BackendTLSPolicy":
       return texts(targets.map((target) => [target, spec["except"], spec["scope"], Object.keys(spec).toSorted()]));
     case "TrafficExtension":
-      return texts((targets.length > 0 ? targets : [spec["selector"]]).map((target) => [target, spec["match"]]));
+      return texts(
+        (targets.length > 0 ? targets : [spec["selector"]]).map((target) => [target, spec["match"], spec["except"]]),
+      );
     case "EnvoyFilter":
       return texts([spec]);
     case "MeshConfig":

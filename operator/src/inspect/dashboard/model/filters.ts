@@ -7,7 +7,14 @@ import {
   type Route,
 } from "../../../core/ir/index.ts";
 import { fieldOf, listOf } from "../../../core/lib/index.ts";
-import { keptHeaders, refusesWith, restrictsAccess, shortNameOf, traitsOf } from "../../../filters/index.ts";
+import {
+  extensionGate,
+  keptHeaders,
+  refusesWith,
+  restrictsAccess,
+  shortNameOf,
+  traitsOf,
+} from "../../../filters/index.ts";
 import { siteOf } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import type { FilterUse } from "../items.ts";
@@ -57,9 +64,9 @@ export function extensionsBySite(
   return bySite;
 }
 
-/** Describes the filters that users wrote. It omits `keptHeaders`, which Gatewright adds around them. */
+/** Describes the filters that users wrote. It omits `keptHeaders` and `extensionGate`, which Gatewright adds. */
 export const describeStated = (filters: readonly RequestFilter[]): readonly FilterUse[] =>
-  filters.filter(({ filter }) => filter !== keptHeaders.name).map(describeFilter);
+  filters.filter(({ filter }) => filter !== keptHeaders.name && filter !== extensionGate.name).map(describeFilter);
 
 const describeReceiver = ({ policy, filters = [] }: BackendReceiver): readonly FilterUse[] => [
   { name: "mTLS", role: "guard", object: nameOf("ServicePolicy", policy) },

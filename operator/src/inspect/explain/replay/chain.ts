@@ -29,6 +29,7 @@ import {
   backstopFilter,
   dotSegmentsFilter,
   escapedDotsFilter,
+  firstGates,
   knownFilters,
   methodCaseFilter,
   unreadableAddress,
@@ -134,14 +135,16 @@ const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<Filter> =>
       );
 
 /**
- * Keeps only those per-route settings that matter within an extension stage: the stage's own entry, and the Lua scripts
- * that our filters run last. The others configure modules, whose effect we cannot predict anyway.
+ * Keeps only those per-route settings that matter within an extension stage: the stage's own entry, the decisions
+ * on exceptions, and the Lua scripts that our filters run last. The others configure modules, whose effect we cannot predict anyway.
  */
 const inStage = (stage: string, run: ChainRun): ChainRun => ({
   ...run,
   levels: run.levels.map(({ typedPerFilterConfig: all }) => ({
     typedPerFilterConfig: Object.fromEntries(
-      [stage, ...finalScriptNames].flatMap((name) => (all[name] ? [[name, all[name]]] : [])),
+      Object.entries(all).filter(
+        ([name]) => [stage, firstGates.name, ...finalScriptNames].includes(name) || name.startsWith(markPrefix),
+      ),
     ),
   })),
 });

@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { diffAsText } from "../../operator/src/inspect/review/index.ts";
+import { run } from "../explain/support/command.ts";
+import { manifest } from "../explain/support/tables.ts";
+import { gateway, route, rule } from "./support/site.ts";
+import { diffOf } from "./support/versions.ts";
+
+const siteWith = (phase: string, except?: readonly object[]) =>
+  gateway +
+  route("shop/shop", [rule("/")]) +
+  route("shop/hooks", [rule("/hooks")]) +
+  manifest("TrafficExtension", "gatewright-system/check", {
+    phase,
+    except,
+    lua: { inlineCode: "function envoy_on_request(handle) end" },
+  });
+
+const except = [{ path: { value: "/public" } }, { routes: [{ name: "hooks", namespace: "shop" }] }];
+
+for (const phase of ["AUTHN", "AUTHZ"])
+  describe(`the exceptions of a TrafficExtension of phase ${phase}`, () => {
+    it("are explained", async () => {
+      const explained = async (path: string) =>
+        (await run([`http://shop.io${path}`, "-"], siteWith(phase, except))).text;
+      for (const path of ["/public", "/hooks"])
+        assert.match(await explained(path), /^(?![^]*runs a program)[^]*gatewright-system\/check is skipped/);
+      assert.match(await explained("/"), /^(?![^]*is skipped)[^]*gatewright-system\/check, lua: runs a program/);
+    });
+
+    it("show in a diff as the requests that lose it", () => {
+      const text = diffAsText(diffOf(siteWith(phase), siteWith(phase, except)));
+      assert.match(
+        text,
+        /^Lost guard.*\n.*\/hooks at .*\n.*\n.*\/public at .*\n.*\n.*before.*maybe open.*\n.*after.*; open/,
+      );
+    });
+  });
