@@ -8,6 +8,7 @@ import { benchChecks, benchDiff } from "./check.ts";
 import { benchCluster } from "./cluster/main.ts";
 import { runComparison } from "./comparison.ts";
 import { compareConversion } from "./conversion/main.ts";
+import { countCode } from "./counts/code.ts";
 import { countRequests } from "./counts/requests.ts";
 import { benchUnused } from "./counts/unused.ts";
 import { benchDashboard } from "./dashboard.ts";
@@ -39,6 +40,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- filters [all|oidc,jwt [/,/api]]\`: what an edit costs Envoy beside 100 hosts with each typed filter, on rules for these paths.
 \`npm run bench -- chain [--instructions]\`: what each part of our configuration costs Envoy for a request.
 \`npm run bench -- requests [commit]\`: the instructions of a plain, guarded, logged-in and traced request, with these sources or those of a commit.
+\`npm run bench -- code\`: those of a request that a filter, a script, a plugin, a module or a processor checks.
 \`npm run bench -- unused [commit]\`: those of a request without filters, also while other rules have a cache, transform and directResponse.
 \`npm run bench -- import\`: \`gatewright import\` of 5,000 Ingresses, and a replay of 10,000 log lines.
 \`npm run bench -- conversion --help\`: whether imported manifests of Envoy Gateway answer as they do there.
@@ -85,8 +87,8 @@ if (verb === "endpoints") {
 if (verb === "filters") process.exit(await benchFilterEdits(...verbArgs));
 if (verb === "import") process.exit(await benchImport());
 if (verb === "chain") process.exit(await benchChain(verbArgs));
-if (verb === "requests") {
-  console.table(await countRequests(verbArgs[0], 300));
+if (verb === "requests" || verb === "code") {
+  console.table(await (verb === "code" ? countCode() : countRequests(verbArgs[0], 300)));
   process.exit(0);
 }
 if (verb === "unused") process.exit(await benchUnused(verbArgs[0]));

@@ -34,6 +34,7 @@ export async function startCountedGateway(
   const [envoy, wrapper] = [await envoyBinary(), join(folder, "envoy")];
   const script = `#!/usr/bin/env bash
     [ "$1" = --version ] && exec '${envoy}' --version
+    [ "$1 $2" = "--mode validate" ] && exec '${envoy}' "$@"
     # Envoy takes only one --config-yaml.
     [ "\${*: -2:1}" = --config-yaml ] && set -- "\${@:1:$#-2}"
     ${underValgrind(folder)} '${envoy}' "$@" --config-yaml '${added}'`;
