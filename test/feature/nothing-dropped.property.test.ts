@@ -214,7 +214,8 @@ describe("Each field of the API", () => {
         const status = cluster.statuses.get(nameOf(object));
         if (status === undefined || reportsProblem()) return;
         for (const [, { message }] of conditionsIn(status)) {
-          const [, field = "", words = ""] = /^([\w.[\]]+): ([^;]+)/.exec(message) ?? [];
+          const [, field = "", words = ""] =
+            /^([\w.[\]]+): ([^;]+)/.exec(message.replace(` (${controllerName})`, "")) ?? [];
           if (field === "" || remarked.has(field)) continue;
           remarked.add(field);
           const context = {

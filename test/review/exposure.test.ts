@@ -146,10 +146,10 @@ describe("exposure", () => {
             classWith("gatewright", { trafficExtensions: { luaNamespaces: ["shop"] } }) +
             route("shop/shop", [rule("/")]) +
             route("shop/hooks", [rule("/hooks")]) +
-            manifest("TrafficExtension", "shop/check", {
+            manifest("TrafficExtension", kind === "Service" ? "shop/check" : "gatewright-system/check", {
               ...targets,
               phase: "AUTHN",
-              except: [{ routes: [{ name: "hooks" }] }, { path: { value: "/public" } }],
+              except: [{ routes: [{ name: "hooks", namespace: "shop" }] }, { path: { value: "/public" } }],
               lua: { inlineCode: "function envoy_on_request(handle) end" },
             }),
           "/: cannot-say",
