@@ -1,10 +1,8 @@
 // How the named defaults, a class's MeshConfig and a Gateway's combine: docs/reference/meshconfig.md
-import { createRequire } from "node:module";
-import { extname } from "node:path";
 import type { AccessLog, MeshConfigSpec, ProxyService, TrustedProxies } from "@gatewright/crd-types/config/v1";
 import { type DefaultsName, namedDefaults } from "@gatewright/crd-types/internal";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { deepEqual, fieldAt, fieldsOf, isFields, mergePatch, parseQuantity } from "../core/lib/index.ts";
+import { deepEqual, fieldAt, fieldsOf, isFields, loadOnUse, mergePatch, parseQuantity } from "../core/lib/index.ts";
 import type * as CrdRules from "./crd-rules.ts";
 import { classFieldsOfLog } from "./mesh-config.ts";
 
@@ -38,15 +36,8 @@ function judged(spec: MeshConfigSpec, layers: readonly MeshConfigSpec[]): Merged
   return { spec, ...(contradiction !== undefined && { contradiction }) };
 }
 
-/** Defined only in the bundle of `@gatewright/check`, which is a single file. */
-declare const bundledCrdRules: (() => typeof CrdRules) | undefined;
-
-/** An operator starts without the CEL library. Translation is synchronous, so it cannot use `import()`. */
-function crdRules(): typeof CrdRules {
-  if (typeof bundledCrdRules === "function") return bundledCrdRules();
-  const load: (file: string) => typeof CrdRules = createRequire(import.meta.url);
-  return load(`./crd-rules${extname(import.meta.url)}`);
-}
+/** An operator starts without the CEL library. */
+const crdRules = loadOnUse<typeof CrdRules>("crd-rules", import.meta.url);
 
 const brokenRules = (spec: MeshConfigSpec): readonly string[] => [
   ...crdRules()

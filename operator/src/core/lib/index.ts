@@ -22,6 +22,7 @@ export type { DesiredObject } from "./desired-object.ts";
 export { parseDurationMs } from "./duration.ts";
 export { deepEqual } from "./equal.ts";
 export { createFetchStore, type FetchJob, type NextAttempt } from "./fetch-store.ts";
+export { loadOnUse } from "./load-on-use.ts";
 export { mergePatch } from "./merge-patch.ts";
 export {
   fieldAt,

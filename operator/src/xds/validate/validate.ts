@@ -5,11 +5,10 @@
 // kind of rule, and generated validators would slow each start. Tests validate what we generate: add each new field
 // whose value reaches Envoy to test/feature/envoy-rules.yaml. The reference for verdicts is `ValidateAll()` of
 // go-control-plane (test/oracle). If a bug still yields an invalid resource, the quarantine finds its object.
-import { createRequire } from "node:module";
-import { extname } from "node:path";
 import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";
 import { isReflectMessage, reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { type Any, AnySchema, type Duration, DurationSchema } from "@bufbuild/protobuf/wkt";
+import { loadOnUse } from "../../core/lib/index.ts";
 import { unpackAny } from "../../core/proto/index.ts";
 import type * as Rules from "./rules.ts";
 import { createViolation, type Segment, type Violation } from "./violation.ts";
@@ -19,19 +18,8 @@ export type Validation =
 
 type Place = readonly Segment[];
 
-/** Defined only in the bundle of `@gatewright/check`, which is a single file. */
-declare const bundledRules: (() => typeof Rules) | undefined;
-let loaded: typeof Rules | undefined;
-
-/**
- * Loads protovalidate on first use, so that only configurations with HTTPFilters pay for it. Translation is
- * synchronous, so it cannot use `import()`.
- */
-const rules = (): typeof Rules =>
-  (loaded ??=
-    typeof bundledRules === "function"
-      ? bundledRules()
-      : (createRequire(import.meta.url)(`./rules${extname(import.meta.url)}`) as typeof Rules));
+/** Only configurations with HTTPFilters pay for loading protovalidate. */
+const rules = loadOnUse<typeof Rules>("rules", import.meta.url);
 
 /**
  * Validates a message of Envoy's API, and every message packed into it, and reports all violations. Takes messages of
