@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { type Chart, Lazy, Testing } from "cdk8s";
+import { Routing } from "./assertions.ts";
 import * as gw from "./index.ts";
 import { isPlain, mapParts, partsOf } from "./json.ts";
 import { isNamedObject, originOfReference } from "./origins.ts";
@@ -93,5 +94,48 @@ describe("an edit of a list that a rule has got", () => {
 
   it("gets a note if nothing uses the list afterwards", () => {
     assert.match(printedBy(shop().app), /^note: \[shop\/site\] spec\.rules\[0\]\.filters: .*\[later-edit\]\n$/);
+  });
+});
+
+describe("a list that the app fills after passing it", () => {
+  function shop() {
+    const app = strictApp();
+    const chart = chartIn(app, "shop");
+    const guard = new gw.HttpFilter(chart, "login", { filter: login });
+    const parents = [new gw.Gateway(chart, "web", { listeners: { http: gw.Listener.http() } })];
+    const [site, backends] = [new gw.HttpRoute(chart, "site", { parents }), [serve(chart, "app")]];
+    const filters: (gw.HttpFilter | ReturnType<typeof gw.Filter.cors>)[] = [];
+    const add = (path: string) => site.addRule({ matches: [gw.Match.prefix(path)], filters, backends });
+    const statusOf = (path: string) => Routing.of(app).request(`http://shop.example.com${path}`).status;
+    return { app, chart, guard, parents, site, backends, filters, add, statusOf };
+  }
+
+  it("reaches each rule that has got it, with a note", () => {
+    const { app, guard, filters, add, statusOf } = shop();
+    add("/admin");
+    add("/billing");
+    filters.push(guard);
+    assert.deepEqual(["/admin", "/billing"].map(statusOf), [401, 401]);
+    assert.match(printedBy(app), /spec\.rules\[1\]\.filters: .*the output has the addition.*\[later-edit\]/);
+  });
+
+  it("leaves an earlier rule as it was if a later rule gets the longer list", () => {
+    const { app, guard, filters, add, statusOf } = shop();
+    add("/public");
+    filters.push(guard);
+    add("/admin");
+    assert.deepEqual(["/public", "/admin"].map(statusOf), [undefined, 401]);
+    assert.match(printedBy(app), /^note: .* spec\.rules\[0\]\.filters: .*only the later use.*\n$/);
+  });
+
+  it("is followed through a factory and beside a Lazy, as is an object", () => {
+    const { chart, parents, backends } = shop();
+    const [allowOrigins, timeouts]: [string[], { request?: string }] = [["https://b.io"], {}];
+    const route = new gw.HttpRoute(chart, "late", { parents, rules: Lazy.any({ produce: () => [] }) });
+    route.addRule({ filters: [gw.Filter.cors({ allowOrigins })], timeouts, backends });
+    allowOrigins.unshift("https://a.io");
+    timeouts.request = "5s";
+    const [rule] = route.toJson().spec.rules;
+    assert.deepEqual([rule.filters[0].cors.allowOrigins, rule.timeouts], [allowOrigins, { request: "5s" }]);
   });
 });

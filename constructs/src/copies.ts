@@ -1,31 +1,78 @@
 // A construct keeps its options as they were at the call. Otherwise an app that reuses a list could take a guard from an
-// earlier rule.
+// earlier rule. There is one exception, since released apps rely on it: an app may pass a list, and fill it afterwards.
+import { Lazy } from "cdk8s";
 import { isPlain, mapParts, partsOf } from "./json.ts";
 import { isLate } from "./options.ts";
 import { isNamedObject, withOriginOf } from "./origins.ts";
 
-const originals = new WeakMap<object, object>();
-/** The keys and values that a list or an object had when it was last copied. */
-const contents = new WeakMap<object, readonly unknown[]>();
+/** The keys and values of a list or an object. */
+type Contents = readonly (readonly [string, unknown])[];
+
+const sources = new WeakMap<object, { readonly original: object; readonly contents: Contents }>();
+/** What an original had when it was last copied. */
+const lastContents = new WeakMap<object, Contents>();
+
+const isOption = (value: unknown): value is object => isPlain(value) && !isLate(value) && !isNamedObject(value);
 
 /** Copies lists and plain objects at any depth. Constructs and late values stay themselves. */
 export function copyOf<Value>(value: Value): Value {
-  if (!isPlain(value) || isLate(value) || isNamedObject(value)) return value;
-  const copy = withOriginOf(value, mapParts(value, copyOf));
-  originals.set(copy, value);
-  contents.set(value, Object.entries(value).flat());
+  if (!isOption(value)) return value;
+  const [copy, contents] = [withOriginOf(value, mapParts(value, copyOf)), Object.entries(value)];
+  sources.set(copy, { original: value, contents });
+  lastContents.set(value, contents);
   return copy;
 }
 
-function isEditedInVain(copy: unknown): boolean {
-  const original = isPlain(copy) ? originals.get(copy) : undefined;
-  if (original === undefined) return false;
-  const [before = [], now] = [contents.get(original), Object.entries(original).flat()];
-  return (
-    before.length !== now.length || now.some((each, at) => !Object.is(each, before[at])) || isEditedInVain(original)
-  );
+/** Whether `now` has all that `before` had, and a list has it in the same order. */
+function keeps(now: Contents, before: Contents, isList: boolean): boolean {
+  if (!isList) {
+    const fields = new Map(now);
+    return before.every(([key, value]) => value === undefined || Object.is(fields.get(key), value));
+  }
+  const found = now.reduce((at, [, item]) => (at < before.length && Object.is(item, before[at]?.[1]) ? at + 1 : at), 0);
+  return found === before.length;
 }
 
-/** The fields of a spec whose originals were edited after their last use. Until 0.6.0, most such edits had an effect. */
-export const editedInVain = (spec: unknown): readonly string[] =>
-  partsOf(spec, "spec").flatMap(({ field, value }) => (isEditedInVain(value) ? field : []));
+const isSame = (one: Contents, other: Contents): boolean =>
+  one.length === other.length &&
+  one.every(([key, value], at) => key === other[at]?.[0] && Object.is(value, other[at][1]));
+
+/**
+ * What the app has done to an option after passing it. Only `filled` has an effect.
+ * - `filled`: it has added items or fields.
+ * - `extended`: it has added some, and passed the result elsewhere.
+ * - `changed`: it has removed or replaced some after the last use.
+ */
+export type Edit = "filled" | "extended" | "changed";
+
+/** The edit of a copy's original, and the copy with what that edit adds at its top. */
+function follow<Copy extends object>(copy: Copy): { readonly edit: Edit | undefined; readonly value: Copy } {
+  const source = sources.get(copy);
+  if (source === undefined) return { edit: undefined, value: copy };
+  const { original, contents } = source;
+  // The result of a factory is itself a copy.
+  const { edit, value: current } = follow(original);
+  const [now, last = []] = [Object.entries(current), lastContents.get(original)];
+  if (isSame(now, contents)) return { edit, value: copy };
+  if (!keeps(now, contents, Array.isArray(copy))) return { edit: isSame(now, last) ? edit : "changed", value: copy };
+  if (!isSame(last, contents)) return { edit: "extended", value: copy };
+  const copies = new Map(contents.map(([key, part]) => [part, Reflect.get(copy, key)]));
+  const value = mapParts(current, (part) => copies.get(part) ?? part);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a copy has the type of its original.
+  return { edit: "filled", value: withOriginOf(copy, value) as Copy };
+}
+
+/** A spec with all that the app has filled in since. It is the spec itself if there is nothing. */
+export function filledIn(spec: unknown): unknown {
+  if (spec instanceof Lazy) return Lazy.any({ produce: () => filledIn(spec.produce()) });
+  if (!isOption(spec)) return spec;
+  const { value } = follow(spec);
+  const filled = mapParts(value, filledIn);
+  return isSame(Object.entries(filled), Object.entries(spec)) ? spec : withOriginOf(spec, filled);
+}
+
+export const editsIn = (spec: unknown): readonly { readonly field: string; readonly edit: Edit }[] =>
+  partsOf(spec, "spec").flatMap(({ field, value }) => {
+    const edit = isOption(value) ? follow(value).edit : undefined;
+    return edit === undefined ? [] : { field, edit };
+  });

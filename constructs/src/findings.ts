@@ -4,7 +4,7 @@ import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
 import { type ConstructProblem, missingValues, mistakesOf, unquotedNumbers } from "./app-mistakes.ts";
-import { editedInVain } from "./copies.ts";
+import { type Edit, editsIn } from "./copies.ts";
 import { type Examination, examine } from "./examine.ts";
 import { givenSpecOf, resolutionOf } from "./kubernetes-object.ts";
 import { hintForMissing, useAt } from "./missing-objects.ts";
@@ -157,11 +157,18 @@ export function reportOn(clusters: readonly Cluster[]): Report {
   };
 }
 
+const effectsOfEdits: Readonly<Record<Edit, string>> = {
+  filled: "the app has added to it after passing it, and the output has the addition",
+  extended: "the app has added to it and passed it again, and only the later use has the addition",
+  changed: "the app has changed it after passing it, which has no effect",
+};
+
 function laterEdits(construct: ApiObject): readonly string[] {
   const rule = "later-edit";
-  const message = "the app has edited it after passing it, which has no effect; edit it first, or pass a Lazy";
-  const fields = isOpen({ construct, rule }) ? editedInVain(givenSpecOf(construct)) : [];
-  return fields.map((field) => `[${construct.node.path}] ${field}: ${message} [${rule}]`);
+  return (isOpen({ construct, rule }) ? editsIn(givenSpecOf(construct)) : []).map(
+    ({ field, edit }) =>
+      `[${construct.node.path}] ${field}: ${effectsOfEdits[edit]}; pass a finished copy or a Lazy [${rule}]`,
+  );
 }
 
 /** A problem in one line, without its construct. It ends with the rule by which it can be acknowledged, if there is one. */
