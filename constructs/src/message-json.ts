@@ -116,7 +116,13 @@ function withGaps(json: unknown, given: unknown): unknown {
     const [name, value] = isOneof ? [String(part["case"]), part["value"]] : [stated, part];
     const key = Object.hasOwn(json, name) ? name : camelCase(name);
     if (Object.hasOwn(json, key)) return [[key, withGaps(json[key], value)]];
-    return value === undefined || value === null ? [[key, undefined]] : [];
+    return isGap(value) ? [[key, undefined]] : [];
   });
   return { ...json, ...Object.fromEntries(fields) };
+}
+
+/** A message leaves out a map whose entries are all undefined. */
+function isGap(value: unknown): boolean {
+  const parts = isFields(value) ? Object.values(value) : [value];
+  return parts.length > 0 && parts.every((part) => part === undefined || part === null);
 }

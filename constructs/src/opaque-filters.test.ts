@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { CsrfPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/csrf/v3/csrf_pb";
 import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
+import { JwtAuthenticationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { Lazy } from "cdk8s";
 import { Findings } from "./assertions.ts";
@@ -15,8 +16,14 @@ function attached(filter: gw.FilterConfig, settings: gw.ClusterSettings = {}) {
   const chart = chartIn(app, "shop");
   const targets = [new gw.Gateway(chart, "web", { listeners: { http: gw.Listener.http() } })];
   const construct = new gw.HttpFilter(chart, "filter", { targets, filter });
-  const errors = Findings.of(app).filter(({ severity }) => severity === "error");
-  return { spec: construct.toJson().spec, errors: errors.map(({ field, rule }) => `${field} ${rule}`) };
+  const findings = Findings.of(app);
+  const errors = findings.filter(({ severity }) => severity === "error");
+  const gaps = findings.filter(({ rule }) => rule === "undefined-condition");
+  return {
+    spec: construct.toJson().spec,
+    errors: errors.map(({ field, rule }) => `${field} ${rule}`),
+    gaps: gaps.map(({ field, severity }) => `${severity} ${field.replace("spec.typedConfig.", "")}`),
+  };
 }
 
 const csrf = (numerator: number) =>
@@ -77,6 +84,53 @@ describe("an unset variable in an opaque filter", () => {
       assert.ok(attached(filter).errors.includes(`spec.typedConfig.${field} undefined-condition`));
     });
 
+  const jwt = (provider: object, ...rules: readonly object[]) =>
+    gw.FilterConfig.of(JwtAuthenticationSchema, { providers: { main: provider }, rules });
+  const match = { prefix: "/" };
+  const requires = { provider_name: "main" };
+  const plain = (filter: string, type: string, fields: object) => ({
+    filter: `envoy.filters.http.${filter}`,
+    typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${filter}.v3.${type}`, ...fields },
+  });
+  const wrapped = ({ filter, typedConfig: { "@type": type_url, ...value } }: ReturnType<typeof plain>) => ({
+    filter,
+    typedConfig: { "@type": "type.googleapis.com/xds.type.v3.TypedStruct", type_url, value },
+  });
+  const gaps: Readonly<Record<string, gw.FilterConfig>> = {
+    "error providers.main.issuer": jwt({ issuer: unset }, { match, requires }),
+    "warning providers.main.audiences": jwt({ audiences: unset }, { match, requires }),
+    "error rules[0].requires": jwt({}, { match, requires: unset }),
+    "error rules[0].requires.providerName": jwt({}, { match, requires: { provider_name: unset } }),
+    "error rules[0].requires.requiresAny.requirements[1].providerName": jwt(
+      {},
+      { match, requires: { requires_any: { requirements: [requires, { provider_name: unset }] } } },
+    ),
+    "error rules[0].match.headers[0].stringMatch": jwt(
+      {},
+      { match: { ...match, headers: [{ name, string_match: unset }] } },
+    ),
+    "warning rules[0].match.headers": jwt({}, { match: { ...match, headers: unset } }),
+    [`error ${principal}.remoteIp.prefixLen`]: rbac({
+      rules: policy({ remote_ip: { address_prefix: "192.0.2.0", prefix_len: unset } }),
+    }),
+    "warning rbac.rules.action": rbac({ rules: { ...policy({ any: true }), action: unset } }),
+    "warning rbac.rules.policies": rbac({ rules: { action: "DENY", policies: { bots: unset } } }),
+    "warning rbac.rules.policies.bots": rbac({
+      rules: { action: "DENY", policies: { ...policy({ any: true }).policies, bots: unset } },
+    }),
+    "error value.rules": wrapped(plain("rbac", "RBAC", { rules: unset })),
+    "warning allowed_clients": plain("api_key_auth", "ApiKeyAuthPerRoute", { allowed_clients: unset }),
+    "warning httpService.pathPrefix": plain("ext_authz", "ExtAuthz", { httpService: { pathPrefix: unset } }),
+    "warning filterEnforced": plain("local_ratelimit", "LocalRateLimit", { filterEnforced: unset }),
+  };
+  for (const [gap, filter] of Object.entries(gaps))
+    it(`gives the ${gap.replace(" ", " for ")}`, () => assert.deepEqual(attached(filter).gaps, [gap]));
+
+  it("is not reported where a token is still required", () => {
+    const rule = { match: { ...match, headers: unset }, requires: { ...requires, allow_missing: unset } };
+    assert.deepEqual(attached(jwt({ forward: unset }, { ...rule, requirement_name: unset })).gaps, []);
+  });
+
   it("is no error where it lets no more requests pass", () => {
     const header = { name, exact_match: unset };
     for (const fields of [
@@ -86,8 +140,10 @@ describe("an unset variable in an opaque filter", () => {
       { rules: policy({ header: { name, string_match: { exact: "a", ignore_case: unset } }, any: unset }) },
       { rules: { policies: { ...policy({ any: true }).policies, header: unset } } },
       { rules: unset, shadow_rules: policy({ header }) },
-    ])
-      assert.deepEqual(attached(rbac(fields)).errors, [], JSON.stringify(fields));
+    ]) {
+      const { errors, gaps: found } = attached(rbac(fields));
+      assert.deepEqual([...errors, ...found], [], JSON.stringify(fields));
+    }
   });
 
   it("is an error as NaN, in both forms of a message", () => {
