@@ -31,6 +31,13 @@ describe("named defaults in an app", () => {
     assert.deepEqual([notes({}, more), notes({ defaults: "none" }, more), notes({})], [true, false, false]);
   });
 
+  it("are named in a note if they let a Gateway run a Service's extension", () => {
+    const { app, chart } = siteWith({});
+    const lua = { inlineCode: "function envoy_on_request(handle) end" };
+    new gw.TrafficExtension(chart, "script", { targets: [gw.Service.fromName("front")], lua });
+    assert.match(printedBy(app), /\[defaults\]/);
+  });
+
   it("must have a known name", () =>
     assert.throws(
       () => statusIn(siteWith({ defaults: 0.7 as never }).app),

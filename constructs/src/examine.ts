@@ -11,6 +11,7 @@ import { contentOf, idOf, inNamespace, type Input, type Rendered } from "./rende
 import type { Cluster } from "./settings.ts";
 import { bypassedGuards } from "./shared-hosts.ts";
 import { gapsOfSharedRoutes } from "./shared-routes.ts";
+import { isReason } from "./strictness.ts";
 import { contradictionsIn, readSurroundings } from "./surroundings.ts";
 import { asWritten } from "./written.ts";
 
@@ -42,6 +43,20 @@ function once<Value>(compute: () => Value): () => Value {
 }
 
 const isError = ({ severity }: Finding): boolean => severity === "error";
+
+/** The warnings that an entry of the named defaults can remove, or turn into an error. */
+const rulesOfDefaults: ReadonlySet<string> = new Set([
+  "dropped-protection",
+  "filter-order",
+  "large-buffer",
+  "missing-metadata",
+  "open-default",
+  "over-budget",
+]);
+
+/** The reason of a condition can depend on any setting of the class. Of the many `no-effect`, only one depends on a default. */
+const mayDependOnDefaults = ({ severity, rule, message }: Finding): boolean =>
+  severity === "warning" && (rulesOfDefaults.has(rule) || isReason(rule) || message.includes("spec.atGateways"));
 
 /** Whether a step of the checks has crashed, or the objects were too many for it. */
 const isFailure = ({ rule }: Finding): boolean => rule === "internal" || rule === "file";
@@ -218,9 +233,9 @@ export function examine(
     );
   const hasClass = rendered.some((each) => each.object.kind === "GatewayClass" && !servers.isOfOther(each));
   const assumesDefaults = !hasClass && settings.defaults === undefined;
-  /** Whatever the latest defaults refuse gets a warning without them, so an app without warnings needs no second run. */
+  /** Whatever the latest defaults refuse gets a warning without them, so only such a warning needs a second run. */
   function onDefaults(): readonly Note[] {
-    if (!assumesDefaults || findings().every(isError)) return [];
+    if (!assumesDefaults || !findings().some(mayDependOnDefaults)) return [];
     const latest = examine({ ...cluster, settings: { ...settings, defaults: latestDefaults } }, own, placeholders);
     if (latest.findings().map(contentOf).join() === findings().map(contentOf).join()) return [];
     const message = `the app has no GatewayClass, so the defaults "none" are assumed; a new installation has "${latestDefaults}", which changes the result; choose with the setting \`defaults\``;

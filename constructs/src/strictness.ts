@@ -23,7 +23,7 @@ const added: Readonly<Record<string, RegExp>> = {
 };
 
 /** The reason of a condition is a warning only in place of an error, where the app does not show the whole cluster. */
-const isReason = (rule: string): boolean => /^[A-Z]/.test(rule);
+export const isReason = (rule: string): boolean => /^[A-Z]/.test(rule);
 
 export function failsWith({ strict }: ClusterSettings, { severity, rule, message }: Problem): boolean {
   if (strict !== true) return strict === "all";
