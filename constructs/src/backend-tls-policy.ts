@@ -1,12 +1,13 @@
 import type { BackendTLSPolicySpec } from "@gatewright/crd-types/gateway/v1";
 import type { Construct } from "constructs";
+import { copyOf } from "./copies.ts";
 import * as api from "./generated/backend-tls-policy.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
 import { listOf } from "./options.ts";
 import { withKind } from "./origins.ts";
 import { type LocalReference, localReference, requireKind, type Targets } from "./references.ts";
 import type { NamedObject } from "./shapes.ts";
-import { type CommonOptions, objectOf, pathOf, requireKnown } from "./spec.ts";
+import { append, type CommonOptions, type Mutable, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 /** Creates references to trusted CAs. */
@@ -39,6 +40,8 @@ export type BackendTlsPolicyOptions = CommonOptions & {
 
 /** Envoy connects to these Services with TLS, and verifies them with these CAs. */
 export class BackendTlsPolicy extends api.BackendTlsPolicy {
+  readonly #spec: Mutable<inputs.BackendTLSPolicySpec>;
+
   constructor(scope: Construct, id: string, props: BackendTlsPolicyOptions | api.BackendTlsPolicyInput) {
     requireKnown<BackendTlsPolicyOptions>(pathOf(scope, id), props, [
       "targets",
@@ -60,6 +63,12 @@ export class BackendTlsPolicy extends api.BackendTlsPolicy {
       }),
     );
     super(scope, id, object);
+    this.#spec = object.spec;
     validateAtSynth(this);
+  }
+
+  /** Applies the policy to one more backend, like an entry of `targets`. */
+  addTarget(target: BackendTlsPolicyOptions["targets"][number]): void {
+    this.#spec.targetRefs = append(this.#spec.targetRefs, copyOf(target));
   }
 }

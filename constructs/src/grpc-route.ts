@@ -11,6 +11,7 @@ import {
   type RuleOptions,
   ruleOf,
   rulesOf,
+  withFilter,
 } from "./route.ts";
 import { append, type Mutable, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
@@ -52,5 +53,10 @@ export class GrpcRoute extends api.GrpcRoute {
 
   addRule(rule: GrpcRule): void {
     this.#spec.rules = append(this.#spec.rules, ruleOf(this.metadata.namespace, rule));
+  }
+
+  /** Adds a filter to the rule of this name, after its other filters. To filter all rules, make the route a target of the HttpFilter. */
+  addFilter(ruleName: string, filter: NonNullable<GrpcRule["filters"]>[number]): void {
+    this.#spec.rules = withFilter(this, this.#spec.rules, ruleName, filter);
   }
 }

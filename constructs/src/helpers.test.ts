@@ -116,6 +116,34 @@ describe("a construct that another function has made", () => {
       { group, kind: "Gateway", name: "web", sectionName: "http" },
     ]);
   });
+
+  it("takes a filter for the rule of a name", () => {
+    const chart = Testing.chart();
+    const zip = new gw.HttpFilter(chart, "zip", { filter: gw.FilterConfig.compression() });
+    const rules = [{ name: "front" }, { name: "admin", filters: [gw.Filter.requestHeaders({ remove: ["a"] })] }];
+    for (const Route of [gw.HttpRoute, gw.GrpcRoute]) {
+      const route = new Route(chart, Route.name, { parents: [], rules });
+      route.addFilter("admin", zip);
+      const [front, admin] = route.toJson().spec.rules;
+      assert.deepEqual([front.filters, admin.filters[1].extensionRef.name], [undefined, zip.name]);
+      assert.throws(() => route.addFilter("amdin", zip), /Route: addFilter: no rule has the name "amdin"/);
+    }
+  });
+
+  it("takes more backends if it is a policy", () => {
+    const chart = Testing.chart();
+    const targets = [gw.Service.fromName("a")];
+    for (const policy of [
+      new gw.ServicePolicy(chart, "policy", { targets }),
+      new gw.BackendTlsPolicy(chart, "tls", { targets, hostname: "a.io" }),
+    ]) {
+      policy.addTarget(gw.Service.fromName("b"));
+      assert.deepEqual(
+        policy.toJson().spec.targetRefs.map(({ name }: { name: string }) => name),
+        ["a", "b"],
+      );
+    }
+  });
 });
 
 describe("a port from an unset variable", () => {

@@ -3,11 +3,12 @@ import type { CommonRouteSpec, ParentReference } from "@gatewright/crd-types/gat
 import type { ApiObject } from "cdk8s";
 import type { ServiceLike } from "./backend.ts";
 import { copyOf } from "./copies.ts";
-import { isLate, listOf, rejectField, whenKnown } from "./options.ts";
+import { valueAt } from "./json.ts";
+import { isLate, listOf, produced, rejectField, whenKnown } from "./options.ts";
 import { isNamedObject } from "./origins.ts";
 import { seenFrom } from "./references.ts";
 import type { NamedObject, Reference } from "./shapes.ts";
-import type { CommonOptions } from "./spec.ts";
+import { append, type CommonOptions } from "./spec.ts";
 
 /** The parent of a route: a Gateway, a ListenerSet, or the result of `addListener` or `Gateway.fromGatewayName`. */
 export type Parent = NamedObject | ParentReference;
@@ -87,6 +88,24 @@ export const rulesOf = <Backend extends object, Rule>(
   isLate(rules) || rules.length !== 0
     ? listOf("rules", rules, (rule) => ruleOf<Backend, Rule>(namespace, rule))
     : undefined;
+
+/** The rules of `route`, with `filter` as the last filter of the one that has this name. */
+export function withFilter<Rule extends { readonly filters?: readonly unknown[] }>(
+  route: ApiObject,
+  rules: readonly Rule[] | undefined,
+  name: string,
+  filter: NonNullable<Rule["filters"]>[number],
+): readonly Rule[] {
+  const added = copyOf(filter);
+  return whenKnown(rules, (known = []) => {
+    const index = known.findIndex((rule) => produced(valueAt(produced(rule), "name")) === name);
+    if (index === -1 || typeof name !== "string")
+      throw new TypeError(`${route.node.path}: addFilter: no rule has the name ${JSON.stringify(name)}`);
+    return known.map((rule, at) =>
+      at === index ? whenKnown(rule, (own) => ({ ...own, filters: append(own.filters, added) })) : rule,
+    );
+  });
+}
 
 /** Builds the option `backends` of a route in `namespace`. */
 export const backendsOf = <Backend extends object>(
