@@ -67,13 +67,21 @@ const releaseOf = (crds: readonly Manifest[]): string =>
     "gateway.networking.k8s.io/bundle-version"
   ] ?? "";
 
-/** Stored objects would lose the fields of the newer release. */
-async function requireNoDowngrade(kubectl: Kubectl, next: readonly Manifest[]): Promise<void> {
+/** Throws unless the overlay's CRDs, `next`, may replace those that the cluster has. */
+export async function requireReplaceable(kubectl: Kubectl, next: readonly Manifest[]): Promise<void> {
+  const otherForm = "leave out --overlay, and name the ClusterTrustBundle in caCertificateRefs";
   const present = releaseOf([JSON.parse(await kubectl(["get", `crd/${gatewayCrd}`, "--output=json"]))]);
+  // Stored objects would lose the fields of the newer release.
   if (present.localeCompare(releaseOf(next), "en", { numeric: true }) > 0)
     throw new ImageError(
-      `--overlay would replace the cluster's Gateway API ${present} by the older ${releaseOf(next)}: leave it out, and name the ClusterTrustBundle in caCertificateRefs`,
+      `--overlay would replace the cluster's Gateway API ${present} by the older ${releaseOf(next)}: ${otherForm}`,
     );
+  const dryRun = ["apply", "--server-side", "--force-conflicts", "--dry-run=server", "--filename=-"];
+  await kubectl(dryRun, listOf(next.filter(({ metadata }) => metadata.name === gatewayCrd))).catch((error: unknown) => {
+    throw new ImageError(
+      `the cluster does not let --overlay replace its CRDs of the Gateway API: ${messageOf(error).split("\n").at(-1)}\nRemove that obstacle, or ${otherForm}.`,
+    );
+  });
 }
 
 /**
@@ -105,15 +113,16 @@ export async function openCluster(kubectl: Kubectl, installation: Installation, 
   if (next === undefined) throw new Error("the chart has no operator");
   if (installed && values === undefined) requireDefaults(installed, next);
   if (loader !== undefined) requireNoPull(next);
+  const withOverlay = overlay === undefined ? [] : [`--overlay=${overlay}`];
+  if (overlay !== undefined && (await readCrds(kubectl)).has(gatewayCrd))
+    await requireReplaceable(kubectl, await render(`--image=${unbuilt}`, `--channel=${channel}`, ...withOverlay));
 
   /** Other implementations, Istio or the platform may own the shared CRDs. Only an overlay replaces any of theirs. */
   async function manifests(image: string): Promise<readonly Manifest[]> {
     const present = await readCrds(kubectl);
     const wanted = present.has(gatewayCrd) && overlay === undefined ? "none" : channel;
     if (wanted === "none") report("the cluster keeps its CRDs of the Gateway API");
-    const shared = [`--channel=${wanted}`, ...(overlay === undefined ? [] : [`--overlay=${overlay}`])];
-    const all = await render(`--image=${image}`, ...shared, "--extension-crds");
-    if (overlay !== undefined && present.has(gatewayCrd)) await requireNoDowngrade(kubectl, all);
+    const all = await render(`--image=${image}`, `--channel=${wanted}`, ...withOverlay, "--extension-crds");
     return all.filter((object) => !(isIstios(object) && present.get(object.metadata.name) === false));
   }
 
