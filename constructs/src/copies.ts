@@ -1,6 +1,5 @@
 // A construct keeps its options as they were at the call. Otherwise an app that reuses a list could take a guard from an
 // earlier rule. There is one exception, since released apps rely on it: an app may pass a list, and fill it afterwards.
-import { Lazy } from "cdk8s";
 import { isPlain, mapParts, partsOf } from "./json.ts";
 import { isLate } from "./options.ts";
 import { isNamedObject, withOriginOf } from "./origins.ts";
@@ -62,9 +61,8 @@ function follow<Copy extends object>(copy: Copy): { readonly edit: Edit | undefi
   return { edit: "filled", value: withOriginOf(copy, value) as Copy };
 }
 
-/** A spec with all that the app has filled in since. It is the spec itself if there is nothing. */
+/** A spec with all that the app has filled in since. It is the spec itself if there is nothing. Late values stay as they are. */
 export function filledIn(spec: unknown): unknown {
-  if (spec instanceof Lazy) return Lazy.any({ produce: () => filledIn(spec.produce()) });
   if (!isOption(spec)) return spec;
   const { value } = follow(spec);
   const filled = mapParts(value, filledIn);

@@ -1,7 +1,6 @@
 import { findKind, groupOf } from "@gatewright/crd-types";
 import { ApiObject, type ApiObjectMetadata, JsonPatch, Lazy, Names } from "cdk8s";
 import { Construct } from "constructs";
-import { filledIn } from "./copies.ts";
 import { writeBeforeTargets } from "./guard-order.ts";
 import { textAt } from "./json.ts";
 import { restoreNulls } from "./nulls.ts";
@@ -83,7 +82,7 @@ export abstract class KubernetesObject<
     const resolveSpec =
       specShape &&
       (() =>
-        resolve(specShape, filledIn(spec), "spec", {
+        resolve(specShape, spec, "spec", {
           namespace: isGlobal ? undefined : (props.metadata?.namespace ?? this.chart.namespace),
           takesAnyKind: this.node.tryGetContext(settingsKey) === false,
           isPortable: isPortable(apiVersion),

@@ -8,7 +8,7 @@
 // time. What we know of a factory's reference is kept beside it, so a copy counts as written by hand.
 import { Duration, Size } from "cdk8s";
 import { Construct } from "constructs";
-import { copyOf } from "./copies.ts";
+import { copyOf, filledIn } from "./copies.ts";
 import { duration } from "./duration.ts";
 import { type Fields, isFields } from "./json.ts";
 import { isLate, produced } from "./options.ts";
@@ -60,7 +60,7 @@ type Context = Omit<Resolution, "value"> & { readonly owner?: Owner };
 /** Resolves a field of an object at synthesis. */
 export function resolve(shape: Shape, input: unknown, field: string, owner: Owner): Resolution {
   const context: Context = { problems: [], uses: [], owner };
-  const value = resolveValue(shape, input, field, context);
+  const value = resolveValue(shape, filledIn(input), field, context);
   return { value, problems: context.problems, uses: context.uses };
 }
 
@@ -79,7 +79,7 @@ function fail({ problems }: Context, field: string, message: string): void {
 }
 
 function resolveValue(shape: Shape, value: unknown, field: string, context: Context): unknown {
-  if (isLate(value)) return context.owner ? resolveValue(shape, produced(value), field, context) : value;
+  if (isLate(value)) return context.owner ? resolveValue(shape, filledIn(produced(value)), field, context) : value;
   if (Array.isArray(value)) {
     const items = value.map((item, index) => resolveValue(shape, item, `${field}[${index}]`, context));
     return items.every((item, index) => item === value[index]) ? value : items;
