@@ -87,7 +87,6 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   );
   // If no backend has a weight, every request without a session fails.
   const failing = total === 0 ? { weight: 1, total: 1 } : { weight: total - served, total };
-  const hashBy = hashOfBackends(kept ? [] : used.flatMap(({ candidate }) => candidate ?? []), report);
   const { host, mirrors } = filters;
   const rewrite = { ...(host !== undefined && { host }), ...(path !== undefined && { path }) };
   const action: ForwardAction = {
@@ -97,7 +96,7 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
     ...(failing.weight > 0 && {
       failing: { ...failing, ...(unavailable.status !== 500 && { status: unavailable.status }) },
     }),
-    ...(hashBy && { hashBy }),
+    ...hashOf(used, context),
     ...((host ?? path) !== undefined && { rewrite }),
     ...timeouts,
     ...(retry !== undefined && { retry }),
@@ -130,6 +129,13 @@ function tellDelayedFailover(
   };
   if (backends.some((backend) => backend.members && isDelayed(backend)))
     report.remark("filters", `while ExternalAuth waits for its server, ${missedStandby}`);
+}
+
+/** The sessions of a rule choose its backend themselves. */
+function hashOf(shares: readonly Share[], { sessionOwner, report }: RuleContext): Pick<ForwardAction, "hashBy"> {
+  const candidates = sessionOwner === undefined ? shares.flatMap(({ candidate }) => candidate ?? []) : [];
+  const hashBy = hashOfBackends(candidates, report);
+  return hashBy ? { hashBy } : {};
 }
 
 const isOneBackend = (refs: readonly HTTPBackendRef[]): boolean => refs.length === 1 && refs[0]?.weight !== 0;
