@@ -18,6 +18,7 @@ import { brokenRules } from "../support/envoy-rules.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
 import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";
 import { createIrSources, type IrFragment, parseIrFragment } from "../support/ir-fragment.ts";
+import { skipWithout } from "../support/needs.ts";
 
 type Input = {
   /** Types of resources that the output shows; all unless given. */
@@ -60,6 +61,8 @@ describe("golden: xds", function () {
   for (const { name, input } of cases) {
     it(name, () => {
       const { show = resourceTypes, ir } = input;
+      // The write timeout is a socket option that other systems lack.
+      if (process.platform !== "linux" && JSON.stringify(ir).includes('"writeTimeoutMs"')) skipWithout("Linux");
       const tables = build(ir);
       checkGolden("xds", name, outputOf(tables, show));
       assert.deepEqual(brokenRules(tables), []);

@@ -117,8 +117,10 @@ describe("startSession()", function () {
     reconciler.synced();
     await settled();
     assert.equal((await send({ port, host: demoHost }, "/")).status, 200);
-    // The other Gateway has no routes.
-    assert.equal((await send({ address: "127.0.0.2", port, host: demoHost }, "/")).status, 404);
+    // The other Gateway has no routes. It gets another address on Linux, and another port elsewhere.
+    const other = new URL(board.gateways().find(({ name }) => name === "demo/zeta")?.listeners[0]?.url ?? "");
+    if (process.platform === "linux") assert.equal(other.host, `127.0.0.2:${port}`);
+    assert.equal((await send({ address: other.hostname, port: Number(other.port), host: demoHost }, "/")).status, 404);
     const barred = board.gateways().find(({ name }) => name === "demo/barred");
     assert.equal(barred?.isServing, false);
     assert.match(lines.join(""), new RegExp(`port ${taken} .* is in use by another process \\(PortUnavailable\\)`));

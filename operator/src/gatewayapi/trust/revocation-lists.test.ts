@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type KeyKind, makeCertificate } from "../../../../test/support/certificates.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
-import { needProgram } from "../../../../test/support/needs.ts";
+import { needProgram, skipWithout } from "../../../../test/support/needs.ts";
 import { type RunningEnvoy, runEnvoy } from "../../../../test/support/running-envoy.ts";
 import { askByTls } from "../../../../test/support/tls-client.ts";
 import { readRevocationLists } from "./revocation-lists.ts";
@@ -117,6 +117,9 @@ describe("a revocation list that openssl writes", function () {
   let port: number;
 
   before(async () => {
+    // A Mac's own openssl is LibreSSL, which lacks some of these algorithms.
+    const version = execFileSync(needProgram("openssl"), ["version"], { encoding: "utf8" });
+    if (!version.startsWith("OpenSSL ")) skipWithout("OpenSSL");
     folder = mkdtempSync(join(tmpdir(), "gatewright-lists-"));
     lists = kinds.map((kind) => writeList(folder, kind));
     port = await freePort();
