@@ -52,6 +52,7 @@ export const warningRules = {
   "refused-preflight": "A listener's login refuses preflights before the rule's CORS policy can answer them.",
   "any-origin": "A CORS policy lets every site read responses with a user's credentials.",
   "literal-star": "A policy compares a value with `*` as text, so it misses what the pattern was meant for.",
+  "star-header": "`allowedHeaders` or `allowedResponseHeaders` of ExternalAuth has a `*`, which is no wildcard there.",
   "raw-path": "A policy denies by the header `:path`, which a client can spell in other ways.",
   "rewritten-path": "A rule rewrites a path that a policy admits to one that it refuses.",
   "path-case": "Rules ignore the case of paths, and a script or an authorization server may not.",

@@ -53,6 +53,17 @@ export function translateExternalAuth(
   return { kind: "filter", filter: { filter: externalAuth.name, config, servers: [serverAt(target.cluster)] } };
 }
 
+/** A name may have a `*`, but people mean it as a wildcard. Returns the places of such names, with the warning for each. */
+export function starredHeaders(auth: HTTPExternalAuthFilter): readonly { field: string; message: string }[] {
+  const transport = transportOfAuth(auth);
+  const { allowedHeaders = [], allowedResponseHeaders = [] }: HTTPExternalAuthFilter["http"] = auth[transport] ?? {};
+  const message =
+    "* is no wildcard here, so it selects no header: list each name, or use forwardAuth, whose server gets all";
+  return Object.entries({ allowedHeaders, allowedResponseHeaders }).flatMap(([list, names]) =>
+    names.flatMap((name, index) => (name.includes("*") ? [{ field: `${transport}.${list}[${index}]`, message }] : [])),
+  );
+}
+
 function validateNames(
   at: string,
   allowedHeaders: readonly string[],

@@ -15,7 +15,7 @@ import { writtenAs } from "../order/index.ts";
 import type { RuleNeed, TargetingFilter, WrittenFilter } from "../views.ts";
 import { namesIn } from "./additions.ts";
 import { translateCors } from "./cors.ts";
-import { translateExternalAuth } from "./external-auth.ts";
+import { starredHeaders, translateExternalAuth } from "./external-auth.ts";
 import { translateHeaderChange } from "./header-change.ts";
 import { isPreciseHostname } from "../../core/lib/index.ts";
 import { translateMirror } from "./mirror.ts";
@@ -201,6 +201,8 @@ function apply(filter: HTTPRouteFilter, at: string, collected: Collected, contex
   }
   if (externalAuth !== undefined) {
     const auth = translateExternalAuth(externalAuth, references, "ruleAuthorization");
+    for (const { field, message } of starredHeaders(externalAuth))
+      report.remark(`${at}.externalAuth.${field}`, message, "star-header");
     if (auth.kind === "filter") collected.requests.push(auth.filter);
     else if (auth.kind === "refused") report.refuse(`${at}.externalAuth.${auth.field}`, auth.message);
     else block(collected, auth, `${at}.externalAuth.backendRef`, report);
