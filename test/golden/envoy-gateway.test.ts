@@ -80,9 +80,9 @@ describe("import from Envoy Gateway", function () {
       ["Several kinds", [...new Set(ofKinds.flatMap(([, rulings]) => rulings.filter(isShared)))]] as const,
       ...ofKinds.map(([kind, rulings]) => [kind, rulings.filter((ruling) => !isShared(ruling))] as const),
     ].map(([kind, rulings]) => {
-      const rows = rulings.map(({ fields, verdict, message }) => {
+      const rows = rulings.map(({ fields, verdict, message, isRisky }) => {
         const names = fields.split(" ").map((each) => `\`${each}\``);
-        return `| ${cell(names.join(", "))} | ${verdict} | ${message} |\n`;
+        return `| ${cell(names.join(", "))} | ${verdict}${isRisky ? ", asks" : ""} | ${message} |\n`;
       });
       return `### ${kind}\n\n| fields | verdict | becomes, or why not |\n|---|---|---|\n${rows.join("")}`;
     });

@@ -146,7 +146,7 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
     const jwt = { providers: [{ ...provider, claimToHeaders: [{ claim: "sub", header: "x-user" }] }] };
     assert.match(
       imported(route("a"), policy("SecurityPolicy", "a", { jwt })).report,
-      /claim-headers: differs, .* x-user /,
+      /claim-headers: decide, .* x-user /,
     );
   });
 });

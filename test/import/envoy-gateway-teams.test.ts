@@ -135,6 +135,7 @@ describe("the import from Envoy Gateway with several teams", function () {
       "class/lua/team",
       own,
       policy("EnvoyExtensionPolicy", "team/own", { lua: [{ inline: "function envoy_on_request() end" }] }),
+      { decisions: ["EnvoyExtensionPolicy/team/own/lua[].inline: accept"] },
     ],
     [
       "keys without TLS",

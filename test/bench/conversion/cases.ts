@@ -46,6 +46,9 @@ const obstacles: readonly (readonly [RegExp, string])[] = [
   [/^kind: UDPRoute/m, "the comparison sends no UDP"],
 ];
 
+/** Our own manifests, for what Envoy Gateway's tests lack. */
+const ownCases = path.join(import.meta.dirname, "own-cases");
+
 /** `folder` is `test/e2e` of Envoy Gateway's sources. */
 export async function readCases(
   folder: string,
@@ -54,9 +57,14 @@ export async function readCases(
   const read = (file: string) => readFile(path.join(folder, file), "utf8");
   const base = [...parse(await read("base/manifests.yaml")), ...madeByTests];
   const cases: (Case | LeftOut)[] = [];
-  for (const file of (await readdir(path.join(folder, "testdata"))).filter((one) => one.endsWith(".yaml"))) {
+  const listed = await Promise.all(
+    [path.join(folder, "testdata"), ownCases].map(async (each) =>
+      (await readdir(each)).map((one) => path.join(each, one)),
+    ),
+  );
+  for (const file of listed.flat().filter((one) => one.endsWith(".yaml"))) {
     const name = path.basename(file, ".yaml");
-    const text = await read(`testdata/${file}`);
+    const text = await readFile(file, "utf8");
     if (!sevenKinds.test(text) || !isWanted(name)) continue;
     const servers = [...serverFiles].flatMap(([word, other]) => (text.includes(word) ? `testdata/${other}` : []));
     const texts = [...(await Promise.all(servers.map(read))), text];

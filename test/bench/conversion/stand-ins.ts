@@ -34,7 +34,7 @@ export type Arrival = {
 };
 
 export type StandIns = {
-  /** The EndpointSlices of the case's Services. */
+  /** The EndpointSlices of the case's Services. The Service `without-pods` gets no endpoints. */
   readonly slicesOf: (one: Case) => readonly KubernetesObject[];
   /** Gives the servers the images and certificates that they have in this case. */
   readonly use: (one: Case) => void;
@@ -124,7 +124,7 @@ export async function startStandIns(cases: readonly Case[], folder: string): Pro
         metadata: { ...metadata, labels: { "kubernetes.io/service-name": metadata.name } },
         addressType: "IPv4",
         ports: portsOf({ metadata, ...service }).map(({ name, targetPort }) => ({ name, port: targetPort })),
-        endpoints: podsOf(one).map((pod) => ({
+        endpoints: (metadata.name === "without-pods" ? [] : podsOf(one)).map((pod) => ({
           addresses: [addressOf(metadata.name, pod)],
           conditions: { ready: true },
         })),

@@ -254,7 +254,8 @@ notes:
   - "SecurityPolicy keys apiKeyAuth.credentialRefs: differs, the filter names each entry of the Secrets: import again when you add or remove
     one"
   - "SecurityPolicy sso jwt: differs, oidc verifies the ID token or the header Authorization by the issuer's keys, and rbac gets its claims"
-  - "SecurityPolicy tokens jwt.providers[].issuer: decided, jwt always checks the issuer of a token; decision: https://id.example.com"
+  - "SecurityPolicy tokens jwt.providers[].issuer: decided, jwt fetches keys only for a provider with an issuer; decision:
+    https://id.example.com"
   - "SecurityPolicy keys apiKeyAuth.credentialRefs[].name: same, apiKeyAuth"
   - "SecurityPolicy keys apiKeyAuth.extractFrom[].params[]: same, apiKeyAuth"
   - "SecurityPolicy keys apiKeyAuth.sanitize: same, apiKeyAuth"

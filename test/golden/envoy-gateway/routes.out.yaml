@@ -294,10 +294,9 @@ notes:
   - "HTTPRouteFilter robots directResponse.body.type: differs, directResponse; commands such as %REQ()% stay text"
   - "HTTPRouteFilter robots directResponse.body.inline: differs, directResponse; commands such as %REQ()% stay text"
   - "HTTPRouteFilter to-backend urlRewrite.hostname.type: same, URLRewrite, if the rule's backend is a Backend with one name"
-  - "HTTPRouteFilter to-backend urlRewrite.path.type: differs, pathRewrite; only the first match in a path is replaced"
+  - "HTTPRouteFilter to-backend urlRewrite.path.type: same, pathRewrite"
   - "HTTPRouteFilter to-backend urlRewrite.path.replaceRegexMatch.pattern: differs, pathRewrite; only the first match in a path is replaced"
-  - "HTTPRouteFilter to-backend urlRewrite.path.replaceRegexMatch.substitution: differs, pathRewrite; only the first match in a path is
-    replaced"
+  - "HTTPRouteFilter to-backend urlRewrite.path.replaceRegexMatch.substitution: same, pathRewrite"
   - "HTTPRouteFilter to-backend credentialInjection.overwrite: differs, header_mutation; write each % in the Secret as %%, or use
     backendCredential"
   - "HTTPRouteFilter to-backend credentialInjection.credential.valueRef.name: differs, header_mutation; write each % in the Secret as %%, or

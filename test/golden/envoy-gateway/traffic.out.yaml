@@ -222,6 +222,12 @@ manifests:
               - requestHeaders:
                   descriptorKey: rule0-0-0
                   headerName: x-user
+              - headerValueMatch:
+                  descriptorKey: rule0-0-1
+                  descriptorValue: "%ROUTE_NAME%"
+                  headers:
+                    - name: :method
+                      presentMatch: true
             limit:
               rateLimit:
                 requestsPerUnit: 100
@@ -282,6 +288,7 @@ manifests:
         - name: home
       loadBalancing:
         algorithm: Maglev
+        hashAcrossBackends: true
         hashBy:
           - type: ClientAddress
       healthCheck:
@@ -321,6 +328,8 @@ notes:
   - "BackendTrafficPolicy upload retry: differs, its rules get the retry of BackendTrafficPolicy shop/all"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].clientSelectors[].headers: decided, it runs before extensions, so it sees what the
     client has sent; decision: ignore"
+  - "EnvoyExtensionPolicy code extProc[].processingMode.request: decide, the processor runs after all guards, and cannot change the host,
+    the path or forwarding headers"
   - "BackendTrafficPolicy all backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add a
     route"
   - "BackendTrafficPolicy upload backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add a
@@ -329,12 +338,13 @@ notes:
     passes Accept-Encoding on. Its own refusals get no Vary"
   - "BackendTrafficPolicy all compressor[].brotli: differs, the library's default settings apply"
   - "BackendTrafficPolicy all retry.numRetries: same, routeDefaults of the Gateway"
-  - "BackendTrafficPolicy all retry.retryOn.triggers[]: differs, failed connections are always retried, and resets only for safe methods"
-  - "BackendTrafficPolicy all loadBalancer.type: differs, loadBalancing.algorithm; keys may move to other pods once"
-  - "BackendTrafficPolicy all loadBalancer.consistentHash: differs, loadBalancing.hashBy; Envoy sends no Set-Cookie; use sessionPersistence"
-  - "BackendTrafficPolicy all healthCheck.active.type: differs, healthCheck; unhealthy endpoints get no requests, even if all are unhealthy"
-  - "BackendTrafficPolicy all healthCheck.active.timeout: differs, healthCheck; it is at most 5s"
-  - "BackendTrafficPolicy all healthCheck.active.http.path: differs, healthCheck.http; without expectedStatuses, 200 to 399 pass"
+  - "BackendTrafficPolicy all retry.retryOn.triggers[]: decide, failed connections are always retried, and resets only for safe methods"
+  - "BackendTrafficPolicy all loadBalancer.type: differs, loadBalancing; keys may move to other pods once"
+  - "BackendTrafficPolicy all loadBalancer.consistentHash: differs, loadBalancing.hashBy; a cookie with a ttl becomes a session, whose
+    Set-Cookie has another value and Gatewright's attributes"
+  - "BackendTrafficPolicy all healthCheck.active.type: decide, healthCheck; unhealthy endpoints get no requests, even if all are unhealthy"
+  - "BackendTrafficPolicy all healthCheck.active.timeout: decide, healthCheck; it is at most 5s"
+  - "BackendTrafficPolicy all healthCheck.active.http.path: decide, healthCheck.http; without expectedStatuses, 200 to 399 pass"
   - "BackendTrafficPolicy all healthCheck.active.http.protocol: no effect, it is the default"
   - "BackendTrafficPolicy all healthCheck.active.healthyThreshold: same, healthCheck"
   - "BackendTrafficPolicy all healthCheck.active.interval: same, healthCheck"
@@ -342,27 +352,25 @@ notes:
   - "BackendTrafficPolicy upload timeout.http.requestTimeout: same, routeDefaults of the Gateway"
   - "BackendTrafficPolicy upload timeout.http.streamIdleTimeout: same, idleTimeout for a route, and clients.streamIdleTimeout for a Gateway"
   - "BackendTrafficPolicy upload timeout.tcp.connectTimeout: same, connectTimeout"
-  - "BackendTrafficPolicy upload requestBuffer.limit: differs, buffer; LimitOnly is left out, and WebSockets still work. A 413 has another
-    text, and comes before an injected fault"
-  - "BackendTrafficPolicy upload requestBuffer.mode: differs, buffer; LimitOnly is left out, and WebSockets still work. A 413 has another
-    text, and comes before an injected fault"
-  - "BackendTrafficPolicy upload rateLimit.local.rules[].limit.requests: differs, a local limit; on a Gateway it has one count for all
-    routes, where each rule had its own. The typed form sets no X-RateLimit-* headers"
+  - "BackendTrafficPolicy upload requestBuffer.limit: differs, buffer; WebSockets still work. A 413 has another text, and comes before an
+    injected fault"
+  - "BackendTrafficPolicy upload requestBuffer.mode: differs, buffer; WebSockets still work. A 413 has another text, and comes before an
+    injected fault"
+  - "BackendTrafficPolicy upload rateLimit.local.rules[].limit.requests: differs, a local limit; the typed form sets no X-RateLimit-*
+    headers"
   - "BackendTrafficPolicy upload rateLimit.local.rules[].limit.unit: same, a rate limit"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].clientSelectors[].headers[].name: same, a rate limit"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].clientSelectors[].headers[].type: same, a rate limit"
-  - "BackendTrafficPolicy upload rateLimit.global.rules[].limit.requests: differs, a global limit, which needs the Helm value rateLimit; all
-    its targets share the count, as with shared: true"
+  - "BackendTrafficPolicy upload rateLimit.global.rules[].limit.requests: differs, a global limit, which needs the Helm value rateLimit; the
+    hosts of a rule share its count"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].limit.unit: same, a rate limit"
-  - "EnvoyExtensionPolicy code lua[].inline: differs, lua; the script is copied, runs in a sandbox after all guards, and answers 500 if it
+  - "EnvoyExtensionPolicy code lua[].inline: decide, lua; the script is copied, runs in a sandbox after all guards, and answers 500 if it
     raises an error"
   - "EnvoyExtensionPolicy code extProc[].backendRefs[].name: same, backendRef"
   - "EnvoyExtensionPolicy code extProc[].backendRefs[].port: same, backendRef"
-  - "EnvoyExtensionPolicy code extProc[].processingMode.request.body: differs, ext_proc; it runs after all guards, and cannot change the
-    host, the path or forwarding headers"
+  - "EnvoyExtensionPolicy code extProc[].processingMode.request.body: same, ext_proc"
   - "EnvoyExtensionPolicy code wasm[].rootID: same, a TrafficExtension"
   - "EnvoyExtensionPolicy code wasm[].config: same, a TrafficExtension"
-  - "EnvoyExtensionPolicy code wasm[].code.type: differs, a TrafficExtension, which runs for all routes of the Gateway, also for those with
-    a policy of their own"
-  - "EnvoyExtensionPolicy code wasm[].code.image.url: differs, a TrafficExtension, which runs for all routes of the Gateway, also for those
+  - "EnvoyExtensionPolicy code wasm[].code.type: same, a TrafficExtension"
+  - "EnvoyExtensionPolicy code wasm[].code.image.url: decide, a TrafficExtension, which runs for all routes of the Gateway, also for those
     with a policy of their own"

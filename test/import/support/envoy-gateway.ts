@@ -1,3 +1,4 @@
+import type { EnvoyGatewayOptions } from "../../../operator/src/commands/import/envoy-gateway/conversion.ts";
 import {
   type ImportedGateways,
   importEnvoyGateway,
@@ -13,10 +14,11 @@ export const settings = { controllerName: "gatewright.dev/gateway-controller", r
 export function importDocuments(
   documents: readonly unknown[],
   isInPlace = false,
+  channel: EnvoyGatewayOptions["channel"] = "experimental",
 ): ImportedGateways & { readonly manifests: readonly unknown[] } {
   const decisions = parseDecisions("", documents.flatMap((each) => listOf(fieldOf(each, "decisions"))).join("\n"));
   const objects = documents.map((each) => sourceObject(fieldsOf(each)));
-  const imported = importEnvoyGateway(objects, { ...settings, className: undefined, isInPlace, decisions });
+  const imported = importEnvoyGateway(objects, { ...settings, className: undefined, isInPlace, channel, decisions });
   const manifests = [...imported.files].flatMap(([name, text]) => (name.endsWith(".yaml") ? parseDocuments(text) : []));
   return { ...imported, manifests };
 }

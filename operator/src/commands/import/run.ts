@@ -22,6 +22,8 @@ import { parseDecisions, withQuestions } from "./report/decisions.ts";
 import { type Decisions, type Note, unusedDecisions } from "./report/notes.ts";
 import { entriesOf, hostStates, objectStates, type Report } from "./report/report.ts";
 
+const installCrds = "Install the Gateway API's experimental CRDs, or import with --channel standard.";
+
 export type RunOptions = Pick<ImportOptions, "channel" | "tidy" | "controllerName" | "rootNamespace"> & {
   /** Default: ingress-nginx, unless the input has objects of Envoy Gateway and no Ingress. */
   readonly from?: "ingress-nginx" | "envoy-gateway";
@@ -124,7 +126,9 @@ function fromEnvoyGateway(sources: Sources, options: RunOptions): Report {
       ];
   const closed = [...new Set(notes.flatMap(({ object, answer }) => (answer === "deny" ? (object ?? []) : [])))];
   const replacing = closed.map((object) => `Write what takes the place of ${object}: its requests get 403.`);
-  const nextSteps = check ? [] : [...deciding(imported.notes, options), ...replacing, ...steps];
+  const hasSessions = [...imported.files.values()].some((text) => /^kind: XBackendTrafficPolicy$/m.test(text));
+  const preparing = [...deciding(imported.notes, options), ...replacing, ...(hasSessions ? [installCrds] : [])];
+  const nextSteps = check ? [] : [...preparing, ...steps];
   return { hosts: [], objects: objectStates(notes), notes, unreadable, files, nextSteps };
 }
 
@@ -236,9 +240,7 @@ function stepsFromNginx({ sites: [site], notes }: Imported, options: RunOptions)
   if (site === undefined) return deciding(notes, options);
   return [
     ...deciding(notes, options),
-    ...(options.channel === "experimental"
-      ? ["Install the Gateway API's experimental CRDs, or import with --channel standard."]
-      : []),
+    ...(options.channel === "experimental" ? [installCrds] : []),
     `Run both side by side: ${applying(options)}`,
     ...switching([site.gateway], "ingress-nginx again. No Ingress has changed."),
   ];

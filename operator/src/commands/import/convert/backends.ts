@@ -170,8 +170,12 @@ function addBalancing(scope: Scope, backend: Backend): void {
   const { get } = scope.location.settings;
   const stated = get("upstream-hash-by");
   const keys = [...(stated ?? "").matchAll(/\$\{?(\w+)/g)].map(([, variable = ""]) => hashKey(variable));
+  // nginx chooses between a Service and its canary at random. Saying so spares the rule a warning.
+  const hasCanary = () => [...scope.servers.values()].some(({ locations }) => locations.some(({ canary }) => canary));
   if (keys.length > 0 && keys.every((key) => key !== undefined))
-    addPolicy(scope, backend, { loadBalancing: { algorithm: "Maglev", hashBy: keys } });
+    addPolicy(scope, backend, {
+      loadBalancing: { algorithm: "Maglev", hashBy: keys, ...(hasCanary() && { hashAcrossBackends: false }) },
+    });
   else if (stated !== undefined)
     scope.notes.confirm(about(scope, "upstream-hash-by"), `Envoy cannot hash by ${stated}, so requests go to any pod`);
   else if (get("load-balance") === "round_robin")

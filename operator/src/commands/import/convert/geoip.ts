@@ -16,6 +16,9 @@ const editions: Readonly<Record<DatabaseKind, string>> = { country: "GeoLite2-Co
 
 const credentialsSecret = "maxmind";
 
+export const describeMaxMind = (kind: DatabaseKind, rootNamespace: string): string =>
+  `${editions[kind]}, once Secret ${rootNamespace}/${credentialsSecret} has your account ID at MaxMind as username and a license key as password`;
+
 /** The `geoIP` filter for the headers that a location fills from GeoIP2 variables. Empty if it sets no such header. */
 export function geoIPOf(scope: Scope): GeoIP {
   const { server, location, controller, options, needs, notes } = scope;
@@ -30,19 +33,23 @@ export function geoIPOf(scope: Scope): GeoIP {
     needs.add(kind);
     notes.confirm(
       about(scope, edit.topic),
-      `the header ${edit.name} comes from ${editions[kind]}, once Secret ${options.rootNamespace}/${credentialsSecret} has your account ID at MaxMind as username and a license key as password`,
+      `the header ${edit.name} comes from ${describeMaxMind(kind, options.rootNamespace)}`,
     );
     return [[field, edit.name]];
   });
   return Object.fromEntries(entries);
 }
 
+/** Where MaxMind serves its free database of a kind. */
+export const maxMindDatabase = (kind: DatabaseKind) => ({
+  url: `https://download.maxmind.com/geoip/databases/${editions[kind]}/download?suffix=tar.gz`,
+  credentialsSecret,
+});
+
 /** The GeoIP databases for the MeshConfig. Undefined if no location needs one. */
 export function databasesOf({ needs }: Conversion): GeoIPPolicy | undefined {
-  const urlOf = (kind: DatabaseKind) =>
-    `https://download.maxmind.com/geoip/databases/${editions[kind]}/download?suffix=tar.gz`;
   const entries = databaseKinds
     .filter((kind) => needs.has(kind))
-    .map((kind) => [`${kind}Database`, { url: urlOf(kind), credentialsSecret }]);
+    .map((kind) => [`${kind}Database`, maxMindDatabase(kind)]);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }

@@ -20,12 +20,14 @@ export type Manifest = Fields & { readonly apiVersion: string; readonly kind: st
 function groupOf(kind: string): string {
   if (["ConfigMap", "Namespace", "Secret", "Service"].includes(kind)) return "";
   if (kind === "EndpointSlice") return "discovery.k8s.io";
+  if (kind === "XBackendTrafficPolicy") return "gateway.networking.x-k8s.io";
   if (kind === "TrafficExtension") return "extensions.istio.io";
   return ["HTTPFilter", "MeshConfig", "ServicePolicy"].includes(kind) ? configGroup : gatewayGroup;
 }
 
 export const manifest = (kind: string, metadata: Metadata, spec?: object): Manifest => ({
-  apiVersion: groupOf(kind) === "" ? "v1" : `${groupOf(kind)}/${kind === "TrafficExtension" ? "v1alpha1" : "v1"}`,
+  apiVersion:
+    groupOf(kind) === "" ? "v1" : `${groupOf(kind)}/${/^(X|TrafficExtension)/.test(kind) ? "v1alpha1" : "v1"}`,
   kind,
   metadata,
   ...(spec && { spec }),

@@ -9,6 +9,7 @@ import { chunks } from "../convert/scope.ts";
 
 const allows = (rule: Field): boolean => rule.at("action").text === "Allow";
 const rangesOf = (rule: Field): readonly string[] => rule.at("principal.clientCIDRs").texts;
+const placesOf = (rule: Field): readonly Field[] => rule.at("principal.clientIPGeoLocations").items;
 
 const join =
   (operator: string) =>
@@ -99,32 +100,68 @@ function conditionsOf(conversion: Conversion, rule: Field, features: Features): 
 
 const maxPrincipals = 32;
 
+/** The clients of a rule that has either ranges or places, as principals of the typed form. */
+function principalsOf({ needs }: Conversion, rule: Field): readonly object[] {
+  const countries = placesOf(rule).flatMap((place) => place.at("country").text?.toUpperCase() ?? []);
+  const asns = placesOf(rule).flatMap((place) => place.at("asn").value ?? []);
+  if (countries.length > 0) needs.push(["databases", "country"]);
+  if (asns.length > 0) needs.push(["databases", "asn"]);
+  return [
+    ...rangesOf(rule).map((cidr) => ({ cidr })),
+    ...(countries.length > 0 ? [{ countries }] : []),
+    ...(asns.length > 0 ? [{ asns }] : []),
+  ];
+}
+
 /** The typed form, which also works for TCP, TLS and UDP. */
-function addressLists(field: Field, rules: readonly Field[], isOpen: boolean): readonly Filter[] {
-  const listOf = (action: string, ranges: readonly string[]) => ({
+function addressLists(
+  conversion: Conversion,
+  field: Field,
+  rules: readonly Field[],
+  isOpen: boolean,
+): readonly Filter[] {
+  const listOf = (action: string, all: readonly object[]) => ({
     action,
-    policies: chunks(ranges, maxPrincipals).map((some, index) => ({
+    policies: chunks(all, maxPrincipals).map((principals, index) => ({
       name: `${action.toLowerCase()}-${index + 1}`,
-      principals: some.map((cidr) => ({ cidr })),
+      principals,
     })),
   });
   const denials = rules.flatMap((rule, index) => {
     const allowed = unlessEmpty(rules.slice(0, index).filter(allows).flatMap(rangesOf));
-    const spec = { rbac: listOf("DENY", rangesOf(rule)), except: allowed && [{ clientCIDRs: allowed }] };
+    const spec = {
+      rbac: listOf("DENY", principalsOf(conversion, rule)),
+      except: allowed && [{ clientCIDRs: allowed }],
+    };
     return allows(rule) ? [] : filterOf(field, `deny-${index + 1}`, spec);
   });
   if (isOpen) return denials;
-  const allowed = rules.filter(allows).flatMap(rangesOf);
-  const rbac = allowed.length > 0 ? listOf("ALLOW", allowed) : listOf("DENY", ["0.0.0.0/0", "::/0"]);
+  const allowed = rules.filter(allows).flatMap((rule) => principalsOf(conversion, rule));
+  const rbac =
+    allowed.length > 0 ? listOf("ALLOW", allowed) : listOf("DENY", [{ cidr: "0.0.0.0/0" }, { cidr: "::/0" }]);
   return [...denials, filterOf(field, "allow", { rbac })];
+}
+
+/** Whether the typed form can state a rule. Its exceptions have only ranges, so no denial may follow an allowed place. */
+function isAddressList(rule: Field, conditions: readonly object[], later: readonly Field[]): boolean {
+  const places = placesOf(rule);
+  if (places.length === 0) return rangesOf(rule).length > 0 && conditions.length === 1;
+  const isPlain = places.every((place) => place.at("country").isSet !== place.at("asn").isSet);
+  return isPlain && conditions.length === 0 && (!allows(rule) || later.every(allows));
 }
 
 export function authorization(conversion: Conversion, field: Field, features: Features): readonly Filter[] {
   const rules = field.at("rules").items;
   const isOpen = field.at("defaultAction").text === "Allow";
   const conditions = rules.map((rule) => conditionsOf(conversion, rule, features));
-  if (rules.every((rule, index) => rangesOf(rule).length > 0 && conditions[index]?.length === 1))
-    return addressLists(field, rules, isOpen);
+  if (rules.every((rule, index) => isAddressList(rule, conditions[index] ?? [], rules.slice(index + 1))))
+    return addressLists(conversion, field, rules, isOpen);
+  for (const rule of rules.filter((each) => placesOf(each).length > 0))
+    conversion.verdicts.refuse(
+      rule.at("principal.clientIPGeoLocations"),
+      "each rule must have only ranges, or only places with a country or an asn, and no denial may follow an allowed place",
+      { ignore: "convert the rest without this field" },
+    );
   // A rule without a condition that is converted lets nobody in, or refuses everybody.
   const matches = rules.map(
     (rule, index) => allOf(conditions[index] ?? [])[0] ?? (allows(rule) ? never : { any: true }),

@@ -13,7 +13,8 @@ import {
   withoutRejected,
 } from "./conversion.ts";
 import { type Field, merged, specOf, unlessEmpty } from "./field.ts";
-import type { Policies } from "./policies.ts";
+import { featuresOf, type Policies } from "./policies.ts";
+import { addSession } from "./sessions.ts";
 import { isOfEnvoyGateway, type Route } from "./topology.ts";
 
 export type Service = {
@@ -249,18 +250,21 @@ export function addServicePolicies(
         const service = isOfEnvoyGateway(ref) ? resolveBackend(conversion, ref) : stated;
         const isService = typeof service !== "string" && /^(Service|Backend)$/.test(ref.at("kind").text ?? "Service");
         if (!isService) return [];
-        const use = { key: keyOf(service), route, source: chain.at(-1), spec };
+        const use = { key: keyOf(service), route, source: chain.at(-1), spec, chain, rule };
         if (routing?.text !== "Service" || isOfEnvoyGateway(ref)) return use;
         return { ...use, source: use.source ?? routing.source, spec: toClusterIp(conversion, chain, spec) };
       });
     }),
   );
   for (const [key, all] of Map.groupBy(uses, (use) => use.key)) {
-    const { source, spec } =
-      all.find(
-        (use) =>
-          Object.keys(use.spec).length > 0 && use.source && mayConfigure(conversion, routes, policies, use.source, key),
-      ) ?? {};
+    const {
+      source,
+      spec,
+      chain = [],
+    } = all.find(
+      (use) =>
+        Object.keys(use.spec).length > 0 && use.source && mayConfigure(conversion, routes, policies, use.source, key),
+    ) ?? {};
     if (source === undefined || spec === undefined) continue;
     const subject = { source, topic: "backends" };
     notes.add(
@@ -276,6 +280,8 @@ export function addServicePolicies(
         `its requests to Service ${key} get the load balancing, health checks and limits of ${describe(source)}`,
       );
     }
+    const isShared = all.some(({ rule }) => rule.at("backendRefs").items.length > 1);
+    if ("loadBalancing" in spec) addSession(conversion, key, featuresOf(chain, source)("loadBalancer"), isShared);
     servicePolicies.set(key, { source, spec: { ...spec, ...servicePolicies.get(key)?.spec } });
   }
   for (const [key, { source, spec: stated }] of servicePolicies) {

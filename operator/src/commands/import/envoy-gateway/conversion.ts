@@ -1,4 +1,5 @@
 // What all steps of the conversion share.
+import type { Channel } from "../../../inspect/check/index.ts";
 import { readObjects } from "../../../cluster/source/index.ts";
 import { compareText, type Fields, fieldOf, fieldsOf, isFields, parseDurationMs } from "../../../core/lib/index.ts";
 import { validateFilter, validateMeshConfig } from "../../../gatewayapi/index.ts";
@@ -15,6 +16,8 @@ export type EnvoyGatewayOptions = {
   readonly rootNamespace: string;
   /** The GatewayClass to import. If undefined, all of Envoy Gateway are. */
   readonly className: string | undefined;
+  /** The channel of the Gateway API's CRDs in the cluster. Only the experimental one has sessions. */
+  readonly channel: Channel;
   /** Whether Gateways keep their names, and so replace those of Envoy Gateway. */
   readonly isInPlace: boolean;
   readonly decisions: Decisions;
@@ -34,7 +37,7 @@ export type Conversion = {
   readonly servicePolicies: Map<string, { readonly source: SourceObject; readonly spec: Fields }>;
 };
 
-export type Need = "filters" | "luaNamespaces" | "wasmNamespaces" | "insecureHosts" | "unverifiedTLS";
+export type Need = "filters" | "luaNamespaces" | "wasmNamespaces" | "insecureHosts" | "unverifiedTLS" | "databases";
 
 /** An HTTPFilter without targets. Each of its references has a namespace, so that it fits into any namespace. */
 export type Filter = {
@@ -180,9 +183,14 @@ function without(fields: Fields, [name = "", ...rest]: readonly string[]): Field
 }
 
 /** Adds an object that is made from `source`, unless it is invalid. */
-export function addObject({ notes, output }: Conversion, source: SourceObject, object: Manifest): boolean {
+export function addObject(
+  { notes, output }: Conversion,
+  source: SourceObject,
+  object: Manifest,
+  file = fileFor(source),
+): boolean {
   const rejection = rejectionOf(object);
-  if (rejection === undefined) output.add(fileFor(source), { ...object, ...compact(object) });
+  if (rejection === undefined) output.add(file, { ...object, ...compact(object) });
   else {
     const why = `the ${object.kind} that it becomes is invalid: ${rejection.message}`;
     notes.ask({ source, topic: "invalid" }, why, { accept: "leave it out" }, "blocked");

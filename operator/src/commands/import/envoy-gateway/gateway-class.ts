@@ -1,5 +1,6 @@
-import { compareText } from "../../../core/lib/index.ts";
+import { compareText, databaseKinds } from "../../../core/lib/index.ts";
 import { defaultExtensionFilters } from "../../../filters/index.ts";
+import { describeMaxMind, maxMindDatabase } from "../convert/geoip.ts";
 import { configGroup, gatewayFile, manifest } from "../convert/output.ts";
 import type { Conversion, Need } from "./conversion.ts";
 import { compact, unlessEmpty } from "./field.ts";
@@ -10,7 +11,25 @@ export const importedClass = "gatewright-imported";
 /** The order in which Envoy Gateway runs these filters. */
 const order = ["health_check", "fault", "csrf", "api_key_auth", "basic_auth", "jwt_authn", "rbac", "local_ratelimit"];
 
-export function addGatewayClass({ needs, options, output, notes }: Conversion): void {
+/** Envoy Gateway reads its GeoIP databases from volumes. The operator fetches them, so it needs their URLs. */
+function databasesOf({ needs, options, notes }: Conversion) {
+  const kinds = databaseKinds.filter((kind) => needs.some(([need, value]) => need === "databases" && value === kind));
+  const entries = kinds.map((kind) => {
+    const url = notes.ask(
+      { topic: `class/geoip/${kind}` },
+      `authorization needs a GeoIP database for the ${kind} of a client`,
+      {
+        accept: `use ${describeMaxMind(kind, options.rootNamespace)}`,
+        URL: "fetch your own database from there",
+      },
+    );
+    return [`${kind}Database`, url === undefined || url === "accept" ? maxMindDatabase(kind) : { url }];
+  });
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined;
+}
+
+export function addGatewayClass(conversion: Conversion): void {
+  const { needs, options, output, notes } = conversion;
   const needed = (need: Need) =>
     unlessEmpty([...new Set(needs.flatMap(([each, value]) => (each === need ? value : [])))].toSorted(compareText));
   const filters = needed("filters")?.filter((name) => !defaultExtensionFilters.some((each) => each === name)) ?? [];
@@ -25,6 +44,7 @@ export function addGatewayClass({ needs, options, output, notes }: Conversion): 
       allowed: filters.length > 0 ? [...defaultExtensionFilters, ...filters] : undefined,
     },
     trafficExtensions: (luaNamespaces ?? wasmNamespaces) && { luaNamespaces, wasmNamespaces },
+    geoIP: databasesOf(conversion),
     modules: insecureHosts && { fetch: { insecureHosts } },
     backends: needed("unverifiedTLS") && { unverifiedTLS: "Allow" },
   };

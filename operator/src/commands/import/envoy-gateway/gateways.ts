@@ -3,15 +3,16 @@ import { deepEqual, type Fields, fieldOf, fieldsOf } from "../../../core/lib/ind
 import { configGroup, manifest } from "../convert/output.ts";
 import { dig, keyOf, type SourceObject } from "../input/objects.ts";
 import { addObject, closedFilter, describe, metadataFor, newName, withoutRejected } from "./conversion.ts";
-import { type Field, merged, specOf } from "./field.ts";
+import { compact, type Field, merged, specOf } from "./field.ts";
 import { importedClass } from "./gateway-class.ts";
 import { tlsOf } from "./listener-tls.ts";
 import { convertPatches, patchPoliciesOf } from "./patches.ts";
 import { attachToListeners, type Placing } from "./placement.ts";
-import type { Policies } from "./policies.ts";
+import { featuresOf, type Policies } from "./policies.ts";
 import { proxiesOf } from "./proxies.ts";
 import { routeSettingsOf } from "./route-defaults.ts";
 import { metadataInPlaceOf } from "./routes.ts";
+import { telemetryOf } from "./telemetry.ts";
 import type { Listener } from "./topology.ts";
 
 /** The defaults of Envoy Gateway that differ from ours. */
@@ -20,20 +21,6 @@ const defaults = {
   proxy: { drainSeconds: 60 },
 };
 const tlsDefaults = { clients: { tls: { sessionResumption: "Disabled" } } };
-
-/** The members of Envoy Gateway's default access log, on which dashboards may rely. */
-const defaultLog = {
-  ...Object.fromEntries(
-    "start_time protocol response_code response_flags response_code_details connection_termination_details upstream_transport_failure_reason bytes_received bytes_sent duration upstream_host upstream_cluster upstream_local_address downstream_local_address downstream_remote_address requested_server_name route_name"
-      .split(" ")
-      .map((name) => [name, `%${name.toUpperCase()}%`]),
-  ),
-  ...Object.fromEntries(
-    [":authority", "user-agent", "x-forwarded-for", "x-request-id"].map((name) => [name, `%REQ(${name})%`]),
-  ),
-  method: "%REQ(:METHOD)%",
-  "x-envoy-origin-path": "%REQ(X-ENVOY-ORIGINAL-PATH?:PATH)%",
-};
 
 /** Beside the old load balancer, the new one must take neither its name in DNS nor its address. */
 function withoutClaims({ notes, options }: Placing, source: SourceObject, annotations: unknown): unknown {
@@ -58,7 +45,6 @@ function proxySettingsOf(placing: Placing, gateway: SourceObject, proxies: reado
   const stated = fieldsOf(proxies.map((proxy): unknown => placing.verdicts.settingsOf(proxy)).reduce(merged, {}));
   const has = (name: string) => proxies.map((proxy) => specOf(proxy).at(name)).findLast(({ isSet }) => isSet);
   const service = fieldsOf(dig(stated, "proxy", "service"));
-  const log = fieldsOf(dig(stated, "telemetry", "accessLog"));
   const proxy = {
     ...fieldsOf(stated["proxy"]),
     kind: has("provider.kubernetes.envoyDaemonSet") && "DaemonSet",
@@ -70,8 +56,8 @@ function proxySettingsOf(placing: Placing, gateway: SourceObject, proxies: reado
       annotations: withoutClaims(placing, proxies.at(-1) ?? gateway, service["annotations"]),
     },
   };
-  const accessLog = (log["format"] ?? log["json"]) ? log : { ...log, json: defaultLog };
-  return { proxy, telemetry: has("telemetry.accessLog.disable")?.isTrue ? undefined : { accessLog } };
+  const telemetry = compact(telemetryOf(placing, gateway, featuresOf(proxies, proxies.at(-1) ?? gateway)("telemetry")));
+  return { proxy, telemetry: Object.keys(telemetry).length > 0 ? telemetry : undefined };
 }
 
 /** The settings that decide which address is the client's. */
@@ -123,13 +109,16 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
     });
     if (!answers.includes("all")) delete clients[name];
   }
-  for (const source of all.length > 1 ? shared : [])
-    if (source !== undefined && Object.keys(settingsOf(source)).length > 0)
-      notes.add(
-        { source, topic: "connections" },
-        "differs",
-        "its settings of connections and paths apply to all listeners of the Gateway; the first listener's take precedence",
-      );
+  for (const source of shared.filter((each) => each !== undefined)) {
+    const own = settingsOf(source);
+    if (Object.keys(own).length === 0 || all.every((other) => deepEqual(settingsOf(other), own))) continue;
+    const subject = { source, topic: "connections" };
+    const message =
+      "its settings of connections and paths apply to all listeners of the Gateway; the first listener's take precedence";
+    // The team of a ListenerSet has been asked above.
+    if (source.namespace === listeners[0]?.gateway.namespace) notes.confirm(subject, message);
+    else notes.add(subject, "differs", message);
+  }
   return { ...result, clients };
 }
 

@@ -314,9 +314,8 @@ function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Lis
           isGuarded &&
           wanted.some((filter) => filter.purpose === "cors" && !placed.some((each) => each.filter.key === filter.key))
         )
-          placing.notes.add(
+          placing.notes.confirm(
             { source: own, topic: "cors" },
-            "differs",
             "preflights must pass the guards of the Gateway first, and the refusals of these lack its Access-Control-* headers",
           );
       }

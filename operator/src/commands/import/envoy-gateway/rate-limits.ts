@@ -3,8 +3,9 @@ import { escapeRegex } from "../../../core/lib/index.ts";
 import { defaultRateLimitService } from "../../../gatewayapi/index.ts";
 import { checkExtensions, cidrRange } from "./authorization.ts";
 import { type Conversion, type Filter, filterOf, opaque } from "./conversion.ts";
-import { type Field, unlessEmpty } from "./field.ts";
+import { type Field, specOf, unlessEmpty } from "./field.ts";
 import { hasSelectors, rulesIn } from "./limit-rules.ts";
+import { routeKinds } from "./topology.ts";
 
 const day = 86_400;
 const unitSeconds = new Map(
@@ -25,6 +26,19 @@ const isDistinct = (match: Field): boolean => match.at("type").text === "Distinc
 const isShadow = (rule: Field): boolean =>
   rule.at("shadowMode").isTrue && (hasSelectors(rule) || !rule.path.includes("local"));
 
+const targetsOnlyRoutes = ({ source }: Field): boolean =>
+  ["targetRef", "targetRefs", "targetSelectors"]
+    .map((name) => specOf(source).at(name))
+    .flatMap((field) => (Array.isArray(field.value) ? field.items : field.isSet ? field : []))
+    .every((target) => routeKinds.includes(target.at("kind").text ?? ""));
+
+/**
+ * Whether a rule needs the route in its descriptor. Envoy Gateway counts for each route, unless a global rule is `shared`.
+ * Our filters do so only if they are local and attached to routes.
+ */
+const needsRoute = (rule: Field): boolean =>
+  rule.path.includes("local") ? !targetsOnlyRoutes(rule) : !rule.at("shared").isTrue;
+
 /** The typed form of a rule, if it has one. */
 function typed(rule: Field) {
   const ranges = selected(rule, "sourceCIDR");
@@ -33,7 +47,8 @@ function typed(rule: Field) {
   const hasCondition = ["headers", "methods", "path", "queryParams"].some((name) => selected(rule, name).length > 0);
   const seconds = secondsOf(rule);
   // A typed limit would also count the requests that lack a header.
-  if (hasCondition || !ranges.every(isOfAll) || seconds > day) return undefined;
+  if (hasCondition || !ranges.every(isOfAll) || seconds > day || needsRoute(rule) || rule.at("cost").isSet)
+    return undefined;
   return {
     requests: requestsOf(rule),
     per: seconds < 60 ? "1s" : seconds < 3600 ? "1m" : `${seconds / 3600}h`,
@@ -69,6 +84,9 @@ function methodMatch(methods: readonly Field[]) {
     headers: [{ name: ":method", stringMatch }],
   };
 }
+
+/** An action that every request matches. It is the only kind of action in which Envoy runs commands by default. */
+const routeName = { descriptorValue: "%ROUTE_NAME%", addressMatcher: { ranges: ["0.0.0.0/0", "::/0"].map(cidrRange) } };
 
 /** The actions of a rule, each with its entry in the descriptor. An entry without a value has a count for each value. */
 function descriptorOf(rule: Field) {
@@ -120,6 +138,7 @@ function descriptorOf(rule: Field) {
             value,
           ] as const);
     }),
+    ...(needsRoute(rule) ? [["remoteAddressMatch", routeName] as const] : []),
   ];
   const all = unlessEmpty(parts) ?? [["genericKey", { descriptorValue: value }, value] as const];
   return {
@@ -135,13 +154,18 @@ const bucketOf = (rule: Field) => ({
   fillInterval: `${secondsOf(rule)}s`,
 });
 
-function localLimits(field: Field): readonly Filter[] {
+function localLimits({ notes }: Conversion, field: Field): readonly Filter[] {
   const rules = rulesIn(field, "local");
   const [only, ...others] = rules.map(typed);
   if (rules.length === 0) return [];
   if (only !== undefined && others.length === 0) return [filterOf(field, "local-limit", { localRateLimit: only })];
   // The rule without selectors counts only the requests that match no other rule.
-  const usual = rules.find((rule) => !hasSelectors(rule));
+  const usual = rules.length > 1 || targetsOnlyRoutes(field) ? rules.find((rule) => !hasSelectors(rule)) : undefined;
+  if (usual && needsRoute(usual))
+    notes.confirm(
+      usual.at("limit.requests").subject,
+      "the rule without selectors has one count for all routes, where each had its own",
+    );
   const descriptors = rules.flatMap((rule) => (rule === usual ? [] : { rule, ...descriptorOf(rule) }));
   const config = {
     statPrefix: "imported",
@@ -157,7 +181,7 @@ function localLimits(field: Field): readonly Filter[] {
       descriptors.map(({ rule, entries }) => ({
         entries,
         tokenBucket: bucketOf(rule),
-        shadowMode: rule.at("shadowMode").value,
+        shadowMode: isShadow(rule) || undefined,
       })),
     ),
   };
@@ -172,6 +196,26 @@ function globalLimits(conversion: Conversion, field: Field): readonly Filter[] {
   );
 }
 
+function costOf(cost: Field) {
+  if (!cost.isSet) return undefined;
+  return cost.at("from").text === "Metadata"
+    ? { format: `%DYNAMIC_METADATA(${cost.at("metadata.namespace").text}:${cost.at("metadata.key").text})%` }
+    : { number: cost.at("number").value };
+}
+
+/** What a global rule counts when the request begins, and what it adds when the response has ended. */
+function countsOf(rule: Field) {
+  const count = {
+    actions: descriptorOf(rule).actions,
+    limit: { rateLimit: { requestsPerUnit: requestsOf(rule), unit: rule.at("limit.unit").text?.toUpperCase() } },
+  };
+  const later = costOf(rule.at("cost.response"));
+  return [
+    { ...count, hitsAddend: costOf(rule.at("cost.request")) },
+    ...(later ? [{ ...count, hitsAddend: later, applyOnStreamDone: true }] : []),
+  ];
+}
+
 function globalLimit({ options }: Conversion, field: Field, rule: Field, others: readonly Field[]): Filter {
   const rules = [rule, ...others];
   const purpose = `global-limit-${Number(rule.path.at(-1)) + 1}`;
@@ -184,10 +228,7 @@ function globalLimit({ options }: Conversion, field: Field, rule: Field, others:
     enableRetryAfterHeader: true,
     disableXEnvoyRatelimitedHeader: true,
     filterEnforced: rule.at("shadowMode").isTrue ? { defaultValue: { numerator: 0 } } : undefined,
-    rateLimits: rules.map((each) => ({
-      actions: descriptorOf(each).actions,
-      limit: { rateLimit: { requestsPerUnit: requestsOf(each), unit: each.at("limit.unit").text?.toUpperCase() } },
-    })),
+    rateLimits: rules.flatMap(countsOf),
   };
   return filterOf(field, purpose, {
     ...opaque("ratelimit", "RateLimit", config),
@@ -205,5 +246,5 @@ export function rateLimit(conversion: Conversion, field: Field): readonly Filter
       "differs",
       "its methods share one count; with such a rule, Envoy Gateway 1.10 answers 404 for the whole listener",
     );
-  return [...localLimits(field), ...globalLimits(conversion, field)];
+  return [...localLimits(conversion, field), ...globalLimits(conversion, field)];
 }

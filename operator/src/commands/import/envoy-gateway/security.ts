@@ -1,5 +1,6 @@
 // The filters of a SecurityPolicy.
 import { escapeRegex, parseDurationMs } from "../../../core/lib/index.ts";
+import { claimsKey } from "../../../filters/index.ts";
 import { manifest, nameOf } from "../convert/output.ts";
 import { dataOf, keyOf } from "../input/objects.ts";
 import { authorization } from "./authorization.ts";
@@ -124,10 +125,56 @@ function keysOf(conversion: Conversion, provider: Field) {
   return { keysFrom: { kind: "ConfigMap", name, namespace: source.namespace, key: "jwks" } };
 }
 
+/** Only Envoy's own form takes tokens of any issuer. It fetches no keys, and a stored answer that names the issuer stands. */
+const needsOpaqueForm = ({ notes }: Conversion, providers: readonly Field[]): boolean =>
+  providers.some((each) => !each.at("issuer").text && !notes.isAnswered(each.at("issuer").subject)) &&
+  providers.every((each) => !each.at("remoteJWKS").isSet);
+
+function opaqueJwt(conversion: Conversion, field: Field) {
+  const providers = field.at("providers").items.map((provider, index) => ({ provider, name: `provider${index + 1}` }));
+  const configOf = (provider: Field) => ({
+    issuer: provider.at("issuer").text,
+    audiences: unlessEmpty(provider.at("audiences").texts),
+    fromHeaders: provider.at("extractFrom.headers").value,
+    fromCookies: provider.at("extractFrom.cookies").value,
+    fromParams: provider.at("extractFrom.params").value,
+    claimToHeaders: unlessEmpty(
+      claimsToHeadersOf(provider).map(({ claim, header }) => ({ claimName: claim, headerName: header })),
+    ),
+    payloadInMetadata: claimsKey,
+    forward: true,
+  });
+  const requirements = [
+    ...providers.map(({ name }) => ({ providerName: name })),
+    ...(field.at("optional").isTrue ? [{ allowMissing: {} }] : []),
+  ];
+  const config = {
+    providers: Object.fromEntries(providers.map(({ provider, name }) => [name, configOf(provider)])),
+    rules: [
+      {
+        match: { prefix: "/" },
+        requires: requirements.length > 1 ? { requiresAny: { requirements } } : requirements[0],
+      },
+    ],
+  };
+  const valuesFrom = providers.map(({ provider, name }) => ({
+    field: `providers.${name}.localJwks.inlineString`,
+    ...keysOf(conversion, provider).keysFrom,
+  }));
+  return { ...opaque("jwt_authn", "JwtAuthentication", config), valuesFrom };
+}
+
 function jwt(conversion: Conversion, field: Field, features: Features) {
   const login = features("oidc");
   // A request would have to pass both filters, so `oidc` takes the place of this one.
   if (login.isSet && conversion.verdicts.outcomesOf(login.source).get("oidc") !== "left out") return [];
+  for (const { header } of field.at("providers").items.flatMap(claimsToHeadersOf))
+    conversion.notes.confirm(
+      { topic: "claim-headers" },
+      `a client can send ${header} to routes without jwt; Envoy Gateway removes that header on the whole listener`,
+    );
+  if (needsOpaqueForm(conversion, field.at("providers").items))
+    return [filterOf(field, "jwt", opaqueJwt(conversion, field))];
   const providers = field.at("providers").items.map((provider) => {
     const from = provider.at("extractFrom");
     const tokenFrom = {
@@ -141,7 +188,7 @@ function jwt(conversion: Conversion, field: Field, features: Features) {
       name: provider.at("name").text,
       issuer:
         provider.at("issuer").text ||
-        conversion.verdicts.refuse(provider.at("issuer"), "jwt always checks the issuer of a token", {
+        conversion.verdicts.refuse(provider.at("issuer"), "jwt fetches keys only for a provider with an issuer", {
           ISSUER: "the claim iss of the tokens",
         }),
       audiences: unlessEmpty(provider.at("audiences").texts),
@@ -151,12 +198,6 @@ function jwt(conversion: Conversion, field: Field, features: Features) {
       forwardToken: true,
     };
   });
-  for (const { header } of field.at("providers").items.flatMap(claimsToHeadersOf))
-    conversion.notes.add(
-      { topic: "claim-headers" },
-      "differs",
-      `a client can send ${header} to routes without jwt; Envoy Gateway removes that header on the whole listener`,
-    );
   return [filterOf(field, "jwt", { jwt: { providers, optional: field.at("optional").isTrue || undefined } })];
 }
 

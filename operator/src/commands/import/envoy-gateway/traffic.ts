@@ -2,7 +2,18 @@
 import { parseQuantity } from "../../../core/lib/index.ts";
 import { manifest, nameOf } from "../convert/output.ts";
 import { serverIn } from "./backends.ts";
-import { addObject, type Conversion, filterOf, inSeconds, metadataFor, newName, opaque, textIn } from "./conversion.ts";
+import {
+  addObject,
+  type Conversion,
+  entryIn,
+  filterOf,
+  inSeconds,
+  metadataFor,
+  newName,
+  opaque,
+  rejectionOf,
+  textIn,
+} from "./conversion.ts";
 import { checkClaimReader } from "./claim-readers.ts";
 import { type Field, specOf, unlessEmpty } from "./field.ts";
 import type { Converters } from "./policies.ts";
@@ -64,19 +75,36 @@ function predicate(input: string, fields: object, valueMatch: object) {
   return { singlePredicate: { input: { name: "input", typedConfig }, valueMatch } };
 }
 
-/** Matches the statuses of a range, whole hundreds by their first digit. */
-function statusPattern(code: Field): string {
-  if (code.at("type").text !== "Range") return String(Number(code.at("value").text));
+function statusesOf(code: Field): readonly number[] {
+  if (code.at("type").text !== "Range") return [Number(code.at("value").text)];
   const [start, end] = [Number(code.at("range.start").text), Number(code.at("range.end").text)];
-  const statuses = Array.from({ length: 500 }, (_, index) => index + 100).filter(
-    (each) => each >= start && each <= end,
-  );
-  return [...Map.groupBy(statuses, (each) => Math.floor(each / 100))]
+  return Array.from({ length: 500 }, (_, index) => index + 100).filter((each) => each >= start && each <= end);
+}
+
+/** Matches the statuses of a range, whole hundreds by their first digit. */
+const statusPattern = (code: Field): string =>
+  [...Map.groupBy(statusesOf(code), (each) => Math.floor(each / 100))]
     .map(([digit, some]) => (some.length === 100 ? `${digit}..` : some.join("|")))
     .join("|");
+
+/** `errorPages`, which follows edits of the ConfigMap, if the only override replaces nothing but the body, without commands. */
+function errorPage(conversion: Conversion, { items: [only, ...others] }: Field) {
+  if (only === undefined || others.length > 0 || only.at("response.body.type").text !== "ValueRef") return undefined;
+  const { from: bodyFrom, text } = entryIn(conversion, only.at("response.body.valueRef"), "response.body");
+  const doesMore = ["match.requestHeaders", "match.responseHeaders", "response.statusCode", "response.header"];
+  if (text === undefined || text.includes("%") || doesMore.some((name) => only.at(name).isSet)) return undefined;
+  const statuses = [...new Set(only.at("match.statusCodes").items.flatMap(statusesOf))];
+  const spec = {
+    errorPages: { statuses, bodyFrom, contentType: only.at("response.contentType").text ?? "text/plain" },
+  };
+  return rejectionOf(manifest("HTTPFilter", { name: "imported" }, spec)) || Buffer.byteLength(text) > 65_536
+    ? undefined
+    : spec;
 }
 
 function responseOverride(conversion: Conversion, field: Field) {
+  const page = errorPage(conversion, field);
+  if (page !== undefined) return [filterOf(field, "responses", page)];
   const matchers = field.items
     .filter((each) => each.at("response").isSet)
     .map((each) => {
@@ -176,6 +204,11 @@ function processor(conversion: Conversion, field: Field) {
       [`${side}TrailerMode`]: body === "FULL_DUPLEX_STREAMED" ? "SEND" : undefined,
     };
   };
+  if (field.at("processingMode.request").isSet)
+    conversion.notes.confirm(
+      field.at("processingMode.request").subject,
+      "the processor runs after all guards, and cannot change the host, the path or forwarding headers",
+    );
   const accessible = field.at("metadata.accessibleNamespaces");
   checkClaimReader(conversion, accessible, accessible.texts);
   for (const attributes of ["request", "response"].map((side) => field.at(`processingMode.${side}.attributes`)))

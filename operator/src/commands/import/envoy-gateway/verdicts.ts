@@ -65,6 +65,7 @@ export function createVerdicts(notes: Notes) {
         if (notes.has(source, subject.topic)) continue;
         const { verdict = "left out", message = unknownField } = ruling ?? {};
         if (outcomesOf(source).has(feature)) notes.add(subject, "no effect", `${feature} is not converted`);
+        else if (ruling?.isRisky?.(field)) notes.confirm(subject, message);
         else if (verdict !== "left out" && verdict !== "refused") notes.add(subject, verdict, message);
         else if (field.value === false) notes.add(subject, "no effect", "it is switched off");
         else notes.confirm(subject, `it is left out: ${message}`);

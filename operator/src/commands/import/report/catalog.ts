@@ -58,11 +58,8 @@ const annotations = table([
   ["proxy-ssl-verify=on", "differs", "a BackendTLSPolicy; if the certificate is invalid, clients get 503, not 502"],
   ["proxy-ssl-server-name=off", "differs", "a BackendTLSPolicy always sends its hostname by SNI"],
   ["backend-protocol|proxy-ssl-(secret|verify|name|server-name)", "same", "settings of the Service"],
-  [
-    "proxy-ssl-(ciphers|protocols|verify-depth)|auth-tls-verify-depth|ssl-prefer-server-ciphers",
-    "differs",
-    "Envoy's default applies",
-  ],
+  ["auth-tls-verify-depth", "decide", "Envoy admits a client's certificate at any depth below the CA"],
+  ["proxy-ssl-(ciphers|protocols|verify-depth)|ssl-prefer-server-ciphers", "differs", "Envoy's default applies"],
   [
     "ssl-ciphers",
     "differs",

@@ -75,6 +75,7 @@ export type Notes = {
   ) => string | undefined;
   /** Asks the user to accept what the import does anyway. */
   readonly confirm: (subject: Subject, message: string) => void;
+  readonly isAnswered: (subject: Subject) => boolean;
   readonly has: (source: SourceObject, topic: string) => boolean;
   readonly all: () => readonly Note[];
 };
@@ -85,6 +86,7 @@ export type Decisions = ReadonlyMap<string, readonly string[]>;
 const placeholders: ReadonlyMap<string, RegExp> = new Map([
   ["NAMESPACE/NAME", /^[a-z0-9][a-z0-9-]*\/[a-z0-9][a-z0-9.-]*$/],
   ["ISSUER", /[:@.]/],
+  ["URL", /^(https?|oci|file):\/\/\S+$/],
   ["PORT", /^[1-9]\d{0,4}$/],
 ]);
 
@@ -126,6 +128,7 @@ export function createNotes(decisions: Decisions): Notes {
     add: (subject, verdict, message) => put({ ...subject, verdict, message }),
     ask,
     confirm: (subject, message) => void ask(subject, message, { accept: "keep the result as it is" }),
+    isAnswered: (subject) => decisions.has(idOf(subject)),
     has: (source, topic) => notes.has(idOf({ source, topic })),
     all: () =>
       [...notes.values()].flatMap((each) =>

@@ -1,12 +1,13 @@
 import { listOf, parseDurationMs } from "../../../../core/lib/index.ts";
-import { dig, textsOf } from "../../input/objects.ts";
+import { dig } from "../../input/objects.ts";
 import type { Field } from "../field.ts";
-import { createCatalog, differs, leftOut, noEffect, oneOf, refused, same, setting } from "./rulings.ts";
+import { asking, createCatalog, differs, leftOut, noEffect, oneOf, refused, same, setting } from "./rulings.ts";
 import { reference } from "./security.ts";
 
 const kubernetes = "provider.kubernetes";
 const workload = `${kubernetes}.{envoyDeployment,envoyDaemonSet}`;
 const service = `${kubernetes}.envoyService`;
+const tracing = "telemetry.tracing";
 
 function utilization({ value }: Field): unknown {
   const of = (name: string) =>
@@ -18,31 +19,6 @@ function utilization({ value }: Field): unknown {
     );
   return { targetCPUPercent: of("cpu"), targetMemoryPercent: of("memory") };
 }
-
-/** Only the MeshConfig of a class may log the environment, metadata or filter state. */
-const withoutInternals = (format: string): string =>
-  format.replaceAll(/%(ENVIRONMENT|\w*METADATA|\w*FILTER_STATE)\([^)]*\)(:\d+)?%/g, "-");
-
-/** A Gateway has one log, so the first setting counts. */
-function logLayout({ items: [first] }: Field): object | undefined {
-  const { text } = first?.at("format.text") ?? {};
-  if (text !== undefined) return { format: withoutInternals(text.trimEnd()) };
-  const members = [...textsOf(first?.at("format.json").value)].map(([name, format]) => [
-    name,
-    withoutInternals(format),
-  ]);
-  return members.length === 0 ? undefined : { json: Object.fromEntries(members) };
-}
-
-/** Whether a setting logs nothing but statuses from 400. */
-const logsOnlyErrors = (log: Field): boolean =>
-  log.at("matches").items.length > 0 &&
-  log.at("matches").items.every(({ text = "" }) => /^response\.code *(>=?|==) *[45]\d\d$/.test(text.trim()));
-
-const accessLog = (logs: Field): unknown =>
-  logs.items.length > 0 && logs.items.every(logsOnlyErrors)
-    ? { ...logLayout(logs), only: { errors: true } }
-    : logLayout(logs);
 
 /** `provider` counts as a guard, since its fields can keep the load balancer private. */
 export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrder)$/, [
@@ -126,17 +102,31 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   ),
   differs("shutdown.{minDrainDuration,healthCheckFailureDelay}", "proxy.drainSeconds is the only time of a shutdown"),
   same("telemetry.accessLog.disable", "no access log"),
-  setting(
-    "telemetry.accessLog.settings.*",
-    "telemetry.accessLog",
-    accessLog,
-    "lines go to the standard output, in the first format, without metadata. Matches for error statuses become only.errors; with other matches, all requests are logged",
-  ),
-  leftOut("telemetry.tracing.*", "name the collector in telemetry.tracing of the MeshConfig"),
   differs(
-    "telemetry.{metrics,healthCheckLog,requestID}.*",
+    "telemetry.accessLog.settings.*",
+    "telemetry.accessLog; a Gateway has one log, without metadata, which goes to the first OpenTelemetry sink or else to the standard output. Matches for error statuses become only.errors; with other matches, all requests are logged",
+  ),
+  differs(
+    `${tracing}.provider.{type=OpenTelemetry,host,port,backendRefs[].{group,kind,name,namespace,port}}`,
+    "telemetry.tracing; spans have other names and attributes, and backends get another Traceparent",
+  ),
+  same(
+    `${tracing}.{samplingRate,samplingFraction.*,provider.{serviceName,openTelemetry.headers.*}}`,
+    "telemetry.tracing",
+  ),
+  differs(`${tracing}.{customTags,tags}.*`, "attributes, for literal values and request headers"),
+  leftOut(`${tracing}.provider.{type,zipkin.*}`, "spans are sent only by OTLP: name an OpenTelemetry collector"),
+  leftOut(
+    `${tracing}.{{client,overall}SamplingFraction.*,spanName.*,provider.openTelemetry.{resourceAttributes,sampler}.*}`,
+    "Gatewright's default applies",
+  ),
+  leftOut(`${tracing}.provider.backendSettings.*`, "give the collector's Service a ServicePolicy"),
+  leftOut("telemetry.metrics.sinks.*", "Envoys push no metrics: let the collector scrape them"),
+  differs(
+    "telemetry.metrics.{prometheus,matches,clusterStatName,enableVirtualHostStats,enablePerEndpointStats,enableRequestResponseSizesStats,enableGRPCStats}.*",
     "Envoys serve metrics for Prometheus, with other names of clusters",
   ),
+  differs("telemetry.{healthCheckLog,requestID}.*", "Gatewright's default applies"),
   same(`backendTLS.clientCertificateRef.${reference}`, "tls.backend of the Gateway"),
   leftOut("backendTLS.{minVersion,maxVersion,ciphers.*}", "set it in the options of each BackendTLSPolicy"),
   leftOut("backendTLS.alpnProtocols.*", "set protocol in the ServicePolicy of each backend"),
@@ -148,7 +138,10 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   refused("filterOrder.*", "the filters keep their order, so a guard may see other headers"),
   leftOut("bootstrap.* extraArgs.*", "Gatewright writes Envoy's bootstrap and arguments itself"),
   leftOut("mergeGateways", "each Gateway has its own Envoys and address; ListenerSets can share a Gateway"),
-  leftOut("geoIP.*", "name the URLs of the databases in the class's MeshConfig"),
+  differs(
+    "geoIP.*",
+    "the operator fetches the databases that authorization needs, from the URLs in the class's MeshConfig",
+  ),
   leftOut("dynamicModules.* wasmModules.*", "name the URL of each module in a TrafficExtension"),
   noEffect("routingType=Endpoint lua.* luaValidation mergeBackends.*", "it concerns only Envoy Gateway itself"),
   differs("routingType=Service", "routeTo: ClusterIP, for the Services of the routes in the input"),
@@ -160,9 +153,10 @@ export const httpRouteFilter = createCatalog(/^/, [
     "directResponse.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}",
     "directResponse; commands such as %REQ()% stay text",
   ),
-  differs(
-    "urlRewrite.path.{type=ReplaceRegexMatch,replaceRegexMatch.{pattern,substitution}}",
-    "pathRewrite; only the first match in a path is replaced",
+  same("urlRewrite.path.{type=ReplaceRegexMatch,replaceRegexMatch.substitution}", "pathRewrite"),
+  asking(
+    differs("urlRewrite.path.replaceRegexMatch.pattern", "pathRewrite; only the first match in a path is replaced"),
+    ({ text = "" }) => !text.startsWith("^") || text.includes("|"),
   ),
   same("urlRewrite.hostname.type=Backend", "URLRewrite, if the rule's backend is a Backend with one name"),
   refused("urlRewrite.hostname.{type,header,pathRegex.*}", "a rule can only set a fixed host"),

@@ -12,6 +12,8 @@ export type Ruling = {
   /** `refused` closes the targets of a guard, and leaves another feature out. `left out` concerns only the field. */
   readonly verdict: "same" | "differs" | "no effect" | "left out" | "refused";
   readonly message: string;
+  /** For a field that differs: whether that can refuse, admit or reroute a request, so that the user must agree. */
+  readonly isRisky?: (field: Field) => boolean;
   /** For a plain setting: its path in the spec that it becomes. A final dot stands for the field's own name. */
   readonly to?: string;
   readonly convert?: (field: Field) => unknown;
@@ -26,6 +28,9 @@ export const differs = row("differs");
 export const noEffect = row("no effect");
 export const leftOut = row("left out");
 export const refused = row("refused");
+
+/** Makes a difference a question, for all values or for those that `isRisky` chooses. */
+export const asking = (ruling: Ruling, isRisky: Ruling["isRisky"] = () => true): Ruling => ({ ...ruling, isRisky });
 
 /** A row for plain settings, which become fields of a MeshConfig or a ServicePolicy. */
 export function setting(fields: string, to: string, convert?: Ruling["convert"], difference?: string): Ruling {

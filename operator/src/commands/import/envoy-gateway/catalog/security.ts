@@ -1,4 +1,14 @@
-import { createCatalog, differs, leftOut, noEffect, refused, type Ruling, same, targetRulings } from "./rulings.ts";
+import {
+  asking,
+  createCatalog,
+  differs,
+  leftOut,
+  noEffect,
+  refused,
+  type Ruling,
+  same,
+  targetRulings,
+} from "./rulings.ts";
 
 export const reference = "{group,kind,name,namespace}";
 
@@ -76,14 +86,21 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
   same(`${rule}.principal.{clientCIDRs[],headers[].{name,values[]}}`, "rbac"),
   same(`${rule}.principal.jwt.{provider,scopes[],claims[].{name,valueType=String|StringArray,values[]}}`, "rbac"),
   refused(`${rule}.cel`, "rbac has no CEL conditions"),
-  refused(`${rule}.principal.clientIPGeoLocations.*`, "write an rbac with countries or asns, and name the databases"),
+  same(`${rule}.principal.clientIPGeoLocations[].{country,asn}`, "rbac"),
+  refused(
+    `${rule}.principal.clientIPGeoLocations[].{region,city,isp,anonymous.*}`,
+    "rbac knows only countries and autonomous systems",
+  ),
 ]);
 
 export const envoyExtensionPolicy = createCatalog(/^/, [
   ...targetRulings,
-  differs(
-    "lua[].{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}",
-    "lua; the script is copied, runs in a sandbox after all guards, and answers 500 if it raises an error",
+  same("lua[].{type=Inline|ValueRef,valueRef.{group,kind}}", "lua"),
+  asking(
+    differs(
+      "lua[].{inline,valueRef.name}",
+      "lua; the script is copied, runs in a sandbox after all guards, and answers 500 if it raises an error",
+    ),
   ),
   refused("lua[].filterContext.*", "the script gets no context: write the values into it"),
   ...serverRulings("extProc[]"),
@@ -91,15 +108,20 @@ export const envoyExtensionPolicy = createCatalog(/^/, [
     "extProc[].{failOpen,messageTimeout,shadowMode,statusOnError,metadata.{accessible,writable}Namespaces[]}",
     "ext_proc",
   ),
-  differs(
+  same(
     "extProc[].processingMode.{allowModeOverride,{request,response}.{attributes[],body=Streamed|Buffered|FullDuplexStreamed}}",
-    "ext_proc; it runs after all guards, and cannot change the host, the path or forwarding headers",
+    "ext_proc",
   ),
-  differs(
-    "wasm[].code.{type=HTTP|Image,{http,image}.url}",
-    "a TrafficExtension, which runs for all routes of the Gateway, also for those with a policy of their own",
+  asking(
+    differs(
+      "wasm[].code.{http,image}.url",
+      "a TrafficExtension, which runs for all routes of the Gateway, also for those with a policy of their own",
+    ),
   ),
-  same("wasm[].{name,rootID,config.*,failOpen,code.{pullPolicy,{http,image}.sha256}}", "a TrafficExtension"),
+  same(
+    "wasm[].{name,rootID,config.*,failOpen,code.{type=HTTP|Image,pullPolicy,{http,image}.sha256}}",
+    "a TrafficExtension",
+  ),
   same("wasm[].code.image.pullSecretRef.{group,kind,name}", "imagePullSecret"),
   noEffect("wasm[].vmSharingScope", "each extension has its own virtual machine"),
   refused("wasm[].{env.*,code.{http,image}.tls.*}", "write a TrafficExtension with vmConfig.env, or set modules.fetch"),

@@ -1,6 +1,17 @@
 import { parseDurationMs, parseQuantity } from "../../../../core/lib/index.ts";
-import type { Field } from "../field.ts";
-import { createCatalog, differs, leftOut, noEffect, oneOf, refused, same, setting, targetRulings } from "./rulings.ts";
+import { type Field, specOf } from "../field.ts";
+import {
+  asking,
+  createCatalog,
+  differs,
+  leftOut,
+  noEffect,
+  oneOf,
+  refused,
+  same,
+  setting,
+  targetRulings,
+} from "./rulings.ts";
 import { reference } from "./security.ts";
 
 const pings = (keepalive: Field): unknown =>
@@ -35,7 +46,7 @@ function hashBy(hash: Field): unknown {
 const limit = "rateLimit.{local,global}.rules[]";
 const [active, passive] = ["healthCheck.active", "healthCheck.passive"];
 const override = "responseOverride[]";
-const maxCheckMs = 5_000;
+const isLongCheck = ({ text = "" }: Field): boolean => (parseDurationMs(text) ?? 0) > 5_000;
 const noPanic = "unhealthy endpoints get no requests, even if all are unhealthy";
 
 export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/, [
@@ -44,13 +55,10 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     `rateLimit.type=Local|Global ${limit}.{shadowMode,limit.unit=Second|Minute|Hour|Day|Week|Month|Year}`,
     "a rate limit",
   ),
-  differs(
-    "rateLimit.local.rules[].limit.requests",
-    "a local limit; on a Gateway it has one count for all routes, where each rule had its own. The typed form sets no X-RateLimit-* headers",
-  ),
+  differs("rateLimit.local.rules[].limit.requests", "a local limit; the typed form sets no X-RateLimit-* headers"),
   differs(
     "rateLimit.global.rules[].limit.requests",
-    "a global limit, which needs the Helm value rateLimit; all its targets share the count, as with shared: true",
+    "a global limit, which needs the Helm value rateLimit; the hosts of a rule share its count",
   ),
   same(
     `${limit}.clientSelectors[].{headers,queryParams}[].{name,value,invert,type=Exact|RegularExpression|Distinct}`,
@@ -61,15 +69,21 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     "a rate limit",
   ),
   same(`${limit}.clientSelectors[].path.{value,invert,type=Exact|PathPrefix|RegularExpression}`, "a rate limit"),
-  differs(
-    `${limit}.{shared,xRateLimitHeaders}`,
-    "all targets share a global count; a typed local limit sets no X-RateLimit-* headers",
+  same(`${limit}.shared`, "a rate limit"),
+  differs(`${limit}.xRateLimitHeaders`, "a typed local limit sets no X-RateLimit-* headers"),
+  same(
+    "rateLimit.global.rules[].cost.{request,response}.{from=Number|Metadata,number,metadata.{namespace,key}}",
+    "hitsAddend",
   ),
-  refused(`${limit}.{cost.*,limit.fromMetadata.*}`, "write the opaque form of ratelimit, with hitsAddend or limit"),
-  differs(
-    "requestBuffer.{limit,mode=BufferAndLimit|LimitOnly}",
-    "buffer; LimitOnly is left out, and WebSockets still work. A 413 has another text, and comes before an injected fault",
+  refused(
+    `rateLimit.local.rules[].cost.* ${limit}.limit.fromMetadata.*`,
+    "write the opaque form of the limit, with hitsAddend or limit",
   ),
+  differs(
+    "requestBuffer.{limit,mode=BufferAndLimit}",
+    "buffer; WebSockets still work. A 413 has another text, and comes before an injected fault",
+  ),
+  leftOut("requestBuffer.mode=LimitOnly", "bodies of any size pass: write a bodyLimit"),
 
   differs(
     "{compression,compressor}[].type=Gzip|Brotli|Zstd",
@@ -82,7 +96,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   leftOut("bandwidthLimit.response.responseTrailers.*", "responses get no trailers"),
   differs(
     `${override}.match.statusCodes[].{type=Value|Range,value,range.{start,end}}`,
-    "custom_response; it does not replace the refusals of guards",
+    "custom_response, which does not replace the refusals of guards; errorPages for a single page from a ConfigMap",
   ),
   same(
     `${override}.match.{request,response}Headers[].{name,value.{type=Exact|Prefix|Suffix|RegularExpression,value}}`,
@@ -94,7 +108,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   ),
   differs(
     `${override}.response.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}`,
-    "the body is copied into the filter",
+    "custom_response gets a copy of the body",
   ),
   leftOut(`${override}.redirect.*`, "custom_response does not redirect; errorPages fetches a page from a Service"),
   refused(`${override}.source=Local|Backend`, "custom_response replaces responses of any source"),
@@ -105,9 +119,15 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     "retry.{numRetries,retryOn.httpStatusCodes[],perRetry.{timeout,backOff.baseInterval}}",
     "routeDefaults of the Gateway",
   ),
-  differs("retry.retryOn.triggers[]", "failed connections are always retried, and resets only for safe methods"),
+  asking(
+    differs("retry.retryOn.triggers[]", "failed connections are always retried, and resets only for safe methods"),
+    ({ text = "" }) => !/^(connect-failure|refused-stream|retriable-(status-codes|4xx))$/.test(text),
+  ),
   differs("retry.{perRetry.backOff.maxInterval,numAttemptsPerPriority}", "Envoy's default applies"),
-  differs("httpUpgrade[].type", "clients.upgrades, for all routes of the Gateway; WebSocket is always allowed"),
+  asking(
+    differs("httpUpgrade[].type", "clients.upgrades, for all routes of the Gateway; WebSocket is always allowed"),
+    ({ text = "" }) => text.toLowerCase() !== "websocket",
+  ),
   leftOut("httpUpgrade[].connect.*", "CONNECT is not served"),
 
   setting("timeout.tcp.connectTimeout", "connectTimeout"),
@@ -119,15 +139,15 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   setting("loadBalancer.type=LeastRequest|RoundRobin|Random|BackendUtilization", "loadBalancing.algorithm"),
   setting(
     "loadBalancer.type=ConsistentHash",
-    "loadBalancing.algorithm",
-    () => "Maglev",
+    "loadBalancing",
+    () => ({ algorithm: "Maglev", hashAcrossBackends: true }),
     "keys may move to other pods once",
   ),
   setting(
     "loadBalancer.consistentHash.*",
     "loadBalancing.hashBy",
     hashBy,
-    "Envoy sends no Set-Cookie; use sessionPersistence",
+    "a cookie with a ttl becomes a session, whose Set-Cookie has another value and Gatewright's attributes",
   ),
   setting("loadBalancer.slowStart.window", "loadBalancing.slowStart."),
   differs(
@@ -138,19 +158,29 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   leftOut("loadBalancer.zoneAware.*", "set trafficDistribution in the Service"),
   setting("circuitBreaker.{maxConnections,maxPendingRequests}", "circuitBreaker."),
   setting("circuitBreaker.maxParallelRequests", "circuitBreaker.maxRequests"),
-  differs("circuitBreaker.maxParallelRetries", "retries have no such limit; an XBackendTrafficPolicy sets a budget"),
+  asking(
+    differs("circuitBreaker.maxParallelRetries", "retries have no such limit; an XBackendTrafficPolicy sets a budget"),
+    ({ value }) => value !== 1024,
+  ),
   leftOut("circuitBreaker.retryBudget.*", "write an XBackendTrafficPolicy"),
   leftOut("circuitBreaker.{maxRequestsPerConnection,perEndpoint.*}", "Gatewright has no such limit"),
-  setting(`${active}.type=HTTP|TCP`, "healthCheck", () => ({}), noPanic),
-  setting(`${active}.type=GRPC`, "healthCheck", () => ({ grpc: {} }), noPanic),
-  setting(`${active}.{interval,healthyThreshold,unhealthyThreshold,overrides.port}`, "healthCheck."),
-  setting(
-    `${active}.timeout`,
-    "healthCheck.",
-    ({ text = "" }) => ((parseDurationMs(text) ?? 0) > maxCheckMs ? "5s" : text),
-    "it is at most 5s",
+  asking(
+    setting(`${active}.type=HTTP|TCP|GRPC`, "healthCheck", oneOf({ HTTP: {}, TCP: {}, GRPC: { grpc: {} } }), noPanic),
   ),
-  setting(`${active}.http.path`, "healthCheck.http.", undefined, "without expectedStatuses, 200 to 399 pass"),
+  setting(`${active}.{interval,healthyThreshold,unhealthyThreshold,overrides.port}`, "healthCheck."),
+  asking(
+    setting(
+      `${active}.timeout`,
+      "healthCheck.",
+      (field) => (isLongCheck(field) ? "5s" : field.text),
+      "it is at most 5s",
+    ),
+    isLongCheck,
+  ),
+  asking(
+    setting(`${active}.http.path`, "healthCheck.http.", undefined, "without expectedStatuses, 200 to 399 pass"),
+    ({ source }) => !specOf(source).at(`${active}.http.expectedStatuses`).isSet,
+  ),
   setting(`${active}.http.hostname`, "healthCheck.http.host"),
   setting(`${active}.http.expectedStatuses.*`, "healthCheck.http.statuses"),
   setting(`${active}.grpc.service`, "healthCheck.grpc."),
@@ -163,13 +193,16 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   setting(`${passive}.consecutive5XxErrors`, "outlierDetection.consecutiveErrors"),
   setting(`${passive}.baseEjectionTime`, "outlierDetection.ejectionTime"),
   setting(`${passive}.maxEjectionPercent`, "outlierDetection."),
-  setting(
-    `${passive}.{interval,consecutiveGatewayErrors,consecutiveLocalOriginFailures,failurePercentageThreshold,splitExternalLocalOriginErrors,alwaysEjectOneEndpoint}`,
-    "outlierDetection",
-    () => ({}),
-    "only errors in a row count, of all kinds together",
+  asking(
+    setting(
+      `${passive}.{interval,consecutiveGatewayErrors,consecutiveLocalOriginFailures,failurePercentageThreshold,splitExternalLocalOriginErrors,alwaysEjectOneEndpoint}`,
+      "outlierDetection",
+      () => ({}),
+      "only errors in a row count, of all kinds together",
+    ),
+    ({ path, value }) => path.at(-1) !== "interval" && Boolean(value),
   ),
-  differs("healthCheck.panicThreshold", noPanic),
+  asking(differs("healthCheck.panicThreshold", noPanic), ({ value }) => value !== 0),
   leftOut("admissionControl()", "write loadShedding in a ServicePolicy"),
   setting("admissionControl.minSuccessRate", "loadShedding.successRate.percent"),
   setting("admissionControl.maxRejectionPercent", "loadShedding.maxPercent"),
@@ -214,7 +247,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
   ),
 
   same("tls.{minVersion,maxVersion,alpnProtocols[]}", "options of the listener"),
-  differs("tls.ciphers[]", "an option of the listener, with the ciphers that Gatewright offers"),
+  asking(differs("tls.ciphers[]", "an option of the listener, with the ciphers that Gatewright offers")),
   same(
     `${validation}.{caCertificateRefs[].${reference},optional,mode=RequireAndVerify|VerifyIfGiven}`,
     "the option client-ca",
@@ -239,7 +272,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
   setting("path.disableMergeSlashes", "paths.repeatedSlashes", oneOf({ true: "KeepUnchanged" })),
   setting("path.escapedSlashesAction=KeepUnchanged|UnescapeAndRedirect", "paths.escapedSlashes"),
   setting("path.escapedSlashesAction=RejectRequest", "paths.escapedSlashes", oneOf({ RejectRequest: "Reject" })),
-  differs("path.escapedSlashesAction", "the client is redirected to the path with /"),
+  asking(differs("path.escapedSlashesAction", "the client is redirected to the path with /")),
   setting(
     "headers.withUnderscoresAction",
     "clients.headersWithUnderscores",
@@ -271,7 +304,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
     "header_mutation; the refusals of the Gateway's guards lack it",
   ),
   leftOut(`{${early},${late}}.{mutations,removeOnMatch}.*`, "write a headerMutation"),
-  differs("headers.host.*", "a dot at the end of the host is always removed"),
+  asking(differs("headers.host.*", "a dot at the end of the host is always removed")),
   differs("headers.enableEnvoyHeaders", "Gatewright's default applies"),
   differs(
     "headers.{disableRateLimitHeaders,disableRetryAfterHeader}",
@@ -292,9 +325,11 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
   ...http2("clients."),
   setting("timeout.http.{idleTimeout,streamIdleTimeout}", "clients."),
   setting("timeout.tcp.idleTimeout", "clients.tcpIdleTimeout"),
-  differs(
-    "timeout.{http.{requestReceivedTimeout,requestHeadersReceivedTimeout},tcp.{tlsHandshakeTimeout,connectionInspectionTimeout}}",
-    "a handshake may take 10 s and headers 60 s; only the idle timeout limits a body",
+  asking(
+    differs(
+      "timeout.{http.{requestReceivedTimeout,requestHeadersReceivedTimeout},tcp.{tlsHandshakeTimeout,connectionInspectionTimeout}}",
+      "a handshake may take 10 s and headers 60 s; only the idle timeout limits a body",
+    ),
   ),
   setting(
     "connection.connectionLimit.maxConnectionDuration",

@@ -1,0 +1,123 @@
+// The access log and the tracing of an EnvoyProxy, as `telemetry` of a Gateway's MeshConfig.
+import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
+import { keyOf, type SourceObject, textsOf } from "../input/objects.ts";
+import { resolveBackend, type Service } from "./backends.ts";
+import { type Conversion, isGranted } from "./conversion.ts";
+import { type Field, unlessEmpty } from "./field.ts";
+import { isOfEnvoyGateway } from "./topology.ts";
+
+/** The members of Envoy Gateway's default access log, on which dashboards may rely. */
+const defaultLog = {
+  ...Object.fromEntries(
+    "start_time protocol response_code response_flags response_code_details connection_termination_details upstream_transport_failure_reason bytes_received bytes_sent duration upstream_host upstream_cluster upstream_local_address downstream_local_address downstream_remote_address requested_server_name route_name"
+      .split(" ")
+      .map((name) => [name, `%${name.toUpperCase()}%`]),
+  ),
+  ...Object.fromEntries(
+    [":authority", "user-agent", "x-forwarded-for", "x-request-id"].map((name) => [name, `%REQ(${name})%`]),
+  ),
+  method: "%REQ(:METHOD)%",
+  "x-envoy-origin-path": "%REQ(X-ENVOY-ORIGINAL-PATH?:PATH)%",
+};
+
+/** Only the MeshConfig of a class may log the environment, metadata or filter state. */
+const withoutInternals = (format: string): string =>
+  format.replaceAll(/%(ENVIRONMENT|\w*METADATA|\w*FILTER_STATE)\([^)]*\)(:\d+)?%/g, "-");
+
+function layoutOf(log: Field | undefined): Fields {
+  const { text } = log?.at("format.text") ?? {};
+  if (text !== undefined) return { format: withoutInternals(text.trimEnd()) };
+  const members = [...textsOf(log?.at("format.json").value)].map(([name, format]) => [name, withoutInternals(format)]);
+  return { json: members.length === 0 ? defaultLog : Object.fromEntries(members) };
+}
+
+/** Whether a setting logs nothing but statuses from 400. */
+const logsOnlyErrors = (log: Field): boolean =>
+  log.at("matches").items.length > 0 &&
+  log.at("matches").items.every(({ text = "" }) => /^response\.code *(>=?|==) *[45]\d\d$/.test(text.trim()));
+
+/** The Service of a collector, or why there is none. `field` has `backendRefs`, or `host` and `port`. */
+function serviceIn(conversion: Conversion, field: Field): Service | string {
+  const [ref] = field.at("backendRefs").items;
+  if (ref === undefined) {
+    const [name = "", namespace = "", domain] = (field.at("host").text ?? "").split(".");
+    return domain === "svc"
+      ? { name, namespace, port: field.at("port").value ?? 4317 }
+      : "its host is no Service: name the collector in backendRefs";
+  }
+  if (isOfEnvoyGateway(ref)) return resolveBackend(conversion, ref);
+  const namespace = ref.at("namespace").text ?? ref.owner.namespace;
+  return { name: ref.at("name").text ?? "", namespace, port: ref.at("port").value };
+}
+
+function collectorIn(conversion: Conversion, gateway: SourceObject, field: Field, headers: Field): Fields | undefined {
+  const { notes, output } = conversion;
+  const service = serviceIn(conversion, field);
+  if (typeof service === "string") {
+    notes.confirm(field.subject, `it is left out: ${service}`);
+    return undefined;
+  }
+  const from = { kind: "MeshConfig", namespace: gateway.namespace };
+  if (!isGranted(conversion, { ...from, kind: "EnvoyProxy" }, { kind: "Service", ...service }))
+    notes.confirm(
+      { source: field.source, topic: `collector/${keyOf(service)}` },
+      `its collector is Service ${keyOf(service)}, so the import writes a ReferenceGrant into that namespace`,
+    );
+  return { backendRef: { ...output.refer(from, "Service", service), port: service.port }, headers: headers.value };
+}
+
+/** A Gateway has one log: that of the first setting with a collector, or else that of the first setting. */
+function accessLog(conversion: Conversion, gateway: SourceObject, { items: logs }: Field): Fields {
+  const sinks = logs.flatMap((log) => log.at("sinks").items.map((sink) => ({ log, sink })));
+  const remote = sinks.find(({ sink }) => sink.at("openTelemetry").isSet);
+  const stated = remote?.sink.at("openTelemetry");
+  const collector = stated && collectorIn(conversion, gateway, stated, stated.at("headers"));
+  const destination = collector ? "the first collector" : "the standard output";
+  for (const { sink } of sinks.filter((each) => each !== remote))
+    if (collector || sink.at("file.path").text !== "/dev/stdout")
+      conversion.notes.confirm(sink.subject, `it is left out: a Gateway has one log, which goes to ${destination}`);
+  const only = logs.length > 0 && logs.every(logsOnlyErrors) ? { errors: true } : undefined;
+  return { ...layoutOf(remote?.log ?? logs[0]), only, collector };
+}
+
+/** The attributes of spans. `tags` replace the `customTags` of their names, and can have commands such as `%REQ(name)%`. */
+function attributesOf({ notes }: Conversion, field: Field): readonly Fields[] {
+  const lists = [field.at("customTags"), field.at("tags")];
+  const byName = new Map(
+    lists.flatMap((list) => Object.keys(fieldsOf(list.value)).map((name) => [name, list] as const)),
+  );
+  return [...byName].flatMap(([name, list]): readonly Fields[] => {
+    const tag = list.member(name);
+    const headerName = tag.at("requestHeader.name").text ?? /^%REQ\(([\w-]+)\)%$/.exec(tag.text ?? "")?.[1];
+    const literalValue = tag.at("literal.value").text ?? (tag.text?.includes("%") ? undefined : tag.text);
+    if (headerName !== undefined) return [{ name, sourceType: "Header", headerName }];
+    if (literalValue !== undefined) return [{ name, sourceType: "Literal", literalValue }];
+    notes.add(list.subject, "differs", `spans lack ${name}, whose value is neither literal nor a request header`);
+    return [];
+  });
+}
+
+function tracing(conversion: Conversion, gateway: SourceObject, field: Field): Fields | undefined {
+  const stated = field.at("provider");
+  if (!stated.isSet || (stated.at("type").text ?? "OpenTelemetry") !== "OpenTelemetry") return undefined;
+  const provider = collectorIn(conversion, gateway, stated, stated.at("openTelemetry.headers"));
+  return (
+    provider && {
+      mode: "Enabled",
+      provider,
+      serviceName: stated.at("serviceName").text ?? `${gateway.name}.${gateway.namespace}`,
+      samplingRate: field.at("samplingFraction").value ?? { numerator: field.at("samplingRate").value ?? 100 },
+      // Envoy Gateway follows the caller's decision.
+      parentBasedSampling: { mode: "Enabled" },
+      attributes: unlessEmpty(attributesOf(conversion, field)),
+    }
+  );
+}
+
+/** `field` is `telemetry` after the merge of the Gateway's EnvoyProxies. */
+export const telemetryOf = (conversion: Conversion, gateway: SourceObject, field: Field): Fields => ({
+  accessLog: field.at("accessLog.disable").isTrue
+    ? undefined
+    : accessLog(conversion, gateway, field.at("accessLog.settings")),
+  tracing: tracing(conversion, gateway, field.at("tracing")),
+});
