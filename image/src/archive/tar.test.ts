@@ -49,7 +49,9 @@ describe("tar archives", () => {
     await writeFile(path.join(work, "it.tar"), writeTar(complete(entries)));
     tar("-xpf", "it.tar");
     spawnSync("ln", ["a/program", "z-second"], { cwd: work });
-    for (const format of ["gnu", "pax"]) {
+    // The tar of a Mac has another name for GNU's format.
+    const isBsd = spawnSync("tar", ["--version"], { encoding: "utf8" }).stdout.startsWith("bsdtar");
+    for (const format of [isBsd ? "gnutar" : "gnu", "pax"]) {
       tar(`--format=${format}`, "-cf", "other.tar", "./a", "./tmp", `./${long}`, "./b", "./z-second");
       const read = readTar(await readFile(path.join(work, "other.tar")));
       const by = new Map(read.map((entry) => [entry.path, entry]));
