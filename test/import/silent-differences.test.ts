@@ -92,7 +92,7 @@ describe("what an import cannot keep", () => {
     it(`closes the route of ${reader}, until its question is answered`, () => {
       const asked = fromEnvoyGateway(80, ["corp"], policy("EnvoyExtensionPolicy", spec));
       assert.match(asked.text, /not-imported/);
-      const decisions = [asked.questions.replace(/: .*/, ": ignore")];
+      const decisions = [asked.questions.replaceAll(/: .*/g, ": ignore")];
       const answered = fromEnvoyGateway(80, ["corp"], policy("EnvoyExtensionPolicy", spec), { decisions });
       assert.doesNotMatch(answered.text, /not-imported/);
     });

@@ -616,7 +616,7 @@ const canary = (weight: number, more: object = {}) =>
   );
 
 describeRule("unhashed-backends", {
-  "a hash beside a canary": [canary(1) + hashing("app"), /backendRefs\[0\]: .*set loadBalancing.hashAcrossBackends/],
+  "a hash beside a canary": [canary(1) + hashing("app"), /backendRefs\[0\]: .*set hashAcrossBackends/],
   "two different hashes": [
     canary(1) + hashing("app", true) + hashing("next", true, "Path"),
     /backendRefs\[1\]: .*that of backendRefs\[0\] chooses the backend/,

@@ -27,6 +27,7 @@ const effects: readonly (readonly [topic: RegExp, difference: RegExp])[] = [
   [/^rateLimit/, /^outcome: .* → 429|^response x-ratelimit-/],
   [/^order$/, /^outcome: \d+ from none.* → \d+ from none|^body|^response (?:content-type|www-authenticate)/],
   [/^rateLimit\.local/, /^body:  → local_rate_limited|^response content-type:  → text\/plain/],
+  [/^no-pods$/, /^body:  → no healthy upstream|^response content-type:  → text\/plain/],
   [/^cors$/, /^outcome: 200 from none → \d+ from none/],
   [/^requestBuffer/, /^body: Payload Too Large|^outcome: \d+ from none: fault filter abort → 413/],
   [/^extAuth\.http\.headersToBackend/, /^request [^:]*: (?:forged|client) → $/],

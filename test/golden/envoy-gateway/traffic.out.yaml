@@ -222,12 +222,15 @@ manifests:
               - requestHeaders:
                   descriptorKey: rule0-0-0
                   headerName: x-user
-              - headerValueMatch:
+              - remoteAddressMatch:
                   descriptorKey: rule0-0-1
                   descriptorValue: "%ROUTE_NAME%"
-                  headers:
-                    - name: :method
-                      presentMatch: true
+                  addressMatcher:
+                    ranges:
+                      - addressPrefix: 0.0.0.0
+                        prefixLen: 0
+                      - addressPrefix: "::"
+                        prefixLen: 0
             limit:
               rateLimit:
                 requestsPerUnit: 100

@@ -8,7 +8,7 @@ export type Candidate = { readonly field: string; readonly cluster: string; read
 
 const unhashed =
   "the hash of its ServicePolicy chooses only the pod, so a client moves between the rule's backends: " +
-  "set loadBalancing.hashAcrossBackends to true, or to false if that is intended";
+  "beside loadBalancing.hashBy, set hashAcrossBackends to true, or to false if that is intended";
 
 /** What the rule hashes to choose a backend: the `hashBy` of the first backend whose policy asks for that. */
 export function hashOfBackends(
