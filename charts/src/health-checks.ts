@@ -33,8 +33,17 @@ const mayLackStatus: ReadonlySet<KindName> = new Set([
   "XTelemetryPolicy",
 ] as const);
 
-/** An object with a sync wave may come before its target, which the tool applies only once the object is healthy. */
-const lackingTarget = ["TargetNotFound", "TargetNotServed"];
+/** The same sync may yet create a target, or move it to our Gateway. Flux waits until the Kustomization's timeout. */
+const lackingTarget = ["TargetNotFound", "TargetNotServed", "InvalidTarget"];
+
+/**
+ * Argo CD applies the target of an earlier wave's object only once that object is healthy, and then does not ask again.
+ * So such an object is healthy for this long after its last edit or the loss of its target.
+ */
+export const targetGraceSeconds = 120;
+
+const lateTargetAdvice =
+  " (if this commit creates or corrects the target, sync with the option ApplyOutOfSyncOnly=true)";
 
 const luaTable = (entries: readonly string[]): string => `{${entries.join(", ")}}`;
 
@@ -44,7 +53,13 @@ const luaFor = (kind: KindName): string => `\
 local problems = ${luaTable(Object.entries(problems).map(([type, status]) => `${type} = "${status}"`))}
 local waiting = ${luaSet(waiting)}
 local lackingTarget = ${luaSet(lackingTarget)}
-local isEarly = (obj.metadata.annotations or {})["${argoSyncWave}"] ~= nil
+local hasWave = (obj.metadata.annotations or {})["${argoSyncWave}"] ~= nil
+local os = require("os")
+local graceStart = os.date("!%Y-%m-%dT%H:%M:%SZ", os.time() - ${targetGraceSeconds})
+local isJustEdited = false
+for _, entry in ipairs(obj.metadata.managedFields or {}) do
+  if entry.subresource == nil and (entry.time or "") > graceStart then isJustEdited = true end
+end
 local status = obj.status or {}
 local holders = {status}
 for _, list in ipairs(${luaTable(holders.map((name) => `"${name}"`))}) do
@@ -60,8 +75,10 @@ for _, holder in ipairs(holders) do
       local message = (condition.reason or "") .. ": " .. (condition.message or "")
       if problem and (condition.status == "Unknown" or (condition.status == problem and waiting[condition.reason])) then
         pending = message
-      elseif condition.status == problem and not (isEarly and lackingTarget[condition.reason]) then
+      elseif condition.status == problem and not (hasWave and lackingTarget[condition.reason]) then
         return {status = "Degraded", message = message}
+      elseif condition.status == problem and not (isJustEdited or (condition.lastTransitionTime or "") > graceStart) then
+        return {status = "Degraded", message = message .. "${lateTargetAdvice}"}
       end
     end
   end
@@ -79,13 +96,13 @@ function celFor(kind: KindName) {
   const isCurrent = "c.?observedGeneration.orValue(metadata.generation) == metadata.generation";
   const table = JSON.stringify(problems);
   const counts = `${isCurrent} && c.type in ${table}`;
-  const isExcused = `c.reason in ${JSON.stringify(lackingTarget)} && "${argoSyncWave}" in metadata.?annotations.orValue({})`;
-  const isProblem = `c.status == ${table}[c.type] && !(${isExcused})`;
+  const isProblem = `c.status == ${table}[c.type]`;
+  const mayEnd = `c.reason in ${JSON.stringify([...waiting, ...lackingTarget])}`;
   // CEL cannot ask whether the variable `status` exists, and fails if it does not.
   const isUnwritten = `has(metadata.managedFields) && !metadata.managedFields.exists(f, f.?subresource.orValue("") == "status")`;
   const isSettled = `${some(isCurrent)} && !${some(`${counts} && (c.status == "Unknown" || ${isProblem})`)}`;
   return {
-    failed: `!(${isUnwritten}) && ${some(`${counts} && ${isProblem} && !(c.reason in ${JSON.stringify(waiting)})`)}`,
+    failed: `!(${isUnwritten}) && ${some(`${counts} && ${isProblem} && !(${mayEnd})`)}`,
     current: mayLackStatus.has(kind)
       ? `${isUnwritten} || !${some("true")} || ${isSettled}`
       : `!(${isUnwritten}) && ${isSettled}`,

@@ -36,10 +36,11 @@ export type ArgoCd = {
   /** Runs `argocd app ARGS`. */
   readonly app: (...args: readonly string[]) => Promise<CommandResult>;
   /** Syncs with pruning, which must succeed. */
-  readonly sync: (name: string) => Promise<unknown>;
+  readonly sync: (name: string, ...flags: readonly string[]) => Promise<unknown>;
   /** Deletes an Application with its resources. */
   readonly remove: (name: string) => Promise<unknown>;
   readonly statusOf: (name: string) => Promise<Status>;
+  readonly untilHealth: (name: string, health: string, timeoutMs?: number) => Promise<unknown>;
 };
 
 export const asList = (items: readonly object[]): string => JSON.stringify({ apiVersion: "v1", kind: "List", items });
@@ -158,6 +159,15 @@ export async function startArgoCd(lab: Lab, folder: string, closing: AsyncDispos
   const inArgo = (...args: readonly string[]) => lab.kubectl(["--namespace=argocd", ...args]);
   return {
     app,
+    statusOf: async (name) =>
+      JSON.parse(await inArgo("get", `application.argoproj.io/${name}`, "--output=json")).status ?? {},
+    untilHealth: (name, health, timeoutMs = patienceMs) =>
+      inArgo(
+        "wait",
+        `application.argoproj.io/${name}`,
+        `--for=jsonpath={.status.health.status}=${health}`,
+        `--timeout=${timeoutMs / 1000}s`,
+      ),
     commit: async (folders) => {
       for (const [name, files] of Object.entries(folders)) {
         await rm(path.join(repository, name), { recursive: true, force: true });
@@ -181,9 +191,16 @@ export async function startArgoCd(lab: Lab, folder: string, closing: AsyncDispos
       const metadata = { ...application.metadata, annotations, ...stated?.metadata };
       return applyManifests(lab, JSON.stringify({ ...application, metadata, spec }));
     },
-    sync: async (name) => {
+    sync: async (name, ...flags) => {
       const revision = (await git("rev-parse", "HEAD")).trim();
-      const result = await app("sync", name, "--prune", `--revision=${revision}`, `--timeout=${patienceMs / 1000}`);
+      const result = await app(
+        "sync",
+        name,
+        "--prune",
+        ...flags,
+        `--revision=${revision}`,
+        `--timeout=${patienceMs / 1000}`,
+      );
       // The command also fails if a kept object remains to be pruned.
       if (!/^Phase: +Succeeded/m.test(result.stdout)) throw new Error(`${result.stdout}${result.stderr}`);
     },
@@ -191,7 +208,5 @@ export async function startArgoCd(lab: Lab, folder: string, closing: AsyncDispos
       outputOf(["argocd"], await app("delete", name, "--yes"));
       return inArgo("wait", `application.argoproj.io/${name}`, "--for=delete", `--timeout=${patienceMs / 1000}s`);
     },
-    statusOf: async (name) =>
-      JSON.parse(await inArgo("get", `application.argoproj.io/${name}`, "--output=json")).status ?? {},
   };
 }

@@ -1,15 +1,19 @@
 // The health checks of a release, in the real Argo CD and in Flux's library, on the statuses that the operator writes.
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
+import { healthChecks, targetGraceSeconds } from "../../charts/src/health-checks.ts";
 import { reportedKinds } from "../../charts/src/operator-roles.ts";
 import { charts } from "../conformance/charts-command.ts";
 import { applyManifests } from "../conformance/install-crds.ts";
 import { installGatewright, meshSettings } from "../conformance/installation.ts";
-import { inferencePoolCrd } from "../lab/index.ts";
+import { blocksIn } from "../examples/reader.ts";
+import { inferencePoolCrd, mustRun } from "../lab/index.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
+import { needProgram } from "../support/needs.ts";
 import { type ArgoCd, patienceMs, startArgoCd } from "./argo-cd.ts";
 import { asDocuments, type Manifest, openFlux } from "./flux.ts";
 
@@ -18,12 +22,69 @@ const objects: readonly Manifest[] = parseAllDocuments(`${written}---${meshSetti
 const judged = objects.filter(({ kind }) => reportedKinds.some((each) => each === kind));
 const isBroken = ({ metadata }: Manifest) => metadata.name.startsWith("broken");
 
-const expected = (healthy: string, broken: string) =>
-  judged.map((each) => `${each.kind} ${each.metadata.name} ${isBroken(each) ? broken : healthy}`).toSorted();
+const expected = (healthy: string, broken: string, lackingTarget = broken) =>
+  judged
+    .map((each) => {
+      const unhealthy = each.metadata.name === "broken-target" ? lackingTarget : broken;
+      return `${each.kind} ${each.metadata.name} ${isBroken(each) ? unhealthy : healthy}`;
+    })
+    .toSorted();
+
+/** An app whose guard has an earlier wave than its route. */
+const earlyGuard = (target: string, ...routes: readonly string[]) => [
+  {
+    apiVersion: "config.aether.io/v1",
+    kind: "HTTPFilter",
+    metadata: { name: "early", annotations: { "argocd.argoproj.io/sync-wave": "-1" } },
+    spec: { targetRefs: [{ kind: "HTTPRoute", name: target }], apiKeyAuth: { keysFrom: { name: "keys" } } },
+  },
+  ...routes.map((name) => ({
+    apiVersion: "gateway.networking.k8s.io/v1",
+    kind: "HTTPRoute",
+    metadata: { name },
+    spec: {
+      parentRefs: [{ name: "good", sectionName: "http" }],
+      hostnames: [`${name}.example`],
+      rules: [{ backendRefs: [{ name: "app", port: 80 }] }],
+    },
+  })),
+];
 
 /** Statuses take a while to settle. */
 const untilEqual = (ask: () => Promise<readonly string[]>, wanted: readonly string[]) =>
   until("the right health", async () => (assert.deepEqual((await ask()).toSorted(), wanted), true), patienceMs / 2);
+
+describe("the guide's patches for Kustomize", () => {
+  for (const namespace of [undefined, "argocd"])
+    it(`add the checks to objects ${namespace ? "with" : "without"} a namespace`, async () => {
+      needProgram("kubectl");
+      await using closing = new AsyncDisposableStack();
+      const folder = await mkdtemp(path.join(tmpdir(), "gatewright-patches-"));
+      closing.defer(() => rm(folder, { recursive: true }));
+      const shown = (await blocksIn("docs/guides/gitops.md")).find(({ text }) => text.startsWith("patches:"));
+      const tools = [
+        { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "argocd-cm", namespace }, data: { url: "kept" } },
+        {
+          apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+          kind: "Kustomization",
+          metadata: { name: "routes", namespace },
+          spec: { path: "kept" },
+        },
+      ];
+      await mkdir(path.join(folder, "health"));
+      const files = {
+        "kustomization.yaml": `resources: [tools.yaml]\n${shown?.text}`,
+        "tools.yaml": asDocuments(tools),
+      };
+      for (const [name, text] of [...healthChecks(), ...Object.entries(files)])
+        await writeFile(path.join(folder, name), text);
+      const [{ data }, { spec }] = parseAllDocuments(await mustRun(["kubectl", "kustomize", folder])).map((each) =>
+        each.toJS(),
+      );
+      assert.deepEqual([data.url, Object.keys(data).length - 1], ["kept", reportedKinds.length]);
+      assert.deepEqual([spec.path, spec.healthCheckExprs.length], ["kept", reportedKinds.length]);
+    }).timeout(60_000);
+});
 
 describe("the health checks", function () {
   this.timeout(20 * 60_000);
@@ -40,11 +101,20 @@ describe("the health checks", function () {
     await argo.commit({ all: { "all.yaml": asDocuments(objects) } });
     await argo.create("all");
     await argo.sync("all");
+    await argo.commit({ early: {} });
+    await argo.create("early");
   });
   after(async () => {
     await closing.disposeAsync();
     await removeLab();
   });
+
+  async function syncEarly(app: readonly Manifest[], ...flags: readonly string[]): Promise<void> {
+    await argo.commit({ early: { "all.yaml": asDocuments(app) } });
+    await argo.sync("early", ...flags);
+  }
+
+  it("let a guard's wave pass before its target exists", () => syncEarly(earlyGuard("amdin", "admin")));
 
   it("have a good and a broken object of each kind to judge", () => {
     for (const some of [judged.filter(isBroken), judged.filter((each) => !isBroken(each))])
@@ -65,6 +135,25 @@ describe("the health checks", function () {
   it("tell them apart in Flux", async () => {
     const flux = await openFlux(lab, folder);
     const ask = async () => (await flux.healthOf(judged)).map((line) => line.replace(/\/(.*\/)?/, " "));
-    await untilEqual(ask, expected("Current", "Failed"));
+    await untilEqual(ask, expected("Current", "Failed", "InProgress"));
+  });
+
+  it("notice in both tools that the target of an early guard does not come", async () => {
+    const flux = await openFlux(lab, folder);
+    assert.deepEqual(await flux.healthOf(earlyGuard("amdin")), ["HTTPFilter/default/early InProgress"]);
+    // Nothing changes in the cluster, so Argo CD notices it at one of its periodic refreshes.
+    await argo.untilHealth("early", "Degraded", targetGraceSeconds * 1000 + patienceMs);
+  });
+
+  it("say how to sync a target that comes late", async () => {
+    const late = earlyGuard("amdin", "admin", "amdin");
+    await assert.rejects(syncEarly(late), /ApplyOutOfSyncOnly=true/);
+    await syncEarly(late, "--apply-out-of-sync-only");
+    await argo.untilHealth("early", "Healthy");
+  });
+
+  it("let an old guard's wave pass if the commit renames its target", async () => {
+    await syncEarly(earlyGuard("renamed", "renamed"));
+    await argo.untilHealth("early", "Healthy");
   });
 });

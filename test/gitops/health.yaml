@@ -263,7 +263,7 @@ spec:
 ---
 apiVersion: config.aether.io/v1
 kind: ServicePolicy
-metadata: { name: broken }
+metadata: { name: broken-target }
 spec: { targetRefs: [{ name: missing }], connectTimeout: 1s }
 ---
 apiVersion: gateway.networking.x-k8s.io/v1alpha1
@@ -296,11 +296,6 @@ apiVersion: config.aether.io/v1
 kind: HTTPFilter
 metadata: { name: broken-target }
 spec: { targetRefs: [{ kind: HTTPRoute, name: misspelled }], apiKeyAuth: { keysFrom: { name: keys } } }
----
-apiVersion: config.aether.io/v1
-kind: HTTPFilter
-metadata: { name: good-early, annotations: { argocd.argoproj.io/sync-wave: "0" } }
-spec: { targetRefs: [{ kind: HTTPRoute, name: later }], apiKeyAuth: { keysFrom: { name: keys } } }
 ---
 apiVersion: config.aether.io/v1
 kind: HTTPFilter

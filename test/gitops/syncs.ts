@@ -76,13 +76,6 @@ describe("the recipe for GitOps", function () {
     for (const name of Object.keys(folders)) await argo.sync(name);
   }
 
-  const untilHealth = (name: string, health: string) =>
-    until(
-      `${name} is ${health}`,
-      async () => (await argo.statusOf(name)).health?.status === health || undefined,
-      patienceMs,
-    );
-
   /** Syncs the files of a release by the guide's Application. */
   async function install(files: string, tagged: string): Promise<void> {
     const stated = parse(
@@ -172,7 +165,26 @@ describe("the recipe for GitOps", function () {
       await install(path.join(folder, "release"), image);
       await lab.kubectl(["rollout", "status", "deployment/web-gatewright", "--timeout=240s"]);
     };
+    const paths = "{.items[0].metadata.annotations} {.items[*].spec}";
+    const ofClass = () =>
+      lab.kubectl([
+        "get",
+        "gatewayclass/gatewright",
+        "meshconfig/default",
+        "--namespace=gatewright-system",
+        `--output=jsonpath=${paths}`,
+      ]);
+    const before = await ofClass();
     await unnoticed(upgrade, { shop: 200 });
+    assert.equal(await ofClass(), before);
+  });
+
+  it("leaves no Application out of sync, whatever the API server and the operator add", async () => {
+    for (const name of ["gatewright", "platform", "shop"]) {
+      const isSynced = async () => (assert.equal((await argo.statusOf(name)).sync?.status, "Synced"), true);
+      await until(`${name} is in sync`, isSynced, patienceMs);
+      await argo.untilHealth(name, "Healthy");
+    }
   });
 
   it("holds for a new app", () => unnoticed(() => deploy({ blog: site("blog") })));
@@ -195,13 +207,13 @@ describe("the recipe for GitOps", function () {
   it("closes a route whose guard is pruned, and says so", () =>
     watch({ shop: 500, blog: 200 }, async () => {
       await deploy({ shop: site("shop", 3, 3).slice(0, 1) });
-      await untilHealth("shop", "Degraded");
+      await argo.untilHealth("shop", "Degraded");
     }));
 
   it("opens it to the user again with a revert", () =>
     unnoticed(async () => {
       await deploy({ shop: site("shop", 3, 3) });
-      await untilHealth("shop", "Healthy");
+      await argo.untilHealth("shop", "Healthy");
     }));
 
   it("serves nothing of a deleted Application", () => watch({ shop: 200, blog: 404 }, () => argo.remove("blog")));
@@ -244,7 +256,7 @@ describe("the recipe for GitOps", function () {
       );
     };
     await unnoticed(syncAll, { shop: 200 });
-    await untilHealth("platform", "Healthy");
+    await argo.untilHealth("platform", "Healthy");
   });
 
   it("holds with Flux through a new app, a rename, a rejected guard and pruning", async () => {
