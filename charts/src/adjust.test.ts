@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { formerSettings } from "@gatewright/crd-types/internal";
+import { formerSettings, keepAnnotations } from "@gatewright/crd-types/internal";
 import { App } from "cdk8s";
 import type { InstallationProps } from "./install-options.ts";
 import { Installation } from "./installation.ts";
@@ -72,6 +72,11 @@ describe("the values that adjust an installation", () => {
     assert.deepEqual([minAvailable, maxUnavailable], ["50%", undefined]);
   });
 
+  it("keep the class and its settings from Argo CD's and Flux's pruning", () => {
+    for (const object of [find("GatewayClass"), find("MeshConfig", "chart-values")])
+      assert.deepEqual(object.metadata.annotations, keepAnnotations);
+  });
+
   it("give the class its settings, on top of those of a new installation", () => {
     assert.equal(find("GatewayClass").spec.parametersRef.name, "chart-values");
     assert.deepEqual(find("MeshConfig", "chart-values").spec, {
@@ -90,10 +95,13 @@ describe("the values for the class", () => {
   };
 
   it("name its defaults only if they are asked to", () => {
-    const [annotations, meshConfig] = [{ "gatewright.dev/defaults": "0.7" }, { proxy: { replicas: 3 } }];
+    const [annotations, meshConfig] = [
+      { ...keepAnnotations, "gatewright.dev/defaults": "0.7" },
+      { proxy: { replicas: 3 } },
+    ];
     assert.deepEqual(made({ defaults: "0.7" }), { annotations, settings: undefined });
     assert.deepEqual(made({ defaults: "0.7", meshConfig }), { annotations, settings: meshConfig });
-    assert.equal(made({ meshConfig }).annotations, undefined);
+    assert.deepEqual(made({ meshConfig }).annotations, keepAnnotations);
   });
 
   it("switch a default off for a null", () => {

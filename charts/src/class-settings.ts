@@ -1,5 +1,6 @@
 import { GatewayClass, MeshConfig } from "@gatewright/constructs/api";
 import { kinds } from "@gatewright/crd-types";
+import { keepAnnotations } from "@gatewright/crd-types/internal";
 import { Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { classDescription, labels, type OperatorOptions } from "./operator-options.ts";
@@ -12,11 +13,11 @@ export class ClassSettings extends Chart {
   constructor(scope: Construct, id: string, { namespace, gatewayClass, controllerName }: OperatorOptions) {
     super(scope, id);
     const place = { name: settingsName, namespace };
-    new MeshConfig(this, "settings", { metadata: { ...place, labels }, spec: {} });
+    new MeshConfig(this, "settings", { metadata: { ...place, labels, annotations: keepAnnotations }, spec: {} });
     if (gatewayClass === undefined) return;
     const { group, kind } = kinds.MeshConfig;
     new GatewayClass(this, "gateway-class", {
-      metadata: { name: gatewayClass, labels },
+      metadata: { name: gatewayClass, labels, annotations: keepAnnotations },
       spec: { controllerName, description: classDescription, parametersRef: { group, kind, ...place } },
     });
   }

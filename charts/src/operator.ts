@@ -1,4 +1,5 @@
 import { Deployment, GatewayClass, PodDisruptionBudget, Service } from "@gatewright/constructs/api";
+import { keepAnnotations } from "@gatewright/crd-types/internal";
 import { Chart } from "cdk8s";
 import {
   type ContainerProps,
@@ -93,7 +94,7 @@ export class Operator extends Chart {
     const hasClass = !isSet(meshConfig) && (isSet(defaults) || classToCreate(options) === undefined);
     if (gatewayClass !== undefined && hasClass)
       new GatewayClass(this, "gateway-class", {
-        metadata: { name: gatewayClass, labels },
+        metadata: { name: gatewayClass, labels, annotations: keepAnnotations },
         spec: { controllerName, description: classDescription },
       });
   }

@@ -62,7 +62,10 @@ const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => rea
 
 export const chartFolders: readonly string[] = Object.keys(layouts);
 
-type Synthesized = { readonly kind: string; readonly metadata: Readonly<Record<string, unknown>> };
+type Synthesized = {
+  readonly kind: string;
+  readonly metadata: { readonly name?: string; readonly annotations?: object };
+};
 
 /** The template conditions for the kinds of objects that are rendered only for certain values. */
 const conditions: Readonly<Record<string, string>> = {
@@ -79,13 +82,19 @@ const under = (condition: string | undefined, text: string) =>
  */
 const lasting = (object: Synthesized): Synthesized =>
   object.kind === "GatewayClass"
-    ? { ...object, metadata: { ...object.metadata, annotations: { "helm.sh/resource-policy": "keep" } } }
+    ? {
+        ...object,
+        metadata: {
+          ...object.metadata,
+          annotations: { ...object.metadata.annotations, "helm.sh/resource-policy": "keep" },
+        },
+      }
     : object;
 
 function templateOfChart(chart: Chart, condition?: string, byKind = conditions): string {
   const objects = (chart.toJson() as readonly Synthesized[])
     // Helm creates the namespace or uses an existing one.
-    .filter(({ kind, metadata }) => kind !== "Namespace" || metadata["name"] !== markedOptions.namespace)
+    .filter(({ kind, metadata }) => kind !== "Namespace" || metadata.name !== markedOptions.namespace)
     .map((object) => under(byKind[object.kind], templateOf(lasting(object))));
   return under(condition, objects.join(""));
 }
