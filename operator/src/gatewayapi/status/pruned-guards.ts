@@ -10,7 +10,8 @@ type Metadata = Pick<ObjectMeta, "name" | "namespace" | "labels" | "annotations"
 type Guard = HTTPFilter | TrafficExtension;
 
 const argo = (option: string) => ({
-  mark: `${argoSyncOptions}: ${option}=false`,
+  name: argoSyncOptions,
+  value: `${option}=false`,
   keeps: ({ annotations }: Metadata) =>
     new RegExp(`\\b${option}=(false|confirm)`).test(annotations?.[argoSyncOptions] ?? ""),
 });
@@ -20,12 +21,14 @@ const marks = [
   argo("Prune"),
   argo("Delete"),
   {
-    mark: `${fluxPrune}: disabled`,
+    name: fluxPrune,
+    value: "disabled",
     keeps: ({ annotations, labels }: Metadata) =>
       [annotations, labels].some((each) => /^disabled$/i.test(each?.[fluxPrune] ?? "")),
   },
   {
-    mark: "helm.sh/resource-policy: keep",
+    name: "helm.sh/resource-policy",
+    value: "keep",
     keeps: ({ annotations }: Metadata) => annotations?.["helm.sh/resource-policy"] === "keep",
   },
 ];
@@ -58,12 +61,15 @@ export function prunedGuardWarning(
   const targets = marked.length > 0 ? guardedTargetsOf(guard) : [];
   for (const { kind, metadata } of marked) {
     if (!targets.some((target) => target.kind === kind && target.fits(metadata))) continue;
-    const lacking = marks.filter(({ keeps }) => keeps(metadata) && !keeps(guard.metadata));
-    if (lacking.length === 0) continue;
+    const ofTarget = marks.filter(({ keeps }) => keeps(metadata));
+    if (ofTarget.every(({ keeps }) => keeps(guard.metadata))) continue;
+    const annotations = [...Map.groupBy(ofTarget, ({ name }) => name)].map(
+      ([name, same]) => `${name}: ${same.map(({ value }) => value).join(",")}`,
+    );
     const target = `${kind} ${[metadata.namespace, metadata.name].filter(Boolean).join("/")}`;
     return {
       message: `${target} is kept from pruning and this guard is not, so a wrong sync can leave it without the guard`,
-      remedy: `give the guard and its Secrets the same annotations (${lacking.map(({ mark }) => mark).join("; ")})`,
+      remedy: `give the guard and its Secrets the same annotations (${annotations.join("; ")})`,
     };
   }
   return undefined;

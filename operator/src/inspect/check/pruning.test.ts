@@ -7,7 +7,7 @@ const auth = { apiKeyAuth: { keysFrom: { name: "keys" } } };
 const named = { targetRefs: [{ kind: "Gateway", name: "web" }] };
 const selecting = (tier: string) => ({ targetSelectors: [{ kind: "Gateway", matchLabels: { tier } }] });
 
-function isWarned(ofGateway: object, spec: object, ofFilter: object = {}): boolean {
+function warningOf(ofGateway: object, spec: object, ofFilter: object = {}) {
   const values = [
     {
       apiVersion: "gateway.networking.k8s.io/v1",
@@ -24,8 +24,10 @@ function isWarned(ofGateway: object, spec: object, ofFilter: object = {}): boole
     gatewayClass: "gatewright",
     rootNamespace: "gatewright-system",
     nowMs: 0,
-  }).findings.some(({ rule }) => rule === "pruned-guard");
+  }).findings.find(({ rule }) => rule === "pruned-guard");
 }
+
+const isWarned = (...args: Parameters<typeof warningOf>) => warningOf(...args) !== undefined;
 
 describe("check: a target that is kept from pruning", () => {
   it("warns of a guard that lacks one of its target's marks", () => {
@@ -35,6 +37,14 @@ describe("check: a target that is kept from pruning", () => {
     assert.ok(isWarned(kept, { ...auth, ...named }, onlyPrune));
     assert.ok(isWarned({ labels: { "kustomize.toolkit.fluxcd.io/prune": "disabled" } }, { ...auth, ...named }));
     assert.ok(isWarned({ annotations: { "helm.sh/resource-policy": "keep" } }, { ...auth, ...named }));
+  });
+
+  it("names each annotation once, with its whole value", () => {
+    const hint = warningOf(kept, { ...auth, ...named })?.hint ?? "";
+    assert.deepEqual(
+      Object.fromEntries([...hint.matchAll(/([\w./-]+): ([^;)]+)/g)].map((each) => each.slice(1))),
+      keepAnnotations,
+    );
   });
 
   it("accepts a guard that is kept too, another target's guard, and a filter that guards nothing", () => {
