@@ -43,7 +43,7 @@ const field = (what: string, jsonpath: string) => lab.kubectl(["get", what, `--o
 const gatewayAddress = () =>
   until("an address", async () => (await field("gateway/web", ".status.addresses[0].value")) || undefined);
 
-/** A default installation: the standard channel, and the webhook. */
+/** The output of the chart `Installation` with its defaults: the standard channel, and the webhook. */
 async function install(): Promise<void> {
   await startLab({ maxGraceSeconds: 1 });
   const tag = await loadImage(lab, { version: "test" });
@@ -98,9 +98,11 @@ function describeExamples(): void {
     followFlaggerGuide(lab, reader),
   );
   // This is last, because it changes the class.
-  it("the guide to bare metal serves on a node's port", async () => {
+  it("the guide to bare metal serves on a node's port, and the class keeps its named defaults", async () => {
     await reader.follow(...(await blocksIn("docs/guides/bare-metal.md")));
     assert.equal(await gatewayAddress(), await field("nodes", ".items[0].status.addresses[0].address"));
+    assert.equal(await field("gatewayclass/gatewright", ".metadata.annotations.gatewright\\.dev/defaults"), "0.7");
+    assert.equal(await field("daemonset/web-gatewright", "..containers[0].resources.limits.memory"), "2Gi");
   });
 }
 

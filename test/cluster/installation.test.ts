@@ -89,6 +89,9 @@ function describeInstallation(): void {
     await lab.kubectl(["apply", "--server-side", "--namespace=default", "--filename=-"], list);
     await lab.kubectl(["wait", "--for=condition=Programmed", "gateway/web", "--namespace=default", "--timeout=240s"]);
     await serves();
+    // No MeshConfig states this limit.
+    const limit = "--output=jsonpath={..containers[0].resources.limits.memory}";
+    assert.equal(await lab.kubectl(["get", "deployment/web-gatewright", "--namespace=default", limit]), "2Gi");
   };
   const operatorIsGone = () =>
     until("no operator", async () =>
@@ -163,8 +166,6 @@ function describeInstallation(): void {
         "--timeout=120s",
       ]);
       await makeGateway();
-      const limit = "--output=jsonpath={..containers[0].resources.limits.memory}";
-      assert.equal(await lab.kubectl(["get", "deployment/web-gatewright", "--namespace=default", limit]), "2Gi");
     },
   );
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { defaultsAnnotation, latestDefaults, namedDefaults, switchedOff } from "@gatewright/crd-types/internal";
 import { fieldAt, removedFields } from "../../operator/src/core/lib/index.ts";
+import { meshSettingsOf } from "../../operator/src/gatewayapi/mesh/index.ts";
 import { manifest } from "../support/manifest.ts";
 import { openCase } from "../support/translation-case.ts";
 import { controllerName, rootNamespace } from "../support/translation.ts";
@@ -52,6 +53,30 @@ describe("named defaults", () => {
   it("do not apply to a class without the annotation, or with the name none", () => {
     assert.deepEqual(translated(undefined).proxy?.deployment, {});
     assert.deepEqual(translated("none"), translated(undefined));
+  });
+
+  it("reach the mesh that their class enables, and not that of an XMesh", () => {
+    const parametersRef = { group, kind: "MeshConfig", name: "settings", namespace: rootNamespace };
+    const metadata = { name: "ours", annotations: { [defaultsAnnotation]: "0.7" } };
+    const objects = [
+      { apiVersion: api, kind: "GatewayClass", metadata, spec: { controllerName, parametersRef } },
+      manifest(
+        `${group}/v1`,
+        "MeshConfig",
+        "settings",
+        { spec: { mesh: { enabled: true } } },
+        { namespace: rootNamespace },
+      ),
+    ];
+    const xmesh = {
+      apiVersion: "gateway.networking.x-k8s.io/v1alpha1",
+      kind: "XMesh",
+      metadata,
+      spec: { controllerName, parametersRef },
+    };
+    const orderingOf = (all: readonly object[]) =>
+      meshSettingsOf(openCase(all).mesh)?.config.spec?.extensionFilters?.ordering;
+    assert.deepEqual([objects, [...objects, xmesh]].map(orderingOf), ["AsWritten", undefined]);
   });
 
   it("can each be switched off by a field", () => {
