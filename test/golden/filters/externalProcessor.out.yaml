@@ -207,7 +207,7 @@ each spec:
                     - name: gatewright.after_processor
                       typed_config:
                         "@type": Lua
-                        default_source_code.inline_string: (long text, f558b31e)
+                        default_source_code.inline_string: (long text, 6f5665d3)
                         stat_prefix: after_processor
                         clear_route_cache: false
                         filter_context:
@@ -275,7 +275,7 @@ the last spec with except:
             "@type": CompositePerRoute
             matcher:
               matcher_list: (as in externalProcessor, 9f950c31)
-              on_no_match.matcher: (as in externalProcessor, 332c9420)
+              on_no_match.matcher: (as in externalProcessor, d55efde9)
         name: shop/app/0/0
         request_body_buffer_limit: "1048576"
     typed_per_filter_config: (as in externalProcessor, 1a0ab468)

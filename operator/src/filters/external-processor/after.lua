@@ -7,11 +7,10 @@ local function has_only_trailers(handle)
 end
 
 function envoy_on_request(handle)
-  local context = handle:filterContext()
-  if context:get("missesTrailers") and has_only_trailers(handle) then
+  if handle:filterContext():get("missesTrailers") and has_only_trailers(handle) then
     handle:respond({[":status"] = "400"}, "a request with trailers needs a body\n")
   end
-  if context:get("isBuffered") then restore_length(handle) end
+  if handle:filterContext():get("isBuffered") then restore_length(handle) end
 end
 
 function envoy_on_response(handle)
