@@ -95,10 +95,12 @@ describe("an open route beside a guarded one", function () {
           assert.equal((await ask(name, path, { headers: upgrade })).status, 401, path);
       });
 
-      it("refuses only those paths that it would rewrite to guarded ones", async () => {
-        assert.match(String((await ask(name, "/p/admin")).status), /^40[13]$/);
+      it("guards only those paths that it would rewrite to guarded ones", async () => {
+        const headers = { authorization: `Basic ${btoa("ann:secret")}` };
+        assert.equal((await ask(name, "/p/admin")).status, 401);
+        assert.equal((await ask(name, "/p/admin", { headers })).status, 200);
         assert.equal((await ask(name, "/p/about")).status, 200);
-        assert.match(JSON.stringify(await status("HTTPRoute", `${name}-open`)), /answers 403 to these requests/);
+        assert.match(JSON.stringify(await status("HTTPRoute", `${name}-open`)), /these requests need that guard/);
       });
     });
 });

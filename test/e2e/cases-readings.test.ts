@@ -110,14 +110,59 @@ describe("an honest request", function () {
     "/de/api/login": "app /api/login",
     "/de/old": "app /old",
     "/de/a": "app /a",
-    "/de/admin/Help": 403,
-    "/de/admin/help/%252e%252e/a": 403,
-    "/de/api/a": 403,
+    "/de/admin/Help": 401,
+    "/de/admin/help/%252e%252e/a": 401,
+    "/de/api/a": 401,
   });
-  gets("parts", "is not rewritten past the method of an exception", { "/de/api/login": 403 }, { method: "PUT" });
+  gets("parts", "is not rewritten past the method of an exception", { "/de/api/login": 401 }, { method: "PUT" });
 
   route("whole", [rule("/help"), rule("/de", "app", prefix("/")), rule("/", "app", "login")]);
-  gets("whole", "is rewritten only to the open parts of a guarded backend", { "/de/help": "app /help", "/de/a": 403 });
+  gets("whole", "is rewritten only to the open parts of a guarded backend", { "/de/help": "app /help", "/de/a": 401 });
+  gets("whole", "is rewritten to guarded paths with its password", { "/de/a": "app /a" }, { headers: password() });
+
+  filter("pages", { rbac: { action: "DENY", policies: [{ name: "a", permissions: [{ pathPrefix: "/admin/a" }] }] } });
+  filter("tenants", { basicAuth, except: [regex("/de/.*")] });
+  const byPath = [rule("/admin", "app", "pages"), rule("/shop", "app", "tenants"), rule("/ask", "app", "ask")];
+  route("by-path", [...byPath, rule("/de", "app", prefix("/"))]);
+  gets(
+    "by-path",
+    "is refused where the guard would misjudge the path",
+    { "/de/admin/a": 403, "/de/shop/a": 403, "/de/ask": 403, "/de/a": "app /a" },
+    { headers: password() },
+  );
+
+  for (const [name, targetRefs] of Object.entries({
+    "at-listener": [{ kind: "Gateway", name: "gw", sectionName: "at-listener" }],
+    "at-routes": ["at-routes", "at-routes-open"].map((each) => ({ kind: "HTTPRoute", name: each })),
+  })) {
+    cases.listener(name, { protocol: "HTTP", tls: undefined });
+    filter(name, { basicAuth, targetRefs, except: [{ routes: [{ name: `${name}-open` }] }] });
+    route(name, [
+      rule("/admin"),
+      rule({ path: { value: "/items" }, method: "DELETE" }),
+      rule(regex(String.raw`/.*\.php`)),
+    ]);
+    const rules = [
+      rule("/de", "app", prefix("/")),
+      rule("/hooks", "app", prefix("/api")),
+      rule("/de/admin/own", "other"),
+    ];
+    route(`${name}-open`, [...rules, rule("/admin/help")], { hostnames: [`${name}.example`] });
+    gets(name, `keeps the exception of its route unless it is rewritten to a guarded path (${name})`, {
+      "/de/a": "app /a",
+      "/de/items": "app /items",
+      "/de/admin/help": "app /admin/help",
+      "/de/admin/own": "other /de/admin/own",
+      "/hooks/a": "app /api/a",
+      "/de/admin/a": 401,
+      "/de/Admin;x": 401,
+      "/de/admin/help/%252e%252e/a": 401,
+      "/hooks/a.php": 401,
+    });
+    gets(name, `needs the guard of its method after a rewrite (${name})`, { "/de/items": 401 }, { method: "DELETE" });
+    const entitled = { "/de/admin/a": "app /admin/a" };
+    gets(name, `passes the guard that its route skips elsewhere (${name})`, entitled, { headers: password() });
+  }
 
   filter("key", { basicAuth });
   const both = ["two", "two-open"].map((name) => ({ kind: "HTTPRoute", name }));
@@ -128,7 +173,41 @@ describe("an honest request", function () {
   });
   route("two", [rule("/api/hooks", "app", "key")]);
   route("two-open", [rule("/de", "app", prefix("/api/hooks"))], { hostnames: ["two.example"] });
-  gets("two", "skips by its exception no other guard", { "/de/a": 403 });
+  gets("two", "skips by its exception no other guard", { "/de/a": 401 });
+
+  route("badges", [rule(regex("/projects/[^/]+/badge")), rule("/", "app", "login")]);
+  gets("badges", "is not disguised as an open regex", {
+    "/projects/a/badge": "app /projects/a/badge",
+    "/projects/a%2Fb/badge": 401,
+  });
+  const badge = { "/projects/a%2Fb/badge": "app /projects/a%2Fb/badge" };
+  gets("badges", "passes the guard of the other reading", badge, { headers: password() });
+
+  filter("reading", { basicAuth, except: [{ methods: ["GET"] }] });
+  route("methods", [
+    rule({ path: { value: "/api" }, method: "GET" }),
+    rule("/api", "app", "login"),
+    rule("/v1", "app", "reading", prefix("/old")),
+    rule("/"),
+  ]);
+  gets("methods", "keeps its rule in another case if its method is open", {
+    "/API/a": "app /API/a",
+    "/V1/a": "app /V1/a",
+  });
+  gets("methods", "does not with another method", { "/API/a": 401, "/V1/a": 401 }, { method: "PUT" });
+  const deleting = { headers: { "x-http-method-override": "DELETE" } };
+  gets("methods", "does not with an override", { "/API/a": 401, "/V1/a": 401 }, deleting);
+
+  filter("but-admin", { basicAuth, except: [{ path: { value: "/admin" } }] });
+  const partial = [
+    rule(regex("/admin/[a-z]+"), "app", "but-admin"),
+    rule({ path: { value: "/admin" }, method: "PUT" }, "app", "reading"),
+  ];
+  route("partial", [...partial, admin, rule("/de", "app", prefix("/")), rule("/")]);
+  gets("partial", "skips by the exception of one rule no guard of another", {
+    "/admin;x/a/b": 401,
+    "/de/admin/a/b": 401,
+  });
 
   const bucket = (hostname: string) => prefix("/", { hostname });
   route("hosts", [rule("/a", "app", bucket("a.test")), rule("/b", "app", "login", bucket("b.test"))]);
@@ -177,6 +256,21 @@ describe("an honest request", function () {
     const headers = password("rabbit:carrot");
     assert.equal((await ask("mq", "/", { headers })).echo?.headers["authorization"], headers.authorization);
     assert.equal((await ask("hooks", "/dav", { headers })).echo?.headers["authorization"], undefined);
+  });
+
+  cases.listener("beside", { protocol: "HTTP", tls: undefined, allowedRoutes: { namespaces: { from: "All" } } });
+  filter("beside", {
+    basicAuth,
+    targetRefs: [{ kind: "Gateway", name: "gw", sectionName: "beside" }],
+    except: [{ routes: [{ name: "beside-open" }] }],
+  });
+  route("beside-open", [rule("/")], { hostnames: ["beside.example"] });
+  neighbour("beside", [rule("/reports", "own")]);
+  it("loses only the Gateway's passwords if a neighbour's route asks for these", async () => {
+    const arrives = async (text: string) =>
+      (await ask("beside", "/", { headers: password(text) })).echo?.headers["authorization"] ?? "none";
+    assert.equal(await arrives("rabbit:carrot"), password("rabbit:carrot").authorization);
+    assert.deepEqual([await arrives("ann:secret"), await arrives("ann:mistyped")], ["none", "none"]);
   });
 
   describe("that overrides its method", () => {
@@ -230,6 +324,15 @@ describe("an honest request", function () {
 
     filter("policy", { rbac: { action: "DENY", policies: [{ name: "a", permissions: [{ method: "DELETE" }] }] } });
     route("policy", [rule("/", "app", "policy")]);
+    const deletion = { pathPrefix: "/admin", method: "DELETE" };
+    filter("below", { rbac: { action: "DENY", policies: [{ name: "a", permissions: [deletion] }] } });
+    filter("some", { rbac: { policies: [{ name: "a", permissions: [{ method: "GET" }, { method: "POST" }] }] } });
+    route("policies", [rule("/", "app", "below"), rule("/some", "app", "some")]);
+    it("passes a policy that treats both methods alike on its path", async () => {
+      const on = (path: string, method = "DELETE") => overriding("policies", method, {}, path);
+      assert.deepEqual([await on("/posts"), await on("/admin/a"), await on("/Admin;x")], ["DELETE", 400, 400]);
+      assert.deepEqual([await on("/some", "GET"), await on("/some")], ["GET", 400]);
+    });
     const external = (...allowedHeaders: readonly string[]) => ({
       type: "ExternalAuth",
       externalAuth: { protocol: "HTTP", backendRef: { name: "asked", port: 80 }, http: { allowedHeaders } },

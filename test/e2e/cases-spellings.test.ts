@@ -60,15 +60,17 @@ describe("a guarded path", function () {
     "a rule that lacks its filter": rule("/admin", "app", "missing"),
     "a fixed refusal": rule("/admin", "", "gone"),
   };
-  for (const [title, closed] of Object.entries(closing))
+  for (const [title, closed] of Object.entries(closing)) {
+    const status = title.includes("guarded") ? 401 : 403;
     for (const [how, rewrite] of Object.entries({ prefix: prefix("/"), pattern: "strip" }))
       site(`of ${title} is not reached by a rewritten ${how}`, [closed, rule("/open", "app", rewrite), rule("/")], {
-        "/open/admin/a?b": 403,
-        "/open/Admin;x/a": 403,
-        "/open/admin%2Fa": 403,
+        "/open/admin/a?b": status,
+        "/open/Admin;x/a": status,
+        "/open/admin%2Fa": status,
         "/open/admins": "app /admins",
         "/open/a/admin/a": "app /a/admin/a",
       });
+  }
   site("closes no rewrite to another backend", [admin, rule("/api", "missing"), rule("/open", "other", prefix("/"))], {
     "/open/admin": "other /admin",
     "/open/api": "other /api",
@@ -113,7 +115,7 @@ describe("paths.case: Insensitive", function () {
   site("rewrites", [admin, rule("/v1", "app", prefix("/api")), rule("/open", "app", "strip")], {
     "/V1/A": "app /api/A",
     "/OPEN/A": "app /A",
-    "/OPEN/admin": 403,
+    "/OPEN/admin": 401,
   });
   site("goes with escapedSlashes: Reject", [rule("/")], { "/d%5Cx": 400, "/d%2fx": 400, "/d?%2F": "app /d?%2F" });
 });

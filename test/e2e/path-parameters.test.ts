@@ -89,11 +89,11 @@ describe("path parameters and kept slashes", function () {
   check(
     "cannot make a guarded path match an open expression",
     [{ ...regex(String.raw`.*\.css(;.*)?`), ...app }, guarded],
-    { 400: "/a;.css /a/;.css?.css", 200: "/a.css /a;v=1/b.css?q /a.css;jsessionid=1 /a.css?;", 403: "/a;x" },
+    { 200: "/a.css /a;v=1/b.css?q /a.css;jsessionid=1 /a.css?;", 403: "/a;x /a;.css /a/;.css?.css" },
   );
   check("cannot make a guarded path match an open segment", [{ ...regex("/a/[^/]+"), ...app }, ...prefixRules], {
-    400: "/a/b%2Fc",
-    200: "/a/b",
+    403: "/a/b%2Fc",
+    200: "/a/b /a/c%2Fd",
   });
   check("can follow an open expression that is a prefix", [{ ...regex("(?i)/c/.*"), ...app }, guarded], {
     200: "/c/d%2Fe//f",

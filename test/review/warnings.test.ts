@@ -570,7 +570,12 @@ const moving = (from: string, replacePrefixMatch: string, backend = "app", guard
   ]);
 
 describeRule("guarded-rewrite", {
-  "a rewrite that includes a guarded path": [hiding(admin, moving("/open", "/shop")), /answers 403/],
+  "a rewrite that includes a guarded path": [hiding(admin, moving("/open", "/shop")), /need that guard/],
+  "a rewrite to a guard that judges paths": [
+    filter("own", policy("DENY", { permissions: [{ pathPrefix: "/admin/a" }] })) +
+      hiding(rule("/admin", "app", ["own"]), moving("/open", "/")),
+    /answers 403/,
+  ],
   "a rewrite to a guarded path": [hiding(admin, moving("/open", "/shop/admin/a")), /without that guard/],
   "one pattern in an open and a guarded rule": [
     filter("strip", { pathRewrite: { pattern: "^/shop(/|$)(.*)", replacement: "/$2" } }) +

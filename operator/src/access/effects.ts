@@ -29,7 +29,7 @@ import {
   premisesOfAddresses,
   premisesOfTokens,
 } from "./premises.ts";
-import { admittedAddresses, type Client, decidesByAddress, passing } from "./rbac.ts";
+import { admittedAddresses, type Client, decidesByAddress, type MethodTest, methodTestsOf, passing } from "./rbac.ts";
 import {
   buildFilter,
   isEnvoyFilter,
@@ -90,6 +90,8 @@ export type Effects = {
   readonly status?: number;
   /** For a policy: the requests that it admits. Unless that is exact, it may refuse some of them too. */
   readonly admits?: { readonly when: Condition; readonly isExact: boolean };
+  /** For a policy: its parts that tell methods apart. */
+  readonly methodTests?: readonly MethodTest[];
 };
 
 export const everywhere = (judgement: Judgement): readonly Case[] => [{ when: always, shown: always, ...judgement }];
@@ -128,6 +130,10 @@ export function effectsOf(filter: RequestFilter, circumstances: Circumstances): 
   const premises = premisesOfAddresses("request", ranges, circumstances.network);
   return { ...own, cases: own.cases.map((each) => restingOn(premises, each)) };
 }
+
+/** The effects of a filter's configuration alone. */
+export const plainEffectsOf = (filter: RequestFilter): Effects =>
+  effectsOf({ ...filter, except: [] }, circumstancesOf(undefined, {}));
 
 function effectsOfConfig(filter: RequestFilter, circumstances: Circumstances): Effects {
   const type = shortNameOf(filter.filter);
@@ -195,7 +201,12 @@ function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Eff
     ...only("guards"),
   ];
   const isExact = !circumstances.isSecret && decidesByAddress(rules);
-  return { cases, status: 403, admits: { when: passing(rules, "sender", circumstances), isExact } };
+  return {
+    cases,
+    status: 403,
+    admits: { when: passing(rules, "sender", circumstances), isExact },
+    methodTests: methodTestsOf(rules),
+  };
 }
 
 function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): readonly Case[] {

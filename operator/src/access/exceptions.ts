@@ -9,6 +9,7 @@ import {
   holdsFor,
   isStandIn,
   listsOfBackend,
+  mapRouteFilters,
   namespaceOfDestination,
   type Origin,
   type PathChange,
@@ -22,6 +23,7 @@ import {
 } from "../core/ir/index.ts";
 import { deepEqual } from "../core/lib/index.ts";
 import {
+  anyMethodBut,
   choosesClients,
   headersOf,
   isUnambiguousPath,
@@ -29,10 +31,13 @@ import {
   overridingHeaders,
   overridingHeadersOf,
   traitsOf,
+  unambiguousPath,
 } from "../filters/index.ts";
 import { allPaths, coversPaths, lower, overlap, takesAll, withoutSlash } from "./paths.ts";
-import { leadOf, maxRefusals } from "./rewrites.ts";
+import { leadOf } from "./leads.ts";
+import { createDetours, exceptedDetourOf, maxDetours } from "./rewrites.ts";
 import { type Rules, rulesOf, sharesBackend } from "./rules.ts";
+import { byPath, staysWithin, withoutOverride } from "./step.ts";
 
 /** `beside` gives the routes that forward to a backend of this one, or would if they worked. */
 type LazyRules = { readonly host: VirtualHost; readonly beside: (route: Route) => readonly Route[] };
@@ -48,6 +53,47 @@ export function createExceptionLimits(host: VirtualHost) {
   }
   return (entry: FilterException, filter: RequestFilter, route: Route): boolean =>
     leadsToGuarded(entry, filter, route, { host, beside }) || leavesItsRoute(entry, filter, route, { host, beside });
+}
+
+/** What a request that matches an exception must also pass, because a backend may read it in another way. */
+export function provisosOf({ methods, path, unless, isByRoute }: FilterException, filter: RequestFilter) {
+  const overrides = methods && traitsOf(filter).isGuard ? withoutOverride(anyMethodBut(methods)) : [];
+  const paths = unless && !isByRoute ? [byPath(unambiguousPath)] : path ? [staysWithin(path)] : [];
+  return {
+    ofMethod: { tests: overrides, cause: "an override header names another method" },
+    ofPath: { tests: paths, cause: "the backend may read the path as another" },
+  };
+}
+
+/** Narrows the exceptions of a host's guards, so that they hold for no request that is rewritten to a guarded path. */
+export function withDetours(host: VirtualHost): VirtualHost {
+  if (!host.routes.some(pathChangeOf)) return host;
+  const rules = rulesOf(host);
+  const detoursOf = createDetours(rules);
+  const found = rules.all.map((own) =>
+    detoursOf(own).flatMap((detour) =>
+      detour.excepting.flatMap((guard) => exceptedDetourOf(own, detour, rules).map((each) => ({ guard, each }))),
+    ),
+  );
+  function narrow<F extends RequestFilter>(filter: F, among: (typeof found)[number]): F {
+    const own = among.filter(({ guard }) => deepEqual(guard.filter?.origin, filter.origin));
+    if (own.length === 0 || filter.except === undefined) return filter;
+    const except = filter.except.map((entry) => {
+      const { routes: _routes, unless: _unless, isByRoute: _isByRoute, ...stated } = entry;
+      // An exception that holds on the guarded rule too opens nothing there.
+      const detours = own.flatMap(({ guard, each }) =>
+        holdsFor(entry, each.rule) && !guard.except.some((one) => deepEqual(one, stated)) ? each : [],
+      );
+      return detours.length > 0 ? { ...entry, detours } : entry;
+    });
+    return { ...filter, except };
+  }
+  const routes = host.routes.map((route, index) =>
+    found[index]?.length
+      ? mapRouteFilters(route, (list) => list.map((each) => narrow(each, found[index] ?? [])))
+      : route,
+  );
+  return { ...host, routes, ...(host.filters && { filters: host.filters.map((each) => narrow(each, found.flat())) }) };
 }
 
 const isFixed = ({ action }: Route): boolean => action.kind !== "forward" && !isStandIn(action);
@@ -110,7 +156,7 @@ function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Ro
   return guardsService || rules.beside(route).some((other) => !isOpen(other.match.path));
 }
 
-/** Whether a rule of a route that is excepted by name can reach a guarded rule's paths, and cannot refuse just those. */
+/** Whether a rule of a route that is excepted by name can reach a guarded rule's paths, and we cannot guard just those. */
 function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
   if (entry.routes === undefined || entry.path !== undefined || !choosesClients(traitsOf(filter))) return false;
   const [own, change, isOwner] = [
@@ -151,8 +197,8 @@ function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Ro
     .map((other) => ({ ...leadOf(route, other), isPlain: other.match.method === undefined }))
     .filter(({ kind }) => kind !== "none");
   // Another team's route opens no part of a guarded Service.
-  if (leads.length > (isOwner || !isOfService(filter, route) ? maxRefusals : 0)) return true;
-  return leads.some((lead) => lead.kind === "unknown" || (lead.kind === "whole" && lead.isPlain));
+  if (leads.length > (isOwner || !isOfService(filter, route) ? maxDetours : 0)) return true;
+  return leads.some((lead) => (lead.kind === "unknown" && !lead.paths) || (lead.kind === "whole" && lead.isPlain));
 }
 
 /** Whether a route's author can make it set one of these request headers. */

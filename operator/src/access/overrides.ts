@@ -11,10 +11,12 @@ import {
   type Route,
   wayOf,
 } from "../core/ir/index.ts";
+import { escapeRegex } from "../core/lib/index.ts";
 import {
   anyMethodBut,
   choosesClients,
   externalAuth,
+  fitsEnvoy,
   headersOf,
   isOf,
   lua,
@@ -25,11 +27,14 @@ import {
   traitsOf,
   unambiguousPath,
 } from "../filters/index.ts";
-import { accepts } from "./conditions/sample.ts";
+import type { Test } from "./conditions/condition.ts";
+import { holds } from "./conditions/sample.ts";
+import { plainEffectsOf } from "./effects.ts";
+import type { MethodTest } from "./rbac.ts";
 import { coversPaths, takesAll, withoutSlash } from "./paths.ts";
 import { admitsOthers, guardOf } from "./route-guards.ts";
 import { bypasses, newHostOf, type Rule, type Rules, sharesBackend } from "./rules.ts";
-import { atPaths, byPath, narrowed, type Step } from "./step.ts";
+import { atPaths, byPath, narrowed, type Step, withQuery } from "./step.ts";
 import { testsDecidingAt } from "./verdict.ts";
 
 /** A pattern for the values of an override that name this method. */
@@ -84,12 +89,22 @@ export const unjudgedOverrides = (step: Step, filters: Filters): readonly Step[]
         ".+",
         overridingHeaders.method.filter((name) => !sent.includes(name)),
       );
-    const tests = testsDecidingAt(filter).filter(({ on }) => on === "method");
+    const tests: readonly MethodTest[] =
+      plainEffectsOf(filter).methodTests ??
+      testsDecidingAt(filter).flatMap((when) => (when.on === "method" ? { when } : []));
     if (tests.length === 0) return [];
-    const likePost = methods.filter((each) => tests.every((test) => accepts(test, each) === accepts(test, "POST")));
+    const results = (method: string) => tests.map(({ when }) => holds(when, new Map([["method", [method]]]))).join();
+    const likePost = methods.filter((each) => results(each) === results("POST"));
+    const paths = tests.flatMap((each) => each.paths?.map(patternOf) ?? ".*").join("|");
+    const where = tests.every((each) => each.paths) && !filter.hasSecrets && fitsEnvoy(paths) ? [byPath(paths)] : [];
     const isUnlike = { header: ":method", pattern: likePost.join("|"), isNegated: true };
-    return [...refusing(anyMethodBut(likePost)), ...refusing(".+").map((each) => narrowed(each, isUnlike))];
+    return [...refusing(anyMethodBut(likePost)), ...refusing(".+").map((each) => narrowed(each, isUnlike))].map(
+      (each) => narrowed(each, ...where),
+    );
   });
+
+const patternOf = ({ by, value }: Test): string =>
+  by === "regex" ? withQuery(value) : `${escapeRegex(value)}${by === "exact" ? String.raw`(?:\?.*)?` : ".*"}`;
 
 /** The filters of a rule, with those of the listener that except some routes. */
 export const filtersAt = ({ host }: Rules, route: Route): Filters => [
@@ -115,23 +130,31 @@ const headersDecidingIn = (filters: Filters): readonly string[] =>
 export function createHeaderRemoval(rules: Rules) {
   const { filters = [] } = rules.host;
   const ofListener = headersDecidingIn(filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute)));
-  // A guard of the listener that excepts some routes still applies to the paths that no route takes.
-  const hasRest = !rules.all.some(({ route }) => takesAll(route.match));
-  const ofRest = filters.flatMap((each) => (hasRest && each.except?.some(({ routes }) => routes) ? guardOf(each) : []));
+  // A guard of the listener that excepts some routes still applies to the paths that no route takes. Another namespace's
+  // rule for all paths changes that only if it is excepted too.
+  const ofRest = { some: filters.flatMap((each) => (each.except?.some(({ routes }) => routes) ? guardOf(each) : [])) };
+  const complete = rules.all.filter(({ route }) => takesAll(route.match));
+  const hasRest = ({ route: { origin } }: Rule) =>
+    !complete.some(({ route, guards }) => route.origin.namespace === origin.namespace || admitsOthers(guards, ofRest));
   const guarded = rules.all.flatMap((rule) =>
-    rule.guards.some.length > 0 ? rule.destinations.map((at) => ({ rule, at })) : [],
+    rule.guards.some.length > 0 ? [...new Set([...rule.destinations, ...rule.named])].map((at) => ({ rule, at })) : [],
   );
   // Most rules of a large host have the same guards, and one of them can stand for the others.
   const kindOf = ({ rule, at }: (typeof guarded)[number]) => {
     const { namespace } = rule.route.origin;
     const guards = rule.guards.some.map(({ id, except }) => [id, except]);
-    return JSON.stringify([namespace, namespaceOfDestination(at) === namespace || at, newHostOf(rule), guards]);
+    return JSON.stringify([
+      namespace,
+      (namespaceOfDestination(at) === namespace && rule.named.includes(at)) || at,
+      newHostOf(rule),
+      guards,
+    ]);
   };
   const byNamespace = Map.groupBy(new Map(guarded.map((each) => [kindOf(each), each])).values(), ({ at }) =>
     namespaceOfDestination(at),
   );
   const skipsGuard = (own: Rule) =>
-    admitsOthers(own.guards, { some: ofRest }) ||
+    (admitsOthers(own.guards, ofRest) && hasRest(own)) ||
     own.destinations
       .flatMap((at) => byNamespace.get(namespaceOfDestination(at)) ?? [])
       .some(({ rule }) => admitsOthers(own.guards, rule.guards) && sharesBackend(own, rule, true));

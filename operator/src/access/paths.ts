@@ -1,6 +1,8 @@
 // How the paths of two matches relate, as far as their texts tell without a search.
 import { matchesByPathAlone, type PathMatch, type RouteMatch } from "../core/ir/index.ts";
 import { deepEqual, literalPrefix } from "../core/lib/index.ts";
+import { conditionOfPath } from "./conditions/matchers.ts";
+import { accepts } from "./conditions/sample.ts";
 
 export const allPaths: PathMatch = { kind: "prefix", value: "/" };
 
@@ -15,6 +17,8 @@ export function coversPaths(outer: PathMatch, inner: PathMatch): boolean {
   return outer.value === "/" || (inner.kind !== "regex" && `${inner.value}/`.startsWith(`${outer.value}/`));
 }
 
+export const takesPath = (match: PathMatch, path: string): boolean => accepts(conditionOfPath(match), path);
+
 /** Whether a match is sure to take all requests for these paths. */
 export const takesAll = (match: RouteMatch, paths: PathMatch = allPaths): boolean =>
   matchesByPathAlone(match) && coversPaths(match.path, paths);
@@ -25,6 +29,10 @@ export const overlap = (left: PathMatch | undefined, right: PathMatch): boolean 
   [left.kind, right.kind].includes("regex") ||
   coversPaths(left, right) ||
   coversPaths(right, left);
+
+/** The text with which the paths of a match start, in their usual case. */
+export const literalOf = ({ kind, value }: { readonly kind: string; readonly value: string }): string =>
+  kind === "regex" ? literalPrefix(value.replace("(?i)", "")) : value;
 
 /** What all paths of a match start with, once a slash is appended to them. */
 export const startOf = ({ kind, value }: PathMatch): string =>

@@ -9,10 +9,11 @@ import {
 import { deepEqual } from "../core/lib/index.ts";
 import { matchesHeader } from "../core/replay/index.ts";
 import { claimsNamespace } from "../filters/index.ts";
-import { all, always, any, type Condition, never, not, test } from "./conditions/condition.ts";
+import { all, always, any, type Condition, never, not, type Test, test } from "./conditions/condition.ts";
 import { conditionOfHeader, conditionOfString, pathPrefix } from "./conditions/matchers.ts";
 import { type AddressSource, isWide } from "./premises.ts";
 
+type Rules = Pick<RBAC, "action" | "policies">;
 type Term = Permission["rule"] | Principal["identifier"];
 
 /**
@@ -27,12 +28,14 @@ export type Client = "everyone" | "stranger" | "clever stranger" | "someone" | "
 type Setting = {
   /** Whether the filter has values from a Secret, which no condition may show. */
   readonly isSecret: boolean;
+  /** Set if the request has whichever method helps. */
+  readonly isByPath?: true;
   /** The sources for which a stranger has whichever address helps. */
   readonly forged?: readonly AddressSource[];
 };
 
 /** The requests with which this client passes. */
-export function passing(rules: RBAC, client: Client, setting: Setting): Condition {
+export function passing(rules: Rules, client: Client, setting: Setting): Condition {
   if (client !== "stranger" && client !== "clever stranger") return passingFrom(undefined, rules, client, setting);
   const [ipv4, ipv6] = [passingFrom(4, rules, client, setting), passingFrom(6, rules, client, setting)];
   return deepEqual(ipv4, ipv6) ? ipv4 : any([ipv4, ipv6]);
@@ -41,11 +44,11 @@ export function passing(rules: RBAC, client: Client, setting: Setting): Conditio
 /** `family` is that of the client's address. No address avoids both `0.0.0.0/0` and `::/0`. */
 function passingFrom(
   family: 4 | 6 | undefined,
-  { action, policies }: RBAC,
+  { action, policies }: Rules,
   client: Client,
   setting: Setting,
 ): Condition {
-  const { isSecret } = setting;
+  const { isSecret, isByPath } = setting;
   /** `helps` is the value of the term that lets the request pass. */
   function evaluate(term: Term, helps: boolean): Condition {
     const parts = partsOf(term);
@@ -57,7 +60,8 @@ function passingFrom(
       return term.case?.startsWith("and") ? all(operands) : (asSegments(operands) ?? any(operands));
     }
     if (!isSecret && term.case === "urlPath") return conditionOfString("path", term.value.rule.value);
-    if (!isSecret && term.case === "header" && term.value.name === ":method") return conditionOfHeader(term.value);
+    if (!isSecret && !isByPath && term.case === "header" && term.value.name === ":method")
+      return conditionOfHeader(term.value);
     const sent = client === "sender" && !isSecret ? conditionOfSender(term) : undefined;
     if (sent !== undefined) return sent;
     return (isInWholeFamily(term, family) ?? assume(term, client, helps, setting)) ? always : never;
@@ -111,6 +115,39 @@ function sourceIn(term: Term): AddressSource | undefined {
   if (term.case === "sourceIp") return "connection";
   const isPlace = term.case === "header" && term.value.name.startsWith("x-gatewright-");
   return term.case === "remoteIp" || isPlace ? "request" : undefined;
+}
+
+/** A part of a policy that asks only for the method, and the paths beyond which it does not matter. */
+export type MethodTest = { readonly when: Condition; readonly paths?: readonly Test[] };
+
+export function methodTestsOf({ policies }: Rules): readonly MethodTest[] {
+  const ofMethod = (term: Term) =>
+    term.case === "header" && term.value.name === ":method" ? conditionOfHeader(term.value) : [];
+  function pathsIn(term: Term): readonly Test[] | undefined {
+    if (term.case === "urlPath") return [conditionOfString("path", term.value.rule.value)];
+    const parts = term.case === "orRules" ? (partsOf(term) ?? []).map(pathsIn) : [undefined];
+    return parts.every((each) => each !== undefined) ? parts.flat() : undefined;
+  }
+  function testsAmong(terms: readonly Term[], isOr: boolean, outer?: readonly Test[]): readonly MethodTest[] {
+    const [own, paths] = [terms.flatMap(ofMethod), outer ?? (isOr ? undefined : terms.map(pathsIn).find(Boolean))];
+    const inner = terms.flatMap((term) => {
+      const negated =
+        term.case === "notRule" ? term.value.rule : term.case === "notId" ? term.value.identifier : undefined;
+      const parts = negated ? [negated] : partsOf(term);
+      return parts ? testsAmong(parts, !term.case?.startsWith("and"), paths) : [];
+    });
+    return [...(own.length > 0 ? [{ when: isOr ? any(own) : all(own), ...(paths && { paths }) }] : []), ...inner];
+  }
+  return Object.values(policies).flatMap((policy) => [
+    ...testsAmong(
+      policy.permissions.map(({ rule }) => rule),
+      true,
+    ),
+    ...testsAmong(
+      policy.principals.map(({ identifier }) => identifier),
+      true,
+    ),
+  ]);
 }
 
 /** The ranges by which the rules admit clients, for each source that they use. The easiest to forge comes first. */

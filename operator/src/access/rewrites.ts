@@ -1,54 +1,44 @@
-// A rule that rewrites `/de` to `/` would serve `/de/admin` without the guard that `/admin` has at the same backend. That
-// guard would see the wrong path, so the rule refuses those requests. A rule that rewrites to a part of a guarded rule opens
-// that part, as a more specific rule would.
-import { isStandIn, type PathChange, pathChangeOf, type PathMatch, type Route } from "../core/ir/index.ts";
-import { deepEqual } from "../core/lib/index.ts";
-import { ignoringParameters, inAnyCase, isUnambiguousPath, leavingPrefix, unambiguousPath } from "../filters/index.ts";
-import { conditionOfPath } from "./conditions/matchers.ts";
-import { holds } from "./conditions/sample.ts";
-import { filtersAt, naming, overridden } from "./overrides.ts";
-import { allPaths, coversPaths, lower, overlap, startOf, withoutSlash } from "./paths.ts";
-import { isExact, type Leading, pathsAtBackend, pathsLeadingTo } from "./rewritten-paths.ts";
-import { admitsOthers, lostGuards } from "./route-guards.ts";
-import { bypasses, type Opening, openingsOf, type Rule, type Rules } from "./rules.ts";
-import { alsoMatching, byPath, narrowed, type Step, withoutOverride, withQuery } from "./step.ts";
+// A rule that rewrites `/de` to `/` would serve `/de/admin` without the guard that `/admin` has at the same backend. So those
+// requests must pass that guard, and are refused if it would misjudge their path. A rule that rewrites to a part of a
+// guarded rule opens that part, as a more specific rule would.
+import {
+  type ExceptedDetour,
+  filtersOfRule,
+  hasValueConditions,
+  isStandIn,
+  maxRegexProgramSize,
+  type PathChange,
+  pathChangeOf,
+  type PathMatch,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+} from "../core/ir/index.ts";
+import { deepEqual, regexProblem } from "../core/lib/index.ts";
+import { keepsPath, leavingPrefix, ignoringParameters, shortNameOf, unambiguousPath } from "../filters/index.ts";
+import { never } from "./conditions/condition.ts";
+import { plainEffectsOf } from "./effects.ts";
+import { type Lead, leadOf, targetOf } from "./leads.ts";
+import { asksServer, filtersAt, naming, overridden } from "./overrides.ts";
+import { allPaths, coversPaths, lower, overlap, takesPath } from "./paths.ts";
+import { isExact, pathsAtBackend, pathsLeadingTo } from "./rewritten-paths.ts";
+import { admitsOthers, type Guard, lostGuards } from "./route-guards.ts";
+import { bypasses, type Opening, openingsOf, type Rule, type Rules, rulesOf } from "./rules.ts";
+import { alsoMatching, byPath, narrowed, type Step, stepOf, withoutOverride, withQuery } from "./step.ts";
+import { testsDecidingAt } from "./verdict.ts";
 
-/** Each refusal is a route of Envoy. Beyond this number, a rule only gets the warning. */
-export const maxRefusals = 64;
-
-const targetOf = (route: Route) => pathsAtBackend(route.match.path, pathChangeOf(route));
-
-/**
- * Where a rewrite leads. With `part`, it names a part of a guarded rule's paths. With `some`, those of its own paths that
- * match the pattern lead there. With `whole`, it serves just what the guarded rule does.
- */
-export type Lead = { readonly kind: "none" | "part" | "whole" | "unknown" | "some"; readonly pattern?: string };
-
-export function leadOf(own: Route, guarded: Route): Lead {
-  const [{ path }, change, result, target] = [own.match, pathChangeOf(own), targetOf(own), targetOf(guarded)];
-  if (change === undefined || deepEqual([path, change], [guarded.match.path, pathChangeOf(guarded)]))
-    return { kind: "none" };
-  // Envoy does not normalize a rewritten path, so a backend may read `/public/..` as `/`.
-  const [start = ""] = change.kind === "regex" ? change.substitution.split("\\") : [change.value];
-  if (target === undefined || !isUnambiguousPath(start)) return { kind: "unknown" };
-  const reach = lower(result ?? { kind: "prefix", value: start.replace(/\/[^/]*$/, "") || "/" });
-  if (isExact(path, change) && !overlap(reach, lower(target))) return { kind: "none" };
-  const leading = pathsLeadingTo(target, path, change);
-  if (leading.kind !== "all" && !coversPaths(lower(target), reach)) return partly(leading);
-  if (reach.kind !== "prefix" || !coversPaths(reach, lower(target))) return { kind: "part" };
-  return result && path.kind === "prefix" ? { kind: "whole", pattern: ".*" } : { kind: "unknown" };
-}
-
-function partly(leading: Leading): Lead {
-  const pattern = leading.kind === "some" ? ignoringParameters(inAnyCase(leading.pattern)) : undefined;
-  return pattern ? { kind: "some", pattern } : { kind: leading.kind === "none" ? "none" : "unknown" };
-}
+/** Each detour costs Envoy a route or a test. Beyond this number, a rule only gets the warning. */
+export const maxDetours = 64;
 
 export type Detour = {
   readonly past: Rule;
-  /** A pattern for the paths that the rule refuses. */
-  readonly refused?: string;
-  /** Set if the rule's author need not hear of it: only odd spellings and overrides are refused. */
+  /** The paths that lead there, as a pattern and in their usual spelling. If undefined, they are served as they are. */
+  readonly paths?: { readonly pattern: string; readonly usual: PathMatch };
+  /** The guards whose exception does not hold for these paths. */
+  readonly excepting: readonly Guard[];
+  /** Set if the rule lacks other guards. It then runs the filters of `past` for these paths, or refuses them. */
+  readonly remedy?: "borrow" | "refuse";
+  /** Set if the rule's author need not hear of it: only odd spellings and overrides are concerned. */
   readonly isSettled?: boolean;
 };
 
@@ -66,37 +56,57 @@ export function createDetours(rules: Rules): (own: Rule) => readonly Detour[] {
           .toSorted((left, right) => left.index - right.index)
           .values()
           .flatMap((past) => (bypasses(own, past) ? detourOf(own, past, rules) : []))
-          .take(maxRefusals + 1)
-          .map((detour, index) => (index < maxRefusals ? detour : { past: detour.past }))
-          .toArray();
+          .take(maxDetours + 1)
+          .map((detour, index): Detour => (index < maxDetours ? detour : { past: detour.past, excepting: [] }))
+          .toArray()
+          .map((detour, index, all) =>
+            detour.remedy === "borrow" && all.slice(index + 1).some((later) => isStricter(later.past, detour.past))
+              ? { ...detour, remedy: "refuse" }
+              : detour,
+          );
+}
+
+/** A backend may heed case below a wider rule, and then read `/admin/HELP` as a page of `/admin`. */
+function isStricter(wider: Rule, own: Rule): boolean {
+  const [one = allPaths, other = allPaths] = [targetOf(wider.route), targetOf(own.route)];
+  return overlap(lower(one), lower(other)) && admitsOthers(own.guards, wider.guards);
 }
 
 function detourOf(own: Rule, past: Rule, rules: Rules): readonly Detour[] {
-  const [{ match, origin }, target] = [own.route, targetOf(past.route)];
-  if (target === undefined || deepEqual(origin, past.route.origin)) return [];
-  const { kind, pattern } = leadOf(own.route, past.route);
+  if (targetOf(past.route) === undefined || deepEqual(own.route.origin, past.route.origin)) return [];
+  const lead = leadOf(own.route, past.route);
+  const { kind, paths } = lead;
   if (kind === "none") return [];
-  const { method } = past.route.match;
-  const isOtherMethod = method !== undefined && (match.method ?? method) !== method;
-  const isSettled = isOtherMethod || (kind === "some" && hasOwnRule(own.route, target, rules));
+  const isSettled = isOdd(own, past, lead, rules);
+  const { skipped = [], lacked = [] } = lossesOf(own, past, rules);
+  // An exception that leads to a whole rule holds only if it names the new paths too, and then its author means it.
+  const excepting = kind === "whole" && !past.route.match.method ? [] : skipped;
   // Two logins of different kinds are two ways in, and neither admits strangers.
   const isLaxer = !own.guards.isGuarded || !admitsOthers(past.guards, own.guards);
-  const skipped = skippedGuards(own, past, rules);
-  // An exception that leads to a whole rule holds only if it names the new paths too, and then its author means it.
-  const isMeant = kind === "whole" && method === undefined;
-  const refuses = skipped.some((isSkipped) => (isSkipped ? !isMeant : isLaxer));
-  if (pattern !== undefined && refuses) return [{ past, refused: pattern, isSettled }];
+  if (paths && isLaxer && lacked.length > 0 && kind !== "unknown")
+    return [{ past, paths, excepting, isSettled, remedy: canBorrow(own, past, lacked) ? "borrow" : "refuse" }];
+  if (paths && excepting.length > 0) return [{ past, paths, excepting, isSettled }];
   const isTold = kind === "some" || (isLaxer && !isStandIn(past.route.action) && !isUsualPart(own, past, kind));
-  return isTold && !isSettled ? [{ past }] : [];
+  return isTold && !isSettled ? [{ past, excepting: [] }] : [];
 }
 
-/** For each guard that a rule lacks, whether that is by an exception. */
-const skippedGuards = (own: Rule, past: Rule, rules: Rules): readonly boolean[] =>
-  lostGuards(own.guards, past.guards)
-    .filter(({ choosesClients }) => choosesClients)
-    .map(({ filter }) =>
-      filtersAt(rules, own.route).some(({ except, origin }) => except && deepEqual(origin, filter?.origin)),
-    );
+/** The guards of `past` that a rule has `skipped` by an exception, and those that it has `lacked` anyway. */
+const lossesOf = (own: Rule, past: Rule, rules: Rules) =>
+  Object.groupBy(
+    lostGuards(own.guards, past.guards).filter(({ choosesClients }) => choosesClients),
+    ({ filter }) =>
+      filtersAt(rules, own.route).some((each) => each.except && deepEqual(each.origin, filter?.origin))
+        ? "skipped"
+        : "lacked",
+  );
+
+/** Whether only an override takes a detour, or a spelling that the rule for its usual path does not take. */
+function isOdd(own: Rule, past: Rule, { kind, paths }: Lead, { all }: Rules): boolean {
+  const { method } = past.route.match;
+  if (method !== undefined && (own.route.match.method ?? method) !== method) return true;
+  if (kind !== "some" || paths === undefined) return false;
+  return all.find((each) => each === own || takesPath(each.route.match.path, paths.example)) !== own;
+}
 
 /** The usual way to open a part of a guarded application is a rule for that part. */
 const isUsualPart = ({ route }: Rule, { route: past }: Rule, kind: Lead["kind"]): boolean =>
@@ -104,53 +114,101 @@ const isUsualPart = ({ route }: Rule, { route: past }: Rule, kind: Lead["kind"])
   !deepEqual(targetOf(past), targetOf(route)) &&
   (deepEqual(targetOf(past), allPaths) || coversPaths(past.match.path, route.match.path));
 
-/** Whether an earlier rule takes the usual spelling of the path that leads to the target. */
-function hasOwnRule(route: Route, target: PathMatch, { host }: Rules): boolean {
-  const start = (path: PathMatch) => withoutSlash(startOf({ ...path, value: path.value.replace("(?i)", "") }));
-  const rest = start(target).slice(targetOf(route)?.value.length);
-  const sent = new Map([["path", [`${start(route.match.path)}/${rest}`.replaceAll(/\/+/g, "/")]]]);
-  return host.routes.find((each) => each === route || holds(conditionOfPath(each.match.path), sent)) !== route;
+/** Whether the filters of `past` can take the place of a rule's: they must include these, and not depend on the path. */
+function canBorrow({ route, guards }: Rule, past: Rule, lacked: readonly Guard[]): boolean {
+  const filters = filtersOfRule(past.route);
+  const isAmong = (own?: RequestFilter) => filters.some((each) => deepEqual(each.origin ?? each, own?.origin ?? own));
+  const isBlind = (filter: RequestFilter) =>
+    keepsPath(filter) &&
+    !asksServer(filter) &&
+    shortNameOf(filter.filter) !== "cache" &&
+    testsDecidingAt(filter).length === 0 &&
+    plainEffectsOf(filter).cases.every(({ effect, when }) => effect !== "unknown" || when === never) &&
+    !filter.except?.some(({ path, detours }) => detours ?? (path && overlap(path, route.match.path)));
+  return (
+    past.route.action.kind === "forward" &&
+    past.route.origin.namespace === route.origin.namespace &&
+    !admitsOthers(past.guards, guards) &&
+    [...filtersOfRule(route), ...lacked.map(({ filter }) => filter)].every(isAmong) &&
+    filters.every(isBlind)
+  );
 }
 
-/** The steps that precede a `step` of a rule: for each detour those that serve what is open, and then its refusal. */
-export const stepsOfDetours = (
-  step: Step,
-  own: Rule,
-  detours: readonly Detour[],
-  rules: Rules,
-  maxOpenings: number,
-): readonly Step[] =>
-  detours.flatMap(({ past, refused }) => {
-    const change = pathChangeOf(own.route);
-    if (refused === undefined || change === undefined) return [];
-    const { marks: _marks, method, ...match } = past.route.match;
-    const refusals = alsoMatching(narrowed({ ...step, refusal: "guarded-rewrite" }, byPath(refused)), match);
-    const openings = isExact(own.route.match.path, change)
-      ? openingsOf(own, past, rules).slice(0, Math.ceil(maxOpenings / detours.length))
-      : [];
-    return [
-      ...openings.flatMap((opening) => stepsOfOpening(step, own.route, change, opening, past.route)),
-      ...refusals.flatMap((each) =>
-        method
-          ? [
-              ...alsoMatching(each, { ...past.route.match, headers: [], queryParams: [] }),
-              ...overridden(each, naming(method)),
-            ]
-          : each,
-      ),
-    ];
+const borrowing = (own: Route, { name, filters, extensions, extensionNamespaces }: Route): Route => ({
+  ...own,
+  name: `${own.name} like ${name}`,
+  extensions,
+  ...(filters && { filters }),
+  ...(extensionNamespaces && { extensionNamespaces }),
+});
+
+/** The routes of a host, and their copies with the filters of other rules. Each of Envoy's routes has the name of one. */
+export function routesServedOn(host: VirtualHost): readonly Route[] {
+  if (!host.routes.some(pathChangeOf)) return host.routes;
+  const rules = rulesOf(host);
+  const detoursOf = createDetours(rules);
+  return rules.all.flatMap((rule) => [
+    rule.route,
+    ...detoursOf(rule).flatMap(({ past, remedy }) => (remedy === "borrow" ? borrowing(rule.route, past.route) : [])),
+  ]);
+}
+
+/** The parts of a rule's `step` that take a detour, and those among them that the host leaves open. */
+function partsOf(step: Step, own: Rule, { past, paths }: Detour, rules: Rules, maxOpenings: number) {
+  const change = pathChangeOf(own.route);
+  if (paths === undefined || change === undefined) return { open: [], guarded: [] };
+  const { marks: _marks, method, ...match } = past.route.match;
+  const openings = isExact(own.route.match.path, change) ? openingsOf(own, past, rules).slice(0, maxOpenings) : [];
+  const guarded = alsoMatching(narrowed(step, byPath(paths.pattern)), match).flatMap((each) =>
+    method
+      ? [...alsoMatching(each, { ...match, method, headers: [], queryParams: [] }), ...overridden(each, naming(method))]
+      : each,
+  );
+  const opened = (each: Step) => openings.flatMap((one) => stepsOfOpening(each, own.route, change, one, past.route));
+  return { open: guarded.flatMap(opened), guarded };
+}
+
+/** The steps that precede a `step` of a rule: for each detour those that serve what is open, and then its remedy. */
+export const stepsOfDetours = (step: Step, own: Rule, detours: readonly Detour[], rules: Rules, maxOpenings: number) =>
+  detours.flatMap((detour): readonly Step[] => {
+    const { remedy, past } = detour;
+    if (remedy === undefined) return [];
+    const { open, guarded } = partsOf(step, own, detour, rules, Math.ceil(maxOpenings / detours.length));
+    const remedied = (each: Step): Step =>
+      remedy === "borrow"
+        ? { ...each, route: borrowing(each.route, past.route), lender: past.index }
+        : { ...each, refusal: "guarded-rewrite" };
+    return [...open, ...guarded.map(remedied)];
   });
+
+/** The requests of a detour, as an exception can test them. Where it cannot, the guard runs. */
+export function exceptedDetourOf(own: Rule, detour: Detour, rules: Rules): readonly ExceptedDetour[] {
+  const step = stepOf({ ...own, route: { ...own.route, match: { path: allPaths, headers: [], queryParams: [] } } });
+  const parts = partsOf(step, own, detour, rules, maxDetours / 4);
+  const testsOf = (steps: readonly Step[]) =>
+    steps
+      .map(({ narrowing, route: { match } }) =>
+        match.method ? [...narrowing, { header: ":method", pattern: match.method }] : narrowing,
+      )
+      .filter((tests) => tests.every(({ pattern }) => regexProblem(pattern, maxRegexProgramSize) === undefined));
+  const open = testsOf(parts.open.filter(({ route: { match } }) => !hasValueConditions(match) && !match.marks));
+  const [guarded, { method }] = [testsOf(parts.guarded), detour.past.route.match];
+  if (guarded.length === 0 || detour.paths === undefined) return [];
+  return [{ rule: own.route.origin, guarded, open, shown: { path: detour.paths.usual, ...(method && { method }) } }];
+}
 
 function stepsOfOpening(step: Step, own: Route, change: PathChange, { match, of }: Opening, past: Route) {
   const [target, guarded] = [pathsAtBackend(match.path, pathChangeOf(of ?? past)), targetOf(past)];
   const isRewritten = pathChangeOf(of ?? past) !== undefined;
   // We know where a rewritten path arrives only for a rule that names a part of the guarded one.
   const isPart = of && target && guarded && coversPaths(past.match.path, match.path) && !coversPaths(target, guarded);
-  if (target === undefined || (isRewritten && !isPart)) return [];
+  const isWhole = of === undefined && deepEqual(match.path, past.match.path);
+  if (target === undefined || (isRewritten && !isPart && !isWhole)) return [];
   const leading = pathsLeadingTo(target, own.match.path, change);
-  if (leading.kind !== "some") return [];
-  const pattern = target.kind === "regex" ? ignoringParameters(leading.pattern) : withQuery(leading.pattern);
+  if (leading.kind !== "some" && leading.kind !== "all") return [];
+  const paths = leading.kind === "some" ? leading.pattern : ".*";
+  const pattern = target.kind === "regex" ? ignoringParameters(paths) : withQuery(paths);
   const isPlain = target.kind === "regex" ? byPath(unambiguousPath) : byPath(leavingPrefix, true);
-  const overrides = match.method === undefined ? [] : withoutOverride;
+  const overrides = match.method === undefined ? [] : withoutOverride();
   return pattern === undefined ? [] : alsoMatching(narrowed(step, byPath(pattern), isPlain, ...overrides), match);
 }

@@ -11,7 +11,7 @@ import {
 import { deepEqual } from "../core/lib/index.ts";
 import { choosesClients, isEnvoyFilter, isOf, knownFilters, lua, traitsOf } from "../filters/index.ts";
 import { circumstancesOf } from "./effects.ts";
-import { lower, overlap } from "./paths.ts";
+import { coversPaths, lower, overlap } from "./paths.ts";
 import { whoPasses } from "./verdict.ts";
 
 export type Guard = {
@@ -83,12 +83,16 @@ export function createGuards({ routes, filters: ofListener = [] }: VirtualHost):
     ]);
     const some = ways.flat();
     return {
-      some,
+      some: some.filter((guard) => !isOpenOn(route, guard)),
       all: some.filter((guard) => ways.every((guards) => enforces(guards, guard))),
       isGuarded: verdicts.every(({ access }) => access === "guarded"),
     };
   };
 }
+
+/** Whether a guard excepts all paths of a route, for everybody. */
+const isOpenOn = ({ match }: Route, { except }: Guard): boolean =>
+  except.some(({ path, ...rest }) => path && Object.keys(rest).length === 0 && coversPaths(path, match.path));
 
 /** A script refuses a request by a response of its own, by an error, or by replacing the status. */
 export const onlyChanges = (filter: RequestFilter): boolean =>

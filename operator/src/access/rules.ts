@@ -22,6 +22,8 @@ export type Rule = {
   readonly guards: Guards;
   /** The backends that the rule's guards protect. */
   readonly destinations: readonly string[];
+  /** The same, but without the routes of other namespaces. Only these backends stand for others with the same pods. */
+  readonly named: readonly string[];
 };
 
 export type Rules = {
@@ -33,22 +35,31 @@ export type Rules = {
 
 export function rulesOf(host: VirtualHost): Rules {
   const guardsOf = createGuards(host);
-  const all = host.routes.map((route, index) => ({
-    route,
-    index,
-    start: startOf(route.match.path),
-    guards: guardsOf(route),
+  const all = host.routes.map((route, index) => {
     // A login's callback or logout stands for no path of a backend.
-    destinations: route.origin.kind === "HTTPFilter" ? [] : (destinationsOf(route) ?? refusedBy(route, index, host)),
-  }));
+    const own =
+      route.origin.kind === "HTTPFilter" ? [] : (destinationsOf(route) ?? (isRefusal(route) ? undefined : []));
+    const later = own ? [] : host.routes.slice(index + 1);
+    const destinations = own ?? refusedBy(route, later, host);
+    const named =
+      own ??
+      refusedBy(
+        route,
+        later.filter(({ origin }) => origin.namespace === route.origin.namespace),
+        host,
+      );
+    return { route, index, start: startOf(route.match.path), guards: guardsOf(route), destinations, named };
+  });
   let near: Rules["near"] | undefined;
   return { host, all, near: (rule) => (near ??= indexByStart(all))(rule) };
 }
 
+const isRefusal = ({ action }: Route): boolean =>
+  action.kind === "respond" && (isStandIn(action) || [401, 403, 404].includes(action.status));
+
 /** A fixed refusal guards the backends that would otherwise get its paths, unless they are another team's. */
-function refusedBy({ action, match, origin }: Route, index: number, { routes, proxy }: VirtualHost): readonly string[] {
-  if (action.kind !== "respond" || !(isStandIn(action) || [401, 403, 404].includes(action.status))) return [];
-  const later = routes.slice(index + 1).filter((each) => overlap(lower(each.match.path), lower(match.path)));
+function refusedBy({ match, origin }: Route, routes: readonly Route[], { proxy }: VirtualHost): readonly string[] {
+  const later = routes.filter((each) => overlap(lower(each.match.path), lower(match.path)));
   const end = later.findIndex((each) => each.action.kind === "forward" && takesAll(each.match, match.path));
   const owners = (route: Route, destination: string) => [
     route.origin.namespace,
@@ -71,8 +82,8 @@ export function sharesBackend(taker: Pick<Rule, "route" | "destinations">, guard
   const mayShare = (own: string, its: string) =>
     namespaceOfDestination(own) === namespaceOfDestination(its) &&
     [namespaceOfDestination(own), taker.route.origin.namespace].includes(namespace);
-  return taker.destinations.some((own) =>
-    guarded.destinations.some((its) => own === its || (sharesPods && mayShare(own, its))),
+  return taker.destinations.some(
+    (own) => guarded.destinations.includes(own) || (sharesPods && guarded.named.some((its) => mayShare(own, its))),
   );
 }
 

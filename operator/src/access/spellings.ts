@@ -6,10 +6,18 @@
 // Envoy's `ignore_path_parameters_in_path_matching` does not match `/a;x/b/c` to `/a/b`, and would change unguarded
 // rules too. Its `case_sensitive` would let an open `/Admin` take the requests of `/admin`. Refusing or removing all
 // parameters would break `;jsessionid`.
-import { matchesByPathAlone, type PathChange, type Route, type RouteAction } from "../core/ir/index.ts";
+import {
+  type HeaderTest,
+  matchesByPathAlone,
+  type PathChange,
+  type Route,
+  type RouteAction,
+} from "../core/ir/index.ts";
+import { deepEqual } from "../core/lib/index.ts";
 import {
   anyParameters,
   disguisingSlashes,
+  fitsEnvoy,
   ignoringParameters,
   inAnyCase,
   pathInAnyCase,
@@ -18,11 +26,9 @@ import {
   wholePathPattern,
 } from "../filters/index.ts";
 import { allPaths, coversPaths } from "./paths.ts";
-import { admitsOthers, satisfies } from "./route-guards.ts";
+import { admitsOthers, lostGuards, satisfies } from "./route-guards.ts";
 import { bypasses, type Rule, type Rules, sharesBackend } from "./rules.ts";
-import { atPaths, byPath, narrowed, type Step } from "./step.ts";
-
-export const stepOf = ({ index, route }: Rule): Step => ({ index, route, narrowing: [] });
+import { atPaths, byPath, type Step, stepOf } from "./step.ts";
 
 /** The later rules that may get a request for the same method. */
 export const rivalsOf = (own: Rule, { near }: Rules): readonly Rule[] =>
@@ -42,18 +48,21 @@ const areTwins = (own: Rule, { start, route: { match } }: Rule): boolean =>
 /** Whether a guarded rule can serve the requests of `taker` in its place. Where it checks clients, limits give way. */
 export const canServeFor = (guarded: Rule, taker: Rule): boolean =>
   satisfies(guarded.guards, taker.guards) ||
-  (admitsOthers(taker.guards, guarded.guards) && !admitsOthers(guarded.guards, taker.guards));
+  ((guarded.guards.isGuarded || admitsOthers(taker.guards, guarded.guards)) &&
+    !admitsOthers(guarded.guards, taker.guards));
 
 /** The step for the other spellings of a guarded rule's paths, where one of the `takers` would get them. */
 export function otherSpellings(own: Rule, takers: readonly Rule[]): Step {
   const { route } = own;
+  const canServeAll = takers.every((taker) => canServeFor(own, taker));
+  if (!hasSpellings(own)) return { ...stepOf(own), ...(!canServeAll && { refusal: "ambiguous-path" }) };
   const written = wholePathPattern(route.match.path);
   const wide = takers.some((taker) => bypasses(taker, own) && !areTwins(own, taker)) ? inAnyCase(written) : written;
   const pattern = ignoringParameters(wide);
   const ignoresCase = wide !== written && pattern !== undefined;
   const match = { ...route.match, path: { kind: "regex", value: pattern ?? anyParameters } } as const;
   const action = actionForSpellings(route, ignoresCase ? "(?i)" : "");
-  const canServe = pattern !== undefined && action !== undefined && takers.every((taker) => canServeFor(own, taker));
+  const canServe = pattern !== undefined && action !== undefined && canServeAll;
   return {
     index: own.index,
     route: { ...route, match, ...(action && { action }) },
@@ -63,21 +72,30 @@ export function otherSpellings(own: Rule, takers: readonly Rule[]): Step {
   };
 }
 
+/** If `taker` has all the guards and only excepts some paths from them, no other path needs the guarded rule. */
+export function whereSkipped(taker: Rule, guarded: Rule): readonly HeaderTest[] {
+  const paths = lostGuards(taker.guards, guarded.guards).flatMap(({ id, except }) => {
+    const own = taker.guards.all?.find((each) => each.id === id)?.except;
+    return (
+      own?.filter((entry) => !except.some((each) => deepEqual(each, entry))).map(({ path }) => path) ?? [undefined]
+    );
+  });
+  const pattern = paths.map((path = allPaths) => atPaths(path).pattern).join("|");
+  return paths.every(Boolean) && fitsEnvoy(pattern) ? [byPath(pattern)] : [];
+}
+
 const sparingTwins = (own: Rule, rivals: readonly Rule[]) =>
   rivals
     .filter((rival) => areTwins(own, rival) && matchesByPathAlone(rival.route.match))
     .map(({ route }) => atPaths(route.match.path, true));
 
-/** Refuses the paths that match a regex only through their parameters, as `/admin;.css` matches `.*\.css`. */
-export function disguisedPaths(own: Rule, rules: Rules): readonly Step[] {
-  const { kind, value } = own.route.match.path;
-  if (kind !== "regex" || !rivalsOf(own, rules).some((rival) => takesParameters(own, rival))) return [];
-  const refused = narrowed({ ...stepOf(own), refusal: "ambiguous-path" }, byPath(anyParameters));
-  const genuine = ignoringParameters(value);
-  if (genuine === undefined) return [refused];
+/** Tests for the paths that may match a regex only through their parameters, as `/admin;.css` matches `.*\.css`. */
+export function disguisesAs(regex: string): readonly (readonly HeaderTest[])[] {
+  const [hasParameters, genuine] = [byPath(anyParameters), ignoringParameters(regex)];
+  if (genuine === undefined) return [[hasParameters]];
   // `genuine` wrongly accepts a segment that has only parameters, and slashes that a backend reads differently.
-  const others = ["[^?]*/;[^/?]*/.*", disguisingSlashes(value) ?? []].flat().join("|");
-  return [narrowed(refused, byPath(genuine, true)), narrowed(refused, byPath(others))];
+  const others = ["[^?]*/;[^/?]*/.*", disguisingSlashes(regex) ?? []].flat().join("|");
+  return [byPath(genuine, true), byPath(others)].map((test) => [hasParameters, test]);
 }
 
 /** With `paths.case: Insensitive`, the step for a rule's path in other cases, unless a stricter rule or a twin has it. */
@@ -102,6 +120,10 @@ export function otherCases(own: Rule, rules: Rules): readonly Step[] {
 
 /** Whether a rule's paths have other spellings. */
 export const hasSpellings = ({ route }: Rule): boolean => !coversPaths(route.match.path, allPaths);
+
+/** A pattern for all spellings of a rule's paths. Undefined if it is too large. */
+export const spellingsOf = (rule: Rule): string | undefined =>
+  hasSpellings(rule) ? ignoringParameters(inAnyCase(wholePathPattern(rule.route.match.path))) : ".*";
 
 /** Undefined if a user's pattern rewrites the path: it might not match, and let the request reach other paths. */
 function actionForSpellings({ action, match }: Route, flag: string): RouteAction | undefined {

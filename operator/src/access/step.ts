@@ -1,7 +1,7 @@
 // What `access` tells `xds`: the routes of a host in the order in which Envoy must try them.
-import type { PathMatch, Route, RouteMatch } from "../core/ir/index.ts";
+import type { HeaderTest, PathMatch, Route, RouteMatch } from "../core/ir/index.ts";
 import { regexTokens } from "../core/lib/index.ts";
-import { overridingHeaders, wholePathPattern } from "../filters/index.ts";
+import { leavingPrefix, overridingHeaders, unambiguousPath, wholePathPattern } from "../filters/index.ts";
 import { allPaths, coversPaths } from "./paths.ts";
 
 /** Our own refusals, by the name that the access log gives their route. */
@@ -18,28 +18,35 @@ export const refusals = {
   "guarded-rewrite": { status: 403, cause: "its rule would rewrite the path to one that another rule guards" },
 } as const;
 
-/** A regex that a header of the request must match, or must not. A missing header matches none. */
-export type Narrowing = { readonly header: string; readonly pattern: string; readonly isNegated?: boolean };
-
 export type Step = {
   /** The index of the host's route from which `route` is made. */
   readonly index: number;
+  /** The index of another route, if `route` has its filters. */
+  readonly lender?: number;
   readonly route: Route;
-  readonly narrowing: readonly Narrowing[];
+  readonly narrowing: readonly HeaderTest[];
   /** Set if the route's requests are refused, and not served. */
   readonly refusal?: keyof typeof refusals;
   /** The request headers that the backend must not get, each with whether only its other spellings are meant. */
   readonly removed?: ReadonlyMap<string, boolean>;
 };
 
-export const narrowed = (step: Step, ...more: readonly Narrowing[]): Step => ({
+export const stepOf = ({ index, route }: Pick<Step, "index" | "route">): Step => ({ index, route, narrowing: [] });
+
+export const narrowed = (step: Step, ...more: readonly HeaderTest[]): Step => ({
   ...step,
   narrowing: [...step.narrowing, ...more],
 });
 
-export const byPath = (pattern: string, isNegated = false): Narrowing => ({ header: ":path", pattern, isNegated });
+export const byPath = (pattern: string, isNegated = false): HeaderTest => ({ header: ":path", pattern, isNegated });
 
-export const withoutOverride = overridingHeaders.method.map((header) => ({ header, pattern: ".+", isNegated: true }));
+/** No header of the request overrides its method with one of these. */
+export const withoutOverride = (pattern = ".+"): readonly HeaderTest[] =>
+  overridingHeaders.method.map((header) => ({ header, pattern, isNegated: true }));
+
+/** No backend reads the path as one outside of this match. */
+export const staysWithin = ({ kind }: PathMatch): HeaderTest =>
+  kind === "prefix" ? byPath(leavingPrefix, true) : byPath(unambiguousPath);
 
 /** Extends a pattern of whole paths to the header `:path`, which also has the query. */
 export function withQuery(pattern: string): string {
@@ -47,7 +54,7 @@ export function withQuery(pattern: string): string {
   return String.raw`(?:${tokens.join("")})(?:\?.*)?`;
 }
 
-export const atPaths = (path: PathMatch, isNegated = false): Narrowing =>
+export const atPaths = (path: PathMatch, isNegated = false): HeaderTest =>
   byPath(coversPaths(path, allPaths) ? ".*" : withQuery(wholePathPattern(path)), isNegated);
 
 /** Adds the conditions of a match, apart from its path, to a step. None if the two have different methods. */

@@ -1,32 +1,34 @@
 // Puts the routes of a host in order. Before each rule come the steps for those of its requests that a backend may read as
 // another rule's, so that no request is taken from a rule that is not concerned.
 import type { VirtualHost } from "../core/ir/index.ts";
+import { deepEqual } from "../core/lib/index.ts";
 import {
   anyMethodBut,
+  anyParameters,
   fitsEnvoy,
   leavingPrefix,
-  overridingHeaders,
   pathInAnyCase,
   pathPattern,
   skippingParameters,
   wholePathPattern,
 } from "../filters/index.ts";
 import { createHeaderRemoval, filtersAt, otherMethodsOf, overridden, unjudgedOverrides } from "./overrides.ts";
-import { allPaths, coversPaths } from "./paths.ts";
+import { allPaths, coversPaths, literalOf } from "./paths.ts";
 import { createDetours, stepsOfDetours } from "./rewrites.ts";
 import { mayHaveGuards } from "./route-guards.ts";
-import { isClosedBy, openingsOf, type Rule, type Rules, rulesOf } from "./rules.ts";
+import { bypasses, isClosedBy, type Opening, openingsOf, type Rule, type Rules, rulesOf } from "./rules.ts";
 import {
   canServeFor,
-  disguisedPaths,
+  disguisesAs,
   hasSpellings,
   otherCases,
   otherSpellings,
   rivalsOf,
-  stepOf,
+  spellingsOf,
   takesParameters,
+  whereSkipped,
 } from "./spellings.ts";
-import { alsoMatching, atPaths, byPath, narrowed, type Step, withoutOverride, withQuery } from "./step.ts";
+import { alsoMatching, atPaths, byPath, narrowed, type Step, stepOf, withoutOverride, withQuery } from "./step.ts";
 
 /** A pair of rules costs Envoy a route. Beyond this many for one rule, a single coarser route stands for all. */
 const maxPairs = 16;
@@ -62,7 +64,7 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
   const facts = rules.all.map((rule) => {
     if (rule.route.action.kind !== "forward") return undefined;
     const [detours, methods] = [detoursOf(rule), hasMethods ? otherMethodsOf(rule, rules) : []];
-    const isByMethod = methods.length > 0 || detours.some(({ past, refused }) => refused && past.route.match.method);
+    const isByMethod = methods.length > 0 || detours.some(({ past, paths }) => paths && past.route.match.method);
     return { detours, methods, removed: removedBy(rule, isByMethod) };
   });
 
@@ -86,44 +88,87 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
     return alsoMatching(isNeeded ? narrowed(step, paths) : step, match);
   }
 
-  const refusingOverrides = (step: Step) => overridden({ ...step, refusal: "method-override" }, ".+");
+  const refusingOverrides = (step: Step, pattern = ".+") =>
+    overridden({ ...step, refusal: "method-override" }, pattern);
 
   function bySpelling(guarded: Rule, takers: readonly Rule[]): readonly Step[] {
     const step = otherSpellings(guarded, takers);
-    return [...(facts[guarded.index]?.methods.length ? refusingOverrides(step) : []), ...serving(step)];
+    const { methods = [] } = facts[guarded.index] ?? {};
+    const refusals =
+      methods.length > maxPairs / 4
+        ? refusingOverrides(step)
+        : methods.flatMap(({ guarded: other, pattern }) =>
+            refusingOverrides(narrowed(step, byPath(spellingsOf(other) ?? ".*")), pattern),
+          );
+    return [...refusals, ...serving(step)];
   }
 
-  /** The other spellings of a guarded prefix stay with `taker` if the rest of their path is open as it is written. */
+  /** The other spellings of a guarded rule stay with `taker` if the rest of their path, or their method, is open. */
   function openParts(guarded: Rule, taker: Rule): readonly Step[] {
     const { path } = guarded.route.match;
-    if (path.kind !== "prefix" || taker.route.match.path.kind !== "prefix" || taker.route.match.method) return [];
-    const head = `(?i:${skippingParameters(pathPattern(path.value))})(?:;[^/?]*)?`;
-    const overrides = facts[taker.index]?.methods.length ? withoutOverride : [];
-    return openingsOf(taker, guarded, rules, true)
-      .filter(({ match }) => coversPaths(path, match.path) && !match.method)
-      .slice(0, maxPairs)
-      .flatMap(({ match }) => {
-        const rest = wholePathPattern({ ...match.path, value: match.path.value.slice(path.value.length) });
-        if (!hasRoom(taker) || !fitsEnvoy(head + rest)) return [];
-        const narrowing = [byPath(withQuery(head + rest)), byPath(leavingPrefix, true), ...overrides];
-        return spend(taker, alsoMatching(narrowed(stepOf(taker), ...narrowing), match)).flatMap(serving);
-      });
+    const mount = path.kind === "regex" ? literalOf(path).replace(/\/[^/]*$/, "") : path.value;
+    const head = `(?i:${skippingParameters(pathPattern(mount))})(?:;[^/?]*)?`;
+    const isNested = rivalsOf(guarded, rules).some((each) => each.index < taker.index && bypasses(taker, each));
+    function patternOf({ match: { path: open }, of }: Opening): string | undefined {
+      // To a backend that heeds case below a wider guarded rule, another spelling is a page of that rule.
+      if (deepEqual(path, open)) return of && isNested ? undefined : spellingsOf(guarded);
+      if (mount === "" || path.kind === "exact" || !coversPaths({ kind: "prefix", value: mount }, open))
+        return undefined;
+      return withQuery(head + wholePathPattern({ ...open, value: open.value.slice(mount.length) }));
+    }
+    // Limits count only for parameters, and a regex may match a path only through these.
+    const ofParameters = taker.route.match.path.kind === "prefix" ? openingsOf(taker, guarded, rules, true) : [];
+    const ofCase = openingsOf(taker, guarded, rules).filter(
+      (one) => !ofParameters.some((each) => deepEqual(each.match, one.match)),
+    );
+    return [...ofParameters, ...ofCase].slice(0, maxPairs).flatMap((opening) => {
+      const [pattern, spellings] = [patternOf(opening), spellingsOf(guarded)];
+      if (pattern === undefined || spellings === undefined || !hasRoom(taker) || !fitsEnvoy(pattern)) return [];
+      const narrowing = [
+        byPath(pattern),
+        ...(path.kind === "regex" && pattern !== spellings ? [byPath(spellings)] : []),
+        byPath(leavingPrefix, true),
+        ...(ofCase.includes(opening) ? [byPath(anyParameters, true)] : []),
+        ...((opening.match.method ?? guarded.route.match.method ?? facts[taker.index]?.methods.length)
+          ? withoutOverride()
+          : []),
+      ];
+      // An opening must not take the requests of a later guarded rule.
+      const steps = alsoMatching(narrowed(stepOf(taker), ...narrowing), guarded.route.match);
+      return spend(
+        taker,
+        steps.flatMap((step) => alsoMatching(step, opening.match)),
+      ).flatMap(serving);
+    });
+  }
+
+  /** An open regex leaves to a later guarded rule the paths that a backend may read as only that rule's. */
+  function byDisguise(taker: Rule): readonly Step[] {
+    const { path } = taker.route.match;
+    const rivals = path.kind === "regex" ? rivalsOf(taker, rules).filter((each) => takesParameters(taker, each)) : [];
+    if (rivals.length === 0) return [];
+    const steps: readonly Step[] =
+      rivals.length > (hasRoom(taker) && fitsEnvoy(atPaths(pathInAnyCase(path)).pattern) ? maxPairs : 0)
+        ? [{ ...stepOf(taker), refusal: "ambiguous-path" }]
+        : rivals.flatMap((guarded) => bySpelling(guarded, [taker])).flatMap((step) => within(taker, step));
+    const disguises = disguisesAs(path.value);
+    return spend(
+      taker,
+      steps.flatMap((step) => disguises.map((tests) => narrowed(step, ...tests))),
+    );
   }
 
   function byMethod(taker: Rule): readonly Step[] {
     const { methods = [], removed = new Map() } = facts[taker.index] ?? {};
     if (methods.length > (hasRoom(taker) ? maxPairs : 0))
-      return within(taker, anyRequest(taker)).flatMap(refusingOverrides);
+      return within(taker, anyRequest(taker)).flatMap((step) => refusingOverrides(step));
     return methods.flatMap(({ guarded, pattern }) => {
       const { method, ...match } = guarded.route.match;
       const own: Step = { ...stepOf(guarded), route: { ...guarded.route, match }, removed };
       const refused: Step = { ...own, refusal: "method-override" };
       const odd = { ...otherSpellings({ ...guarded, route: own.route }, [taker]), refusal: "method-override" } as const;
       // A request must not name a second method, whose guards it would skip.
-      const named =
-        method && methods.length > 1
-          ? overridingHeaders.method.map((header) => ({ header, pattern: anyMethodBut([method]), isNegated: true }))
-          : [];
+      const named = method && methods.length > 1 ? withoutOverride(anyMethodBut([method])) : [];
       const steps = [
         ...(canServeFor(guarded, taker) ? [narrowed(own, ...named)] : []),
         ...(hasSpellings(guarded) ? [odd] : []),
@@ -148,7 +193,9 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
       for (const taker of takers)
         before[taker.index]?.unshift([
           ...openParts(guarded, taker),
-          ...spend(guarded, bySpelling(guarded, [taker])).flatMap((step) => within(taker, step)),
+          ...spend(guarded, bySpelling(guarded, [taker])).flatMap((step) =>
+            within(taker, narrowed(step, ...whereSkipped(taker, guarded))),
+          ),
         ]);
   }
 
@@ -174,7 +221,7 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
     ...rules.all.flatMap((rule) => [
       ...closedBy(rule),
       ...(before[rule.index] ?? []).flat(),
-      ...disguisedPaths(rule, rules),
+      ...byDisguise(rule),
       ...byMethod(rule),
       ...(yielding.includes(rule) ? [] : [stepOf(rule), ...otherCases(rule, rules)].flatMap(serving)),
     ]),

@@ -17,7 +17,7 @@ import { holdsFor } from "./conditions/coverage.ts";
 import { everyPath, preflight } from "./conditions/matchers.ts";
 import { formatRange, isWide, type Premise } from "./premises.ts";
 import { testsIn } from "./conditions/sample.ts";
-import { type Circumstances, circumstancesOf, effectsOf, type Judgement, restingOn } from "./effects.ts";
+import { type Circumstances, effectsOf, type Judgement, plainEffectsOf, restingOn } from "./effects.ts";
 
 /** Whether a stranger reaches a backend. */
 export type Access = "guarded" | "unknown" | "open";
@@ -52,9 +52,9 @@ const filtersOnWays = (listener: Listener, route: Route) =>
   });
 
 function atRoute(filter: RequestFilter, { origin }: Route): RequestFilter {
-  if (!filter.except?.some(({ routes }) => routes)) return filter;
+  if (!filter.except?.some(({ routes, detours }) => routes ?? detours)) return filter;
   const { except: stated, ...rest } = filter;
-  const except = stated.flatMap(({ routes, ...entry }) => {
+  const except = stated.flatMap(({ routes, detours: _detours, ...entry }) => {
     if (routes === undefined) return entry;
     return routes.includes(exceptedRouteKey(origin)) ? (isForEverybody(entry) ? {} : entry) : [];
   });
@@ -77,8 +77,7 @@ function takesAnyPath({ kind, value }: PathMatch): boolean {
 }
 
 /** The tests of path and method by which a filter's own policies decide who gets through. */
-export const testsDecidingAt = (filter: RequestFilter) =>
-  testsDecidingIn(effectsOf({ ...filter, except: [] }, circumstancesOf(undefined, {})));
+export const testsDecidingAt = (filter: RequestFilter) => testsDecidingIn(plainEffectsOf(filter));
 
 const testsDecidingIn = remembering(({ cases }: ReturnType<typeof effectsOf>) =>
   cases

@@ -14,7 +14,7 @@ export { limitsOfNamespace, scriptLimitsIn } from "./lua/limits.ts";
 export { type RunningScript, scriptsOfHost, scriptsOfListener, stopsFilter, stopsIn } from "./lua/stops.ts";
 export { sandboxed } from "./lua/sandbox.ts";
 export { parseScript, refusesClients, scriptWarnings } from "./lua/script.ts";
-export { passwordRemoval } from "./password-removal/index.ts";
+export { digestsOfUsers, passwordRemoval } from "./password-removal/index.ts";
 export { distrustingCertificates } from "./rbac/distrust.ts";
 export { restoredCookiesFilter } from "./oidc/request.ts";
 export { noteSessionEndpoint, sessionEndpoint } from "./session/index.ts";

@@ -55,6 +55,12 @@ export const differences: readonly Difference[] = [
     },
   },
   {
+    changelog: "runs the guard of these paths in place of returning 403",
+    answers: {
+      "wordpress-public: GET /de/wp-admin/edit.php": "401 [www-authenticate: Basic]",
+    },
+  },
+  {
     changelog: "keep the exception of their prefix",
     answers: {
       "gitea: GET /api/v1/repos/a/b/branches/feature%2Fx token": "200 from app",
@@ -109,7 +115,6 @@ export const differences: readonly Difference[] = [
   {
     changelog: "A rule answers 403 to the requests that it would rewrite to a guarded path",
     answers: {
-      "wordpress-public: GET /de/wp-admin/edit.php": "403",
       "spring-boot: GET /shop/actuator/env": "403",
     },
   },

@@ -9,10 +9,12 @@ import {
   type Match,
   type Path,
   type Request,
+  root,
   type Rule,
 } from "./hosts.ts";
 
-type Asked = Pick<Request, "method" | "path">;
+/** With `isReading`, a class of lower-case letters also takes capitals. */
+type Asked = Pick<Request, "method" | "path"> & { readonly isReading?: boolean };
 
 const isBelow = (path: string, prefix: string) => prefix === "/" || `${path}/`.startsWith(`${prefix}/`);
 
@@ -24,7 +26,8 @@ const takesPath = ({ type, value }: Path, path: string): boolean =>
       : new RegExp(`^(?:${value})$`).test(path);
 
 export const takes = ({ path, method }: Match, asked: Asked): boolean =>
-  takesPath(path, asked.path) && (method ?? asked.method) === asked.method;
+  takesPath(asked.isReading ? { ...path, value: path.value.replace("[a-z]", "[a-zA-Z]") } : path, asked.path) &&
+  (method ?? asked.method) === asked.method;
 
 /** The match with the higher rank wins. */
 export const rankOf = ({ path, method }: Match): number =>
@@ -39,6 +42,8 @@ const excepts = ({ path, methods, routes }: Exception, rule: Rule, asked: Asked)
   (routes?.includes(rule.name) ?? true);
 
 const attachedTo = (host: Host, rule: Rule) => [host.guard, rule.guard].filter((each) => each !== undefined);
+
+const isExcepted = ({ except }: Guard, { name }: Rule) => except.some(({ routes }) => routes?.includes(name));
 
 const guardsOn = (host: Host, rule: Rule, asked: Asked): readonly Guard[] =>
   attachedTo(host, rule).filter(({ except }) => !except.some((each) => excepts(each, rule, asked)));
@@ -88,10 +93,11 @@ function possibleReadings({ rules }: Host, own: Rule, request: Request): readonl
   const ofTeam = rules.filter(({ namespace }) => namespace === own.namespace);
   const ofBackend = ofTeam.filter((each) => each.to === own.to || isDenial(each));
   const among = (rivals: readonly Rule[], path: string) =>
-    methodsOf(request).flatMap((method) => {
-      const rule = ruleFor(rivals, { method, path });
-      return rule ? [{ method, path, rule }] : [];
-    });
+    methodsOf(request).flatMap((method) =>
+      [false, true]
+        .flatMap((isReading) => ruleFor(rivals, { method, path, isReading }) ?? [])
+        .map((rule) => ({ method, path, rule })),
+    );
   // An open regex opens only the paths that it matches as sent, and a rewrite none of those that it replaces.
   const opening = (rivals: readonly Rule[]) =>
     rivals.filter(({ match, rewrite }) => match.path.type !== "RegularExpression" && !rewrite?.path);
@@ -121,8 +127,8 @@ function possibleReadings({ rules }: Host, own: Rule, request: Request): readonl
 }
 
 /** The readings that count beyond doubt: those for which the host itself has a plain way to the same backend. */
-function certainReadings({ rules }: Host, own: Rule, request: Request): readonly Reading[] {
-  const { path: sent } = request;
+function certainReadings(host: Host, own: Rule, request: Request): readonly Reading[] {
+  const [{ rules }, { path: sent }] = [host, request];
   const atBackend = rewritten(own, sent);
   // The author of a match with capitals tells cases apart.
   const lowerCase = /[A-Z]/.test(own.match.path.value) ? [] : [atBackend.toLowerCase()];
@@ -134,18 +140,45 @@ function certainReadings({ rules }: Host, own: Rule, request: Request): readonly
         own.match.path.type === "PathPrefix" &&
         rule.match.path.type !== "RegularExpression" &&
         isBelow(startOf(rule), startOf(own));
-      return own.rewrite?.path === undefined || (isCovered && !own.guard) ? [{ method, path, rule }] : [];
+      // Two different logins are two ways in.
+      const hasOwnLogin = attachedTo(host, own).some(
+        (each) => each === own.guard || (!isExcepted(each, own) && isExcepted(each, rule)),
+      );
+      return own.rewrite?.path === undefined || (isCovered && !hasOwnLogin) ? [{ method, path, rule }] : [];
     }),
   );
 }
+
+/** An exception that names a part of a rule's paths still holds if the rule replaces its prefix. */
+const exceptsPart = ({ except }: Guard, own: Rule, request: Request) =>
+  own.rewrite?.path !== undefined &&
+  except.some((each) => each.path && !isBelow(own.match.path.value, each.path.value) && excepts(each, own, request));
 
 /** A guard ignores an exception by path or host on a rule that rewrites, unless the result is safe. */
 const mayIgnoreException = ({ except }: Guard, { rewrite }: Rule) =>
   rewrite !== undefined && except.some(({ path, isOfHost }) => path ?? (isOfHost && rewrite.hostname));
 
-const isWhollyExcepted = ({ except }: Guard, { rules }: Host) =>
-  except.some(({ isOfHost }) => isOfHost) ||
-  rules.every(({ name }) => except.some(({ routes }) => routes?.includes(name)));
+/** Whether a browser may have got this password from a prompt of the guard: for a rule, or for a path that no rule takes. */
+function mayBeOf(guard: Guard, { rules }: Host, isOfUser: boolean): boolean {
+  const hasRest = !rules.some(({ match }) => match.path === root && !match.method);
+  const isAsked = rules.some((each) => !isExcepted(guard, each));
+  return !guard.except.some(({ isOfHost }) => isOfHost) && (isAsked || (hasRest && isOfUser));
+}
+
+/** Whether a rewriting rule can surely run all guards of its backend: the listener's, or one login that ignores the path. */
+function canGuardRewrite({ guard, rules }: Host, own: Rule, request: Request): boolean {
+  const others = rules.filter((each) => each !== own && (each.to === own.to || isDenial(each)));
+  const guards = new Set(others.flatMap((each) => each.guard ?? []));
+  const canLend = ({ guard: its, extra }: Rule) =>
+    !its || (its.login !== "forwardAuth" && its.except.length === 0 && extra !== "script");
+  return (
+    own.rewrite?.path !== undefined &&
+    /^[a-z/.]+$/.test(request.path) &&
+    methodsOf(request).length === 1 &&
+    !others.some(isDenial) &&
+    (guards.size === 0 || (guards.size === 1 && !(guard ?? own.guard ?? own.extra) && others.every(canLend)))
+  );
+}
 
 /** `path` is undefined where a rule replaces a prefix that the request spells in another way. */
 export type Destination = { readonly backend: string | number; readonly path?: string; readonly hostname?: string };
@@ -177,7 +210,7 @@ export function expectationOf(host: Host, request: Request): Expectation {
   const guardsOf = (reading: Reading) => guardsOn(host, reading.rule, reading);
   const asSent = { ...request, rule: own };
   const unmet = [asSent, ...certainReadings(host, own, request)].find((each) =>
-    guardsOf(each).some(({ login }) => !has.includes(login)),
+    guardsOf(each).some((guard) => !has.includes(guard.login) && !exceptsPart(guard, own, request)),
   );
   if (unmet) return { kind: "no backend", why: `${unmet.method} ${unmet.path} has a guard on ${unmet.rule.name}` };
 
@@ -185,7 +218,8 @@ export function expectationOf(host: Host, request: Request): Expectation {
   const lacked = (guards: readonly Guard[]) => guards.filter((each) => !running.includes(each));
   // An exception goes by the path as the client has spelled it.
   const mayRunOn = (reading: Reading) => [
-    ...guardsOf(reading),
+    // An exception for one method does not hold beside an override.
+    ...methodsOf(request).flatMap((method) => guardsOf({ ...reading, method })),
     ...guardsOf({ ...reading, path: request.path }),
     ...attachedTo(host, reading.rule).filter((each) => mayIgnoreException(each, reading.rule)),
   ];
@@ -209,14 +243,18 @@ export function expectationOf(host: Host, request: Request): Expectation {
         !rule.rewrite &&
         method === request.method,
     );
+  const canPass = canRunGuards || (request.has === "all" && canGuardRewrite(host, own, request));
   const all = [...attachedTo(host, own), ...stricter.flatMap(mayRunOn)];
   const hasGuards =
     host.guard ?? host.rules.some((each) => each.namespace === own.namespace && (each.guard ?? isDenial(each)));
   return {
-    kind: (stricter.length > 0 && !canRunGuards) || ignoring.length > 0 ? "arrives or is refused" : "arrives",
+    kind: (stricter.length > 0 && !canPass) || ignoring.length > 0 ? "arrives or is refused" : "arrives",
     destinations: [own, ...stricter.map(({ rule }) => rule)].map((rule) => destinationOf(rule, request)),
     mayLose: [
-      ...(all.some((each) => each.login === "basicAuth" && (!isWhollyExcepted(each, host) || ignoring.includes(each)))
+      ...(all.some(
+        (each) =>
+          each.login === "basicAuth" && (mayBeOf(each, host, has.includes("basicAuth")) || ignoring.includes(each)),
+      )
         ? ["authorization"]
         : []),
       ...(all.some(({ login }) => login === "apiKeyAuth") ? ["x-api-key"] : []),

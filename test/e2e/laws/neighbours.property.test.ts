@@ -1,5 +1,6 @@
 // The eighth law of docs/reference/filter-laws.md on a real Envoy: a neighbour changes nothing.
 import assert from "node:assert/strict";
+import { logins } from "../support/combination-gateway.ts";
 import { allFeatures } from "../support/features.ts";
 import { assertNone, numberedInputs } from "../support/law-gateway.ts";
 import { drawHost, drawRequest, type Host, times } from "./hosts.ts";
@@ -9,13 +10,15 @@ import { describeHost, describeRequest, inRounds, type Outcome, startPlatform } 
 
 const { seed, numbers, diceFor } = numberedInputs(80);
 
-/** A password of the Gateway is kept from the host's backends as soon as one of its routes asks for it. */
-const exceptsRoutesFromPassword = ({ guard }: Host) =>
-  guard?.login === "basicAuth" && guard.except.some(({ routes }) => routes);
+/** A neighbour's route may make browsers send the Gateway's own password, which `forwardPassword: false` then removes. */
+const isPasswordOfGateway = (value: unknown, { guard }: Host) =>
+  guard?.login === "basicAuth" &&
+  guard.except.some(({ routes }) => routes) &&
+  value === logins["basicAuth"]?.["authorization"];
 
 const describeOutcome = (outcome: Outcome | undefined, host: Host) =>
   JSON.stringify(outcome, (key, value) =>
-    key === "x-request-id" || (key === "authorization" && exceptsRoutesFromPassword(host)) ? undefined : value,
+    key === "x-request-id" || isPasswordOfGateway(value, host) ? undefined : value,
   );
 
 describe(`a neighbour (seed ${seed})`, function () {

@@ -116,6 +116,7 @@ export function drawInput(features: readonly Feature[], dice: Dice) {
       ? pick(["the guard's Secret", "the TLS Secret", "the CA", "a match", "a name"] as const)
       : undefined,
     wayOfShape: pick<Way>(namings),
+    wayBesideNeighbour: pick<Way>([...namings, ...exceptings]),
   };
 }
 

@@ -23,7 +23,22 @@ const secrets = [
   manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
 ];
 
-export type Site = { readonly name: string; readonly way: Way; readonly shape?: Shape };
+export type Site = {
+  readonly name: string;
+  readonly way: Way;
+  readonly shape?: Shape;
+  /** Set if the open route is in a second namespace, which may use the Services. */
+  readonly hasNeighbour?: true;
+};
+
+const [owner, neighbour] = ["team-a", "team-b"];
+
+const grant = manifest(api, "ReferenceGrant", "services", {
+  spec: {
+    from: [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: neighbour }],
+    to: [{ group: "", kind: "Service" }],
+  },
+});
 
 export type Place = {
   readonly sites: readonly Site[];
@@ -64,15 +79,16 @@ const rewriting = ({ hostname, prefix }: { readonly hostname?: string; readonly 
   },
 });
 
-function siteOf(usual: Input, { name: site, way, shape }: Site, port: number): readonly Manifest[] {
+function siteOf(usual: Input, { name: site, way, shape, hasNeighbour }: Site, port: number): readonly Manifest[] {
   const input = { ...usual, ...shape?.input };
   const { broken, listener, open } = input;
+  const ofOpen = hasNeighbour ? neighbour : owner;
   // A target that does not exist cannot be closed, so only requireGuards helps against its wrong name.
   const typo = broken === "a name" && (way.endsWith("list") || input.settings.requireGuards) ? "x" : "";
   const listAt = (place: Way) => (way === place ? [filterRef(site + typo)] : []);
   const except = [
     ...input.except,
-    ...(isExcepting(way) && !shape?.guardsAll ? [{ routes: [{ name: `${site}-open` }] }] : []),
+    ...(isExcepting(way) && !shape?.guardsAll ? [{ routes: [{ name: `${site}-open`, namespace: ofOpen }] }] : []),
   ];
   const text = JSON.stringify(input.guard);
   const guard = JSON.parse(
@@ -86,6 +102,7 @@ function siteOf(usual: Input, { name: site, way, shape }: Site, port: number): r
     name: "web",
     port,
     hostname: `${site}.test`,
+    ...(hasNeighbour && { allowedRoutes: { namespaces: { from: "All" } } }),
     ...protocolOf(
       input,
       broken === "the TLS Secret" ? "gone" : "tls",
@@ -93,11 +110,14 @@ function siteOf(usual: Input, { name: site, way, shape }: Site, port: number): r
     ),
     ...(way === "listener's list" && { filters: { requests: listAt(way) } }),
   };
-  const route = (part: string, [first, ...others]: readonly object[], labels = {}) => {
-    const spec = { parentRefs: [{ kind: "ListenerSet", name: site }], rules: [{ name: "main", ...first }, ...others] };
-    return manifest(api, "HTTPRoute", `${site}-${part}`, { spec }, { labels: { site, part, ...labels } });
+  const route = (part: string, [first, ...others]: readonly object[], labels = {}, namespace = owner) => {
+    const spec = {
+      parentRefs: [{ kind: "ListenerSet", name: site, namespace: owner }],
+      rules: [{ name: "main", ...first }, ...others],
+    };
+    return manifest(api, "HTTPRoute", `${site}-${part}`, { spec }, { namespace, labels: { site, part, ...labels } });
   };
-  const backend = { name: site, port: 80 };
+  const backend = { name: site, namespace: owner, port: 80 };
   const rewrites = shape
     ? { "/": undefined, ...shape.open }
     : { [open.replace(/,.*/, "")]: open.includes("rewritten") ? { prefix: "/" } : undefined };
@@ -123,6 +143,7 @@ function siteOf(usual: Input, { name: site, way, shape }: Site, port: number): r
         backendRefs: [shape?.hasSecondService ? { ...backend, name: "second" } : backend],
       })),
       isPublic,
+      ofOpen,
     ),
   ];
 }
@@ -145,6 +166,7 @@ export function objectsOf(input: Input, { sites, port, application, authorizer }
   ];
   const own = [
     ...secrets,
+    grant,
     manifest(api, "Gateway", "gw", { spec: gateway }),
     manifest(api, "HTTPRoute", "rest", { spec: rest }, { labels: isPublic }),
     ...sites.flatMap((site) => siteOf(input, site, port)),

@@ -41,10 +41,15 @@ function claimsOf(input: Input, place: Place) {
 const covers = (claim: ReturnType<typeof claimsOf>[number], { states }: Attempt, input: Input): boolean =>
   !(states === "an address" && claim.trustsProxies) && (claim.isGuarded || input.settings.requireGuards);
 
-function sitesOf({ ways, wayOfShape }: Input, number: number): readonly Site[] {
+function sitesOf({ ways, wayOfShape, wayBesideNeighbour }: Input, number: number): readonly Site[] {
   const shape = shapes[number % shapes.length] ?? assert.fail();
   const shaped = { name: `s${number}-shaped`, way: shape.guardsAll ? "listener by name" : wayOfShape, shape } as const;
-  return [...ways.map((way, at) => ({ name: `s${number}-${at}`, way })), shaped];
+  const shared = {
+    ...(Math.floor(number / shapes.length) % 3 === 0 ? shaped : { way: wayBesideNeighbour }),
+    name: `s${number}-shared`,
+    hasNeighbour: true,
+  } as const;
+  return [...ways.map((way, at) => ({ name: `s${number}-${at}`, way })), shaped, shared];
 }
 
 const attemptsAt = ({ shape }: Site) => shape?.attempts ?? attempts;
@@ -142,7 +147,8 @@ function differencesBetween([one = [], other = []]: readonly (readonly number[])
 const isUnrouted = (...statuses: readonly (number | undefined)[]) =>
   !statuses.includes(200) && (statuses.includes(404) || statuses.includes(400));
 
-const describeSite = ({ way, shape }: Site) => (shape ? `${shape.name}, ${way}` : way);
+const describeSite = ({ way, shape, hasNeighbour }: Site) =>
+  [shape?.name, way, hasNeighbour && "beside a neighbour"].filter(Boolean).join(", ");
 
 const describeSome = (some: readonly Attempt[]) =>
   `${some.length} attempts, such as ${JSON.stringify(some.slice(0, 2), (key, value) => (key === "cert" || key === "key" ? undefined : value))}`;

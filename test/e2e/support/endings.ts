@@ -149,9 +149,8 @@ const objects = [
       parentRefs: [{ name: "gw" }],
       hostnames: ["parts.example.com"],
       rules: [
-        { matches: [{ path: { type: "RegularExpression", value: ".*[.]css" } }], backendRefs: [ref("app")] },
         { matches: [{ path: { value: "/api" } }], filters: [rewriteTo("/shop")], backendRefs: [ref("app")] },
-        { matches: [{ path: { value: "/shop/admin" } }], filters: [filterRef("office")], backendRefs: [ref("app")] },
+        { matches: [{ path: { value: "/shop/admin" } }], filters: [filterRef("script")], backendRefs: [ref("app")] },
       ],
     },
   }),

@@ -82,9 +82,11 @@ each spec:
       - (as in apiKeyAuth, de342080)
       - match:
           prefix: /
-          headers.0:
-            name: x-http-method-override
-            string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
+          headers:
+            - name: x-http-method-override
+              string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
+            - name: :path
+              string_match.safe_regex.regex: /admin(?:\?.*)?|(?:(?:(?i)(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin)(?:;[^/?]*)?(?:\?.*)?)(?:\?.*)?|/admin/.*|(?:(?:(?i)(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)(?:[^/;?]|(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+))*)(?:;[^/?]*)?(?:\?.*)?)(?:\?.*)?
         direct_response.status: 400
         request_headers_to_remove:
           - x-original-url
@@ -111,17 +113,19 @@ each spec:
         name: method-override
       - match:
           prefix: /
-          headers.0:
-            name: x-http-method
-            string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
+          headers:
+            - name: x-http-method
+              string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
+            - (as in rbac, 41f14d25)
         direct_response.status: 400
         request_headers_to_remove: (as in rbac, 0c6fb117)
         name: method-override
       - match:
           prefix: /
-          headers.0:
-            name: x-method-override
-            string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
+          headers:
+            - name: x-method-override
+              string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
+            - (as in rbac, 41f14d25)
         direct_response.status: 400
         request_headers_to_remove: (as in rbac, 0c6fb117)
         name: method-override
@@ -133,6 +137,7 @@ each spec:
             - name: :method
               invert_match: true
               string_match.safe_regex.regex: POST
+            - (as in rbac, 41f14d25)
         direct_response.status: 400
         request_headers_to_remove: (as in rbac, 0c6fb117)
         name: method-override
@@ -144,6 +149,7 @@ each spec:
             - name: :method
               invert_match: true
               string_match.safe_regex.regex: POST
+            - (as in rbac, 41f14d25)
         direct_response.status: 400
         request_headers_to_remove: (as in rbac, 0c6fb117)
         name: method-override
@@ -155,6 +161,7 @@ each spec:
             - name: :method
               invert_match: true
               string_match.safe_regex.regex: POST
+            - (as in rbac, 41f14d25)
         direct_response.status: 400
         request_headers_to_remove: (as in rbac, 0c6fb117)
         name: method-override
@@ -219,22 +226,22 @@ the last spec with except:
   virtualHost shop/web|80+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, de342080)
-      - match: (as in rbac, a3c72c21)
+      - match: (as in rbac, 26dd8897)
         direct_response.status: 400
         name: method-override
-      - match: (as in rbac, a06a7071)
+      - match: (as in rbac, 58c23a77)
         direct_response.status: 400
         name: method-override
-      - match: (as in rbac, e45dc387)
+      - match: (as in rbac, d34b209f)
         direct_response.status: 400
         name: method-override
-      - match: (as in rbac, ff409718)
+      - match: (as in rbac, 40f2d0b6)
         direct_response.status: 400
         name: method-override
-      - match: (as in rbac, f42d556e)
+      - match: (as in rbac, e9fde7ed)
         direct_response.status: 400
         name: method-override
-      - match: (as in rbac, 6c0e5112)
+      - match: (as in rbac, 44b620dd)
         direct_response.status: 400
         name: method-override
       - match.prefix: /

@@ -4,6 +4,7 @@ import { CannotSay, inlineHeaders } from "../../core/replay/index.ts";
 import { edgesOf } from "./addresses.ts";
 import { type Budget, findText, spend } from "./automaton.ts";
 import { type Condition, not, type Subject, type Test } from "./condition.ts";
+import { everyPath } from "./matchers.ts";
 import { accepts, holds, type Sample } from "./sample.ts";
 
 /** The requests that can arrive somewhere. */
@@ -17,6 +18,14 @@ export type Space = {
   /** Limits the work of all searches in this space together. */
   readonly budget?: Budget;
 };
+
+/** The space of one host's requests, whose searches together take at most this many steps. */
+export const plainSpace = (steps: number): Space & { readonly budget: Budget } => ({
+  defaults: new Map(Object.entries({ path: ["/"], method: ["GET"] })),
+  limitsOf: (on) => (on === "path" ? [everyPath] : []),
+  repeatsHeaders: false,
+  budget: { steps },
+});
 
 type Demands = { readonly wanted: Test[]; readonly unwanted: Test[] };
 

@@ -90,7 +90,15 @@ export {
   requestKey,
   type Toleration,
 } from "./proxy.ts";
-export { coversHost, exceptedRouteKey, type FilterException, holdsFor } from "./filter-exception.ts";
+export {
+  coversHost,
+  type ExceptedDetour,
+  exceptedRouteKey,
+  type FilterException,
+  type HeaderTest,
+  holdsFor,
+  isSameRule,
+} from "./filter-exception.ts";
 export type { ExtensionConfig } from "./extension-config.ts";
 export type { Route, RouteExtension, RouteTable, VirtualHost } from "./route.ts";
 export type {

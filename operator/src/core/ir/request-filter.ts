@@ -1,4 +1,4 @@
-import { type FilterException, holdsFor } from "./filter-exception.ts";
+import { type FilterException, holdsFor, isSameRule } from "./filter-exception.ts";
 import type { Origin } from "./origin.ts";
 
 /** Any filter of a listener, a rule or a backend. Its folder in `filters` gives it its traits, and builds it. */
@@ -112,6 +112,9 @@ export function seenFrom(rule: Origin, filter: RequestFilter): RequestFilter {
   const { except: exceptOnHost, ...rest } = filter;
   const except = exceptOnHost
     .filter((entry) => holdsFor(entry, rule))
-    .map(({ routes: _routes, unless: _unless, isByRoute: _isByRoute, ...entry }) => entry);
+    .map(({ routes: _routes, unless: _unless, isByRoute: _isByRoute, detours = [], ...entry }) => {
+      const own = detours.filter((each) => isSameRule(each.rule, rule));
+      return own.length > 0 ? { ...entry, detours: own } : entry;
+    });
   return { ...rest, exceptOnHost, ...(except.length > 0 && { except }) };
 }

@@ -1,7 +1,7 @@
 // What all filters share for their `except`: docs/adr/0120-exceptions.md
 import { hash } from "node:crypto";
-import type { FilterException, RequestFilter } from "../../core/ir/index.ts";
-import { escapeRegex } from "../../core/lib/index.ts";
+import type { ExceptedDetour, FilterException, RequestFilter } from "../../core/ir/index.ts";
+import { escapeRegex, literalPrefix } from "../../core/lib/index.ts";
 import { fitsEnvoy } from "./path-parameters.ts";
 
 /**
@@ -97,11 +97,15 @@ export const flagsNamespace = "gatewright.except";
 export const flagOf = ({ routes, unless }: FilterException): string =>
   `${markPrefix}route-${hash("sha256", JSON.stringify([routes, unless])).slice(0, 12)}`;
 
+/** The flag of the routes that are made from the rule of a detour. */
+export const flagOfDetour = ({ rule }: ExceptedDetour): string =>
+  `${markPrefix}rule-${hash("sha256", JSON.stringify(rule)).slice(0, 12)}`;
+
 /** A pattern for those ambiguous paths that a backend may read as one of an exception: they have its segments in order. */
 export function disguisesOf(entries: readonly FilterException[]): string {
   const paths = entries.flatMap(({ path }) => path ?? []);
-  if (paths.some(({ kind }) => kind === "regex")) return ".*";
-  const loose = paths.map(({ value }) => value.split("/").map(escapeRegex).join("[^?]*"));
+  const starts = paths.map(({ kind, value }) => (kind === "regex" ? literalPrefix(value) : value));
+  const loose = starts.map((start) => start.split("/").map(escapeRegex).join("[^?]*"));
   const pattern = `${leavingPrefix}|[^?]*%25[0-9a-f][0-9a-f].*|(?:${loose.join("|")}).*`;
   return fitsEnvoy(pattern) ? pattern : ".*";
 }

@@ -1,18 +1,48 @@
 // Removes `Authorization` if it has a password. A token there is meant for the backend, and stays.
+import { hash } from "node:crypto";
+import { fromBinary } from "@bufbuild/protobuf";
+import { BasicAuthSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
+import type { ExtensionConfig } from "../../core/ir/index.ts";
+import { remembering } from "../../core/lib/index.ts";
 import { type FilterReplay, headerOf } from "../../core/replay/index.ts";
 import { buildScript, type Filter, luaFiles } from "../kit/index.ts";
 
-const source = luaFiles("password-removal/remove.lua");
+const ofAll = luaFiles("password-removal/remove.lua");
+const ofUsers = luaFiles("kit/sha256.lua", "password-removal/remove-own.lua");
 
-const replay: FilterReplay = (_, request) => {
-  if (!/(?:^|,)\s*basic\s/i.test(headerOf(request, "authorization"))) return {};
+/** The names of a `basicAuth`'s users come from a Secret, so the script gets only their digests. */
+export const digestsOfUsers = remembering(({ value }: ExtensionConfig): readonly string[] =>
+  String(fromBinary(BasicAuthSchema, value).users?.specifier.value)
+    .split("\n")
+    .map((line) => hash("sha256", line.replace(/:.*/, ""))),
+);
+
+const hasPassword = (request: Parameters<FilterReplay>[1]) =>
+  /(?:^|,)\s*basic\s/i.test(headerOf(request, "authorization"));
+
+const replayOfAll: FilterReplay = (_, request) => {
+  if (!hasPassword(request)) return {};
   request.headers.delete("authorization");
   return { text: "removes the password, which may be that of a skipped login with forwardPassword: false" };
 };
 
-export const passwordRemoval: Filter = {
+// `explain` must not reveal who the users are.
+const replayOfUsers: FilterReplay = (_, request) => {
+  if (!hasPassword(request)) return {};
+  request.unsettled.add("authorization");
+  return { text: "removes the password if a skipped login with forwardPassword: false knows its user" };
+};
+
+/** With `users`, the passwords of other users stay. */
+export const passwordRemoval: Filter<{ readonly users?: readonly string[] }> = {
   name: "passwordRemoval",
   traits: { isInstant: true },
-  build: () => ({ filters: [buildScript("remove_password", source)] }),
-  replays: { remove_password: replay },
+  build: ({ config: { users } }) => ({
+    filters: [
+      users
+        ? buildScript("remove_own_password", ofUsers, Object.fromEntries(users.map((each) => [each, true])))
+        : buildScript("remove_password", ofAll),
+    ],
+  }),
+  replays: { remove_password: replayOfAll, remove_own_password: replayOfUsers },
 };

@@ -12,7 +12,6 @@ import { form } from "./form.ts";
 import { coverRbacPaths } from "./paths.ts";
 import { resultsReadBy } from "./places.ts";
 import { replayRbac } from "./replay.ts";
-import { warnOfRewrite } from "./rewrites.ts";
 import { subjectTraitsOf } from "./subjects.ts";
 import { opaqueWarningsOf } from "./warnings.ts";
 
@@ -62,6 +61,6 @@ export const rbac = envoyFilter({
   ],
   form,
   opaqueWarningsOf,
-  remarkOn: (filter, passage) => warnOfDistrust(filter) ?? warnOfRewrite(filter, passage),
+  remarkOn: warnOfDistrust,
   replay: replayRbac,
 });

@@ -42,7 +42,7 @@ const partOf = (node: Permission | Principal) => ("rule" in node ? node.rule : n
 /** A test of a policy. `denies` says whether a request that meets it is nearer to being refused. */
 type Leaf = { readonly part: ReturnType<typeof partOf>; readonly denies: boolean };
 
-export function leavesOf(node: Permission | Principal, denies: boolean): readonly Leaf[] {
+function leavesOf(node: Permission | Principal, denies: boolean): readonly Leaf[] {
   const part = partOf(node);
   if (part.case === "notRule" || part.case === "notId") return leavesOf(part.value, !denies);
   if (part.case === "andRules" || part.case === "orRules")

@@ -1,8 +1,9 @@
 // What each route asks of the budget of its namespace, at each of its Gateways.
+import { takesAll } from "../../access/index.ts";
 import { parseVirtualHostKey, virtualHostKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { widerHostnames } from "../attach/index.ts";
-import { hostKeysOf, takesAll } from "../routes/index.ts";
+import { hostKeysOf } from "../routes/index.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
 import { sumOf, type Weight, weigh } from "./weight.ts";
 
@@ -45,7 +46,8 @@ export function createClaims(graph: Graph, sources: ClaimSources): Table<readonl
 
 /** The hosts that may fall back to the rules of each wildcard host: see `routes/virtual-hosts.ts`. */
 function indexBorrowers(graph: Graph, { routesOfHost, reservedHosts, rules }: ClaimSources) {
-  const isComplete = (route: string) => rules.get(route)?.rules.some(({ routes }) => routes.some(takesAll));
+  const isComplete = (route: string) =>
+    rules.get(route)?.rules.some(({ routes }) => routes.some(({ route }) => takesAll(route.match)));
   const lenders = graph.map("widerHosts", {
     sharesParts: true,
     from: routesOfHost,

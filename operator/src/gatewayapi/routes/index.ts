@@ -14,7 +14,7 @@ export { createLiveTables, createRouteTables, type RouteTables } from "./tables.
 export { lostPathsOf } from "./own-paths.ts";
 export { createRules } from "./translated-rules.ts";
 export { createVirtualHosts, hostKeysOf, indexRoutesOfHost, misdirected } from "./virtual-hosts.ts";
-export { comparePrecedence, decidingCriterion, type Standing, takesAll } from "./precedence.ts";
+export { comparePrecedence, decidingCriterion, type Standing } from "./precedence.ts";
 export { createRemarkableFilters, type RemarkableFilters, remarkableFiltersOf, remarksAt } from "./listener-remarks.ts";
 export { createFailover, type Failover, indexStandbys } from "./failover.ts";
 export { carrying, withForwarded, withOwnCredentials } from "./forwarded.ts";

@@ -1,4 +1,4 @@
-import { matchesByPathAlone, type Route } from "../../core/ir/index.ts";
+import type { Route } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { compareSpecificity } from "../attach/index.ts";
 import type { MatchRank, RankedRoute } from "../views.ts";
@@ -71,7 +71,3 @@ const onlyForCalls = (route: Route): Route => ({
   ...route,
   match: { ...route.match, headers: [...route.match.headers, isCall] },
 });
-
-/** Whether a route matches every request. */
-export const takesAll = ({ route: { match } }: RankedRoute): boolean =>
-  match.path.kind === "prefix" && match.path.value === "/" && matchesByPathAlone(match);

@@ -2,6 +2,7 @@
 // too. The removal comes last, so that other logins can read the header, and is left out if a later filter owns it.
 import { overlap, takesAll } from "../../access/index.ts";
 import {
+  type Filters,
   filtersOfRoute,
   filtersOnWay,
   isSkippedOnRule,
@@ -16,10 +17,15 @@ import {
   withLists,
 } from "../../core/ir/index.ts";
 import { remembering } from "../../core/lib/index.ts";
-import { headersOf, isEnvoyFilter, isLoginServer, passwordRemoval, shortNameOf } from "../../filters/index.ts";
+import {
+  digestsOfUsers,
+  headersOf,
+  isEnvoyFilter,
+  isLoginServer,
+  passwordRemoval,
+  shortNameOf,
+} from "../../filters/index.ts";
 import { writesOf } from "./additions.ts";
-
-const removal = { filter: passwordRemoval.name, config: {} };
 
 const mayLeavePassword = (filter: RequestFilter): boolean =>
   filter.except !== undefined && isEnvoyFilter(filter) && filter.config.consumes !== undefined;
@@ -29,12 +35,17 @@ const ownsHeader = (filter: RequestFilter): boolean =>
   (isLoginServer(filter) && headersOf(filter)?.writesUnnamed === true) ||
   writesOf(filter).includes("authorization");
 
-/** The filters that run for some request to a host. A browser has no password for a host on which it is never asked for one. */
+/** The filters that run for some request to a host, and to the rules of each namespace. A browser has no other password. */
 const askingOn = remembering((host: VirtualHost) => {
-  const ofRules = host.routes.flatMap((route) => waysOf(host, route).flatMap(sequenceOf));
-  const ofRest = host.routes.some(({ match }) => takesAll(match)) ? [] : (host.filters ?? []);
-  return new Set([...ofRules, ...ofRest].flatMap((each) => (isSkippedOnRule(each) ? [] : keyOfOrigin(each.origin))));
+  const keysOf = (filters: Filters, ...places: readonly string[]) =>
+    filters.flatMap((each) => (isSkippedOnRule(each) ? [] : places.map((place) => keyOf(each, place))));
+  return new Set([
+    ...host.routes.flatMap((route) => keysOf(waysOf(host, route).flatMap(sequenceOf), "", route.origin.namespace)),
+    ...(host.routes.some(({ match }) => takesAll(match)) ? [] : keysOf(host.filters ?? [], "")),
+  ]);
 });
+
+const keyOf = ({ origin }: RequestFilter, namespace = ""): string => `${keyOfOrigin(origin)} ${namespace}`;
 
 export function withoutSkippedPasswords(route: Route, host: VirtualHost): Route {
   if (!host.filters?.some(mayLeavePassword) && !filtersOfRoute(route).some(mayLeavePassword)) return route;
@@ -44,11 +55,18 @@ export function withoutSkippedPasswords(route: Route, host: VirtualHost): Route 
       const isWholeHost = hostnames && path === undefined && Object.keys(rest).length === 0;
       return !isWholeHost && (host.ignoresCase ?? overlap(path, route.match.path));
     }) &&
-    askingOn(host).has(keyOfOrigin(filter.origin));
+    askingOn(host).has(keyOf(filter));
   return mapBackends(route, (backend) => {
     const all = filtersOnWay(host, route, backend);
     const at = all.findLastIndex(isSkipped);
     if (at === -1 || all.slice(at + 1).some((each) => each.except === undefined && ownsHeader(each))) return backend;
+    // If only other teams' routes ask for the password, they must not cost the backend those of its own users.
+    const logins = all.filter(isSkipped).filter(isEnvoyFilter);
+    const isShared = logins.some((each) => askingOn(host).has(keyOf(each, route.origin.namespace)));
+    const removal = {
+      filter: passwordRemoval.name,
+      config: isShared ? {} : { users: logins.flatMap(({ config }) => digestsOfUsers(config)) },
+    };
     return withLists(backend, { serviceChanges: [...wayOf(host, route, backend.filters).serviceChanges, removal] });
   });
 }

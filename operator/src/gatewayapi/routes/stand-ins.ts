@@ -8,7 +8,7 @@ import { everyRequest } from "./match.ts";
 import { comparePrecedence } from "./precedence.ts";
 import { closedRoutes } from "./required-guards.ts";
 import { closedAction } from "./unavailable.ts";
-import { startOf } from "./wider-match.ts";
+import { startingLike } from "./wider-match.ts";
 
 const maxSteps = { path: 200, value: 30 };
 
@@ -16,7 +16,7 @@ const maxSteps = { path: 200, value: 30 };
 function smaller(expression: string, of: keyof typeof maxSteps): string {
   if (regexSteps(expression) <= maxSteps[of]) return expression;
   const looser = withoutCounts(expression);
-  return regexSteps(looser) <= maxSteps[of] ? looser : of === "path" ? startOf(expression) : ".*";
+  return regexSteps(looser) <= maxSteps[of] ? looser : of === "path" ? startingLike(expression) : ".*";
 }
 
 /** Whether a small expression takes little more than the one that it replaces. */

@@ -2,6 +2,7 @@
 // first rule that matches everything. Most hosts have such a rule, so an edit of a wildcard seldom touches them. With
 // one virtual host for all hostnames, Envoy would try every rule in turn. With a filter that selects another host, it
 // would route each request twice.
+import { takesAll } from "../../access/index.ts";
 import {
   bareRoute,
   type ConfigurationKey,
@@ -29,7 +30,7 @@ import { createHostFilters } from "./host-filters.ts";
 import { everyRequest } from "./match.ts";
 import { withOwnPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "./parent-filters.ts";
-import { type Contender, inOrder, type Standing, takesAll } from "./precedence.ts";
+import { type Contender, inOrder, type Standing } from "./precedence.ts";
 import type { ReceivedRule } from "./received-rule.ts";
 import { plainListener } from "./redirect.ts";
 import { closedRoutes, type RequiredGuards } from "./required-guards.ts";
@@ -137,7 +138,10 @@ export function createVirtualHosts(
           contenders.set(routeKey, contendersOf(routeKey, routeTable, stated, stated !== host));
       // Stop at the listener's hostname, or at a route that matches every request. The host then does not depend on
       // wider hosts, so most edits of a wildcard route recompute only the wildcard host.
-      if (reservedHosts.get(key) !== undefined || [...contenders.values()].some((routes) => routes.some(takesAll)))
+      if (
+        reservedHosts.get(key) !== undefined ||
+        [...contenders.values()].some((routes) => routes.some(({ route }) => takesAll(route.match)))
+      )
         break;
     }
     return [...contenders.values()].flat();

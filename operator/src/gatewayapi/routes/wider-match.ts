@@ -7,7 +7,7 @@ import { rankOf, translateMatch } from "./match.ts";
 import { createRuleReport } from "./report.ts";
 
 /** A pattern for all texts that start as the matches of this expression do, as far as an invalid one tells. */
-export function startOf(expression: string): string {
+export function startingLike(expression: string): string {
   const flag = /^\^?\(\?i\)/.exec(expression)?.[0] ?? "";
   return `${flag}${literalPrefix(expression.slice(flag.length)).slice(0, 256)}.*`;
 }
@@ -19,7 +19,7 @@ export function widerMatch(stated: RequestMatch, isUsable: (match: RouteMatch) =
   const { path: { value = "/" } = {}, grpcMethod } = ofPath;
   const start: PathMatch = {
     kind: "regex",
-    value: grpcMethod ? `/${startOf(grpcMethod.service ?? "")}` : startOf(value),
+    value: grpcMethod ? `/${startingLike(grpcMethod.service ?? "")}` : startingLike(value),
   };
   const ofService = grpcMethod && usable({ grpcMethod: { ...grpcMethod, method: "" } });
   const path = (usable(ofPath) ?? ofService)?.path ?? start;

@@ -1,5 +1,6 @@
 // Reports valid filters that cannot do their job at their place in the order: gatewayapi/order/claims.ts
 import { HTTPFilterReasonClaimsUnknown } from "@gatewright/crd-types/config/v1";
+import { warnOfRewrite } from "../../access/index.ts";
 import {
   backendsOf,
   describeRoute,
@@ -133,7 +134,8 @@ function gapsOnWay(way: Way, route: Route, host: VirtualHost): readonly Gap[] {
       const later = filtersAfter(way, owner);
       const isTargeting = (each: RequestFilter) => owner === "serviceChecks" || each.isTargeting === true;
       const position = { earlier, list, index, later, isOfListener: owner === "listener" };
-      const own = remarkOn(filter, { host, route, lists: owners.map((each) => way[each]) });
+      const passage = { host, route, lists: owners.map((each) => way[each]) };
+      const own = remarkOn(filter, passage) ?? warnOfRewrite(filter, passage);
       return [
         ...missingInput(filter, position, route),
         ...unwrittenMetadata(filter, position, route, host),

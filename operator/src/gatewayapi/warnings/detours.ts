@@ -10,9 +10,11 @@ export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
   const detoursOf = createDetours(rules);
   for (const rule of rules.all) {
     const [{ origin }, detours] = [rule.route, detoursOf(rule)];
-    const detour = detours.find(({ refused }) => refused === undefined) ?? detours.find(({ isSettled }) => !isSettled);
+    const detour = detours.find(({ paths }) => paths === undefined) ?? detours.find(({ isSettled }) => !isSettled);
     if (detour === undefined) continue;
-    const effect = detour.refused ? "so it answers 403 to these requests" : "and serves them without that guard";
+    const closed =
+      detour.remedy === "refuse" ? "so it answers 403 to these requests" : "so these requests need that guard";
+    const effect = detour.paths ? closed : "and serves them without that guard";
     const message = `it can rewrite paths to those that ${formatOrigin(detour.past.route.origin)} guards at the same backend, ${effect}; give these paths a rule with that guard, or narrow the rewrite`;
     yield warn(origin, warningOf("guarded-rewrite", message, origin.field));
   }

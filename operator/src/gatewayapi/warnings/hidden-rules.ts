@@ -15,11 +15,11 @@ import {
   type Condition,
   conditionOfPath,
   conditionOfRule,
-  everyPath,
   holds,
   isClosedBy,
   lostGuards,
   not,
+  plainSpace,
   type Rule,
   rulesOf,
   sharesBackend,
@@ -35,24 +35,16 @@ const stepsOfHost = 4_000_000;
 /** What it costs to look at one other rule. */
 const stepsOfRival = 100;
 
-const defaults = new Map(Object.entries({ path: ["/"], method: ["GET"] }));
-
 export function* hiddenRules(host: VirtualHost): Generator<HostWarning> {
   if (host.routes.length < 2) return;
-  const budget = { steps: stepsOfHost };
-  const space: Space = {
-    defaults,
-    limitsOf: (on) => (on === "path" ? [everyPath] : []),
-    repeatsHeaders: false,
-    budget,
-  };
+  const space = plainSpace(stepsOfHost);
   const { all: rules, near } = rulesOf(host);
   // The stand-in of a broken match is reported with its cause.
   for (const rule of rules.filter(({ route }) => isRule(route) && !route.match.isWidened)) {
     const rivals = near(rule).filter((each) => each.index < rule.index && isRule(each.route) && mayTake(each, rule));
     if (rivals.length === 0) continue;
-    budget.steps -= rivals.length * stepsOfRival;
-    if (budget.steps < 0) return;
+    space.budget.steps -= rivals.length * stepsOfRival;
+    if (space.budget.steps < 0) return;
     const takers = takersOf(rule, rivals, space);
     const problem = takers.length > 0 ? neverApplies(rule, takers, rivals) : bypassOf(rule, rivals, space);
     if (problem) yield warn(rule.route.origin, problem);

@@ -11,6 +11,7 @@ import type { Backend, LocalResponse } from "./explanation.ts";
 import { traceFilters } from "./filter-sources.ts";
 import { labelOf, mismatchOf } from "./lost.ts";
 import { problemsOfRule, problemStep, requireRead } from "./problems.ts";
+import { routesServedOn } from "../../access/index.ts";
 import { refusalAt, tellExceptions, tellReading, tellRemovals } from "./protections.ts";
 import { enrolledPortOf, receive, type Received } from "./receiver.ts";
 import { objectAt } from "../overview/index.ts";
@@ -86,8 +87,8 @@ function tellPart({ context, draft, position, original }: HttpScene): void {
 }
 
 function hostOf({ context, position: { routeTable = "", domain = "" } }: HttpScene) {
-  const { filters = [], routes = [] } = context.ir.virtualHosts.get(virtualHostKey(routeTable, domain)) ?? {};
-  return { filters, routes };
+  const host = context.ir.virtualHosts.get(virtualHostKey(routeTable, domain));
+  return { filters: host?.filters ?? [], routes: host ? routesServedOn(host) : [] };
 }
 
 function tellOpenRoutes(

@@ -70,7 +70,7 @@ export const hostnamesOf = ({ store }: Context, ref: Ref): readonly string[] =>
 
 /** Names a route for people: `demo/shop/cart/0` becomes `demo/shop, rule cart`. */
 export function labelOf(route: string): string {
-  const [namespace, name, rule, match = "0"] = route.replace(/ without .*/, "").split("/");
+  const [namespace, name, rule, match = "0"] = route.replace(/ (?:without|like) .*/, "").split("/");
   return `${namespace}/${name}${rule === undefined ? "" : `, rule ${rule}`}${match === "0" ? "" : `, match ${match}`}`;
 }
 
@@ -142,7 +142,7 @@ function standingOfRoute(context: Context, position: Position, { origin, name }:
   const ranked = context.rules
     .get(routeKeyOf(refOf(origin)))
     ?.rules.flatMap(({ routes }) => routes)
-    .find(({ route }) => route.name === name);
+    .find(({ route }) => route.name === name.replace(/ like .*/, ""));
   return standing && ranked && { ...standing, rank: ranked.rank };
 }
 

@@ -1,19 +1,13 @@
 // Says why we reroute a request, remove its header or ignore its exception: docs/reference/protections.md
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { conditionOfPath, holds, reasonOfRemoval, refusals } from "../../access/index.ts";
-import type { FilterException, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
-import { matchesRegex } from "../../core/replay/index.ts";
-import {
-  anyParameters,
-  credentialName,
-  disguisesOf,
-  isUnambiguousPath,
-  overridingHeaders,
-} from "../../filters/index.ts";
+import { provisosOf, reasonOfRemoval, refusals, takesPath } from "../../access/index.ts";
+import type { FilterException, HeaderTest, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
+import { headerOf, matchesRegex } from "../../core/replay/index.ts";
+import { anyParameters, credentialName, disguisesOf, isUnambiguousPath } from "../../filters/index.ts";
 import { type Context, isVisible, nameOf, refOf, sourceOf } from "./context.ts";
 import type { Draft } from "./draft.ts";
 import { isSkipped } from "./filter-sources.ts";
-import { mismatchOf } from "./lost.ts";
+import { labelOf, mismatchOf } from "./lost.ts";
 import type { Request } from "./replay/index.ts";
 
 export const refusalAt = (route: SentRoute | undefined) =>
@@ -26,6 +20,9 @@ export function tellReading({ steps }: Draft, rule: Route, request: Request): vo
     ? "matches without its parameters (;) and kept slashes, which a guarded or failing rule ignores"
     : "matches in another case, as the backend may read it";
   if (by === "path") steps.push({ label: "path", text: spelling });
+  const [, lender] = rule.name.split(" like ");
+  if (lender)
+    steps.push({ label: "path", text: `is rewritten to a path of ${labelOf(lender)}, so that rule's filters run` });
   if (by === "method") steps.push({ label: "method", text: "matches with the method that an override header names" });
 }
 
@@ -38,12 +35,13 @@ export function tellRemovals({ steps }: Draft, route: SentRoute, rule: Route, { 
 
 /** Says why a filter runs for a request that matches its exception as written. */
 export function tellExceptions(context: Context, draft: Draft, filters: readonly RequestFilter[], request: Request) {
-  for (const { filter, origin, except } of filters) {
+  for (const own of filters) {
+    const { filter, origin, except } = own;
     if (origin === undefined || except === undefined || !isVisible(context, refOf(origin))) continue;
     const [name, source] = [nameOf(context, refOf(origin)), sourceOf(context, refOf(origin))];
     if (draft.steps.some((step) => step.object === source.object && isSkipped(step))) continue;
     const [reason] =
-      filter === credentialName ? withheld(except, request) : except.flatMap((each) => ignored(each, request));
+      filter === credentialName ? withheld(except, request) : except.flatMap((each) => ignored(each, own, request));
     if (reason) draft.steps.push({ label: "except", text: `${name} ${reason}`, ...source });
   }
 }
@@ -53,14 +51,17 @@ const withheld = (except: readonly FilterException[], { path }: Request): readon
     ? ["adds no credential, because the backend may read the path as an excepted one"]
     : [];
 
-function ignored({ path, methods, unless, clients, hostnames, routes }: FilterException, request: Request) {
-  const takes = (match: PathMatch) =>
-    holds(conditionOfPath(match), new Map([["path", [request.path.replace(/\?.*/, "")]]]));
+function ignored(entry: FilterException, filter: RequestFilter, request: Request): readonly string[] {
+  const { path, methods, clients, hostnames, routes } = entry;
+  const takes = (match: PathMatch) => takesPath(match, request.path.replace(/\?.*/, ""));
   if ((clients ?? hostnames) || (path && !takes(path)) || methods?.includes(request.method) === false) return [];
   const because = (cause: string) => [`ignores its exception, because ${cause}`];
-  if (unless?.some((rule) => takes(rule.path))) return because("the rule could take the request to something guarded");
-  if (routes) return [];
-  if (methods && overridingHeaders.method.some((name) => request.headers.has(name)))
-    return because("an override header names another method");
-  return path && !isUnambiguousPath(request.path) ? because("the backend may read the path as another") : [];
+  const rewritten = [...(entry.unless ?? []), ...(entry.detours ?? []).map(({ shown }) => shown)];
+  if (rewritten.some((each) => takes(each.path)))
+    return because("the rule could take the request to something guarded");
+  const fails = ({ header, pattern, isNegated = false }: HeaderTest) =>
+    matchesRegex(pattern, header === ":path" ? request.path : headerOf(request, header)) === isNegated;
+  return Object.values(routes ? {} : provisosOf(entry, filter)).flatMap(({ cause, tests }) =>
+    tests.some(fails) ? because(cause) : [],
+  );
 }

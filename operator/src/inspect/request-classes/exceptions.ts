@@ -10,7 +10,7 @@ import { type FilterException, type RequestFilter, seenFrom } from "../../core/i
 import { CannotSay, unpack } from "../../core/replay/index.ts";
 import { matchesExceptions } from "../../xds/index.ts";
 import { all, always, any, type Condition, type Described, not, test } from "./condition.ts";
-import { conditionOfPath } from "./matchers.ts";
+import { conditionOfPath, conditionOfRule } from "./matchers.ts";
 import { hostTest } from "./space.ts";
 
 const noRule = { kind: "", namespace: "", name: "" };
@@ -25,7 +25,7 @@ export const exceptionsOf = (filter: RequestFilter): readonly Described[] =>
     shown: asWritten(entry),
   }));
 
-const asWritten = ({ hostnames, path, methods, clients, unless = [] }: FilterException): Condition =>
+const asWritten = ({ hostnames, path, methods, clients, unless = [], detours = [] }: FilterException): Condition =>
   all([
     hostnames ? any(hostnames.map(hostTest)) : always,
     path ? conditionOfPath(path) : always,
@@ -34,6 +34,7 @@ const asWritten = ({ hostnames, path, methods, clients, unless = [] }: FilterExc
       ? any(clients.map(({ address, prefixLength }) => test("client", "range", `${address}/${prefixLength}`)))
       : always,
     ...unless.map((rule) => not(conditionOfPath(rule.path))),
+    ...detours.map(({ shown }) => not(conditionOfRule({ ...shown, headers: [], queryParams: [] }))),
   ]);
 
 const subjects = new Map(Object.entries({ ":path": "path", ":method": "method", ":authority": "host" }));

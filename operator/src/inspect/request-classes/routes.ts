@@ -7,6 +7,7 @@ import {
   RouteSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
+import { routesServedOn } from "../../access/index.ts";
 import { isStandIn, type Route as Rule, type RouteTable, wayOf } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
@@ -52,7 +53,7 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
     outcomes,
   });
   if (entrance.chain?.http === undefined) return [last([outcomeOfConnections(entrance, site.exampleHost, site.port)])];
-  const rules = Map.groupBy(entrance.host?.routes ?? [], ({ name }) => name);
+  const rules = Map.groupBy(entrance.host ? routesServedOn(entrance.host) : [], ({ name }) => name);
   const sent = sentRoutes(entrance, tables).map((route) => {
     const when = route.match ? conditionOfMatch(route.match) : always;
     return { route, when, parts: partsOf(when) };

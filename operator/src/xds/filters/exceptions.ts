@@ -1,7 +1,10 @@
 // Lets requests skip the steps of a filter. Envoy's matchers decide once, at the filter's first step, and leave a mark
 // that its other steps follow: docs/adr/0120-exceptions.md
+import { provisosOf } from "../../access/index.ts";
 import {
+  type ExceptedDetour,
   type FilterException,
+  type HeaderTest,
   isAlwaysSkipped,
   type PathMatch,
   type RequestFilter,
@@ -9,15 +12,14 @@ import {
 } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import {
-  anyMethodBut,
   buildRespond,
   cookiePrefixOf,
   flagOf,
+  flagOfDetour,
   formatFilterState,
   gateName,
   identityHeadersOf,
   ignoringParameters,
-  leavingPrefix,
   markOf,
   mutatingRequest,
   type NamedFilter,
@@ -29,7 +31,6 @@ import {
   removeSpellings,
   setFilterState,
   traitsOf,
-  unambiguousPath,
   wholePathPattern,
 } from "../../filters/index.ts";
 import { doNothing } from "./chain.ts";
@@ -103,8 +104,18 @@ const lockOf = (
 
 /** The parts of a request that extensions must not change if they have let the request skip a guard. */
 export const locks = [
-  lockOf("path", "%PATH(NQ:PATH)%", ({ path, unless }) => (path ?? unless) !== undefined, overridingHeaders.path),
-  lockOf("method", "%REQ(:METHOD)%", ({ methods }) => methods !== undefined, overridingHeaders.method),
+  lockOf(
+    "path",
+    "%PATH(NQ:PATH)%",
+    ({ path, unless, detours }) => (path ?? unless ?? detours) !== undefined,
+    overridingHeaders.path,
+  ),
+  lockOf(
+    "method",
+    "%REQ(:METHOD)%",
+    ({ methods, detours }) => (methods ?? detours) !== undefined,
+    overridingHeaders.method,
+  ),
   // An entry has hostnames only on a wildcard host. A move to another virtual host has its own check.
   lockOf("authority", "%REQ(:AUTHORITY)%", ({ hostnames }) => hostnames !== undefined),
 ];
@@ -145,22 +156,33 @@ export function matchesExceptions(filter: RequestFilter): Predicate {
 }
 
 function matchesEntry(entry: FilterException, filter: RequestFilter): Predicate {
-  const { hostnames, methods, path, clients, routes, isByRoute } = entry;
+  const { hostnames, methods, path, clients, routes, isByRoute, detours = [] } = entry;
   const unless = isByRoute ? undefined : entry.unless;
+  const { ofMethod, ofPath } = provisosOf(entry, filter);
   return allOf([
     ...(isByRoute ? [routes ? stateIsTrue(flagOf(entry)) : not(stateIsTrue(flagOf(entry)))] : []),
     ...(methods ? [headerMatches(":method", methods.map(escapeRegex).join("|"))] : []),
-    ...(methods && traitsOf(filter).isGuard
-      ? overridingHeaders.method.map((name) => not(headerMatches(name, anyMethodBut(methods))))
-      : []),
+    ...ofMethod.tests.map(passes),
     ...(hostnames ? [anyOf(hostnames.map(hostIs))] : []),
     ...(clients ? [clientIsIn(clients)] : []),
     ...(path ? [pathIs(path)] : []),
-    ...(path?.kind === "prefix" && !unless ? [not(headerMatches(":path", leavingPrefix))] : []),
-    ...((path && path.kind !== "prefix") || unless ? [headerMatches(":path", unambiguousPath)] : []),
+    ...ofPath.tests.map(passes),
     ...(unless ?? []).map((rule) => not(pathIs(pathInAnyCase(rule.path)))),
+    ...detours.map((each) => not(takesDetour(each, isByRoute))),
   ]);
 }
+
+const takesDetour = (detour: ExceptedDetour, isByRoute = false): Predicate =>
+  allOf([
+    ...(isByRoute ? [stateIsTrue(flagOfDetour(detour))] : []),
+    anyOf(detour.guarded.map(passesAll)),
+    ...detour.open.map(passesAll).map(not),
+  ]);
+
+const passes = ({ header, pattern, isNegated }: HeaderTest): Predicate =>
+  isNegated ? not(headerMatches(header, pattern)) : headerMatches(header, pattern);
+
+const passesAll = (tests: readonly HeaderTest[]): Predicate => allOf(tests.map(passes));
 
 function hostIs(hostname: string): Predicate {
   const name = hostname.startsWith("*") ? String.raw`[\w.-]+${escapeRegex(hostname.slice(1))}` : escapeRegex(hostname);

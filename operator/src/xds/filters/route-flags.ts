@@ -1,18 +1,27 @@
 // A listener's filters cannot see which route takes a request. So a route has a flag in its metadata for each exception
 // that depends on it, and the listener's first step copies the flags of the request's route to the filter state. If the
 // request later gets another route, `recheckOf` refuses it there.
-import { holdsFor, type RequestFilter, type Route } from "../../core/ir/index.ts";
-import { flagOf, flagsNamespace, formatFilterState, markPrefix } from "../../filters/index.ts";
+import { holdsFor, isSameRule, type Origin, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { flagOf, flagOfDetour, flagsNamespace, formatFilterState, markPrefix } from "../../filters/index.ts";
 import type { FilterStep } from "./step.ts";
 
-const flaggedIn = (filters: readonly RequestFilter[]) =>
-  filters.flatMap(({ except = [] }) => except.filter(({ isByRoute }) => isByRoute));
+/** Each flag, with a test for the rules whose routes have it. */
+const flagsIn = (filters: readonly RequestFilter[]) =>
+  filters
+    .flatMap(({ except = [] }) => except.filter(({ isByRoute }) => isByRoute))
+    .flatMap((entry) => [
+      { flag: flagOf(entry), isOn: (rule: Origin) => holdsFor(entry, rule) === (entry.routes !== undefined) },
+      ...(entry.detours ?? []).map((each) => ({
+        flag: flagOfDetour(each),
+        isOn: (rule: Origin) => isSameRule(each.rule, rule),
+      })),
+    ]);
 
 /** Returns a function that gives the metadata with a route's flags; undefined if the route has none. */
 export function routeFlagsOf(ofListener: readonly RequestFilter[] = []) {
-  const entries = flaggedIn(ofListener).map((entry) => ({ entry, flag: flagOf(entry) }));
+  const flags = flagsIn(ofListener);
   return ({ origin }: Route) => {
-    const own = entries.filter(({ entry }) => holdsFor(entry, origin) === (entry.routes !== undefined));
+    const own = flags.filter(({ isOn }) => isOn(origin));
     return own.length === 0
       ? undefined
       : { [flagsNamespace]: Object.fromEntries(own.map(({ flag }) => [flag, "true"])) };
@@ -20,7 +29,7 @@ export function routeFlagsOf(ofListener: readonly RequestFilter[] = []) {
 }
 
 export function readingFlags(ofListener: readonly RequestFilter[]): readonly FilterStep[] {
-  const flags = flaggedIn(ofListener).map(flagOf);
+  const flags = flagsIn(ofListener).map(({ flag }) => flag);
   if (flags.length === 0) return [];
   const formats = Object.fromEntries(flags.map((flag) => [flag, `%METADATA(ROUTE:${flagsNamespace}:${flag})%`]));
   return [{ filters: [{ ...formatFilterState(formats), name: `${markPrefix}flags` }] }];

@@ -1,5 +1,5 @@
-import { type Narrowing, refusals, type Step } from "../../access/index.ts";
-import { maxRegexProgramSize, type Route } from "../../core/ir/index.ts";
+import { refusals, type Step } from "../../access/index.ts";
+import { type HeaderTest, maxRegexProgramSize, type Route } from "../../core/ir/index.ts";
 import { regexProblem } from "../../core/lib/index.ts";
 import { headerByRegex } from "../../filters/index.ts";
 import { otherSpellings } from "./headers.ts";
@@ -24,7 +24,7 @@ export const isValidStep = ({ route, narrowing }: Step): boolean =>
   matchViolations(route.match).length === 0 &&
   narrowing.every(({ pattern }) => regexProblem(pattern, maxRegexProgramSize) === undefined);
 
-const buildNarrowing = ({ header, pattern, isNegated = false }: Narrowing) => ({
+const buildNarrowing = ({ header, pattern, isNegated = false }: HeaderTest) => ({
   ...headerByRegex(header, pattern),
   invertMatch: isNegated,
   treatMissingHeaderAsEmpty: isNegated && !header.startsWith(":"),

@@ -71,9 +71,12 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
     ];
   });
   const steps = stepsOf(host).filter((step) => problems.length === 0 || isValidStep(step));
-  const routes = steps.flatMap((step) =>
-    buildStep(step, violations[step.index]?.length ? (route) => [buildFailing(route) ?? []].flat() : build),
-  );
+  const routes = steps.flatMap((step) => {
+    const fails = [step.index, step.lender ?? step.index].some((index) => violations[index]?.length);
+    const built = buildStep(step, fails ? (route) => [buildFailing(route) ?? []].flat() : build);
+    // A client who skips the listener's guard on this rule gets the reason, and is not asked to log in first.
+    return step.refusal ? withMetadata(built, flagsOf(step.route) ?? {}) : built;
+  });
   const message = assemble(name, host, routes, layout);
   keepCorsWhole(message);
   return { message, problems };

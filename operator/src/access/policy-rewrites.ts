@@ -1,13 +1,12 @@
 // A policy sees a path before the route rewrites it. Its author may rely on that, so we warn and do not check
 // the new path.
 import { fromBinary } from "@bufbuild/protobuf";
-import { type Permission, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import { RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import {
   backendsOf,
   checksOf,
   destinationsOf,
-  type ExtensionConfig,
   formatOrigin,
   matchesByPathAlone,
   type PathChange,
@@ -15,45 +14,41 @@ import {
   type PathMatch,
   type RequestFilter,
   type Route,
-} from "../../core/ir/index.ts";
-import { deepEqual, literalPrefix, remembering } from "../../core/lib/index.ts";
-import { every, matchesRegex, matchesString, type Maybe, not, replaceRegex, some } from "../../core/replay/index.ts";
-import type { FilterWarning, Passage } from "../kit/index.ts";
-import { leavesOf } from "./warnings.ts";
+} from "../core/ir/index.ts";
+import { deepEqual, remembering } from "../core/lib/index.ts";
+import { replaceRegex } from "../core/replay/index.ts";
+import { type FilterWarning, isEnvoyFilter, isReadable, type Passage } from "../filters/index.ts";
+import { holds, testsIn } from "./conditions/sample.ts";
+import { literalOf, takesPath, withoutSlash as bare } from "./paths.ts";
+import { passing } from "./rbac.ts";
 
 /** The most paths of a filter that are tried for each rule. */
 const maxPaths = 32;
 
 const policiesOf = remembering((bytes: Uint8Array) => {
   const { action, policies: named = {} } = fromBinary(RBACPerRouteSchema, bytes).rbac?.rules ?? {};
-  const policies = action === RBAC_Action.LOG ? [] : Object.values(named);
+  const policies = Object.values(action === RBAC_Action.LOG ? {} : named).map((policy) => ({
+    principals: policy.principals,
+    when: passing({ action: RBAC_Action.ALLOW, policies: { policy } }, "someone", { isSecret: false, isByPath: true }),
+  }));
   const paths = policies
-    .flatMap(({ permissions }) => permissions.flatMap((each) => leavesOf(each, true)))
-    .flatMap(({ part }) => {
-      const pattern = part.case === "urlPath" ? part.value.rule.value?.matchPattern : undefined;
-      const text = pattern?.case === "safeRegex" ? startOf(pattern.value.regex) : pattern?.value;
-      return typeof text === "string" ? text.replace(/^\/?/, "/") : [];
-    });
+    .flatMap(({ when }) => testsIn(when))
+    .map(({ by, value }) => literalOf({ kind: by, value }).replace(/^\/?/, "/"));
   return { denies: action === RBAC_Action.DENY, policies, paths: [...new Set(paths)].slice(0, maxPaths) };
 });
 
-const startOf = (regex: string): string => literalPrefix(regex.replace("(?i)", ""));
-
-export function warnOfRewrite(
-  filter: RequestFilter<ExtensionConfig>,
-  { host, route, lists }: Passage,
-): FilterWarning | undefined {
+export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Passage): FilterWarning | undefined {
   const change = pathChangeOf(route);
   const isOfService = backendsOf(route).flatMap(checksOf).includes(filter);
   // The author of a rule knows the rewrite when listing a filter there.
   if (change === undefined || !(isOfService || filter.isTargeting || lists[0]?.includes(filter))) return undefined;
+  if (!isEnvoyFilter(filter) || !isReadable(filter) || !filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName))
+    return undefined;
   const { denies, policies, paths } = policiesOf(filter.config.value);
   if (paths.length === 0) return undefined;
 
   const clientsAt = (path: string) =>
-    policies.flatMap(({ permissions, principals }) =>
-      permissions.some((each) => matches(each, path) !== false) ? [principals] : [],
-    );
+    policies.flatMap(({ when, principals }) => (holds(when, new Map([["path", [path]]])) ? [principals] : []));
   function admitsMore(sent: string, received: string): boolean {
     const [wider, narrower] = denies ? [clientsAt(received), clientsAt(sent)] : [clientsAt(sent), clientsAt(received)];
     return wider.some(
@@ -62,7 +57,7 @@ export function warnOfRewrite(
     );
   }
   const takerOf = (path: string) =>
-    host.routes.find((each) => (each === route || matchesByPathAlone(each.match)) && takes(each.match.path, path));
+    host.routes.find((each) => (each === route || matchesByPathAlone(each.match)) && takesPath(each.match.path, path));
   // Elsewhere than on a Service, a policy names the paths of the host, which need not be those of this backend.
   const isSamePage = (other: Route | undefined) =>
     other && !pathChangeOf(other) && destinationsOf(other)?.some((each) => destinationsOf(route)?.includes(each));
@@ -81,13 +76,13 @@ export function warnOfRewrite(
 
 /** Paths that a client may send, each with what the backend then gets. They aim at the `targets`. */
 function rewritesOf(
-  { kind, value }: PathMatch,
+  match: PathMatch,
   change: PathChange,
   targets: readonly string[],
 ): readonly (readonly [string, string])[] {
-  const matched = kind === "regex" ? startOf(value) : value;
+  const matched = literalOf(match);
   if (change.kind === "fullPath") return [matched, `${bare(matched)}/x`].map((sent) => [sent, change.value]);
-  const start = change.kind === "regex" ? startOf(change.pattern) || matched : matched;
+  const start = change.kind === "regex" ? literalOf({ kind: "regex", value: change.pattern }) || matched : matched;
   const replacement = bare(change.kind === "regex" ? change.substitution.replace(/\\.*/, "") : change.value);
   // A target below the matched prefix is probably written as clients send it.
   const ofBackend = targets.filter(
@@ -103,19 +98,4 @@ function rewritesOf(
       change.kind === "regex" ? replaceRegex(change.pattern, change.substitution, sent) : replacement + rest || "/",
     ];
   });
-}
-
-const bare = (prefix: string): string => prefix.replace(/\/$/, "");
-
-function takes({ kind, value }: PathMatch, path: string): boolean {
-  if (kind === "regex") return matchesRegex(value, path);
-  return path === value || (kind === "prefix" && path.startsWith(`${bare(value)}/`));
-}
-
-/** Undefined if it depends on more than the path. */
-function matches({ rule }: Permission, path: string): Maybe {
-  if (rule.case === "notRule") return not(matches(rule.value, path));
-  if (rule.case === "andRules") return every(rule.value.rules.map((each) => matches(each, path)));
-  if (rule.case === "orRules") return some(rule.value.rules.map((each) => matches(each, path)));
-  return rule.case === "urlPath" && rule.value.rule.value ? matchesString(rule.value.rule.value, path) : undefined;
 }
