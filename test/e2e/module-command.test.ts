@@ -98,7 +98,10 @@ describe("gatewright module", function () {
     const file = await build("libchatty.so", ['"nobody", 6) == 0) {', `"nobody", 6) == 0) { ${says}`]);
     const requests = await save("chatty.yaml", "---\n- headers: {x-name: nobody}\n  expect: {status: 403}\n");
     const { code, err } = await module("test", file, "--requests", requests);
-    assert.deepEqual([code, err.trim().split("\n").toSorted()], [0, ["log: a trace", "log: complained", "printed"]]);
+    assert.deepEqual(
+      [code, err.trim().split("\n").toSorted()],
+      [0, ["log: a trace", "log: complained", "log: hello: refused nobody", "printed"]],
+    );
   });
 
   it("test says why a module does not load", async () => {
