@@ -86,7 +86,7 @@ function detourOf(own: Rule, past: Rule, rules: Rules): readonly Detour[] {
   if (paths && isLaxer && lacked.length > 0 && kind !== "unknown")
     return [{ past, paths, excepting, isSettled, remedy: canBorrow(own, past, lacked) ? "borrow" : "refuse" }];
   if (paths && excepting.length > 0) return [{ past, paths, excepting, isSettled }];
-  const isTold = kind === "some" || (isLaxer && !isStandIn(past.route.action) && !isUsualPart(own, past, kind));
+  const isTold = kind === "some" || (isLaxer && !needsNoWarning(own, past, kind));
   return isTold && !isSettled ? [{ past, excepting: [] }] : [];
 }
 
@@ -108,11 +108,12 @@ function isOdd(own: Rule, past: Rule, { kind, paths }: Lead, { all }: Rules): bo
   return all.find((each) => each === own || takesPath(each.route.match.path, paths.example)) !== own;
 }
 
-/** The usual way to open a part of a guarded application is a rule for that part. */
-const isUsualPart = ({ route }: Rule, { route: past }: Rule, kind: Lead["kind"]): boolean =>
-  kind === "part" &&
-  !deepEqual(targetOf(past), targetOf(route)) &&
-  (deepEqual(targetOf(past), allPaths) || coversPaths(past.match.path, route.match.path));
+/** The usual way to open a part of a guarded application is a rule for that part. A broken rule has its own status. */
+const needsNoWarning = ({ route }: Rule, { route: past }: Rule, kind: Lead["kind"]): boolean =>
+  isStandIn(past.action) ||
+  (kind === "part" &&
+    !deepEqual(targetOf(past), targetOf(route)) &&
+    (deepEqual(targetOf(past), allPaths) || coversPaths(past.match.path, route.match.path)));
 
 /** Whether the filters of `past` can take the place of a rule's: they must include these, and not depend on the path. */
 function canBorrow({ route, guards }: Rule, past: Rule, lacked: readonly Guard[]): boolean {

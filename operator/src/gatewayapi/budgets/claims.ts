@@ -47,7 +47,7 @@ export function createClaims(graph: Graph, sources: ClaimSources): Table<readonl
 /** The hosts that may fall back to the rules of each wildcard host: see `routes/virtual-hosts.ts`. */
 function indexBorrowers(graph: Graph, { routesOfHost, reservedHosts, rules }: ClaimSources) {
   const isComplete = (route: string) =>
-    rules.get(route)?.rules.some(({ routes }) => routes.some(({ route }) => takesAll(route.match)));
+    rules.get(route)?.rules.some(({ routes }) => routes.some((each) => takesAll(each.route.match)));
   const lenders = graph.map("widerHosts", {
     sharesParts: true,
     from: routesOfHost,
