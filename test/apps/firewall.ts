@@ -27,6 +27,8 @@ export function firewallOf(
     failStrategy: "FAIL_CLOSE",
   };
   return JSON.stringify(
-    mergePatch(parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? ""), { spec: { except: [{ routes }], dynamicModule } }),
+    mergePatch(parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? ""), {
+      spec: { except: [{ routes }, { path: { value: "/socket.io" } }], dynamicModule },
+    }),
   );
 }
