@@ -47,6 +47,11 @@ const written: Readonly<Record<string, readonly [(shop: Shop) => unknown, unknow
         .jwt.providers[0].keysFrom,
     { kind: "ConfigMap", name: "pages", key: "c" },
   ],
+  "the ConfigMap of an error page, which needs no server": [
+    ({ filterSpec, pages }) =>
+      filterSpec(gw.FilterConfig.errorPages({ statuses: [503], bodyFrom: { name: pages, key: "c" } })),
+    { errorPages: { statuses: [503], bodyFrom: { name: "pages", key: "c" } } },
+  ],
   "a server and a timeout": [
     ({ filterSpec, cart }) =>
       filterSpec(gw.FilterConfig.forwardAuth({ backendRef: cart, timeout: Duration.millis(1500) })),
