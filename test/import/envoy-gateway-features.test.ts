@@ -109,6 +109,11 @@ describe("import from Envoy Gateway asks", () => {
       [policy("BackendTrafficPolicy", "web", mixed, "Gateway")],
       /one count for all routes/,
     ],
+    [
+      "a shared limit beside another",
+      traffic({ rateLimit: { global: { rules: [limit(1), limit(2, { shared: true })] } } }),
+      /the other kind refuses/,
+    ],
     ["a city", geography(inPlaces("Allow", { city: "Bonn" })), /^blocked .* only countries/m],
     ["a country and a network at once", geography(inPlaces("Allow", { country: "DE", asn: 1 })), /^blocked /m],
     [
@@ -155,7 +160,8 @@ describe("features imported from Envoy Gateway, on a real Envoy", function () {
       request: { from: "Number", number: 2 },
       response: { from: "Metadata", metadata: { namespace: "usage", key: "tokens" } },
     };
-    const inline = 'function envoy_on_response(h) h:streamInfo():dynamicMetadata():set("usage", "tokens", 100) end';
+    const inline =
+      'function envoy_on_response(h) h:streamInfo():dynamicMetadata():set("usage", "tokens", h:filterContext():get("cost")) end';
     const routes = [
       ...["token", "germans", "sorry", "cost"].map((name) => route(name)),
       route("sticky", ["sticky"]),
@@ -188,7 +194,7 @@ describe("features imported from Envoy Gateway, on a real Envoy", function () {
         policy("SecurityPolicy", "germans", { authorization: { rules: [inPlaces("Allow", { country: "DE" })] } }),
         policy("BackendTrafficPolicy", "limited", { rateLimit }, "Gateway"),
         policy("BackendTrafficPolicy", "cost", { rateLimit: { global: { rules: [limit(1_000, { cost })] } } }),
-        policy("EnvoyExtensionPolicy", "cost", { lua: [{ type: "Inline", inline }] }),
+        policy("EnvoyExtensionPolicy", "cost", { lua: [{ type: "Inline", inline, filterContext: { cost: 100 } }] }),
         policy("BackendTrafficPolicy", "sorry", {
           responseOverride: [
             {

@@ -190,6 +190,14 @@ function localLimits({ notes }: Conversion, field: Field): readonly Filter[] {
 
 /** A request that one rule refuses still counts for the others, so the rules that are enforced share one filter. */
 function globalLimits(conversion: Conversion, field: Field): readonly Filter[] {
+  const { shared = [], own = [] } = Object.groupBy(rulesIn(field, "global"), (rule) =>
+    needsRoute(rule) ? "own" : "shared",
+  );
+  for (const rule of own.length > 0 ? shared : [])
+    conversion.notes.confirm(
+      rule.at("shared").subject,
+      "shared rules and the others also count the requests that the other kind refuses",
+    );
   const groups = Map.groupBy(rulesIn(field, "global"), (rule) => (isShadow(rule) ? rule : "enforced"));
   return [...groups.values()].flatMap(([rule, ...others]) =>
     rule ? globalLimit(conversion, field, rule, others) : [],

@@ -287,7 +287,9 @@ export const extensionConverters: Converters = {
     field.items.map((each, index) => {
       const inlineCode = textIn(conversion, each, "lua");
       checkClaimReader(conversion, each, [inlineCode]);
-      return filterOf(field, `lua-${index + 1}`, { lua: { inlineCode } });
+      return filterOf(field, `lua-${index + 1}`, {
+        lua: { inlineCode, filterContext: each.at("filterContext").value },
+      });
     }),
   extProc: (conversion, field) =>
     field.items.map((each, index) => filterOf(field, `ext-proc-${index + 1}`, processor(conversion, each))),

@@ -95,14 +95,13 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
 
 export const envoyExtensionPolicy = createCatalog(/^/, [
   ...targetRulings,
-  same("lua[].{type=Inline|ValueRef,valueRef.{group,kind}}", "lua"),
+  same("lua[].{type=Inline|ValueRef,valueRef.{group,kind},filterContext.*}", "lua"),
   asking(
     differs(
       "lua[].{inline,valueRef.name}",
       "lua; the script is copied, runs in a sandbox after all guards, and answers 500 if it raises an error",
     ),
   ),
-  refused("lua[].filterContext.*", "the script gets no context: write the values into it"),
   ...serverRulings("extProc[]"),
   same(
     "extProc[].{failOpen,messageTimeout,shadowMode,statusOnError,metadata.{accessible,writable}Namespaces[]}",
