@@ -18,6 +18,8 @@ export function firewallOf(
   namespacesOf: (index: number) => readonly string[],
 ): string {
   const guide = readFileSync(new URL("../../docs/guides/firewall.md", import.meta.url), "utf8");
+  const extension = parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? "");
+  extension.spec.dynamicModule.filterConfig.directives += guide.match(/SecRuleRemoveById \d+/g)?.join("\n") ?? "";
   const routes = applications
     .flatMap(({ name }, at) => (excepted.test(name) ? namespacesOf(at) : []))
     .map((namespace) => ({ name: "app", namespace }));
@@ -27,7 +29,7 @@ export function firewallOf(
     failStrategy: "FAIL_CLOSE",
   };
   return JSON.stringify(
-    mergePatch(parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? ""), {
+    mergePatch(extension, {
       spec: { except: [{ routes }, { path: { value: "/socket.io" } }], dynamicModule },
     }),
   );
