@@ -56,7 +56,9 @@ function intoRegex(target: PathMatch, path: PathMatch, change: PathChange): Lead
   if (isEmpty(guarded)) return { kind: "none" };
   if (isEmpty(not(guarded))) return { kind: "part" };
   // The regex may ask only for an ending, as `/.*\.php` does.
-  const ending = { ...target, value: pathPattern(result.value) + target.value.replace(/^.*?(?=\.[*+])/, "") };
+  const tail = target.value.replace(/^.*?(?=\/?\.[*+])/, "");
+  const start = tail.startsWith("/") ? withoutSlash(result.value) : result.value;
+  const ending = { ...target, value: pathPattern(start) + tail };
   const isEnding =
     parseRegex(ending.value).kind !== "invalid" && isEmpty(guarded, not(conditionOfPath(pathInAnyCase(ending))));
   return { ...(isEnding && partly(ending, path, change)), kind: "unknown" };
