@@ -164,6 +164,15 @@ describe("an honest request", function () {
     gets(name, `passes the guard that its route skips elsewhere (${name})`, entitled, { headers: password() });
   }
 
+  const below = ["below", "below-open"].map((name) => ({ kind: "HTTPRoute", name }));
+  filter("below", { basicAuth, targetRefs: below, except: [{ routes: [{ name: "below-open" }] }] });
+  route("below", [rule(regex("/(api|dav)/.*"))]);
+  route("below-open", [rule("/hooks", "app", prefix("/api"))], { hostnames: ["below.example"] });
+  gets("below", "keeps the exception for a path that a regex guards only below it", {
+    "/hooks": "app /api",
+    "/hooks/a": 401,
+  });
+
   filter("key", { basicAuth });
   const both = ["two", "two-open"].map((name) => ({ kind: "HTTPRoute", name }));
   filter("wide", {
