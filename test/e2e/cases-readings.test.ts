@@ -164,11 +164,11 @@ describe("an honest request", function () {
     gets(name, `passes the guard that its route skips elsewhere (${name})`, entitled, { headers: password() });
   }
 
-  const below = ["below", "below-open"].map((name) => ({ kind: "HTTPRoute", name }));
-  filter("below", { basicAuth, targetRefs: below, except: [{ routes: [{ name: "below-open" }] }] });
-  route("below", [rule(regex("/(api|dav)/.*"))]);
-  route("below-open", [rule("/hooks", "app", prefix("/api"))], { hostnames: ["below.example"] });
-  gets("below", "keeps the exception for a path that a regex guards only below it", {
+  const nested = ["nested", "nested-open"].map((name) => ({ kind: "HTTPRoute", name }));
+  filter("nested", { basicAuth, targetRefs: nested, except: [{ routes: [{ name: "nested-open" }] }] });
+  route("nested", [rule(regex("/(api|dav)/.*"))]);
+  route("nested-open", [rule("/hooks", "app", prefix("/api"))], { hostnames: ["nested.example"] });
+  gets("nested", "keeps the exception for a path that a regex guards only below it", {
     "/hooks": "app /api",
     "/hooks/a": 401,
   });
