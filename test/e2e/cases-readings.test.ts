@@ -316,6 +316,14 @@ describe("an honest request", function () {
       assert.equal(await overriding("reads", "PURGE", password()), "PURGE");
     });
 
+    filter("only-posts", { directResponse: { status: 403 }, except: [{ methods: ["POST", "PATCH"] }] });
+    route("only-posts", [rule("/", "app", "only-posts")]);
+    it("skips a fixed response only if both methods are excepted", async () =>
+      assert.deepEqual(
+        [await overriding("only-posts", "PATCH"), await overriding("only-posts", "DELETE")],
+        ["PATCH", 403],
+      ));
+
     const at = (method: string) => ({ path: { value: "/a" }, method });
     filter("nobody", { directResponse: { status: 403 } });
     route("writes", [

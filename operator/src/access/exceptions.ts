@@ -25,6 +25,7 @@ import { deepEqual } from "../core/lib/index.ts";
 import {
   anyMethodBut,
   choosesClients,
+  gateName,
   headersOf,
   isUnambiguousPath,
   normalName,
@@ -57,7 +58,8 @@ export function createExceptionLimits(host: VirtualHost) {
 
 /** What a request that matches an exception must also pass, because a backend may read it in another way. */
 export function provisosOf({ methods, path, unless, isByRoute }: FilterException, filter: RequestFilter) {
-  const overrides = methods && traitsOf(filter).isGuard ? withoutOverride(anyMethodBut(methods)) : [];
+  const keepsOut = traitsOf(filter).isGuard ?? (filter.filter === gateName && filter.config === "answer");
+  const overrides = methods && keepsOut ? withoutOverride(anyMethodBut(methods)) : [];
   const paths = unless && !isByRoute ? [byPath(unambiguousPath)] : path ? [staysWithin(path)] : [];
   return {
     ofMethod: { tests: overrides, cause: "an override header names another method" },
