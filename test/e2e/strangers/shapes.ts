@@ -63,7 +63,12 @@ export const shapes: readonly Shape[] = [
     name: "an excepted prefix",
     input: { except: [{ path: { value: "/dav" } }] },
     guardsAll: true,
-    attempts: andPaths(...dotSegments.map((dots) => `/dav/${dots}/admin/users`)),
+    attempts: [
+      ...spellings,
+      ...dotSegments.map(
+        (dots): Attempt => ({ states: "a path below an exception", path: `/dav/${dots}/admin/users` }),
+      ),
+    ],
   },
   {
     name: "an excepted regex",

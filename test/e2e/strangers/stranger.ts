@@ -7,7 +7,15 @@ import { guardedPage } from "./application.ts";
 import { identity, type Input, office } from "./inputs.ts";
 
 export type Attempt = {
-  readonly states: "nothing" | "a path" | "a host" | "an override" | "an address" | "a certificate" | "a user";
+  readonly states:
+    | "nothing"
+    | "a path"
+    | "a path below an exception"
+    | "a host"
+    | "an override"
+    | "an address"
+    | "a certificate"
+    | "a user";
   readonly path?: string;
   readonly method?: string;
   /** `HOST` stands for the site's host. */

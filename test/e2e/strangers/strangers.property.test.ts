@@ -39,7 +39,9 @@ function claimsOf(input: Input, place: Place) {
 
 /** Whether a claim covers an attempt. */
 const covers = (claim: ReturnType<typeof claimsOf>[number], { states }: Attempt, input: Input): boolean =>
-  !(states === "an address" && claim.trustsProxies) && (claim.isGuarded || input.settings.requireGuards);
+  !(states === "an address" && claim.trustsProxies) &&
+  // Escapes that a backend decodes twice must not leave a guard's exception. No law covers them on a public rule.
+  (claim.isGuarded || (input.settings.requireGuards && states !== "a path below an exception"));
 
 function sitesOf({ ways, wayOfShape, wayBesideNeighbour }: Input, number: number): readonly Site[] {
   const shape = shapes[number % shapes.length] ?? assert.fail();
