@@ -71,6 +71,28 @@ describe("code with values from Secrets and ConfigMaps", function () {
     assert.match(message, /spec\.valuesFrom\[0\].*Secret gatewright-system\/keys/);
   });
 
+  it("refuses a binary key, which would reach the code as another key", async () => {
+    const binary = (namespace: string, name: string, key: string) =>
+      JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name, namespace }, data: { key } });
+    const rule = (name: string) => ({ ...atPath(`/${name}`), filters: [filterRef(name)], backendRefs });
+    const entries = { binary: Buffer.from("9fc3a0e1", "hex"), text: Buffer.from("\uFFFD") };
+    await gateway.apply(
+      ...Object.entries(entries).flatMap(([name, bytes]) => [
+        binary("team-a", name, bytes.toString("base64")),
+        typedFilter(name, { lua, valuesFrom: [{ ...valuesFrom[0], name }] }),
+      ]),
+      httpRoute("keyed", "app.example", rules(rule("binary"), rule("text"))),
+    );
+    await gateway.answers(401, "/text");
+    await gateway.answers(500, "/binary");
+    await gateway.apply(
+      extension("binary", { lua, valuesFrom }),
+      binary(root, "keys", entries.binary.toString("base64")),
+    );
+    assert.match(await gateway.reports("binary", "Accepted=False Invalid"), /spec\.valuesFrom\[0\]: .*base64/);
+    await gateway.answers(500);
+  });
+
   const module = (filterName: string) =>
     extension("module", { valuesFrom, dynamicModule: { ...file, filterName, filterConfig: { a: 1 } } });
 

@@ -13,7 +13,7 @@ import type { Grants } from "../refs/index.ts";
 
 function withValues(
   { lua, wasm, dynamicModule, valuesFrom = [] }: TrafficExtensionSpec,
-  values: Pick<ValueReader, "text">,
+  values: Pick<ValueReader, "text" | "reject">,
 ) {
   if (lua) return withValuesForCode("lua.filterContext", lua.filterContext, valuesFrom, values);
   return wasm

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import type { ValueFrom } from "@gatewright/crd-types/config/v1";
 import { configText, sizeProblem } from "../../core/ir/index.ts";
 import { fillField, stepsOfField } from "../../core/lib/index.ts";
@@ -31,14 +32,21 @@ export function withValuesForCode(
   name: string,
   config: Readonly<Record<string, unknown>> = {},
   valuesFrom: readonly ValueFrom[],
-  values: Pick<ValueReader, "text">,
+  values: Pick<ValueReader, "text" | "reject">,
 ): { readonly config: Tree } | FormProblem {
   const copy: Tree = structuredClone(config);
   for (const [index, source] of valuesFrom.entries()) {
     const at = `spec.valuesFrom[${index}]`;
     if (source.namespace !== undefined)
       return { field: `${at}.namespace`, message: "must be left out: code reads only the values of its own namespace" };
-    const message = fillField(copy, name, stepsOfField(source.field), values.text(source, at));
+    const text = values.text(source, at);
+    // Decoding replaces invalid bytes, which would turn a random key into another, weaker one.
+    if (text.includes("\uFFFD") && !isUtf8(Buffer.from(values.text(source, at, "base64"), "base64")))
+      values.reject?.(
+        at,
+        `entry ${JSON.stringify(source.key)} is not a text in UTF-8: give binary data to code in base64`,
+      );
+    const message = fillField(copy, name, stepsOfField(source.field), text);
     if (message !== undefined) return { field: `${at}.field`, message: `${source.field} ${message}` };
   }
   return sizeProblem(configText(copy), `spec.${name}`) ?? { config: copy };
