@@ -24,10 +24,16 @@ export function createWebhooks(app: App, image: string) {
       response: { headers: "Skip" },
     }),
   });
+  // Envoy sets no time limit for a `FullDuplex` processor.
+  const idle = new gw.HttpFilter(chart, "idle", { filter: gw.FilterConfig.idleTimeout("10s") });
   const listeners = { http: gw.Listener.http({ port: 8080 }) };
   const gateway = new gw.Gateway(chart, "gateway", { metadata: { name: "web" }, listeners });
   const route = new gw.HttpRoute(chart, "route", { parents: [gateway] });
-  route.addRule({ matches: [gw.Match.exact("/hook", { method: "POST" })], filters: [signature], backends: [backend] });
+  route.addRule({
+    matches: [gw.Match.exact("/hook", { method: "POST" })],
+    filters: [signature, idle],
+    backends: [backend],
+  });
 
   return { chart, processor, backend };
 }

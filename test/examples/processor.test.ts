@@ -66,6 +66,17 @@ describe("docs/guides/typescript-filter.md", function () {
     }
   });
 
+  it("ends a request for which the processor has no answer", async () => {
+    const session = connect(origin);
+    try {
+      // The processor waits for the end of the body, which never comes.
+      const stream = session.request({ ":method": "POST", ":path": "/hook", ...signed("") }).resume();
+      assert.equal((await once(stream, "response"))[0][":status"], 408);
+    } finally {
+      session.destroy();
+    }
+  });
+
   it("refuses an upgrade", async () => {
     const options = ["-X", "POST", "-H", "connection: upgrade", "-H", "upgrade: websocket"];
     const { stdout } = await runCommand(["curl", "-s", "-w", "%{http_code}", ...options, `${origin}/hook`]);
