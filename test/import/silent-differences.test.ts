@@ -66,6 +66,7 @@ describe("what an import cannot keep", () => {
       const { text, questions } = fromNginx(withHeaders(...ingresses));
       assert.doesNotMatch(text, /failover/);
       assert.match(questions, /shop\/next\/canary: while Service shop\/next has no ready pod, its requests get 503/);
+      assert.match(questions, /because other paths use Service shop\/next too/);
     });
 
   it("is a question for an ExternalName whose targetPort is not its port", () => {

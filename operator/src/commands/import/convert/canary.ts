@@ -23,7 +23,7 @@ function addFailover(scope: Scope, canary: NonNullable<Location["canary"]>, main
       (other !== undefined && keyOf(other.backend) === key && !deepEqual(backend, scope.location.backend)));
   const { get, isOn } = scope.location.settings;
   const obstacle = [...scope.servers.values()].some(({ locations }) => locations.some(isUsedOtherwise))
-    ? "other paths use that Service too"
+    ? `other paths use Service ${key} too`
     : get("affinity") !== undefined || isOn("service-upstream")
       ? "the Ingress has affinity or service-upstream"
       : undefined;

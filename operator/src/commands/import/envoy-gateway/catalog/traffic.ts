@@ -108,7 +108,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   ),
   differs(
     `${override}.response.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}`,
-    "custom_response gets a copy of the body",
+    "custom_response gets a copy of the body; errorPages reads it from the ConfigMap",
   ),
   leftOut(`${override}.redirect.*`, "custom_response does not redirect; errorPages fetches a page from a Service"),
   refused(`${override}.source=Local|Backend`, "custom_response replaces responses of any source"),
