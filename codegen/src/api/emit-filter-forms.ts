@@ -1,7 +1,8 @@
 // A factory for each typed form of an HTTPFilter.
 import { CodegenError } from "../step.ts";
 import { createTypes } from "./emit-inputs.ts";
-import type { Model } from "./model.ts";
+import type { Model, Ref } from "./model.ts";
+import { releasedFieldOf } from "./released-fields.ts";
 import { constant, importFrom, importTypes, linesIn, type Statement, typeAlias } from "./source.ts";
 import { docsOf, literal } from "./text.ts";
 
@@ -19,6 +20,13 @@ function formsOf({ schemas }: Model): ReadonlySet<string> {
   return new Set(rule[1]?.match(/(?<=self\.)\w+/g));
 }
 
+/** The type of an input that has another field in place of one that was released as required. */
+function variantOf(type: Ref, input: string): string | undefined {
+  const released = type.kind === "named" ? releasedFieldOf(type.module, type.name) : undefined;
+  if (released === undefined || released.isOptionalInput) return undefined;
+  return `(Omit<${input}, ${literal(released.field)}> & Required<Pick<${input}, ${literal(released.instead)}>>)`;
+}
+
 export function emitFilterForms(model: Model): readonly Statement[] {
   const types = createTypes(model);
   const named = formsOf(model);
@@ -30,8 +38,11 @@ export function emitFilterForms(model: Model): readonly Statement[] {
     .map(({ name, doc, type }) => {
       const members = types.fieldsOf(type);
       const fallback = members.length > 0 && members.every(({ optional }) => optional) ? " = {}" : "";
-      const parameter = `${name}: NonNullable<inputs.HTTPFilterSpec[${literal(name)}]>${fallback}`;
-      const body = `toPlain(${literal(`FilterConfig.${name}`)}, inputs.HTTPFilterSpec, { ${name} })`;
+      const input = `NonNullable<inputs.HTTPFilterSpec[${literal(name)}]>`;
+      const variant = variantOf(type, input);
+      const parameter = `${name}: ${input}${variant ? ` | ${variant}` : ""}${fallback}`;
+      const value = variant ? `${name}: ${name} as ${input}` : name;
+      const body = `toPlain(${literal(`FilterConfig.${name}`)}, inputs.HTTPFilterSpec, { ${value} })`;
       return `/** ${docsOf(doc).join("").replaceAll("\n", "\n * ")} */\n${name}: (${parameter}): FilterForm => ${body}`;
     });
   return [

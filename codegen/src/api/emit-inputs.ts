@@ -4,7 +4,7 @@
 import { defaultTag, importModule, namespaceOf } from "./emit-module.ts";
 import type { Field, Model, Ref, Type } from "./model.ts";
 import { kindOfName, kindsOfStruct } from "./reference-kinds.ts";
-import { isKeptRequired } from "./released-fields.ts";
+import { releasedFieldOf } from "./released-fields.ts";
 import { constant, importFrom, interfaceOf, printSource, property, type Statement, unionOf } from "./source.ts";
 import { docsOf, literal, propertyName } from "./text.ts";
 
@@ -75,16 +75,17 @@ export function emitInputs(model: Model, up: string): Inputs {
     const plain = plainName(ref.module, ref);
     const fields = changed.map(({ field, input }) => `${propertyName(field.name)}: ${input.shape}`).join(", ");
     const shape = `{ form: "struct", fields: { ${fields} }${members.length > 0 ? `, members: ${JSON.stringify(members)}` : ""} }`;
+    const released = releasedFieldOf(ref.module, ref.name);
+    const [optional, required] = released?.isOptionalInput ? [released.field] : [undefined, released?.field];
     const retyped = [
       ...changed.map(({ field, input }) => ({ field, type: input.type })),
       ...all
-        .filter((field) => isKeptRequired(ref.module, ref.name, field.name))
-        .filter((field) => changed.every((each) => each.field !== field))
+        .filter(({ name }) => name === optional)
         .map((field) => ({ field, type: `${plain}[${literal(field.name)}]` })),
     ];
     const properties = retyped.map(({ field, type }) => ({
       ...property(field.name, type),
-      hasQuestionToken: field.optional,
+      hasQuestionToken: field.optional && field.name !== required,
       docs: docsOf(summaryOf(field.doc), field.default === undefined ? [] : [defaultTag(field.default)]),
     }));
     statements.set(ref.module, [

@@ -1,10 +1,27 @@
 // Programs that read a required field stop compiling if it becomes optional. So a field that a release had as required
-// stays so in its TypeScript type, although the CRD no longer demands it. What constructs take leaves it optional.
+// stays so in its TypeScript type, although the CRD no longer demands it. The factory of its form also takes objects without it.
 import type { Module, Type } from "./model.ts";
 
-/** `variant` names the type for the objects that have the field `instead`. */
-const releasedAsRequired = [
-  { module: "config/v1", type: "OIDC", field: "clientID", instead: "clientIDFrom", variant: "OIDCWithClientIDFrom" },
+type ReleasedField = {
+  readonly module: string;
+  readonly type: string;
+  readonly field: string;
+  readonly instead: string;
+  /** The name of the type for the objects that have the field `instead`. */
+  readonly variant: string;
+  /** Set if the type that constructs take was released with the field optional. */
+  readonly isOptionalInput?: true;
+};
+
+const releasedAsRequired: readonly ReleasedField[] = [
+  {
+    module: "config/v1",
+    type: "OIDC",
+    field: "clientID",
+    instead: "clientIDFrom",
+    variant: "OIDCWithClientIDFrom",
+    isOptionalInput: true,
+  },
   {
     module: "config/v1",
     type: "ModuleOverride",
@@ -19,10 +36,10 @@ const releasedAsRequired = [
     instead: "bodyFrom",
     variant: "ErrorPagesWithBodyFrom",
   },
-] as const;
+];
 
-export const isKeptRequired = (module: string, type: string, field: string): boolean =>
-  releasedAsRequired.some((each) => each.module === module && each.type === type && each.field === field);
+export const releasedFieldOf = (module: string, type: string): ReleasedField | undefined =>
+  releasedAsRequired.find((each) => each.module === module && each.type === type);
 
 export const withReleasedFields = (module: Module): Module => ({
   ...module,
@@ -31,7 +48,7 @@ export const withReleasedFields = (module: Module): Module => ({
 
 function formsOf(module: string, type: Type): readonly Type[] {
   const { name, struct } = type;
-  const row = releasedAsRequired.find((each) => each.module === module && each.type === name);
+  const row = releasedFieldOf(module, name);
   if (row === undefined || struct === undefined) return [type];
   const { field, instead, variant } = row;
   const caveat = `\n\nAn object that has \`${instead}\` lacks this field at run time. Its type is \`${variant}\`.`;
