@@ -15,7 +15,7 @@ import {
   type VirtualHost,
 } from "../core/ir/index.ts";
 import { deepEqual, regexProblem } from "../core/lib/index.ts";
-import { keepsPath, leavingPrefix, ignoringParameters, shortNameOf, unambiguousPath } from "../filters/index.ts";
+import { keepsPath, leavingPrefix, ignoringParameters, traitsOf, unambiguousPath } from "../filters/index.ts";
 import { never } from "./conditions/condition.ts";
 import { plainEffectsOf } from "./effects.ts";
 import { type Lead, leadOf, targetOf } from "./leads.ts";
@@ -122,7 +122,7 @@ function canBorrow({ route, guards }: Rule, past: Rule, lacked: readonly Guard[]
   const isBlind = (filter: RequestFilter) =>
     keepsPath(filter) &&
     !asksServer(filter) &&
-    shortNameOf(filter.filter) !== "cache" &&
+    !traitsOf(filter).storesResponses &&
     testsDecidingAt(filter).length === 0 &&
     plainEffectsOf(filter).cases.every(({ effect, when }) => effect !== "unknown" || when === never) &&
     !filter.except?.some(({ path, detours }) => detours ?? (path && overlap(path, route.match.path)));
