@@ -82,7 +82,9 @@ the last spec with except:
               shadow_rules_stat_prefix: except_
               shadow_matcher:
                 matcher_list.matchers.0:
-                  predicate: (as in backendCredential, 14911271)
+                  predicate.or_matcher.predicate:
+                    - (as in backendCredential, 931796fa)
+                    - (as in apiKeyAuth, f1cd5d35)
                   on_match: (as in apiKeyAuth, bbbce7a0)
                 on_no_match: (as in apiKeyAuth, ac1de8ee)
           - name: gatewright.except/switch

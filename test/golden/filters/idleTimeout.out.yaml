@@ -28,4 +28,25 @@ the last spec with except:
       - match.prefix: /
         direct_response.status: 404
         name: none
-    typed_per_filter_config: (as in directResponse, e395d75c)
+    typed_per_filter_config:
+      gatewright.listener:
+        "@type": FilterConfig
+        config: {}
+      gatewright.listener.first:
+        "@type": FilterChainConfigPerRoute
+        filter_chain.filters:
+          - name: gatewright.except/shop/filter
+            typed_config:
+              "@type": RBAC
+              shadow_rules_stat_prefix: except_
+              shadow_matcher:
+                matcher_list.matchers.0:
+                  predicate: (as in backendCredential, 14911271)
+                  on_match: (as in apiKeyAuth, bbbce7a0)
+                on_no_match: (as in apiKeyAuth, ac1de8ee)
+          - (as in directResponse, e4ed50a7)
+          - (as in bodyLimit, 03808be1)
+          - (as in apiKeyAuth, f58f0584)
+          - (as in bodyLimit, 61a2bcce)
+      gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
+      gatewright.dot-segments: (removed)

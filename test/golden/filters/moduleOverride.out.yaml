@@ -109,6 +109,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in directResponse, 3216ef53)
+      gatewright.listener.first: (as in idleTimeout, 3216ef53)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   overrides: (as in moduleOverride, da92589a)

@@ -33,4 +33,4 @@ the last spec with except:
       - match.prefix: /
         direct_response.status: 404
         name: none
-    typed_per_filter_config: (as in directResponse, e395d75c)
+    typed_per_filter_config: (as in idleTimeout, e395d75c)
