@@ -71,7 +71,7 @@ describe("The descriptions in our CRDs", () => {
   it("say how to write a duration and a size", () => {
     const [filters = "", , policies = ""] = definitions;
     assert.match(policies, /ConnectTimeout limits .*\n\n +A duration, such as `500ms`/);
-    assert.match(filters, /MaxSize is the size of the largest body.*\n\n +A size in bytes, such as/);
+    assert.match(filters, /MaxSize is the maximum body size.*\n\n +A size in bytes, such as/);
   });
 });
 

@@ -14,9 +14,8 @@ type BackendPolicy struct {
 	// +kubebuilder:validation:Enum=Allow;Deny
 	UnverifiedTLS string `json:"unverifiedTLS,omitempty"`
 
-	// IdleTimeout closes an HTTP connection to a backend after this time without a request. It should be shorter than
-	// the idle timeout of backends: if they close a connection while a request is on its way, the request fails. 0s
-	// disables it. Default: 900ms.
+	// IdleTimeout closes an HTTP connection to a backend after this time without a request. It should be shorter than the idle
+	// timeout of backends: a request fails if the backend closes its connection just then. 0s disables it. Default: 900ms.
 	//
 	// +optional
 	IdleTimeout *Duration `json:"idleTimeout,omitempty"`
@@ -30,6 +29,6 @@ type ExternalNamePolicy string
 const (
 	// ExternalNamePolicyAllow allows them, except names inside the cluster, localhost and link-local addresses.
 	ExternalNamePolicyAllow ExternalNamePolicy = "Allow"
-	// ExternalNamePolicyDeny rejects them: requests to such a backend are answered 500.
+	// ExternalNamePolicyDeny rejects them: requests to such a backend get 500.
 	ExternalNamePolicyDeny ExternalNamePolicy = "Deny"
 )

@@ -11,7 +11,7 @@ type TrafficExtensionPolicy struct {
 	// +kubebuilder:validation:MaxItems=256
 	LuaNamespaces []NamespacePattern `json:"luaNamespaces,omitempty"`
 
-	// LuaLimits bound the work and the memory of each script, in HTTPFilters and TrafficExtensions.
+	// LuaLimits limit the instructions and memory of each script, in HTTPFilters and TrafficExtensions.
 	//
 	// +optional
 	LuaLimits *LuaLimits `json:"luaLimits,omitempty"`
@@ -32,21 +32,21 @@ type TrafficExtensionPolicy struct {
 
 // LuaLimits say when Envoy stops a script, as if it had raised an error.
 type LuaLimits struct {
-	// Instructions is the most that a script may run while it loads, for a request, and for a response. A body that
-	// it reads adds 200 for each byte. Default: `10000000`.
+	// Instructions limits a script's Lua instructions, separately for loading, each request and each response. Each body byte
+	// that it reads allows 200 more. Default: `10000000`.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=100000
 	// +kubebuilder:validation:Maximum=1000000000
 	Instructions *int32 `json:"instructions,omitempty"`
 
-	// Memory is the most that a script may hold in each thread of Envoy, from `1Mi` to `1Gi`. Default: `64Mi`.
+	// Memory limits a script's memory in each Envoy thread, from `1Mi` to `1Gi`. Default: `64Mi`.
 	//
 	// +optional
 	Memory *resource.Quantity `json:"memory,omitempty"`
 
-	// ExemptNamespaces have scripts that run with LuaJIT's compiler, and without limits. Such a script can hang Envoy
-	// for all routes.
+	// ExemptNamespaces are namespaces whose scripts run JIT-compiled and without limits. Such a script can hang Envoy for all
+	// routes.
 	//
 	// +optional
 	// +listType=set
@@ -60,7 +60,7 @@ type LuaLimits struct {
 // +kubebuilder:validation:Pattern=`^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$`
 type NamespacePattern string
 
-// RegisteredModule is a dynamic module that TrafficExtensions use by its name, with a configuration of their own.
+// RegisteredModule is a dynamic module that TrafficExtensions use by name, each with its own configuration.
 type RegisteredModule struct {
 	// Name is what `dynamicModule.name` of a TrafficExtension refers to.
 	//
@@ -99,7 +99,7 @@ type RegisteredModule struct {
 	// +kubebuilder:validation:MaxLength=253
 	ImagePullSecret *string `json:"imagePullSecret,omitempty"`
 
-	// EnvoyVersion is the version that a module outside of an image was built for, such as `1.40`.
+	// EnvoyVersion is the Envoy version of a module that is not in an image, such as `1.40`.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=16

@@ -1,44 +1,44 @@
 package v1
 
-// GeoIP tells the backend where the client is, from the databases of the GatewayClass. Envoy removes these headers from
-// what the client sends, so a request has none if the database does not know its address.
+// GeoIP adds headers with the client's location, from the GatewayClass's databases. Envoy removes a client's own copies, so
+// the headers are absent if the database does not know the address.
 //
 // +kubebuilder:validation:MinProperties=1
 type GeoIP struct {
-	// CountryHeader is the header for the country's code of ISO 3166-1, such as `DE`.
+	// CountryHeader is the header for the ISO 3166-1 country code, such as `DE`.
 	//
 	// +optional
 	CountryHeader *HeaderName `json:"countryHeader,omitempty"`
 
-	// ASNHeader is the header for the number of the autonomous system, such as `64496`.
+	// ASNHeader is the header for the autonomous system number, such as `64496`.
 	//
 	// +optional
 	ASNHeader *HeaderName `json:"asnHeader,omitempty"`
 }
 
-// CountryCode is a code of ISO 3166-1 with two capital letters, such as `DE`.
+// CountryCode is an uppercase two-letter ISO 3166-1 code, such as `DE`.
 //
 // +kubebuilder:validation:MaxLength=2
 // +kubebuilder:validation:Pattern=`^[A-Z]{2}$`
 type CountryCode string
 
-// ASN is the number of an autonomous system.
+// ASN is an autonomous system number.
 //
 // +kubebuilder:validation:Minimum=1
 // +kubebuilder:validation:Maximum=4294967295
 type ASN int64
 
-// GeoIPPolicy names the databases, in MaxMind's format, in which `geoIP` and `rbac` of HTTPFilters look up clients. With
-// it, the pods of the class's Gateways get the agent as a sidecar.
+// GeoIPPolicy names the databases, in MaxMind's format, in which `geoIP` and `rbac` of HTTPFilters look up clients. Setting
+// it adds the agent sidecar to the pods of the class's Gateways.
 //
 // +kubebuilder:validation:MinProperties=1
 type GeoIPPolicy struct {
-	// CountryDatabase has the countries of addresses, as GeoLite2 Country and City do.
+	// CountryDatabase maps addresses to countries, as GeoLite2 Country and City do.
 	//
 	// +optional
 	CountryDatabase *GeoIPDatabase `json:"countryDatabase,omitempty"`
 
-	// ASNDatabase has the autonomous systems of addresses, as GeoLite2 ASN does.
+	// ASNDatabase maps addresses to autonomous systems, as GeoLite2 ASN does.
 	//
 	// +optional
 	ASNDatabase *GeoIPDatabase `json:"asnDatabase,omitempty"`
@@ -46,8 +46,8 @@ type GeoIPPolicy struct {
 
 // GeoIPDatabase says where the operator gets a database of at most 256 MiB. `modules.fetch` applies to it.
 type GeoIPDatabase struct {
-	// URL is where the database comes from: `oci://`, `https://`, `http://` or `file://`. Without a scheme it is an OCI
-	// image. It leads to a `.mmdb` file, or to an archive or image with one.
+	// URL is where the database comes from: `oci://`, `https://`, `http://` or `file://`. Without a scheme it is an OCI image.
+	// It points to a `.mmdb` file, or to an archive or image with one.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1
@@ -62,8 +62,8 @@ type GeoIPDatabase struct {
 	// +kubebuilder:validation:Pattern=`^[a-f0-9]{64}$`
 	SHA256 *string `json:"sha256,omitempty"`
 
-	// CredentialsSecret is a Secret in the MeshConfig's namespace: with the entries `username` and `password` for
-	// `https://`, or of type `kubernetes.io/dockerconfigjson` for an image.
+	// CredentialsSecret is a Secret in the MeshConfig's namespace: with the keys `username` and `password` for `https://`, or of
+	// type `kubernetes.io/dockerconfigjson` for an image.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -4,27 +4,25 @@ import "k8s.io/apimachinery/pkg/api/resource"
 
 // The rules for sizes match the text first, because the API server takes minutes to parse a quantity with a huge exponent.
 
-// HTTP2Settings say how much the other side of an HTTP/2 connection can send at once, and how Envoy finds a dead
-// connection.
+// HTTP2Settings configure HTTP/2 flow control, and the pings by which Envoy detects a dead connection.
 //
 // +kubebuilder:validation:XValidation:message="pingTimeout needs pingInterval",rule="!has(self.pingTimeout) || has(self.pingInterval)"
 type HTTP2Settings struct {
-	// StreamWindowSize is how much of one request or response can be on its way to Envoy, from `64Ki` to `1Gi`. Each
-	// stream can take that much of Envoy's memory. Default: `512Ki`.
+	// StreamWindowSize is Envoy's flow-control window for each stream, from `64Ki` to `1Gi`. Each stream can take that much of
+	// Envoy's memory. Default: `512Ki`.
 	//
 	// +optional
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 64Ki to 1Gi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 65535.0 && bytes <= 1073741824.0)"
 	StreamWindowSize *resource.Quantity `json:"streamWindowSize,omitempty"`
 
-	// ConnectionWindowSize is the same limit for all streams of a connection together. Default: `4Mi` for clients, and
-	// `64Mi` for backends.
+	// ConnectionWindowSize is the flow-control window for a whole connection. Default: `4Mi` for clients, and `64Mi` for
+	// backends.
 	//
 	// +optional
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 64Ki to 1Gi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 65535.0 && bytes <= 1073741824.0)"
 	ConnectionWindowSize *resource.Quantity `json:"connectionWindowSize,omitempty"`
 
-	// MaxConcurrentStreams limits the requests in progress on one connection. Default: 100 for clients, and 1024 for
-	// backends.
+	// MaxConcurrentStreams limits concurrent requests on one connection. Default: 100 for clients, and 1024 for backends.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1

@@ -2,8 +2,8 @@ package v1
 
 // HTTP3 configures HTTP/3 beside HTTPS listeners.
 type HTTP3 struct {
-	// Enabled serves HTTP/3 on the UDP port with the number of each HTTPS listener, and announces it in the header
-	// `alt-svc`. The listener's condition `HTTP3` says whether it is in service.
+	// Enabled serves HTTP/3 on the same port number (UDP) as each HTTPS listener, and advertises it in the header `alt-svc`. The
+	// listener's condition `HTTP3` says whether it is served.
 	//
 	// +required
 	Enabled bool `json:"enabled"`

@@ -1,8 +1,8 @@
 package v1
 
-// BasicAuth requires a user name and a password.
+// BasicAuth requires HTTP Basic authentication: a user name and password.
 type BasicAuth struct {
-	// UsersFrom is the Secret with the users, in the format of `htpasswd -s`: `name:{SHA}hash` in each line.
+	// UsersFrom is the Secret with the users, in the format of `htpasswd -s`: `name:{SHA}hash` on each line.
 	//
 	// +required
 	UsersFrom SecretKeyReference `json:"usersFrom"`
@@ -15,7 +15,7 @@ type BasicAuth struct {
 	// +kubebuilder:validation:Pattern=`^[ -~]*$`
 	Realm *string `json:"realm,omitempty"`
 
-	// ForwardUserHeader is the header in which the backend gets the name of the user.
+	// ForwardUserHeader is the header in which the backend gets the user name.
 	//
 	// +optional
 	ForwardUserHeader *HeaderName `json:"forwardUserHeader,omitempty"`
@@ -27,10 +27,9 @@ type BasicAuth struct {
 	ForwardPassword *bool `json:"forwardPassword,omitempty"`
 }
 
-// APIKeyAuth requires an API key.
+// APIKeyAuth requires API key authentication.
 type APIKeyAuth struct {
-	// KeysFrom is the Secret with the keys. Each entry is a client: its name is the name of the client, and its value the
-	// key.
+	// KeysFrom is the Secret with the API keys. Each entry maps a client's name to its API key.
 	//
 	// +required
 	KeysFrom SecretReference `json:"keysFrom"`
@@ -41,15 +40,15 @@ type APIKeyAuth struct {
 	// +kubebuilder:default=x-api-key
 	Header HeaderName `json:"header,omitempty"`
 
-	// ForwardClientHeader is the header in which the backend gets the name of the client. The key is then removed.
+	// ForwardClientHeader is the header in which the backend gets the client's name. The key is then removed.
 	//
 	// +optional
 	ForwardClientHeader *HeaderName `json:"forwardClientHeader,omitempty"`
 }
 
-// JWT requires a valid JSON Web Token of one of the providers.
+// JWT requires a valid JSON Web Token from one of the providers.
 type JWT struct {
-	// Providers are who issues tokens.
+	// Providers are the accepted token issuers.
 	//
 	// +required
 	// +listType=map
@@ -63,8 +62,8 @@ type JWT struct {
 	// +optional
 	Optional bool `json:"optional,omitempty"`
 
-	// AllowCORSPreflight lets CORS preflight requests pass without a token, for a backend that answers them itself.
-	// Browsers send no credentials with them.
+	// AllowCORSPreflight lets CORS preflight requests pass without a token, for a backend that handles them itself. Browsers
+	// send no credentials with them.
 	//
 	// +optional
 	AllowCORSPreflight bool `json:"allowCorsPreflight,omitempty"`
@@ -79,14 +78,14 @@ type JWTProvider struct {
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name"`
 
-	// Issuer is the claim `iss` of its tokens.
+	// Issuer is the required value of the claim `iss`.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=2048
 	Issuer string `json:"issuer"`
 
-	// Audiences are values of the claim `aud`, one of which a token must have. Default: it is not checked.
+	// Audiences are the accepted values of the claim `aud`. Default: the claim is not checked.
 	//
 	// +optional
 	// +listType=set
@@ -103,8 +102,8 @@ type JWTProvider struct {
 
 	KeySource `json:",inline"`
 
-	// TokenFrom says where requests have the token. Default: after `Bearer ` in the header `Authorization`, or in the
-	// query parameter `access_token`.
+	// TokenFrom says where to find the token. Default: after `Bearer ` in the header `Authorization`, or in the query parameter
+	// `access_token`.
 	//
 	// +optional
 	TokenFrom *TokenSources `json:"tokenFrom,omitempty"`
@@ -116,13 +115,13 @@ type JWTProvider struct {
 	// +kubebuilder:validation:MaxItems=16
 	ClaimsToHeaders []ClaimToHeader `json:"claimsToHeaders,omitempty"`
 
-	// ForwardToken also sends the token to the backend. A token in a cookie is sent even without it.
+	// ForwardToken also sends the token to the backend. A token in a cookie is always sent.
 	//
 	// +optional
 	ForwardToken bool `json:"forwardToken,omitempty"`
 }
 
-// TokenSources are the places in which a request can have a token.
+// TokenSources are the places in which a request can carry a token.
 //
 // +kubebuilder:validation:MinProperties=1
 type TokenSources struct {
@@ -170,8 +169,8 @@ type TokenHeader struct {
 
 // ClaimToHeader copies a claim to a request header.
 type ClaimToHeader struct {
-	// Claim is the name of the claim. A dot separates an object from its member, or is part of a name, as in
-	// `https://example.com/role`. Lists and objects are sent as JSON in base64.
+	// Claim is the name of the claim. A dot selects a nested claim, or is part of the name, as in `https://example.com/role`.
+	// Lists and objects are sent as JSON in base64.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1

@@ -7,7 +7,7 @@ import gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 //
 // +kubebuilder:validation:XValidation:message="exactly one of header and oauth2 is needed",rule="has(self.header) != has(self.oauth2)"
 type BackendCredential struct {
-	// Header sends an entry of a Secret.
+	// Header sends a value from a Secret in a header.
 	//
 	// +optional
 	Header *CredentialHeader `json:"header,omitempty"`
@@ -18,7 +18,7 @@ type BackendCredential struct {
 	OAuth2 *ClientCredentials `json:"oauth2,omitempty"`
 }
 
-// CredentialHeader sends an entry of a Secret.
+// CredentialHeader sends a value from a Secret in a header.
 type CredentialHeader struct {
 	// Name is the name of the header.
 	//
@@ -26,14 +26,14 @@ type CredentialHeader struct {
 	// +kubebuilder:default=Authorization
 	Name HeaderName `json:"name,omitempty"`
 
-	// Prefix comes before the entry, for example `Bearer ` with its space.
+	// Prefix comes before the value, for example `Bearer ` with its space.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=256
 	// +kubebuilder:validation:Pattern=`^[!-~][ -~]*$`
 	Prefix *string `json:"prefix,omitempty"`
 
-	// ValueFrom is the entry. White space around it is dropped.
+	// ValueFrom selects the Secret's entry. Surrounding whitespace is trimmed.
 	//
 	// +required
 	ValueFrom SecretEntryReference `json:"valueFrom"`
@@ -43,7 +43,7 @@ type CredentialHeader struct {
 type SecretEntryReference struct {
 	SecretReference `json:",inline"`
 
-	// Key is the entry.
+	// Key is the Secret's key.
 	//
 	// +required
 	Key DataKey `json:"key"`
@@ -58,26 +58,26 @@ type ClientCredentials struct {
 	// +required
 	TokenEndpoint ProviderEndpoint `json:"tokenEndpoint"`
 
-	// BackendRef is the Service of a server in the cluster. Calls go to it, whatever host `tokenEndpoint` names, with TLS if
-	// it has a BackendTLSPolicy.
+	// BackendRef is the Service of an in-cluster token server. Calls go to it regardless of the host in `tokenEndpoint`, with
+	// TLS if it has a BackendTLSPolicy.
 	//
 	// +optional
 	BackendRef *gatewayv1.BackendObjectReference `json:"backendRef,omitempty"`
 
-	// CAFrom is the ConfigMap or Secret with the CAs of a server without `backendRef`, in PEM. They replace the public CAs,
-	// unlike with `caFrom` of `jwt` and `oidc`, where the operator trusts both.
+	// CAFrom is the ConfigMap or Secret with the CAs of a server without `backendRef`, in PEM. They replace the public CAs. (In
+	// `jwt` and `oidc`, the operator trusts both.)
 	//
 	// +optional
 	CAFrom *KeyReference `json:"caFrom,omitempty"`
 
-	// ClientID is the name of the client at the server.
+	// ClientID is the OAuth client ID.
 	//
 	// +required
 	// +kubebuilder:validation:MaxLength=256
 	// +kubebuilder:validation:Pattern=`^[!-~]+$`
 	ClientID string `json:"clientID"`
 
-	// ClientSecretFrom is the Secret with the client's password.
+	// ClientSecretFrom is the Secret with the client secret.
 	//
 	// +required
 	ClientSecretFrom ClientSecretReference `json:"clientSecretFrom"`
@@ -91,7 +91,7 @@ type ClientCredentials struct {
 	// +kubebuilder:validation:items:Pattern=`^[!#-\[\]-~]+$`
 	Scopes []string `json:"scopes,omitempty"`
 
-	// Parameters are further fields of the request for a token, such as `audience` or `resource`.
+	// Parameters are additional parameters of the token request, such as `audience` or `resource`.
 	//
 	// +optional
 	// +listType=map
@@ -100,7 +100,7 @@ type ClientCredentials struct {
 	Parameters []TokenParameter `json:"parameters,omitempty"`
 }
 
-// TokenParameter is a field of the request for a token.
+// TokenParameter is a parameter of the token request.
 type TokenParameter struct {
 	// Name is its name.
 	//

@@ -4,8 +4,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// Cache answers requests with stored responses, after all guards. It is a shared cache by RFC 9111, so the headers of a
-// response say whether it is stored, and for how long.
+// Cache serves stored responses, after all guards have run. It is a shared cache (RFC 9111), so a response's headers decide
+// whether it is stored, and for how long.
 type Cache struct {
 	// DefaultTTL is how long a response stays fresh if it has no `max-age`, `s-maxage` or `Expires`. Default: such a
 	// response is not stored.
@@ -13,8 +13,8 @@ type Cache struct {
 	// +optional
 	DefaultTTL *Duration `json:"defaultTTL,omitempty"`
 
-	// AfterLogin says what happens to requests that have passed a login, such as `oidc` or `basicAuth`. `Bypass`: the cache
-	// neither stores their responses nor answers them. `SharePublic`: all users share the responses that have `public` or
+	// AfterLogin says how to treat requests that a filter such as `oidc` or `basicAuth` has authenticated. `Bypass`: they skip
+	// the cache, and their responses are not stored. `SharePublic`: all users share the responses that have `public` or
 	// `s-maxage`.
 	//
 	// +optional
@@ -29,7 +29,7 @@ type Cache struct {
 	Version *string `json:"version,omitempty"`
 }
 
-// CachePolicy bounds the memory of the HTTPFilters of the form `cache`.
+// CachePolicy limits the memory of `cache` HTTPFilters.
 type CachePolicy struct {
 	// MaxSize is how much each worker thread of an Envoy stores, for all rules together: from 1Mi to 1Gi. Default: 32Mi.
 	//

@@ -4,18 +4,18 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 )
 
-// DirectResponse answers the requests of a rule without a backend, after all guards.
+// DirectResponse returns a fixed response instead of calling a backend, after all guards have run.
 //
 // +kubebuilder:validation:XValidation:message="at most one of body and bodyFrom can be given",rule="!(has(self.body) && has(self.bodyFrom))"
 type DirectResponse struct {
-	// Status is the status of the response.
+	// Status is the response's status code.
 	//
 	// +required
 	// +kubebuilder:validation:Minimum=200
 	// +kubebuilder:validation:Maximum=599
 	Status int32 `json:"status"`
 
-	// Body is text of at most 64 KiB. It has no variables. Default: the response has no body.
+	// Body is text of at most 64 KiB. Variables are not expanded. Default: the response has no body.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=65536
@@ -26,15 +26,15 @@ type DirectResponse struct {
 	// +optional
 	BodyFrom *ConfigMapKeyReference `json:"bodyFrom,omitempty"`
 
-	// ContentType is the media type of the body. Default: `text/plain; charset=utf-8`, or
-	// `application/octet-stream` for a body that is not text in UTF-8.
+	// ContentType is the media type of the body. Default: `text/plain; charset=utf-8`, or `application/octet-stream` for a body
+	// that is not UTF-8 text.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=256
 	// +kubebuilder:validation:Pattern=`^[-A-Za-z0-9.+_]+/[-A-Za-z0-9.+_]+( *;[ -~]*[!-~])?$`
 	ContentType *string `json:"contentType,omitempty"`
 
-	// Headers are further headers of the response. Their values have no variables.
+	// Headers are additional response headers. Variables in their values are not expanded.
 	//
 	// +optional
 	// +listType=map
@@ -43,7 +43,7 @@ type DirectResponse struct {
 	Headers []LiteralHeader `json:"headers,omitempty"`
 }
 
-// LiteralHeader is a header whose value is sent as it is written.
+// LiteralHeader is a header whose value is sent literally.
 type LiteralHeader struct {
 	// Name is its name.
 	//
@@ -72,13 +72,12 @@ type ConfigMapKeyReference struct {
 	// +required
 	Name ObjectName `json:"name"`
 
-	// Namespace is its namespace. Another one than that of the HTTPFilter needs a ReferenceGrant there. Default: that of
-	// the HTTPFilter.
+	// Namespace defaults to the HTTPFilter's namespace. Any other namespace needs a ReferenceGrant there.
 	//
 	// +optional
 	Namespace *gatewayv1.Namespace `json:"namespace,omitempty"`
 
-	// Key is the entry.
+	// Key is the ConfigMap's key.
 	//
 	// +required
 	Key DataKey `json:"key"`

@@ -5,17 +5,16 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 )
 
-// PathRewrite replaces the path of a request, or of a redirect, using groups of a regular expression.
+// PathRewrite replaces the path of a request, or of a redirect, using a regex's capture groups.
 type PathRewrite struct {
-	// Pattern is a regular expression in RE2 syntax. If it is found in the path, the whole path is replaced.
+	// Pattern is an RE2 regex. If it matches any part of the path, the whole path is replaced.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=1024
 	Pattern string `json:"pattern"`
 
-	// Replacement is the new path. `$1` to `$9` are the groups of the pattern, and `$$` is a dollar sign. The query is
-	// kept.
+	// Replacement is the new path. `$1` to `$9` are the pattern's capture groups, and `$$` is a dollar sign. The query is kept.
 	//
 	// +required
 	// +kubebuilder:validation:MaxLength=1024
@@ -23,9 +22,9 @@ type PathRewrite struct {
 	Replacement string `json:"replacement"`
 }
 
-// BodyLimit answers 413 to requests whose body is too large. It does not buffer bodies.
+// BodyLimit returns 413 if a request's body is too large. It does not buffer bodies.
 type BodyLimit struct {
-	// MaxSize is the size of the largest body.
+	// MaxSize is the maximum body size.
 	//
 	// +required
 	MaxSize resource.Quantity `json:"maxSize"`
@@ -46,8 +45,7 @@ type Compression struct {
 	// +kubebuilder:validation:Minimum=1
 	MinSize *int32 `json:"minSize,omitempty"`
 
-	// ContentTypes are the media types to compress. Default: common types of text, such as HTML, CSS, JavaScript and
-	// JSON.
+	// ContentTypes are the media types to compress. Default: common text types, such as HTML, CSS, JavaScript and JSON.
 	//
 	// +optional
 	// +listType=set
@@ -63,16 +61,16 @@ type Compression struct {
 // +kubebuilder:validation:Enum=Gzip;Brotli;Zstd
 type CompressionAlgorithm string
 
-// ForwardAuth asks an HTTP server, such as oauth2-proxy, about each request. A response of 2xx allows the request; 3xx,
-// 401 and 403 go to the client. Anything else is answered 503.
+// ForwardAuth asks an HTTP server, such as oauth2-proxy, to authorize each request. A 2xx response allows the request; 3xx,
+// 401 and 403 go to the client. For anything else, the client gets 503.
 type ForwardAuth struct {
 	// BackendRef is the server.
 	//
 	// +required
 	BackendRef ServiceReference `json:"backendRef"`
 
-	// Path is the path that the server gets. It may have a query, and the variables `{method}`, `{scheme}`, `{host}`, `{path}` and
-	// `{url}` in that.
+	// Path is the path that the server gets. Its query may use the variables `{method}`, `{scheme}`, `{host}`, `{path}` and
+	// `{url}`.
 	//
 	// +optional
 	// +kubebuilder:default="/"
@@ -94,7 +92,7 @@ type ForwardAuth struct {
 	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?(:[0-9]{1,5})?$`
 	Host *string `json:"host,omitempty"`
 
-	// SetHeaders are further headers that the server gets.
+	// SetHeaders are additional headers that the server gets.
 	//
 	// +optional
 	// +listType=map
@@ -108,14 +106,14 @@ type ForwardAuth struct {
 	// +kubebuilder:default="5s"
 	Timeout Duration `json:"timeout,omitempty"`
 
-	// ResponseHeaders are headers of the server's response that the backend gets. Clients cannot set them.
+	// ResponseHeaders are copied from the server's response to the backend's request. Clients cannot set them.
 	//
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=32
 	ResponseHeaders []HeaderName `json:"responseHeaders,omitempty"`
 
-	// SignInURL is where clients are redirected if the server answers 401. It may have the variables `{method}`, `{scheme}`,
+	// SignInURL is where clients are redirected if the server returns 401. It may use the variables `{method}`, `{scheme}`,
 	// `{host}`, `{path}` and `{url}`, which are percent-encoded in its query.
 	//
 	// +optional
@@ -135,7 +133,7 @@ type ErrorPages struct {
 	// +optional
 	BackendRef *ServiceReference `json:"backendRef,omitempty"`
 
-	// BodyFrom is the entry of a ConfigMap with the page, a text of at most 64 KiB.
+	// BodyFrom is the entry of a ConfigMap with the page, as text of at most 64 KiB.
 	//
 	// +optional
 	BodyFrom *ConfigMapKeyReference `json:"bodyFrom,omitempty"`
@@ -147,7 +145,7 @@ type ErrorPages struct {
 	// +kubebuilder:validation:Pattern=`^[!-~]+/[!-~]([ -~]*[!-~])?$`
 	ContentType *string `json:"contentType,omitempty"`
 
-	// Statuses are the statuses whose bodies are replaced.
+	// Statuses are the status codes whose bodies are replaced.
 	//
 	// +required
 	// +listType=set
@@ -157,7 +155,7 @@ type ErrorPages struct {
 	// +kubebuilder:validation:items:Maximum=599
 	Statuses []int32 `json:"statuses"`
 
-	// Path is the path that the server gets. It may have the variable `{status}`, as in `/{status}.html`.
+	// Path is the path that the server gets. It may use the variable `{status}`, as in `/{status}.html`.
 	//
 	// +optional
 	// +kubebuilder:default="/"
@@ -172,7 +170,7 @@ type ErrorPages struct {
 	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?(:[0-9]{1,5})?$`
 	Host *string `json:"host,omitempty"`
 
-	// SetHeaders are further headers that the server gets.
+	// SetHeaders are additional headers that the server gets.
 	//
 	// +optional
 	// +listType=map
@@ -189,7 +187,7 @@ type ErrorPages struct {
 
 // ServiceReference refers to a port of a Service, ServiceImport or XBackend.
 type ServiceReference struct {
-	// Group is the group of its kind. Default: that of Services.
+	// Group is the backend's API group. Default: the core group.
 	//
 	// +optional
 	Group *gatewayv1.Group `json:"group,omitempty"`
@@ -204,8 +202,7 @@ type ServiceReference struct {
 	// +required
 	Name ObjectName `json:"name"`
 
-	// Namespace is its namespace. Another one than that of the HTTPFilter needs a ReferenceGrant there. Default: that of
-	// the HTTPFilter.
+	// Namespace defaults to the HTTPFilter's namespace. Any other namespace needs a ReferenceGrant there.
 	//
 	// +optional
 	Namespace *gatewayv1.Namespace `json:"namespace,omitempty"`
@@ -225,7 +222,7 @@ type HeaderTemplate struct {
 	// +required
 	Name HeaderName `json:"name"`
 
-	// Value is its value. It may have the variables `{method}`, `{scheme}`, `{host}`, `{path}` and `{url}`.
+	// Value is its value. It may use the variables `{method}`, `{scheme}`, `{host}`, `{path}` and `{url}`.
 	//
 	// +required
 	// +kubebuilder:validation:MaxLength=4096

@@ -1,8 +1,8 @@
 package v1
 
-// GlobalRateLimit limits the number of requests across all Envoys. Further requests are answered 429.
+// GlobalRateLimit limits the number of requests across all Envoys. Excess requests get 429.
 //
-// An HTTPFilter has one count, wherever it is used. The rate limit service of the installation keeps it.
+// An HTTPFilter has one counter, wherever it is used. The installation's rate limit service stores it.
 type GlobalRateLimit struct {
 	// Requests is the number of requests that are allowed in each period.
 	//
@@ -11,21 +11,21 @@ type GlobalRateLimit struct {
 	// +kubebuilder:validation:Maximum=1000000000
 	Requests int64 `json:"requests"`
 
-	// Per is the period. It starts with the full second, minute, hour or day in UTC.
+	// Per is the period. It is aligned to the second, minute, hour or day in UTC.
 	//
 	// +optional
 	// +kubebuilder:default="1s"
 	// +kubebuilder:validation:Enum="1s";"1m";"1h";"24h"
 	Per string `json:"per,omitempty"`
 
-	// Keys gives each combination of their values a count of its own. Default: all requests count together.
+	// Keys gives each combination of these values its own counter. Default: all requests share one.
 	//
 	// +optional
 	Keys *RateLimitKeys `json:"keys,omitempty"`
 
-	// FailureMode says what happens if the service does not answer in time: `Open` allows the request, and `Closed`
-	// answers 503. The default differs from that of `externalProcessor.failureMode`, which is `Closed`.
-	// `mesh.failureMode` of a MeshConfig is another setting: it is about the Envoy of a node.
+	// FailureMode says what happens if the service does not respond in time: `Open` allows the request, and `Closed` returns
+	// 503. Note that `externalProcessor.failureMode` has the opposite default, `Closed`. A MeshConfig's `mesh.failureMode` is
+	// unrelated: it concerns a node's Envoy.
 	//
 	// +optional
 	// +kubebuilder:default=Open
@@ -50,15 +50,15 @@ type GlobalRateLimit struct {
 	RateLimitHeaders bool `json:"rateLimitHeaders,omitempty"`
 }
 
-// RateLimitKeys are the values by which a limit tells requests apart. Requests that lack a value count together.
+// RateLimitKeys are the values by which a limit groups requests. Requests that lack a value share one counter.
 type RateLimitKeys struct {
-	// ClientAddress counts for each client address.
+	// ClientAddress counts each client address separately.
 	//
 	// +optional
 	ClientAddress bool `json:"clientAddress,omitempty"`
 
-	// IPv6PrefixLength makes the IPv6 addresses of one network count as one client. A client usually has a /64, and can
-	// use any address in it. It needs `clientAddress`. Default: 128, a count for each address.
+	// IPv6PrefixLength makes the IPv6 addresses of one network count as one client. A client usually has a /64, and can use any
+	// address in it. It needs `clientAddress`. Default: 128, which counts each address separately.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -72,7 +72,7 @@ type RateLimitKeys struct {
 	// +kubebuilder:validation:MaxItems=4
 	Headers []HeaderName `json:"headers,omitempty"`
 
-	// Claims are claims of a token that a filter has verified, such as `sub`. Each issuer has its own counts.
+	// Claims are claims of a token that a filter has verified, such as `sub`. Each issuer has its own counters.
 	//
 	// +optional
 	// +listType=set
@@ -81,13 +81,13 @@ type RateLimitKeys struct {
 	// +kubebuilder:validation:items:MaxLength=256
 	Claims []string `json:"claims,omitempty"`
 
-	// APIKeyClient counts for each client whose key `apiKeyAuth` has verified.
+	// APIKeyClient counts each client that `apiKeyAuth` has authenticated separately.
 	//
 	// +optional
 	APIKeyClient bool `json:"apiKeyClient,omitempty"`
 }
 
-// RateLimitService is a port of a Service that leads to envoyproxy/ratelimit.
+// RateLimitService is the Service port of an envoyproxy/ratelimit deployment.
 type RateLimitService struct {
 	// Kind is the kind of the backend. Default: `Service`.
 	//
@@ -100,7 +100,7 @@ type RateLimitService struct {
 	// +required
 	Name ObjectName `json:"name"`
 
-	// Port is its port for gRPC.
+	// Port is its gRPC port.
 	//
 	// +required
 	// +kubebuilder:validation:Minimum=1

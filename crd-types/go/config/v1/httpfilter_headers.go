@@ -24,22 +24,22 @@ type HeaderMutation struct {
 //
 // +kubebuilder:validation:MinProperties=1
 type HeaderChanges struct {
-	// Set replaces headers, or adds them if they are missing. If a value turns out empty, the header is removed. In
-	// requests, spellings with `_` for `-` are removed too.
+	// Set replaces headers, or adds them if they are missing. If a value evaluates to nothing, the header is removed. In
+	// requests, variants with `_` for `-` are removed too.
 	//
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	Set []NamedValue `json:"set,omitempty"`
 
-	// Add adds headers, beside others of the same name.
+	// Add appends headers, and keeps existing values.
 	//
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	Add []NamedValue `json:"add,omitempty"`
 
-	// Remove are the names of headers to remove.
+	// Remove lists the headers to remove.
 	//
 	// +optional
 	// +listType=set
@@ -58,7 +58,7 @@ type ParameterChanges struct {
 	// +kubebuilder:validation:MaxItems=16
 	Set []NamedValue `json:"set,omitempty"`
 
-	// Remove are the names of parameters to remove.
+	// Remove lists the parameters to remove.
 	//
 	// +optional
 	// +listType=atomic
@@ -77,7 +77,7 @@ type NamedValue struct {
 	// +kubebuilder:validation:MaxLength=256
 	Name string `json:"name"`
 
-	// Value is its value. It may contain commands such as `%REQ(x-tenant)%`; `%%` is a percent sign.
+	// Value is its value. It may contain Envoy variables such as `%REQ(x-tenant)%`; `%%` is a percent sign.
 	//
 	// +required
 	// +kubebuilder:validation:MaxLength=4096

@@ -2,7 +2,7 @@ package v1
 
 import "k8s.io/apimachinery/pkg/api/resource"
 
-// LuaScript runs a script for each request and response. An error in it answers 500.
+// LuaScript runs a script for each request and response. If it fails, Envoy returns 500.
 type LuaScript struct {
 	// InlineCode defines `envoy_on_request`, `envoy_on_response` or both.
 	//
@@ -24,14 +24,14 @@ type LuaScript struct {
 	// +kubebuilder:validation:MaxItems=16
 	BackendRefs []ServiceReference `json:"backendRefs,omitempty"`
 
-	// BufferSize is the size of the largest body that the script can read with `body()`, from `256Ki` to `64Mi`. Each
-	// request in progress can take that much of Envoy's memory. Default: `256Ki`.
+	// BufferSize is the largest body that the script can read with `body()`, from `256Ki` to `64Mi`. Each request in progress
+	// can take that much of Envoy's memory. Default: `256Ki`.
 	//
 	// +optional
 	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
 
-	// AllowPathChange lets the script change the path and query that the backend gets. The request keeps its rule. It is
-	// for rules and backendRefs whose Services have no guard.
+	// AllowPathChange lets the script change the path and query that the backend gets. The request keeps its rule. It is allowed
+	// only on rules and backendRefs whose Services have no guard.
 	//
 	// +optional
 	AllowPathChange *bool `json:"allowPathChange,omitempty"`

@@ -1,6 +1,6 @@
 package v1
 
-// OIDC makes browsers log in at an OpenID Connect provider, and keeps their sessions in cookies.
+// OIDC authenticates browser users with an OpenID Connect provider, and keeps their sessions in cookies.
 //
 // +kubebuilder:validation:XValidation:message="exactly one of clientID and clientIDFrom must be given",rule="has(self.clientID) != has(self.clientIDFrom)"
 type OIDC struct {
@@ -11,8 +11,8 @@ type OIDC struct {
 	// +kubebuilder:validation:MaxLength=2048
 	Issuer string `json:"issuer"`
 
-	// Tenants are the IDs of the tenants whose users can log in, where the provider's issuer has the placeholder `{tenantid}`,
-	// as that of Entra's `organizations` and `common` has.
+	// Tenants are the IDs of the tenants whose users can log in. They apply to issuers with the placeholder `{tenantid}`, such
+	// as Entra's `organizations` and `common`.
 	//
 	// +optional
 	// +listType=set
@@ -22,26 +22,26 @@ type OIDC struct {
 	// +kubebuilder:validation:items:Pattern=`^[A-Za-z0-9][-A-Za-z0-9._]*$`
 	Tenants []string `json:"tenants,omitempty"`
 
-	// ClientID is the name of the application at the provider.
+	// ClientID is the application's OAuth client ID.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=256
 	// +kubebuilder:validation:Pattern=`^[!-~]+$`
 	ClientID string `json:"clientID,omitempty"`
 
-	// ClientIDFrom is the Secret with the client ID, in place of `clientID`. The ID is no secret: each browser gets it.
+	// ClientIDFrom is the Secret with the client ID, in place of `clientID`. The ID is not confidential: browsers see it.
 	//
 	// +optional
 	ClientIDFrom *ClientIDSecretReference `json:"clientIDFrom,omitempty"`
 
-	// ClientSecretFrom is the Secret with the application's password at the provider. Without it, or with an empty entry,
-	// the application is a public client, which proves itself by PKCE alone.
+	// ClientSecretFrom is the Secret with the client secret. If it is omitted or the entry is empty, the application is a public
+	// client, which relies on PKCE alone.
 	//
 	// +optional
 	ClientSecretFrom *ClientSecretReference `json:"clientSecretFrom,omitempty"`
 
-	// ClientAuthentication is how the provider gets the client secret: in the body, or in the header `Authorization`.
-	// Default: Post, and Basic if the provider refuses that or offers only Basic.
+	// ClientAuthentication is how the provider gets the client secret: in the body, or in the header `Authorization`. Default:
+	// Post, or Basic if the provider refuses Post or offers only Basic.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=Post;Basic
@@ -67,25 +67,25 @@ type OIDC struct {
 	// +optional
 	LogoutPath *LoginPath `json:"logoutPath,omitempty"`
 
-	// LogoutAtProvider makes a logout also end the session at the provider, if that has an endpoint for it. Default: true.
+	// LogoutAtProvider makes a logout also end the session at the provider, if it has an end-session endpoint. Default: true.
 	//
 	// +optional
 	LogoutAtProvider *bool `json:"logoutAtProvider,omitempty"`
 
-	// UseRefreshToken renews expired tokens with the refresh token. Without it, the next page passes the provider again.
+	// UseRefreshToken renews expired tokens with the refresh token. If false, the next page load redirects to the provider.
 	// Default: true.
 	//
 	// +optional
 	UseRefreshToken *bool `json:"useRefreshToken,omitempty"`
 
-	// PublicPaths need no login. Each is short for an entry of the HTTPFilter's `except` with only this path.
+	// PublicPaths need no authentication. Each is shorthand for an entry in the HTTPFilter's `except` with only this path.
 	//
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	PublicPaths []PublicPath `json:"publicPaths,omitempty"`
 
-	// BearerTokens lets API clients in without a session: by a JSON Web Token of the same provider in the header `Authorization`.
+	// BearerTokens admits API clients without a session, if the header `Authorization` has a JWT from the same provider.
 	//
 	// +optional
 	BearerTokens *BearerTokens `json:"bearerTokens,omitempty"`
@@ -97,17 +97,17 @@ type OIDC struct {
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
 	CookieDomain *string `json:"cookieDomain,omitempty"`
 
-	// AuthorizationEndpoint is where browsers log in. Default: that of the issuer's discovery document.
+	// AuthorizationEndpoint is where browsers log in. Default: from the issuer's discovery document.
 	//
 	// +optional
 	AuthorizationEndpoint *ProviderEndpoint `json:"authorizationEndpoint,omitempty"`
 
-	// TokenEndpoint is where Envoy gets tokens. Default: that of the discovery document.
+	// TokenEndpoint is where Envoy gets tokens. Default: from the discovery document.
 	//
 	// +optional
 	TokenEndpoint *ProviderEndpoint `json:"tokenEndpoint,omitempty"`
 
-	// EndSessionEndpoint is where browsers log out at the provider. Default: that of the discovery document, if any.
+	// EndSessionEndpoint is where browsers log out at the provider. Default: from the discovery document, if any.
 	//
 	// +optional
 	EndSessionEndpoint *ProviderEndpoint `json:"endSessionEndpoint,omitempty"`
@@ -132,7 +132,7 @@ type OIDC struct {
 	ForwardIDToken bool `json:"forwardIDToken,omitempty"`
 }
 
-// PublicPath is a path that needs no login.
+// PublicPath is a path that needs no authentication.
 type PublicPath struct {
 	// Type is how `value` is compared, as in a route. Default: PathPrefix.
 	//
@@ -148,7 +148,7 @@ type PublicPath struct {
 	Value string `json:"value"`
 }
 
-// BearerTokens are the tokens of API clients that a login accepts.
+// BearerTokens says which tokens of API clients `oidc` accepts.
 type BearerTokens struct {
 	// Audiences are the accepted values of the claim `aud`.
 	//
@@ -165,7 +165,7 @@ type BearerTokens struct {
 type ClientIDSecretReference struct {
 	SecretReference `json:",inline"`
 
-	// Key is the entry.
+	// Key is the Secret's key.
 	//
 	// +optional
 	// +kubebuilder:default="client-id"
@@ -176,14 +176,14 @@ type ClientIDSecretReference struct {
 type ClientSecretReference struct {
 	SecretReference `json:",inline"`
 
-	// Key is the entry.
+	// Key is the Secret's key.
 	//
 	// +optional
 	// +kubebuilder:default="client-secret"
 	Key DataKey `json:"key,omitempty"`
 }
 
-// LoginPath is a path that a login answers itself.
+// LoginPath is a path that `oidc` handles itself.
 //
 // +kubebuilder:validation:MaxLength=512
 // +kubebuilder:validation:Pattern=`^(/[-A-Za-z0-9_~][-A-Za-z0-9._~]*)+/?$`

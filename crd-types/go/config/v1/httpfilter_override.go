@@ -12,7 +12,7 @@ type ModuleOverride struct {
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$`
 	Name string `json:"name"`
 
-	// Namespace is that of the TrafficExtension. Another one than the filter's needs a ReferenceGrant.
+	// Namespace is the TrafficExtension's namespace. One other than the filter's needs a ReferenceGrant.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=63
@@ -24,7 +24,7 @@ type ModuleOverride struct {
 	// +optional
 	FilterConfig *CodeConfig `json:"filterConfig,omitempty"`
 
-	// FilterConfigText is passed to the module as it is, in place of `filterConfig`.
+	// FilterConfigText is passed to the module verbatim, in place of `filterConfig`.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=65536

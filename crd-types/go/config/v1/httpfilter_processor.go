@@ -2,8 +2,8 @@ package v1
 
 import "k8s.io/apimachinery/pkg/api/resource"
 
-// ExternalProcessor lets a gRPC server read, change and answer requests and responses. The server implements Envoy's
-// `envoy.service.ext_proc.v3.ExternalProcessor`.
+// ExternalProcessor lets a gRPC server read and change requests and responses, or respond itself. The server implements
+// Envoy's `envoy.service.ext_proc.v3.ExternalProcessor`.
 type ExternalProcessor struct {
 	// BackendRef is the server.
 	//
@@ -20,30 +20,30 @@ type ExternalProcessor struct {
 	// +optional
 	Response *ProcessedParts `json:"response,omitempty"`
 
-	// BufferSize is the size of the largest `Buffered` body, from `256Ki` to `64Mi`. Each request in progress can take that
-	// much of Envoy's memory. Default: `256Ki`.
+	// BufferSize is the largest `Buffered` body, from `256Ki` to `64Mi`. Each request in progress can take that much of Envoy's
+	// memory. Default: `256Ki`.
 	//
 	// +optional
 	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
 
-	// Timeout is how long Envoy waits for each answer of the server. It does not apply in a direction whose body is
+	// Timeout is how long Envoy waits for each reply from the server. It does not apply in a direction whose body is
 	// `FullDuplex`.
 	//
 	// +optional
 	// +kubebuilder:default="1s"
 	Timeout Duration `json:"timeout,omitempty"`
 
-	// FailureMode says what happens if the server fails. `Closed` answers 503, or 504 after the timeout. `Open` goes on
-	// without the server. The default differs from that of `globalRateLimit.failureMode`, which is `Open`.
-	// `mesh.failureMode` of a MeshConfig is another setting: it is about the Envoy of a node.
+	// FailureMode says what happens if the server fails. `Closed` returns 503, or 504 after the timeout. `Open` continues
+	// without the server. Note that `globalRateLimit.failureMode` has the opposite default, `Open`. A MeshConfig's
+	// `mesh.failureMode` is unrelated: it concerns a node's Envoy.
 	//
 	// +optional
 	// +kubebuilder:default=Closed
 	// +kubebuilder:validation:Enum=Closed;Open
 	FailureMode string `json:"failureMode,omitempty"`
 
-	// AllowPathChange lets the server change the path and query that the backend gets. The request keeps its rule. It is
-	// for rules and backendRefs whose Services have no guard.
+	// AllowPathChange lets the server change the path and query that the backend gets. The request keeps its rule. It is allowed
+	// only on rules and backendRefs whose Services have no guard.
 	//
 	// +optional
 	AllowPathChange *bool `json:"allowPathChange,omitempty"`

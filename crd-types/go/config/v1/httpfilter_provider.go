@@ -12,14 +12,14 @@ type KeySource struct {
 	// +kubebuilder:validation:Pattern=`^https?://[!-~]+$`
 	KeysURL *string `json:"keysURL,omitempty"`
 
-	// BackendRef is the Service of a provider in the cluster. All calls go to it, whatever host their URLs name, with TLS
-	// if it has a BackendTLSPolicy.
+	// BackendRef is the Service of an in-cluster provider. All calls go to it regardless of the host in their URLs, with TLS if
+	// it has a BackendTLSPolicy.
 	//
 	// +optional
 	BackendRef *gatewayv1.BackendObjectReference `json:"backendRef,omitempty"`
 
-	// CAFrom is the ConfigMap or Secret with the CAs of a provider without backendRef, in PEM. The operator trusts them
-	// in addition to the public CAs, unlike with `caFrom` of `backendCredential`. Envoy's own calls trust only them.
+	// CAFrom is the ConfigMap or Secret with the CAs of a provider without backendRef, in PEM. The operator trusts them and the
+	// public CAs. Envoy's own calls trust only these CAs, as in `backendCredential`.
 	//
 	// +optional
 	CAFrom *KeyReference `json:"caFrom,omitempty"`

@@ -4,9 +4,9 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 )
 
-// LocalRateLimit limits the number of requests. Further requests are answered 429.
+// LocalRateLimit limits the number of requests. Excess requests get 429.
 //
-// Each Envoy counts by itself.
+// Each Envoy counts separately.
 type LocalRateLimit struct {
 	// Requests is the number of requests that are allowed in each period.
 	//
@@ -21,24 +21,24 @@ type LocalRateLimit struct {
 	// +kubebuilder:default="1s"
 	Per gatewayv1.Duration `json:"per,omitempty"`
 
-	// Burst is the number of requests that can come at once after a quiet time. Default: `requests`.
+	// Burst is the number of requests allowed at once after an idle period. Default: `requests`.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000000
 	Burst *int64 `json:"burst,omitempty"`
 
-	// PerClient counts for each client address. Default: all clients count together.
+	// PerClient counts each client address separately. Default: all clients share one limit.
 	//
 	// +optional
 	PerClient *PerClientLimit `json:"perClient,omitempty"`
 
-	// Keys gives each combination of their values a bucket of its own. It cannot be combined with `perClient`.
+	// Keys gives each combination of these values its own token bucket. It cannot be combined with `perClient`.
 	//
 	// +optional
 	Keys *RateLimitKeys `json:"keys,omitempty"`
 
-	// Status is the status of responses to requests beyond the limit. Default: 429.
+	// Status is the status code for requests over the limit. Default: 429.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=400
@@ -54,15 +54,15 @@ type LocalRateLimit struct {
 
 // PerClientLimit counts requests for each client address.
 type PerClientLimit struct {
-	// Exempt are addresses, or ranges of them, that have no limit.
+	// Exempt are addresses or CIDR ranges that have no limit.
 	//
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=64
 	Exempt []AddressRange `json:"exempt,omitempty"`
 
-	// IPv6PrefixLength makes the IPv6 addresses of one network count as one client. A client usually has a /64, and can
-	// use any address in it. Default: 128, a count for each address.
+	// IPv6PrefixLength makes the IPv6 addresses of one network count as one client. A client usually has a /64, and can use any
+	// address in it. Default: 128, which counts each address separately.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1

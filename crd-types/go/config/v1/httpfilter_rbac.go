@@ -1,17 +1,17 @@
 package v1
 
-// RBAC allows or denies requests by who sends them and what they ask for. If its policies have nothing but
-// principals with `cidr`, it also guards TCP, TLS and UDP.
+// RBAC authorizes requests: it allows or denies them by client and by what they request. If its policies use only principals
+// with `cidr` (an IP allowlist or denylist), it also guards TCP, TLS and UDP.
 type RBAC struct {
-	// Action is `ALLOW` to allow only requests that match a policy, or `DENY` to deny them. The prefix `ACTION_`
-	// changes nothing; `ACTION_UNSPECIFIED` means `ALLOW`.
+	// Action is `ALLOW` to allow only requests that match a policy, or `DENY` to deny them. The prefix `ACTION_` is optional;
+	// `ACTION_UNSPECIFIED` means `ALLOW`.
 	//
 	// +optional
 	// +kubebuilder:default=ALLOW
 	Action RBACAction `json:"action,omitempty"`
 
-	// Mode is `ENFORCE`, or `AUDIT` to only count denied requests in Envoy's statistics. The prefix `MODE_` changes
-	// nothing; `MODE_UNSPECIFIED` means `ENFORCE`.
+	// Mode is `ENFORCE`, or `AUDIT` to only count denied requests in Envoy's statistics. The prefix `MODE_` is optional;
+	// `MODE_UNSPECIFIED` means `ENFORCE`.
 	//
 	// +optional
 	// +kubebuilder:default=ENFORCE
@@ -44,7 +44,7 @@ const (
 // +kubebuilder:validation:Enum=ENFORCE;AUDIT;MODE_UNSPECIFIED;MODE_ENFORCE;MODE_AUDIT
 type RBACMode string
 
-// RBACPolicy matches requests by one of its principals and one of its permissions.
+// RBACPolicy matches a request if one of its principals and one of its permissions match.
 type RBACPolicy struct {
 	// Name is the name of the policy.
 	//
@@ -53,14 +53,14 @@ type RBACPolicy struct {
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name"`
 
-	// Principals are who sends the request. Default: everybody.
+	// Principals match the client. Default: any client.
 	//
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	Principals []RBACPrincipal `json:"principals,omitempty"`
 
-	// Permissions are what the request asks for. Default: everything.
+	// Permissions match the request. Default: any request.
 	//
 	// +optional
 	// +listType=atomic
@@ -68,7 +68,7 @@ type RBACPolicy struct {
 	Permissions []RBACPermission `json:"permissions,omitempty"`
 }
 
-// RBACPrincipal matches clients. All fields that it has must match.
+// RBACPrincipal matches clients. All given fields must match.
 //
 // +kubebuilder:validation:MinProperties=1
 type RBACPrincipal struct {
@@ -93,8 +93,8 @@ type RBACPrincipal struct {
 	// +kubebuilder:validation:Pattern=`^[0-9a-fA-F:.]+/[0-9]+$`
 	CIDR *string `json:"cidr,omitempty"`
 
-	// Countries match a client in any of them, by `geoIP.countryDatabase` of the class. They never match an address that
-	// the database does not know.
+	// Countries match a client in any of them, according to the class's `geoIP.countryDatabase`. They never match an address
+	// that the database does not know.
 	//
 	// +optional
 	// +listType=set
@@ -102,7 +102,7 @@ type RBACPrincipal struct {
 	// +kubebuilder:validation:MaxItems=256
 	Countries []CountryCode `json:"countries,omitempty"`
 
-	// ASNs match a client in any of these autonomous systems, by `geoIP.asnDatabase` of the class.
+	// ASNs match a client in any of these autonomous systems, according to the class's `geoIP.asnDatabase`.
 	//
 	// +optional
 	// +listType=set
@@ -118,23 +118,22 @@ type RBACPrincipal struct {
 
 // ClaimMatch matches a claim of a JSON Web Token.
 type ClaimMatch struct {
-	// Name is the name of the claim. A dot separates an object from its member, or is part of a name, as in
-	// `https://example.com/role`.
+	// Name is the name of the claim. A dot selects a nested claim, or is part of the name, as in `https://example.com/role`.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=256
 	Name string `json:"name"`
 
-	// Value is its value, one of the values of a list, or one word of `scope` or `scp`. `true`, `false`, `null` and
-	// numbers also match those JSON values; with `ALLOW`, only numbers below 2^53.
+	// Value must equal the claim, an item of a list, or one word of `scope` or `scp`. `true`, `false`, `null` and numbers also
+	// match those JSON values; with `ALLOW`, only numbers below 2^53.
 	//
 	// +required
 	// +kubebuilder:validation:MaxLength=1024
 	Value string `json:"value"`
 }
 
-// RBACPermission matches what requests ask for. All fields that it has must match.
+// RBACPermission matches requests. All given fields must match.
 //
 // +kubebuilder:validation:MinProperties=1
 // +kubebuilder:validation:XValidation:message="path and pathPrefix cannot be combined",rule="!(has(self.path) && has(self.pathPrefix))"

@@ -2,7 +2,8 @@ package v1
 
 import gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
-// TargetSelector chooses the objects of one kind that have all of the given labels. Without any, it chooses all objects of the kind.
+// TargetSelector selects the objects of one kind that have all of the given labels. Without labels, it selects all objects of
+// the kind.
 type TargetSelector struct {
 	// Group is the group of the kind. It may be left out.
 	//
@@ -22,7 +23,7 @@ type TargetSelector struct {
 	// +kubebuilder:validation:MaxProperties=32
 	MatchLabels map[string]string `json:"matchLabels,omitempty"`
 
-	// MatchExpressions are further conditions that the labels must meet.
+	// MatchExpressions are additional conditions that the labels must meet.
 	//
 	// +optional
 	// +listType=atomic
@@ -30,7 +31,7 @@ type TargetSelector struct {
 	MatchExpressions []LabelCondition `json:"matchExpressions,omitempty"`
 }
 
-// LabelCondition is a condition on one label, as in the selectors of Kubernetes.
+// LabelCondition is a condition on one label, as in Kubernetes label selectors.
 type LabelCondition struct {
 	// Key is the name of the label.
 	//
@@ -58,8 +59,8 @@ type LabelCondition struct {
 //
 // +kubebuilder:validation:MinProperties=1
 type FilterException struct {
-	// Hostnames are the hosts, of which a request must have one. `*.example.com` stands for all hosts below `example.com`. They match
-	// only at Gateways, since a client in the mesh can claim any host.
+	// Hostnames match requests for any of these hosts. `*.example.com` matches all subdomains of `example.com`. They match only
+	// at Gateways, since a client in the mesh can send any host.
 	//
 	// +optional
 	// +listType=set
@@ -67,12 +68,13 @@ type FilterException struct {
 	// +kubebuilder:validation:MaxItems=64
 	Hostnames []gatewayv1.Hostname `json:"hostnames,omitempty"`
 
-	// Path is the path that the client sends. A spelling that a backend might read as another path never matches.
+	// Path matches the path that the client sends. An ambiguous path, which a backend might interpret differently, never
+	// matches.
 	//
 	// +optional
 	Path *ExceptedPath `json:"path,omitempty"`
 
-	// Methods are the methods, of which a request must have one.
+	// Methods match requests with any of these methods.
 	//
 	// +optional
 	// +listType=set
@@ -80,7 +82,7 @@ type FilterException struct {
 	// +kubebuilder:validation:MaxItems=9
 	Methods []gatewayv1.HTTPMethod `json:"methods,omitempty"`
 
-	// ClientCIDRs are addresses, or ranges of them, of which the client must have one. Only trusted proxies can name the client.
+	// ClientCIDRs match clients with any of these addresses or ranges. Forwarding headers count only from trusted proxies.
 	//
 	// +optional
 	// +listType=set
@@ -88,7 +90,7 @@ type FilterException struct {
 	// +kubebuilder:validation:MaxItems=64
 	ClientCIDRs []AddressRange `json:"clientCIDRs,omitempty"`
 
-	// Routes are HTTPRoutes or GRPCRoutes, of which one must take the request.
+	// Routes match requests that any of these HTTPRoutes or GRPCRoutes handles.
 	//
 	// +optional
 	// +listType=atomic
@@ -124,7 +126,7 @@ type ExceptedPath struct {
 	// +kubebuilder:validation:Enum=Exact;PathPrefix;RegularExpression
 	Type *string `json:"type,omitempty"`
 
-	// Value is the path, or an expression in the syntax of RE2 that matches the whole path.
+	// Value is the path, or an RE2 regex that matches the whole path.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1

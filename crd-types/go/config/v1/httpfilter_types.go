@@ -8,12 +8,12 @@ import (
 // HTTPFilter configures one of Envoy's HTTP filters for the requests of certain rules.
 //
 // A rule of an HTTPRoute or GRPCRoute refers to it with a filter of type `ExtensionRef`. With `targetRefs` or
-// `targetSelectors` it applies to all requests to a Gateway, a listener, a route, a rule or a Service, but for those that `except` lists.
-// References to it must come from its own namespace.
+// `targetSelectors` it applies to all requests to a Gateway, a listener, a route, a rule or a Service, except those that
+// `except` lists. References to it must come from its own namespace.
 //
-// It has one of two forms: the opaque form has the name of an Envoy filter and its configuration in Envoy's API; the
-// typed forms have a field for one purpose, such as `localRateLimit`. The administrator sets in a MeshConfig which
-// filters the opaque form may use.
+// It has one of two forms: the opaque form has the name of an Envoy filter and its configuration in Envoy's API; the typed
+// forms have a field for one purpose, such as `localRateLimit`. The class's MeshConfig says which filters the opaque form may
+// use.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -70,8 +70,8 @@ type HTTPFilterSpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	Filter *string `json:"filter,omitempty"`
 
-	// TypedConfig is the filter's configuration as JSON of Envoy's API. `@type` is usually the filter's per-route
-	// message: `HeaderMutationPerRoute`, not `HeaderMutation`. The manual's page on each filter names its type.
+	// TypedConfig is the filter's configuration in Envoy's API, as JSON. `@type` is usually the filter's per-route message:
+	// `HeaderMutationPerRoute`, not `HeaderMutation`. The manual's page on each filter names its type.
 	//
 	// +optional
 	TypedConfig *TypedConfig `json:"typedConfig,omitempty"`
@@ -82,7 +82,7 @@ type HTTPFilterSpec struct {
 	BackendRef *ServiceReference `json:"backendRef,omitempty"`
 
 	// ValuesFrom fills fields of `typedConfig` or `lua.filterContext` with values of Secrets and ConfigMaps, such as passwords
-	// and keys. A script can read only those of its own namespace.
+	// and keys. A script can read only values from its own namespace.
 	//
 	// +optional
 	// +listType=map
@@ -90,7 +90,7 @@ type HTTPFilterSpec struct {
 	// +kubebuilder:validation:MaxItems=64
 	ValuesFrom []ValueFrom `json:"valuesFrom,omitempty"`
 
-	// APIKeyAuth requires an API key.
+	// APIKeyAuth requires API key authentication.
 	//
 	// +optional
 	APIKeyAuth *APIKeyAuth `json:"apiKeyAuth,omitempty"`
@@ -100,17 +100,17 @@ type HTTPFilterSpec struct {
 	// +optional
 	BackendCredential *BackendCredential `json:"backendCredential,omitempty"`
 
-	// BasicAuth requires a user name and a password.
+	// BasicAuth requires HTTP Basic authentication.
 	//
 	// +optional
 	BasicAuth *BasicAuth `json:"basicAuth,omitempty"`
 
-	// BodyLimit answers 413 to requests whose body is too large.
+	// BodyLimit returns 413 if a request's body is too large.
 	//
 	// +optional
 	BodyLimit *BodyLimit `json:"bodyLimit,omitempty"`
 
-	// Cache answers requests with stored responses, after all guards.
+	// Cache serves stored responses, after all guards have run.
 	//
 	// +optional
 	Cache *Cache `json:"cache,omitempty"`
@@ -120,28 +120,28 @@ type HTTPFilterSpec struct {
 	// +optional
 	Compression *Compression `json:"compression,omitempty"`
 
-	// DirectResponse answers requests without a backend, after all guards. It is for rules.
+	// DirectResponse returns a fixed response, after all guards have run. Only for rules.
 	//
 	// +optional
 	DirectResponse *DirectResponse `json:"directResponse,omitempty"`
 
-	// ErrorPages replaces the bodies of error responses with pages from a Service or a ConfigMap. It is for rules, listeners
-	// and Gateways.
+	// ErrorPages replaces the bodies of error responses with pages from a Service or a ConfigMap. Only for rules, listeners and
+	// Gateways.
 	//
 	// +optional
 	ErrorPages *ErrorPages `json:"errorPages,omitempty"`
 
-	// ExternalProcessor lets a gRPC server read, change and answer requests and responses.
+	// ExternalProcessor lets a gRPC server read and change requests and responses, or respond itself.
 	//
 	// +optional
 	ExternalProcessor *ExternalProcessor `json:"externalProcessor,omitempty"`
 
-	// ForwardAuth asks an HTTP server, such as oauth2-proxy, about each request.
+	// ForwardAuth asks an HTTP server, such as oauth2-proxy, to authorize each request.
 	//
 	// +optional
 	ForwardAuth *ForwardAuth `json:"forwardAuth,omitempty"`
 
-	// GeoIP tells the backend the country and the network of the client.
+	// GeoIP adds headers with the client's country and network.
 	//
 	// +optional
 	GeoIP *GeoIP `json:"geoIP,omitempty"`
@@ -161,13 +161,13 @@ type HTTPFilterSpec struct {
 	// +optional
 	HeaderToMetadata *HeaderToMetadata `json:"headerToMetadata,omitempty"`
 
-	// IdleTimeout ends a request, gRPC stream or WebSocket after this time without data in either direction. 0s disables
-	// it. It is for rules.
+	// IdleTimeout ends a request, gRPC stream or WebSocket after this time without data in either direction. 0s disables it.
+	// Only for rules.
 	//
 	// +optional
 	IdleTimeout *Duration `json:"idleTimeout,omitempty"`
 
-	// JWT requires a valid JSON Web Token.
+	// JWT requires authentication with a JSON Web Token.
 	//
 	// +optional
 	JWT *JWT `json:"jwt,omitempty"`
@@ -177,7 +177,7 @@ type HTTPFilterSpec struct {
 	// +optional
 	LocalRateLimit *LocalRateLimit `json:"localRateLimit,omitempty"`
 
-	// Lua runs a script. Its namespace must be one that may have Lua in TrafficExtensions.
+	// Lua runs a script. The class must allow Lua in the namespace, as for TrafficExtensions.
 	//
 	// +optional
 	Lua *LuaScript `json:"lua,omitempty"`
@@ -187,24 +187,24 @@ type HTTPFilterSpec struct {
 	// +optional
 	ModuleOverride *ModuleOverride `json:"moduleOverride,omitempty"`
 
-	// OIDC makes browsers log in at an OpenID Connect provider.
+	// OIDC authenticates browser users with an OpenID Connect provider.
 	//
 	// +optional
 	OIDC *OIDC `json:"oidc,omitempty"`
 
-	// PathRewrite replaces the path using groups of a regular expression. It is for rules.
+	// PathRewrite replaces the path using a regex's capture groups. Only for rules.
 	//
 	// +optional
 	PathRewrite *PathRewrite `json:"pathRewrite,omitempty"`
 
-	// RBAC allows or denies requests by who sends them and what they ask for.
+	// RBAC authorizes requests by client and by what they request.
 	//
 	// +optional
 	RBAC *RBAC `json:"rbac,omitempty"`
 
-	// Scope is `route` if the filter applies to the routes that refer to it, or `chain` if it applies to all routes to
-	// its targets. The spellings in capitals mean the same; `SCOPE_UNSPECIFIED` means `route`. `SCOPE_INBOUND` is for
-	// Services with mTLS, whose filters run on the nodes of their pods.
+	// Scope is `route` if the filter applies to the routes that refer to it, or `chain` if it applies to all routes to its
+	// targets. The uppercase values are aliases; `SCOPE_UNSPECIFIED` means `route`. `SCOPE_INBOUND` is for Services with mTLS,
+	// whose filters run on the nodes of their pods.
 	//
 	// +optional
 	// +kubebuilder:default=route
@@ -217,7 +217,7 @@ type HTTPFilterSpec struct {
 	// +kubebuilder:validation:MaxItems=16
 	TargetRefs []TargetRef `json:"targetRefs,omitempty"`
 
-	// TargetSelectors choose further targets in the same namespace by their labels.
+	// TargetSelectors select additional targets in the same namespace by their labels.
 	//
 	// +optional
 	// +listType=atomic
@@ -296,15 +296,15 @@ type HeaderToMetadataRule struct {
 
 // TargetRef names an object in the same namespace.
 type TargetRef struct {
-	// Group is the group of the object's kind. `core` means the same as the empty group. Gateways, ListenerSets and routes need none.
+	// Group is the group of the object's kind. `core` means the empty group. Gateways, ListenerSets and routes need none.
 	//
 	// +optional
 	// +kubebuilder:default=""
 	// +kubebuilder:validation:MaxLength=253
 	Group string `json:"group"`
 
-	// Kind is the kind of the object: that of a backend, such as `Service`. An HTTPFilter can also target a `Gateway`,
-	// a `ListenerSet`, or a route of any kind.
+	// Kind is a backend's kind, such as `Service`. An HTTPFilter can also target a `Gateway`, a `ListenerSet`, or a route of any
+	// kind.
 	//
 	// +optional
 	// +kubebuilder:default=Service
@@ -343,7 +343,8 @@ type HTTPFilterStatus struct {
 	// +kubebuilder:validation:MaxItems=8
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// Ancestors are the targeted Gateways, and those that serve targeted routes and Services, with what each makes of the filter.
+	// Ancestors are the targeted Gateways, and those that serve targeted routes and Services, each with the filter's status
+	// there.
 	//
 	// +optional
 	// +listType=atomic
@@ -358,8 +359,7 @@ type HTTPFilterConditionType string
 type HTTPFilterConditionReason string
 
 const (
-	// HTTPFilterConditionAccepted says whether the filter is valid. If it is false, rules that refer to the filter
-	// answer 500.
+	// HTTPFilterConditionAccepted says whether the filter is valid. If it is false, rules that refer to the filter return 500.
 	HTTPFilterConditionAccepted HTTPFilterConditionType = "Accepted"
 
 	// HTTPFilterConditionKeysFresh says whether the last fetch of each provider's keys succeeded. Only filters whose keys
@@ -369,7 +369,7 @@ const (
 	// HTTPFilterReasonFetched is used with `KeysFresh` when it is true.
 	HTTPFilterReasonFetched HTTPFilterConditionReason = "Fetched"
 
-	// HTTPFilterReasonFetchFailed is used with `KeysFresh` while the last good keys stay in use.
+	// HTTPFilterReasonFetchFailed is used with `KeysFresh` while the last known good keys stay in use.
 	HTTPFilterReasonFetchFailed HTTPFilterConditionReason = "FetchFailed"
 
 	// HTTPFilterReasonKeysUnavailable is used when the keys of a provider were never fetched, or too long ago.
@@ -378,7 +378,8 @@ const (
 	// HTTPFilterReasonAccepted is used with `Accepted` when it is true.
 	HTTPFilterReasonAccepted HTTPFilterConditionReason = "Accepted"
 
-	// HTTPFilterReasonClaimsUnknown is used when the filter refuses by claims at a place before which no login verifies them.
+	// HTTPFilterReasonClaimsUnknown is used when the filter authorizes by claims, but no authentication filter verifies them
+	// before it.
 	HTTPFilterReasonClaimsUnknown HTTPFilterConditionReason = "ClaimsUnknown"
 
 	// HTTPFilterReasonNotAllowed is used when the administrator does not allow the filter.

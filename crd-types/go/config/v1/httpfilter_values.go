@@ -24,8 +24,7 @@ type SecretReference struct {
 	// +required
 	Name ObjectName `json:"name"`
 
-	// Namespace is its namespace. Another one than that of the HTTPFilter needs a ReferenceGrant there. Default: that of
-	// the HTTPFilter.
+	// Namespace defaults to the HTTPFilter's namespace. Any other namespace needs a ReferenceGrant there.
 	//
 	// +optional
 	Namespace *gatewayv1.Namespace `json:"namespace,omitempty"`
@@ -35,7 +34,7 @@ type SecretReference struct {
 type SecretKeyReference struct {
 	SecretReference `json:",inline"`
 
-	// Key is the entry.
+	// Key is the Secret's key.
 	//
 	// +optional
 	// +kubebuilder:default=".htpasswd"
@@ -55,13 +54,12 @@ type KeyReference struct {
 	// +required
 	Name ObjectName `json:"name"`
 
-	// Namespace is its namespace. Another one than that of the HTTPFilter needs a ReferenceGrant there. Default: that of
-	// the HTTPFilter.
+	// Namespace defaults to the HTTPFilter's namespace. Any other namespace needs a ReferenceGrant there.
 	//
 	// +optional
 	Namespace *gatewayv1.Namespace `json:"namespace,omitempty"`
 
-	// Key is the entry.
+	// Key is the entry's key.
 	//
 	// +required
 	Key DataKey `json:"key"`

@@ -1,27 +1,27 @@
 package v1
 
 // MeshPolicy applies HTTPRoutes and GRPCRoutes whose parent is a Service to the requests of pods. An Envoy on each node
-// handles the requests for such Services. It has to be installed; see
+// handles the requests for such Services. That Envoy must be installed; see
 // https://gateway-api.sigs.k8s.io/docs/mesh/overview/ for such routes.
 type MeshPolicy struct {
-	// Enabled switches it on for a GatewayClass that refers to this MeshConfig. An XMesh switches it on by itself. While
-	// it is off, parents of kind Service are ignored.
+	// Enabled turns the mesh on for a GatewayClass that refers to this MeshConfig. An XMesh also turns it on. While it is off,
+	// parents of kind Service are ignored.
 	//
 	// +optional
 	// +kubebuilder:default=false
 	Enabled *bool `json:"enabled,omitempty"`
 
-	// ConsumerRoutes says whether a route may refer to a Service in another namespace. Such a route applies to the
-	// requests of its own namespace only. While they are allowed, the operator watches all pods. Where backends see the
-	// node's address, such a route can bypass their NetworkPolicies.
+	// ConsumerRoutes says whether a route may refer to a Service in another namespace. Such a route applies to the requests of
+	// its own namespace only. While such routes are allowed, the operator watches all pods. Where backends see the node's
+	// address, such a route can bypass their NetworkPolicies.
 	//
 	// +optional
 	// +kubebuilder:default=Deny
 	ConsumerRoutes ConsumerRoutePolicy `json:"consumerRoutes,omitempty"`
 
-	// FailureMode says what happens to new connections while Envoy is not running on a node. With `Open` they reach the
-	// Service without its routes and filters, and `Closed` refuses them. The `failureMode` of an HTTPFilter is another
-	// setting: it is about the server that the filter calls.
+	// FailureMode says what happens to new connections while Envoy is not running on a node. With `Open` they reach the Service
+	// without its routes and filters, and `Closed` refuses them. An HTTPFilter's `failureMode` is unrelated: it concerns the
+	// server that the filter calls.
 	//
 	// +optional
 	// +kubebuilder:default=Open
@@ -33,9 +33,9 @@ type MeshPolicy struct {
 	Identity *MeshIdentity `json:"identity,omitempty"`
 }
 
-// MeshIdentity configures the certificates with which pods, Gateways and Services prove who they are. It is experimental.
+// MeshIdentity configures the certificates that identify pods, Gateways and Services. It is experimental.
 type MeshIdentity struct {
-	// TrustDomain begins each SPIFFE ID. Requests to enrolled Services can fail while it changes. Default:
+	// TrustDomain is the trust domain of each SPIFFE ID. Requests to Services with mTLS can fail while it changes. Default:
 	// `cluster.local`.
 	//
 	// +optional
@@ -43,7 +43,7 @@ type MeshIdentity struct {
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([a-z0-9._-]*[a-z0-9])?$`
 	TrustDomain *string `json:"trustDomain,omitempty"`
 
-	// PeerBundles are the names of ClusterTrustBundles with further roots. Each of these roots can issue any identity.
+	// PeerBundles are the names of ClusterTrustBundles with additional root CAs. Each of these roots can issue any identity.
 	//
 	// +optional
 	// +listType=set

@@ -21,15 +21,15 @@ type ModuleSignatures struct {
 	// +kubebuilder:validation:MaxItems=32
 	Identities []SignerIdentity `json:"identities,omitempty"`
 
-	// TrustRoot is the content of a `trusted_root.json`, with the authorities and logs that vouch for `identities`.
-	// Default: that of Sigstore's public instance, as this release knows it.
+	// TrustRoot is the content of a `trusted_root.json`, with the authorities and logs that vouch for `identities`. Default: the
+	// bundled trust root of Sigstore's public instance.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=131072
 	TrustRoot *string `json:"trustRoot,omitempty"`
 }
 
-// SignerIdentity is who the certificate of a keyless signature must name.
+// SignerIdentity is the identity that the certificate of a keyless signature must name.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.subject) != has(self.subjectRegex)",message="exactly one of subject and subjectRegex must be set"
 type SignerIdentity struct {
@@ -47,14 +47,14 @@ type SignerIdentity struct {
 	// +kubebuilder:validation:MaxLength=1024
 	Subject *string `json:"subject,omitempty"`
 
-	// SubjectRegex is an RE2 expression that must match the whole subject.
+	// SubjectRegex is an RE2 regex that must match the whole subject.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=1024
 	SubjectRegex *string `json:"subjectRegex,omitempty"`
 
-	// SourceRepository is the exact URL of the repository whose CI job has signed, for example
+	// SourceRepository is the exact URL of the repository whose CI job signed the module, for example
 	// `https://github.com/example/hello`. Set it for a reusable workflow, whose subject is the same for every repository that
 	// calls it.
 	//

@@ -23,14 +23,14 @@ type Telemetry struct {
 	// +optional
 	RouteMetrics *bool `json:"routeMetrics,omitempty"`
 
-	// BackendResponseMetrics makes Envoys count the responses of each backend by status code, and time them. If it is
-	// false, they count only the responses with a status of 500 or more, which takes less CPU. Default: true.
+	// BackendResponseMetrics makes Envoys count the responses of each backend by status code, and time them. If it is false,
+	// they count only 5xx responses, which takes less CPU. Default: true.
 	//
 	// +optional
 	BackendResponseMetrics *bool `json:"backendResponseMetrics,omitempty"`
 
-	// FailureDetails reports the failures that a status hides. The default line of the access log and the dashboard get
-	// the number of attempts, and `routeMetrics` also counts the responses that were cut. Default: false.
+	// FailureDetails reports failures that the status code does not show. The default access log line and the dashboard get the
+	// number of attempts, and `routeMetrics` also counts truncated responses. Default: false.
 	//
 	// +optional
 	FailureDetails *bool `json:"failureDetails,omitempty"`
@@ -42,13 +42,13 @@ type Telemetry struct {
 	DropIdleMetrics *bool `json:"dropIdleMetrics,omitempty"`
 }
 
-// AccessLog is a line for each request. Its commands are documented in
+// AccessLog is a line for each request. Its command operators are documented at
 // https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/observability/access_log/usage.
 //
 // +kubebuilder:validation:XValidation:message="at most one of format and json can be given",rule="!(has(self.format) && has(self.json))"
 // +kubebuilder:validation:XValidation:message="at most one of path and collector can be given",rule="!has(self.collector) || self.path == '/dev/stdout'"
 type AccessLog struct {
-	// Enabled switches the log off if it is false, also one that the class or its defaults have. Default: true.
+	// Enabled can be set to false to disable the log, even one inherited from the class or its defaults. Default: true.
 	//
 	// +optional
 	Enabled *bool `json:"enabled,omitempty"`
@@ -69,14 +69,14 @@ type AccessLog struct {
 	// +kubebuilder:validation:MaxLength=4096
 	Format *string `json:"format,omitempty"`
 
-	// JSON makes each line a JSON object with these members.
+	// JSON makes each line a JSON object with these fields.
 	//
 	// +optional
 	// +kubebuilder:validation:MinProperties=1
 	// +kubebuilder:validation:MaxProperties=64
 	JSON map[string]string `json:"json,omitempty"`
 
-	// Collector gets each line by OTLP over gRPC, in place of `path`. The members of `json` become attributes.
+	// Collector gets each line by OTLP over gRPC, in place of `path`. The fields of `json` become attributes.
 	//
 	// +optional
 	Collector *gatewayx.TracingProvider `json:"collector,omitempty"`
@@ -99,7 +99,7 @@ type AccessLog struct {
 //
 // +kubebuilder:validation:XValidation:message="errors must be true, or slowerThan, routes or percent must be given",rule="(has(self.errors) && self.errors) || has(self.slowerThan) || has(self.routes) || has(self.percent)"
 type LoggedRequests struct {
-	// Errors selects statuses from 400, failed gRPC calls, and requests and connections that broke off.
+	// Errors selects status codes of 400 and above, failed gRPC calls, and requests and connections that were aborted.
 	//
 	// +optional
 	Errors *bool `json:"errors,omitempty"`

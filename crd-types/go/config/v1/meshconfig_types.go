@@ -6,11 +6,11 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 )
 
-// MeshConfig has the settings of a GatewayClass or of a Gateway. The `parametersRef` of a class refers to a MeshConfig
-// in the operator's namespace. The `infrastructure.parametersRef` of a Gateway refers to one in the Gateway's
-// namespace, which can only have the fields `proxy`, `clients`, `paths`, `routeDefaults`, `telemetry` and
-// `requireGuards`. These override those of the class, except that `requireGuards` cannot be lifted. The defaults that
-// the fields name apply unless the class's annotation `gatewright.dev/defaults` chooses others.
+// MeshConfig has the settings of a GatewayClass or of a Gateway. A class's `parametersRef` refers to a MeshConfig in the
+// operator's namespace. A Gateway's `infrastructure.parametersRef` refers to one in the Gateway's namespace, which can only
+// have the fields `proxy`, `clients`, `paths`, `routeDefaults`, `telemetry` and `requireGuards`. These override the class's,
+// but cannot turn `requireGuards` off. The documented defaults apply unless the class's annotation `gatewright.dev/defaults`
+// selects others.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -85,7 +85,7 @@ type MeshConfigSpec struct {
 	// +kubebuilder:validation:Enum=Merge;Replace
 	GatewayOverrides string `json:"gatewayOverrides,omitempty"`
 
-	// HostAccess lets some Gateways use the ports or the network of nodes. Default: only the class's `proxy.network` can.
+	// HostAccess lets some Gateways use the ports or the network of nodes. Default: only the class may set `proxy.network`.
 	//
 	// +optional
 	HostAccess *HostAccess `json:"hostAccess,omitempty"`
@@ -100,7 +100,7 @@ type MeshConfigSpec struct {
 	// +optional
 	Telemetry *Telemetry `json:"telemetry,omitempty"`
 
-	// VirtualHostDiscovery says when Envoys fetch each virtual host by itself.
+	// VirtualHostDiscovery says when Envoys fetch virtual hosts individually (VHDS).
 	//
 	// +optional
 	VirtualHostDiscovery *VirtualHostDiscovery `json:"virtualHostDiscovery,omitempty"`
@@ -115,18 +115,19 @@ type MeshConfigSpec struct {
 	// +optional
 	Clients *ClientPolicy `json:"clients,omitempty"`
 
-	// RouteDefaults has the timeouts and retries of the rules that state none. It does not apply in the mesh.
+	// RouteDefaults sets timeouts and retries for rules without their own. It does not apply in the mesh.
 	//
 	// +optional
 	RouteDefaults *RouteDefaults `json:"routeDefaults,omitempty"`
 
-	// RequireGuards closes each rule that forwards without a guard that refuses strangers, unless its route has the label
-	// `gatewright.dev/public: "true"`. It applies if the class or the Gateway sets it, and not in the mesh. Default: false.
+	// RequireGuards makes a forwarding rule fail closed if no guard refuses unauthenticated clients, unless its route has the
+	// label `gatewright.dev/public: "true"`. It applies if the class or the Gateway sets it, and not in the mesh. Default:
+	// false.
 	//
 	// +optional
 	RequireGuards *bool `json:"requireGuards,omitempty"`
 
-	// NamespaceBudget limits what the routes of each namespace can take of a Gateway's Envoys.
+	// NamespaceBudget limits each namespace's use of a Gateway's Envoys.
 	//
 	// +optional
 	NamespaceBudget *NamespaceBudget `json:"namespaceBudget,omitempty"`
@@ -136,7 +137,7 @@ type MeshConfigSpec struct {
 	// +optional
 	Backends *BackendPolicy `json:"backends,omitempty"`
 
-	// Cache bounds what the HTTPFilters of the form `cache` store.
+	// Cache limits what `cache` HTTPFilters store.
 	//
 	// +optional
 	Cache *CachePolicy `json:"cache,omitempty"`
@@ -146,20 +147,20 @@ type MeshConfigSpec struct {
 	// +optional
 	GeoIP *GeoIPPolicy `json:"geoIP,omitempty"`
 
-	// RateLimitService keeps the counts of `globalRateLimit`, for all classes: of several that name one, the first by name
-	// counts. Default: port 8081 of `gatewright-ratelimit`, which the chart can deploy.
+	// RateLimitService stores the counters of `globalRateLimit` for all classes. If several classes set it, the alphabetically
+	// first wins. Default: port 8081 of `gatewright-ratelimit`, which the chart can deploy.
 	//
 	// +optional
 	RateLimitService *RateLimitService `json:"rateLimitService,omitempty"`
 
-	// Mesh says whether routes whose parent is a Service apply to the requests of pods. Only one GatewayClass can enable
-	// it: of several, the first by name counts.
+	// Mesh says whether routes whose parent is a Service apply to the requests of pods. Only one GatewayClass can enable it: the
+	// alphabetically first wins.
 	//
 	// +optional
 	Mesh *MeshPolicy `json:"mesh,omitempty"`
 }
 
-// DefaultGatewayPolicy says which Gateways may get the routes of other namespaces without being named by them.
+// DefaultGatewayPolicy says which Gateways may get routes from other namespaces that do not name them.
 type DefaultGatewayPolicy struct {
 	// Namespaces are those whose Gateways may set `defaultScope`. An empty list allows none.
 	//
@@ -179,22 +180,22 @@ type ExtensionFilters struct {
 	// +kubebuilder:validation:MaxItems=64
 	Allowed *[]FilterName `json:"allowed,omitempty"`
 
-	// AlsoAllowed are the names of further filters that the opaque form may use. Unlike `allowed`, it keeps the default list.
+	// AlsoAllowed are additional filters that the opaque form may use. Unlike `allowed`, it keeps the default list.
 	//
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=64
 	AlsoAllowed []FilterName `json:"alsoAllowed,omitempty"`
 
-	// Ordering says whether the filters that a listener, rule or backendRef lists run as they are written. With AsWritten
-	// they do, and a list that cannot is refused. With Fixed, most run in the fixed order. Default: Fixed.
+	// Ordering says whether the filters of a listener, rule or backendRef run in the order written. With AsWritten they do, and
+	// a list that cannot run that way is rejected. With Fixed, most run in the built-in order. Default: Fixed.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=AsWritten;Fixed
 	Ordering string `json:"ordering,omitempty"`
 
-	// Order changes the fixed order: the filters with these names run before those that are otherwise sorted by name.
-	// With the ordering AsWritten, it applies only to filters that are attached by their targetRefs.
+	// Order changes the built-in order: these filters run before those that are otherwise sorted by name. With
+	// `ordering: AsWritten`, it applies only to filters attached by targetRefs.
 	//
 	// +optional
 	// +listType=set
@@ -234,15 +235,15 @@ type ModulePolicy struct {
 	// +kubebuilder:default=Mirror
 	Delivery ModuleDelivery `json:"delivery,omitempty"`
 
-	// Architecture is the processor whose build of a dynamic module is always fetched. Each Envoy gets its own.
-	// Default: that of the operator.
+	// Architecture is the CPU architecture whose build of a dynamic module is always fetched. Each Envoy gets the build for its
+	// own. Default: the operator's.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=amd64;arm64
 	Architecture *string `json:"architecture,omitempty"`
 
-	// FirstEnvoyDuration is how long a new build or configuration of a dynamic module runs on one Envoy of each Gateway that
-	// has several, before the other Envoys get it. With `0s` all get it at once. Default: `45s`.
+	// FirstEnvoyDuration is how long a new build or configuration of a dynamic module runs on one canary Envoy per Gateway
+	// before the other Envoys get it. With `0s` all get it at once. Default: `45s`.
 	//
 	// +optional
 	FirstEnvoyDuration *gatewayv1.Duration `json:"firstEnvoyDuration,omitempty"`
@@ -290,15 +291,15 @@ type ModuleFetch struct {
 	// +kubebuilder:validation:MaxItems=64
 	BlockedCIDRs []AddressRange `json:"blockedCIDRs,omitempty"`
 
-	// AllowedCIDRs are exceptions from all blocked addresses.
+	// AllowedCIDRs are exempt from all blocked addresses.
 	//
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=64
 	AllowedCIDRs []AddressRange `json:"allowedCIDRs,omitempty"`
 
-	// ProxiedHosts are the names that a forward proxy may resolve, although nothing checks the address that it finds:
-	// `host`, `host:port`, `.domain`, or `*` for all. Without `blockedCIDRs`, only URLs with plain HTTP need an entry.
+	// ProxiedHosts are the names that a forward proxy may resolve, although the resulting address cannot be checked: `host`,
+	// `host:port`, `.domain`, or `*` for all. Without `blockedCIDRs`, only plain HTTP URLs need an entry.
 	//
 	// +optional
 	// +listType=set
@@ -332,11 +333,11 @@ const (
 	ModuleDeliveryMirror ModuleDelivery = "Mirror"
 )
 
-// VirtualHostDiscovery says when Envoys fetch each virtual host by itself. An edit then sends only the changed virtual
+// VirtualHostDiscovery says when Envoys fetch virtual hosts individually (VHDS). An edit then sends only the changed virtual
 // host. See https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/vhds.
 type VirtualHostDiscovery struct {
-	// Threshold is the number of virtual hosts of a listener from which on Envoys fetch each by itself. 0 means always.
-	// When a listener crosses the threshold, Envoy drains its open connections.
+	// Threshold is the number of a listener's virtual hosts at which VHDS starts. 0 means always. When a listener crosses the
+	// threshold, Envoy drains its open connections.
 	//
 	// +optional
 	// +kubebuilder:default=0

@@ -1,10 +1,10 @@
 package v1
 
-// PathPolicy configures how request paths are normalized before a route is selected. Guards hold for a kept path
-// both as it is sent and as a backend may normalize it.
+// PathPolicy configures how request paths are normalized before a route is selected. If a path is kept unchanged, guards
+// check it both as sent and as a backend might normalize it.
 type PathPolicy struct {
-	// EscapedSlashes says what happens to a path with an escaped slash or backslash: `%2F`, `%5C`. Default:
-	// UnescapeAndRedirect, which redirects writes too. The defaults 0.7 have KeepUnchanged.
+	// EscapedSlashes says what happens to a path with an escaped slash or backslash: `%2F`, `%5C`. Default: UnescapeAndRedirect,
+	// which also redirects writes; KeepUnchanged with the 0.7 defaults.
 	//
 	// +optional
 	EscapedSlashes EscapedSlashes `json:"escapedSlashes,omitempty"`
@@ -15,8 +15,8 @@ type PathPolicy struct {
 	// +kubebuilder:validation:Enum=Merge;KeepUnchanged
 	RepeatedSlashes string `json:"repeatedSlashes,omitempty"`
 
-	// Case says whether the Exact and PathPrefix matches of a Gateway's routes tell `/Shop` from `/shop`. Rules keep
-	// their precedence, and backends get the path as it was sent. Default: Sensitive.
+	// Case says whether the Exact and PathPrefix matches of a Gateway's routes are case-sensitive or case-insensitive. Rules
+	// keep their precedence, and backends get the path as it was sent. Default: Sensitive.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=Sensitive;Insensitive
@@ -33,6 +33,6 @@ const (
 	EscapedSlashesUnescapeAndRedirect EscapedSlashes = "UnescapeAndRedirect"
 	// EscapedSlashesKeepUnchanged keeps the path, for applications that need it.
 	EscapedSlashesKeepUnchanged EscapedSlashes = "KeepUnchanged"
-	// EscapedSlashesReject answers 400.
+	// EscapedSlashesReject returns 400.
 	EscapedSlashesReject EscapedSlashes = "Reject"
 )

@@ -2,7 +2,7 @@ package v1
 
 // ProxyPatch changes the objects of one kind that the operator creates.
 type ProxyPatch struct {
-	// Kind is the kind of the objects. `TrialPod` is the Pod in which the operator tries a module.
+	// Kind is the kind of the objects. `TrialPod` is the Pod in which the operator tests a module.
 	//
 	// +required
 	// +kubebuilder:validation:Enum=Deployment;DaemonSet;Service;ServiceAccount;HorizontalPodAutoscaler;PodDisruptionBudget;TrialPod
@@ -15,8 +15,8 @@ type ProxyPatch struct {
 	// +kubebuilder:validation:Enum=StrategicMerge;JSONMerge
 	Type string `json:"type,omitempty"`
 
-	// Value has the fields to change, from the object's top, such as `{metadata: {labels: {team: edge}}}`. A null removes
-	// its field.
+	// Value has the fields to change, from the object's root, such as `{metadata: {labels: {team: edge}}}`. A null removes its
+	// field.
 	//
 	// +required
 	Value ProxyPatchValue `json:"value"`

@@ -10,14 +10,14 @@ import (
 // +kubebuilder:validation:XValidation:message="maxSurge and maxUnavailable cannot both be 0",rule="(type(self.maxSurge) == int ? self.maxSurge != 0 : self.maxSurge != '0%') || (type(self.maxUnavailable) == int ? self.maxUnavailable != 0 : self.maxUnavailable != '0%')"
 // +kubebuilder:validation:XValidation:message="maxSurge and maxUnavailable cannot be negative",rule="(type(self.maxSurge) == int ? self.maxSurge >= 0 : true) && (type(self.maxUnavailable) == int ? self.maxUnavailable >= 0 : true)"
 type ProxyRollingUpdate struct {
-	// MaxSurge is how many additional Envoys may run: a number, or a share such as `25%`.
+	// MaxSurge is how many additional Envoys may run: a number, or a percentage such as `25%`.
 	//
 	// +required
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^(100|[1-9]?[0-9])%$`
 	MaxSurge intstr.IntOrString `json:"maxSurge"`
 
-	// MaxUnavailable is how many Envoys may be missing: a number, or a share such as `25%`.
+	// MaxUnavailable is how many Envoys may be unavailable: a number, or a percentage such as `25%`.
 	//
 	// +required
 	// +kubebuilder:validation:XIntOrString
@@ -52,42 +52,42 @@ type ProxyPartName string
 //
 // +kubebuilder:validation:XValidation:message="exactly one of configMap, csi, emptyDir, hostPath, persistentVolumeClaim, projected and secret must be given",rule="[has(self.configMap), has(self.csi), has(self.emptyDir), has(self.hostPath), has(self.persistentVolumeClaim), has(self.projected), has(self.secret)].exists_one(source, source)"
 type ProxyVolume struct {
-	// Name is the name by which containers mount it.
+	// Name is the name by which containers mount the volume.
 	//
 	// +required
 	Name ProxyPartName `json:"name"`
 
-	// ConfigMap gives it the entries of a ConfigMap.
+	// ConfigMap fills the volume from a ConfigMap.
 	//
 	// +optional
 	ConfigMap *corev1.ConfigMapVolumeSource `json:"configMap,omitempty"`
 
-	// CSI lets a driver provide it.
+	// CSI uses a CSI driver's volume.
 	//
 	// +optional
 	CSI *corev1.CSIVolumeSource `json:"csi,omitempty"`
 
-	// EmptyDir makes it a folder that lives as long as the pod.
+	// EmptyDir is a directory that lives as long as the pod.
 	//
 	// +optional
 	EmptyDir *corev1.EmptyDirVolumeSource `json:"emptyDir,omitempty"`
 
-	// HostPath makes it a path of the node.
+	// HostPath is a path on the node.
 	//
 	// +optional
 	HostPath *corev1.HostPathVolumeSource `json:"hostPath,omitempty"`
 
-	// PersistentVolumeClaim names its claim.
+	// PersistentVolumeClaim uses an existing claim.
 	//
 	// +optional
 	PersistentVolumeClaim *corev1.PersistentVolumeClaimVolumeSource `json:"persistentVolumeClaim,omitempty"`
 
-	// Projected combines several sources, such as a token of the ServiceAccount.
+	// Projected combines several sources, such as a ServiceAccount token.
 	//
 	// +optional
 	Projected *corev1.ProjectedVolumeSource `json:"projected,omitempty"`
 
-	// Secret gives it the entries of a Secret.
+	// Secret fills the volume from a Secret.
 	//
 	// +optional
 	Secret *corev1.SecretVolumeSource `json:"secret,omitempty"`
@@ -109,19 +109,19 @@ type ProxyVolumeMount struct {
 	// +kubebuilder:validation:Pattern=`^(/[^/:]+)+$`
 	MountPath string `json:"mountPath"`
 
-	// SubPath is the file or folder of the volume to mount. Default: all of it.
+	// SubPath is the file or directory of the volume to mount. Default: all of it.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=256
 	SubPath *string `json:"subPath,omitempty"`
 
-	// ReadOnly keeps the container from writing to it. Default: false.
+	// ReadOnly mounts the volume read-only. Default: false.
 	//
 	// +optional
 	ReadOnly *bool `json:"readOnly,omitempty"`
 }
 
-// ProxyContainer is a further container of Envoy's pod.
+// ProxyContainer is an additional container in Envoy's pod.
 type ProxyContainer struct {
 	// Name is its name.
 	//
@@ -161,7 +161,7 @@ type ProxyContainer struct {
 	// +optional
 	Resources *ProxyResources `json:"resources,omitempty"`
 
-	// VolumeMounts are the volumes that it gets.
+	// VolumeMounts are the volumes that it mounts.
 	//
 	// +optional
 	// +listType=map
@@ -169,8 +169,8 @@ type ProxyContainer struct {
 	// +kubebuilder:validation:MaxItems=16
 	VolumeMounts []ProxyVolumeMount `json:"volumeMounts,omitempty"`
 
-	// SecurityContext replaces the defaults field by field: no root, no capabilities, no escalation, and a root file
-	// system that is read-only.
+	// SecurityContext replaces the defaults field by field: non-root, no capabilities, no privilege escalation, and a read-only
+	// root file system.
 	//
 	// +optional
 	SecurityContext *corev1.SecurityContext `json:"securityContext,omitempty"`

@@ -16,15 +16,14 @@ import (
 // +kubebuilder:validation:XValidation:message="volumeMounts of sidecars can only name volumes",rule="!has(self.sidecars) || self.sidecars.all(c, !has(c.volumeMounts) || c.volumeMounts.all(m, has(self.volumes) && self.volumes.exists(v, v.name == m.name)))"
 // +kubebuilder:validation:XValidation:message="sidecars and initContainers need different names",rule="!has(self.sidecars) || !has(self.initContainers) || self.sidecars.all(s, !self.initContainers.exists(c, c.name == s.name))"
 type Proxy struct {
-	// Kind says what runs the Envoys. When it changes, the old Envoys serve until the new ones are available. A DaemonSet
+	// Kind is the Envoys' workload kind. When it changes, the old Envoys serve until the new ones are available. A DaemonSet
 	// ignores `replicas`, `autoscaling` and `disruption`. Default: Deployment.
 	//
 	// +optional
 	Kind *ProxyKind `json:"kind,omitempty"`
 
-	// Network says whether Envoys also take the ports of their listeners on their nodes. A Gateway's own MeshConfig needs
-	// `hostAccess` of the class for that. A Gateway that requests only addresses with routability `Cluster` always has
-	// Pod. Default: Pod.
+	// Network says whether Envoys also bind their listeners' ports on their nodes. A Gateway's own MeshConfig needs the class's
+	// `hostAccess` for that. A Gateway that requests only addresses with routability `Cluster` always has Pod. Default: Pod.
 	//
 	// +optional
 	Network *ProxyNetwork `json:"network,omitempty"`
@@ -43,8 +42,8 @@ type Proxy struct {
 	// +kubebuilder:validation:MaxItems=8
 	ImagePullSecrets []ObjectName `json:"imagePullSecrets,omitempty"`
 
-	// Replicas is the number of Envoys of each Gateway. It is ignored beside `autoscaling`, but a Gateway's own
-	// `replicas` replaces the `autoscaling` of its class. Default: 1.
+	// Replicas is the number of Envoys of each Gateway. It is ignored if `autoscaling` is set, but a Gateway's own `replicas`
+	// replaces its class's `autoscaling`. Default: 1.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
@@ -62,9 +61,9 @@ type Proxy struct {
 	// +optional
 	Disruption *ProxyDisruption `json:"disruption,omitempty"`
 
-	// Resources are the resource requests and limits of each Envoy. Default: requests of 100m CPU and 256Mi memory.
-	// Envoy refuses new requests before it reaches its memory limit, also one from a LimitRange. Without a limit here, it
-	// does so at the latest at twice its memory request, and at least 2 GiB.
+	// Resources are the resource requests and limits of each Envoy. Default: requests of 100m CPU and 256Mi memory. Envoy
+	// refuses new requests before it reaches its memory limit, even one from a LimitRange. Without a limit here, it uses at most
+	// twice its memory request or 2 GiB, whichever is larger.
 	//
 	// +optional
 	Resources *ProxyResources `json:"resources,omitempty"`
@@ -82,7 +81,7 @@ type Proxy struct {
 	// +optional
 	SplitRouteTables *SplitRouteTables `json:"splitRouteTables,omitempty"`
 
-	// Env are environment variables of Envoy, for the code of extensions. Modules in Go need `GODEBUG: cgocheck=0`.
+	// Env sets Envoy's environment variables, for extensions. Modules in Go need `GODEBUG: cgocheck=0`.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxProperties=64
@@ -90,8 +89,8 @@ type Proxy struct {
 	// +kubebuilder:validation:XValidation:message="POD_NAME, POD_NAMESPACE and TMPDIR are reserved",rule="!('POD_NAME' in self || 'POD_NAMESPACE' in self || 'TMPDIR' in self)"
 	Env map[string]string `json:"env,omitempty"`
 
-	// DrainSeconds is how long an Envoy that is being terminated still serves, while it asks clients to reconnect. Load
-	// balancers must remove it within this time. With 0 it exits at once and aborts its requests. Default: 30.
+	// DrainSeconds is how long a terminating Envoy still serves, while it asks clients to reconnect. Load balancers must remove
+	// it within this time. With 0 it exits at once and aborts its requests. Default: 30.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
@@ -106,8 +105,8 @@ type Proxy struct {
 	// +kubebuilder:validation:Maximum=3600
 	MinReadySeconds *int32 `json:"minReadySeconds,omitempty"`
 
-	// RollingUpdate says how many Envoys an update replaces at once. For a DaemonSet, one of the two must be 0. Default:
-	// one additional Envoy; on the ports of nodes, one missing Envoy.
+	// RollingUpdate says how many Envoys an update replaces at once. For a DaemonSet, `maxSurge` or `maxUnavailable` must be 0.
+	// Default: one additional Envoy; with host ports, one unavailable Envoy.
 	//
 	// +optional
 	RollingUpdate *ProxyRollingUpdate `json:"rollingUpdate,omitempty"`
@@ -135,7 +134,7 @@ type Proxy struct {
 	// +optional
 	ServiceAccount *ProxyServiceAccount `json:"serviceAccount,omitempty"`
 
-	// Volumes are further volumes of Envoys' pods. Only a class can set them.
+	// Volumes are additional volumes of Envoys' pods. Only a class can set them.
 	//
 	// +optional
 	// +listType=map
@@ -143,7 +142,7 @@ type Proxy struct {
 	// +kubebuilder:validation:MaxItems=16
 	Volumes []ProxyVolume `json:"volumes,omitempty"`
 
-	// VolumeMounts are the volumes that Envoy gets. Only a class can set them.
+	// VolumeMounts are the volumes that Envoy mounts. Only a class can set them.
 	//
 	// +optional
 	// +listType=map
@@ -151,7 +150,7 @@ type Proxy struct {
 	// +kubebuilder:validation:MaxItems=16
 	VolumeMounts []ProxyVolumeMount `json:"volumeMounts,omitempty"`
 
-	// InitContainers run to their end, in this order, before the sidecars and Envoy start. Only a class can set them.
+	// InitContainers run to completion, in this order, before the sidecars and Envoy start. Only a class can set them.
 	//
 	// +optional
 	// +listType=map
@@ -159,7 +158,7 @@ type Proxy struct {
 	// +kubebuilder:validation:MaxItems=8
 	InitContainers []ProxyContainer `json:"initContainers,omitempty"`
 
-	// Sidecars start before Envoy, and end after it has drained. Only a class can set them.
+	// Sidecars start before Envoy, and stop after it has drained. Only a class can set them.
 	//
 	// +optional
 	// +listType=map
@@ -211,7 +210,7 @@ type ProxyAutoscaling struct {
 	// +kubebuilder:validation:Maximum=1000
 	TargetCPUPercent *int32 `json:"targetCPUPercent,omitempty"`
 
-	// TargetMemoryPercent is a further target, in percent of an Envoy's memory request. Default: memory does not count.
+	// TargetMemoryPercent is an additional target, in percent of an Envoy's memory request. Default: none.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -259,10 +258,9 @@ type ProxyResources struct {
 // +kubebuilder:validation:XValidation:message="udp needs type LoadBalancer",rule="!has(self.udp) || !has(self.type) || self.type == 'LoadBalancer'"
 // +kubebuilder:validation:XValidation:message="nodePorts has no meaning for type ClusterIP",rule="!has(self.nodePorts) || !has(self.type) || self.type != 'ClusterIP'"
 type ProxyService struct {
-	// Type is the type of the Service. An IP address in `spec.addresses` of the Gateway becomes the `loadBalancerIP` of
-	// a LoadBalancer, whose controller may assign it, or the `clusterIP` of a ClusterIP; a NodePort has the addresses
-	// of nodes. A Gateway that requests only addresses with routability `Cluster` always gets a ClusterIP. Default:
-	// LoadBalancer.
+	// Type is the type of the Service. An IP address in `spec.addresses` of the Gateway becomes the `loadBalancerIP` of a
+	// LoadBalancer, whose controller may assign it, or the `clusterIP` of a ClusterIP. A NodePort uses the nodes' addresses. A
+	// Gateway that requests only addresses with routability `Cluster` always gets a ClusterIP. Default: LoadBalancer.
 	//
 	// +optional
 	Type *ProxyServiceType `json:"type,omitempty"`
@@ -275,8 +273,8 @@ type ProxyService struct {
 	// +kubebuilder:validation:MaxLength=317
 	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
 
-	// LoadBalancerSourceRanges are the networks of clients that the load balancer admits, such as `203.0.113.0/24`. They
-	// do not apply to ports of nodes. Default: all.
+	// LoadBalancerSourceRanges are the client networks that the load balancer admits, such as `203.0.113.0/24`. They do not
+	// apply to node ports. Default: all.
 	//
 	// +optional
 	// +listType=set
@@ -284,14 +282,14 @@ type ProxyService struct {
 	// +kubebuilder:validation:MaxItems=256
 	LoadBalancerSourceRanges []ProxySourceRange `json:"loadBalancerSourceRanges,omitempty"`
 
-	// AllocateLoadBalancerNodePorts says whether a LoadBalancer also gets ports on all nodes, by which clients can bypass
+	// AllocateLoadBalancerNodePorts says whether a LoadBalancer also gets node ports, by which clients can bypass
 	// `loadBalancerSourceRanges`. Set it to false if the load balancer does not need them. Default: true.
 	//
 	// +optional
 	AllocateLoadBalancerNodePorts *bool `json:"allocateLoadBalancerNodePorts,omitempty"`
 
-	// NodePorts are fixed node ports for the ports of listeners. Only one Gateway in a cluster can have each. Default:
-	// Kubernetes chooses them.
+	// NodePorts are fixed node ports for listener ports. Only one Gateway in a cluster can have each. Default: Kubernetes
+	// chooses them.
 	//
 	// +optional
 	// +listType=map
@@ -312,15 +310,15 @@ type ProxyService struct {
 	// +optional
 	ExternalTrafficPolicy *ProxyExternalTrafficPolicy `json:"externalTrafficPolicy,omitempty"`
 
-	// InternalTrafficPolicy says whether pods reach Envoys on other nodes by the cluster IP. With `Local`, those on a node
-	// without an Envoy reach none. Default: Cluster.
+	// InternalTrafficPolicy says whether pods reach Envoys on other nodes by the cluster IP. With `Local`, pods on a node
+	// without an Envoy cannot connect. Default: Cluster.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=Cluster;Local
 	InternalTrafficPolicy *string `json:"internalTrafficPolicy,omitempty"`
 
-	// TrafficDistribution makes nodes prefer Envoys that are near. Before Kubernetes 1.34 there is only `PreferClose`,
-	// which means `PreferSameZone`. Default: they use all Envoys.
+	// TrafficDistribution makes nodes prefer nearby Envoys. Before Kubernetes 1.34 there is only `PreferClose`, which means
+	// `PreferSameZone`. Default: they use all Envoys.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=PreferClose;PreferSameZone;PreferSameNode
@@ -461,12 +459,12 @@ type ProxyScheduling struct {
 	// +kubebuilder:validation:MaxItems=16
 	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
 
-	// Affinity is that of Envoys' pods.
+	// Affinity is the affinity of Envoys' pods.
 	//
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
 
-	// TopologySpreadConstraints are those of Envoys' pods. One without a `labelSelector` selects the Envoys of the same
+	// TopologySpreadConstraints apply to Envoys' pods. A constraint without a `labelSelector` selects the Envoys of the same
 	// Gateway. Default: a Deployment spreads them over nodes if possible, and over zones unless `affinity` has a
 	// `podAntiAffinity`.
 	//

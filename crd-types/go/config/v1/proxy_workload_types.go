@@ -18,11 +18,11 @@ const (
 type ProxyNetwork string
 
 const (
-	// ProxyNetworkPod has only the Service.
+	// ProxyNetworkPod uses only the Service.
 	ProxyNetworkPod ProxyNetwork = "Pod"
-	// ProxyNetworkHostPorts also forwards the ports of listeners from each Envoy's node.
+	// ProxyNetworkHostPorts also exposes the listeners' ports as host ports.
 	ProxyNetworkHostPorts ProxyNetwork = "HostPorts"
-	// ProxyNetworkHost runs Envoys in the network of their nodes.
+	// ProxyNetworkHost runs Envoys in the host network.
 	ProxyNetworkHost ProxyNetwork = "Host"
 )
 
@@ -33,18 +33,17 @@ type ProxyLogLevel string
 
 // SplitRouteTables says which route tables are split. Each HTTP port and each HTTPS listener has a route table.
 type SplitRouteTables struct {
-	// MinHosts is the number of hostnames from which on a table is split. Default: 100.
+	// MinHosts is the number of hostnames at which a table is split. Default: 100.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	MinHosts *int32 `json:"minHosts,omitempty"`
 }
 
-// HostAccess says which Gateways may decide what runs on the ports or in the network of nodes.
+// HostAccess says which Gateways may control what runs on host ports or in the host network.
 type HostAccess struct {
-	// Namespaces are those whose Gateways may set `proxy.network` to HostPorts or Host in their own MeshConfig, or
-	// combine such a network, or the class's volumes, containers or `serviceAccount`, with their own `image`, `env` or
-	// `scheduling`.
+	// Namespaces are those whose Gateways may set `proxy.network` to HostPorts or Host in their own MeshConfig. They may also
+	// set `image`, `env` or `scheduling` when they use such a network, or the class's volumes, containers or `serviceAccount`.
 	//
 	// +required
 	// +listType=set

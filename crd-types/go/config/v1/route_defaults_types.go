@@ -1,6 +1,6 @@
 package v1
 
-// RouteDefaults has the timeouts and retries of the rules that state none. They apply to the routes of all namespaces.
+// RouteDefaults sets timeouts and retries for rules without their own. They apply to the routes of all namespaces.
 type RouteDefaults struct {
 	// HTTP has the defaults for the rules of HTTPRoutes.
 	//
@@ -52,7 +52,7 @@ type DefaultRetry struct {
 	// +kubebuilder:validation:Maximum=100
 	Attempts *int32 `json:"attempts,omitempty"`
 
-	// Codes are the statuses after which Envoy retries, whatever the request's method is.
+	// Codes are the status codes on which Envoy retries, for any method.
 	//
 	// +optional
 	// +listType=set
@@ -61,7 +61,7 @@ type DefaultRetry struct {
 	// +kubebuilder:validation:items:Maximum=599
 	Codes []int32 `json:"codes,omitempty"`
 
-	// Backoff is the base of the random pause before a retry. Default: 25ms.
+	// Backoff is the base interval of the randomized retry backoff. Default: 25ms.
 	//
 	// +optional
 	Backoff *Duration `json:"backoff,omitempty"`

@@ -4,11 +4,11 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 )
 
-// MTLS enrols the ports of Services: pods and Gateways reach them with mutual TLS. The node of each pod checks the
-// caller, and runs the filters of the Service. It needs the mesh, and is experimental.
+// MTLS makes pods and Gateways reach the Services' ports with mutual TLS. The called pod's node checks the caller, and runs
+// the Service's filters. It needs the mesh, and is experimental.
 type MTLS struct {
-	// Plaintext says whether the pods also take connections without mTLS, which pass neither `callers` nor the filters of
-	// the Service. `Allow` is for the time in which clients outside of the mesh move.
+	// Plaintext says whether the pods also accept connections without mTLS, which bypass `callers` and the Service's filters.
+	// Use `Allow` while you migrate clients from outside the mesh.
 	//
 	// +optional
 	// +kubebuilder:default=Refuse
@@ -33,12 +33,12 @@ type Caller struct {
 	// +kubebuilder:validation:Enum=ServiceAccount;Gateway;SPIFFE
 	Type string `json:"type"`
 
-	// ServiceAccount admits the pods that run with it.
+	// ServiceAccount admits the pods that run as this ServiceAccount.
 	//
 	// +optional
 	ServiceAccount *CallingServiceAccount `json:"serviceAccount,omitempty"`
 
-	// Gateway admits all requests and connections that it forwards, and the calls of its filters and health checks.
+	// Gateway admits all requests and connections that this Gateway forwards, and the calls of its filters and health checks.
 	//
 	// +optional
 	Gateway *CallingGateway `json:"gateway,omitempty"`
@@ -51,7 +51,7 @@ type Caller struct {
 	SPIFFE *string `json:"spiffe,omitempty"`
 }
 
-// CallingServiceAccount names a ServiceAccount, or all of a namespace.
+// CallingServiceAccount names a ServiceAccount, or all ServiceAccounts of a namespace.
 type CallingServiceAccount struct {
 	// Namespace is its namespace. Default: that of the policy.
 	//

@@ -8,8 +8,8 @@ import (
 
 // ServicePolicy configures how Envoy connects to the endpoints of Services, and how it chooses among them.
 //
-// One policy applies to a port: one that names the port takes precedence over one for the whole Service, and then the
-// oldest. It does not apply to UDP.
+// Only one policy applies to a port. A policy that names the port takes precedence over one for the whole Service; otherwise
+// the oldest wins. Policies do not apply to UDP.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -67,8 +67,8 @@ type ServicePolicySpec struct {
 	// +kubebuilder:validation:XValidation:message="only Services, ServiceImports and XBackends are supported as targets",rule="self.all(ref, ref.kind == 'Service' ? ref.group in ['', 'core'] : ref.kind == 'ServiceImport' ? ref.group == 'multicluster.x-k8s.io' : ref.kind == 'XBackend' && ref.group == 'gateway.networking.x-k8s.io')"
 	TargetRefs []TargetRef `json:"targetRefs"`
 
-	// RouteTo says where Envoy connects: to the Service's endpoints, or to its cluster IP, as the sidecar of another mesh
-	// needs. Default: Endpoints.
+	// RouteTo says where Envoy connects: to the Service's endpoints, or to its cluster IP, which another mesh's sidecar
+	// requires. Default: Endpoints.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=Endpoints;ClusterIP
@@ -89,18 +89,18 @@ type ServicePolicySpec struct {
 	// +optional
 	OutlierDetection *OutlierDetection `json:"outlierDetection,omitempty"`
 
-	// CircuitBreaker limits the load that each Envoy puts on the Service. Requests beyond it are answered 503.
+	// CircuitBreaker limits the load that each Envoy puts on the Service. Excess requests get 503.
 	//
 	// +optional
 	CircuitBreaker *CircuitBreaker `json:"circuitBreaker,omitempty"`
 
-	// LoadShedding answers a part of the requests with 503 while too many responses are errors, or slow.
+	// LoadShedding returns 503 for a share of the requests while too many responses fail or are slow.
 	//
 	// +optional
 	LoadShedding *LoadShedding `json:"loadShedding,omitempty"`
 
-	// Failover lists standbys, in order. Each takes the requests and TCP connections of routes while the target and the
-	// standbys before it have no endpoint that is ready, healthy and accepts connections.
+	// Failover lists standby backends, in order. A standby gets the routes' requests and TCP connections while neither the
+	// target nor an earlier standby has a ready, healthy endpoint that accepts connections.
 	//
 	// +optional
 	// +listType=atomic
@@ -113,14 +113,13 @@ type ServicePolicySpec struct {
 	// +optional
 	ConnectTimeout *Interval `json:"connectTimeout,omitempty"`
 
-	// MaxConnectionAge replaces an HTTP connection to an endpoint after this time. Requests in progress go on. Default: no
+	// MaxConnectionAge replaces an HTTP connection to an endpoint after this time. Requests in progress continue. Default: no
 	// limit.
 	//
 	// +optional
 	MaxConnectionAge *Interval `json:"maxConnectionAge,omitempty"`
 
-	// TCPKeepalive is the silence after which Envoy sends TCP keepalive probes to an endpoint. 0s disables them.
-	// Default: 3m.
+	// TCPKeepalive is the idle time after which Envoy sends TCP keepalive probes to an endpoint. 0s disables them. Default: 3m.
 	//
 	// +optional
 	TCPKeepalive *KeepaliveTime `json:"tcpKeepalive,omitempty"`
@@ -139,26 +138,25 @@ type ServicePolicySpec struct {
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 32Ki to 64Mi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 32768.0 && bytes <= 67108864.0)"
 	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
 
-	// HTTP2 has the windows and pings of connections on which Envoy speaks HTTP/2 to an endpoint.
+	// HTTP2 sets flow control and keepalive pings for HTTP/2 connections to endpoints.
 	//
 	// +optional
 	HTTP2 *HTTP2Settings `json:"http2,omitempty"`
 
-	// ConnectionPerClient gives each connection of a client its own connections to the Service, as NTLM and Negotiate
-	// need. Without `loadBalancing`, the client's address then chooses the endpoint.
+	// ConnectionPerClient gives each client connection its own connections to the Service, which NTLM and Negotiate require.
+	// Without `loadBalancing`, the client's address then chooses the endpoint.
 	//
 	// +optional
 	ConnectionPerClient bool `json:"connectionPerClient,omitempty"`
 
-	// Protocol is the version of HTTP that HTTPRoutes use. With `Auto`, each endpoint chooses it by ALPN, which needs TLS.
-	// Default: by the `appProtocol` of the port.
+	// Protocol is the HTTP version that HTTPRoutes use. With `Auto`, each endpoint chooses it by ALPN, which needs TLS. Default:
+	// from the port's `appProtocol`.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=HTTP1;HTTP2;Auto
 	Protocol *string `json:"protocol,omitempty"`
 
-	// ProxyProtocol begins each connection with a header of this version of the PROXY protocol, which has the client's
-	// address.
+	// ProxyProtocol begins each connection with a PROXY protocol header of this version, which has the client's address.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=V1;V2
@@ -192,8 +190,8 @@ type LoadBalancing struct {
 	// +kubebuilder:validation:Enum=LeastRequest;RoundRobin;Random;RingHash;Maglev;BackendUtilization
 	Algorithm string `json:"algorithm,omitempty"`
 
-	// HashBy are the values of a request that `Maglev` and `RingHash` hash together. A request without any goes to a
-	// random endpoint.
+	// HashBy lists the request values that `Maglev` and `RingHash` hash together. A request without any of them goes to a random
+	// endpoint.
 	//
 	// +optional
 	// +listType=atomic
@@ -201,13 +199,13 @@ type LoadBalancing struct {
 	// +kubebuilder:validation:MaxItems=8
 	HashBy []HashSource `json:"hashBy,omitempty"`
 
-	// HashAcrossBackends lets `hashBy` also choose among the weighted backends of a rule that has this Service, so that a
-	// user stays on one version of a canary. Default: false.
+	// HashAcrossBackends lets `hashBy` also choose among the weighted backends of a rule that uses this Service, so that a user
+	// stays on one version of a canary. Default: false.
 	//
 	// +optional
 	HashAcrossBackends *bool `json:"hashAcrossBackends,omitempty"`
 
-	// SlowStart raises the share of a new endpoint gradually.
+	// SlowStart gradually increases a new endpoint's share of traffic.
 	//
 	// +optional
 	SlowStart *SlowStart `json:"slowStart,omitempty"`
@@ -229,14 +227,14 @@ type HashSource struct {
 	Name *HeaderName `json:"name,omitempty"`
 }
 
-// SlowStart raises the share of a new endpoint gradually.
+// SlowStart gradually increases a new endpoint's share of traffic.
 type SlowStart struct {
-	// Window is the time until it has its full share.
+	// Window is the time until the endpoint has its full share.
 	//
 	// +required
 	Window Interval `json:"window"`
 
-	// MinPercent is the part of its full share with which it starts.
+	// MinPercent is the endpoint's initial percentage of its full share.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -259,8 +257,7 @@ type HealthCheck struct {
 	// +optional
 	GRPC *GRPCHealthCheck `json:"grpc,omitempty"`
 
-	// Port is the port of each endpoint that is checked: that of the pod, not of the Service. Default: the port that gets
-	// the requests.
+	// Port is the pod's port to check, not the Service's. Default: the port that gets the requests.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -281,7 +278,7 @@ type HealthCheck struct {
 	// +kubebuilder:validation:XValidation:message="must be at most 5s",rule="duration(self) <= duration('5s')"
 	Timeout Interval `json:"timeout,omitempty"`
 
-	// UnhealthyThreshold is the number of failed checks in a row after which an endpoint is not used.
+	// UnhealthyThreshold is the number of consecutive failed checks after which an endpoint is not used.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -289,7 +286,7 @@ type HealthCheck struct {
 	// +kubebuilder:default=3
 	UnhealthyThreshold *int32 `json:"unhealthyThreshold,omitempty"`
 
-	// HealthyThreshold is the number of passed checks in a row after which it is used again.
+	// HealthyThreshold is the number of consecutive passed checks after which an endpoint is used again.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -312,7 +309,7 @@ type HTTPHealthCheck struct {
 	// +optional
 	Host *gatewayv1.PreciseHostname `json:"host,omitempty"`
 
-	// Statuses are the statuses that pass. Default: 200 to 399.
+	// Statuses are the healthy status codes. Default: 200 to 399.
 	//
 	// +optional
 	// +listType=set
@@ -334,7 +331,7 @@ type GRPCHealthCheck struct {
 
 // OutlierDetection ejects endpoints whose requests fail.
 type OutlierDetection struct {
-	// ConsecutiveErrors is the number of 5xx responses and failed connections in a row that ejects an endpoint.
+	// ConsecutiveErrors is the number of consecutive 5xx responses and failed connections that ejects an endpoint.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -347,7 +344,7 @@ type OutlierDetection struct {
 	// +kubebuilder:default="30s"
 	EjectionTime Interval `json:"ejectionTime,omitempty"`
 
-	// MaxEjectionPercent is the largest part of the endpoints that can be ejected.
+	// MaxEjectionPercent is the maximum percentage of endpoints that can be ejected.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -360,7 +357,7 @@ type OutlierDetection struct {
 //
 // +kubebuilder:validation:MinProperties=1
 type CircuitBreaker struct {
-	// MaxConnections limits connections. Further requests wait for one; further connections of TCPRoutes are closed.
+	// MaxConnections limits connections. Excess requests wait for a connection; excess TCPRoute connections are closed.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -379,11 +376,11 @@ type CircuitBreaker struct {
 	MaxRequests *int32 `json:"maxRequests,omitempty"`
 }
 
-// LoadShedding answers a part of the requests with 503. The part grows with the distance from the goal.
+// LoadShedding returns 503 for a share of the requests. The further the backend is from the goal, the larger the share.
 //
 // +kubebuilder:validation:XValidation:message="successRate or latency is needed",rule="has(self.successRate) || has(self.latency)"
 type LoadShedding struct {
-	// SuccessRate sheds load while too many responses are 5xx, or gRPC's errors of a server.
+	// SuccessRate sheds load while too many responses are 5xx, or gRPC server errors.
 	//
 	// +optional
 	SuccessRate *SuccessRateGoal `json:"successRate,omitempty"`
@@ -400,14 +397,15 @@ type LoadShedding struct {
 	// +kubebuilder:validation:XValidation:message="must be whole seconds from 1s to 10m",rule="duration(self) >= duration('1s') && duration(self) <= duration('10m') && !self.contains('ms')"
 	Window Interval `json:"window,omitempty"`
 
-	// MinRequestsPerSecond is the rate of a worker thread of Envoy, over the window, below which it sheds nothing.
+	// MinRequestsPerSecond is the request rate per Envoy worker thread, averaged over the window, below which nothing is shed.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:default=1
 	MinRequestsPerSecond *int32 `json:"minRequestsPerSecond,omitempty"`
 
-	// MaxPercent is the largest part of the requests that each goal sheds. The others show when the backend recovers.
+	// MaxPercent is the maximum percentage of requests that each goal sheds. The remaining requests show when the backend
+	// recovers.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -418,7 +416,7 @@ type LoadShedding struct {
 
 // SuccessRateGoal is how many responses must succeed.
 type SuccessRateGoal struct {
-	// Percent is the part of the responses that must succeed.
+	// Percent is the percentage of responses that must succeed.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -429,12 +427,12 @@ type SuccessRateGoal struct {
 
 // LatencyGoal is how many responses must be fast.
 type LatencyGoal struct {
-	// Threshold is the longest time from the end of a request to the headers of a fast response.
+	// Threshold is the longest time from the end of a request to its response headers that counts as fast.
 	//
 	// +required
 	Threshold Interval `json:"threshold"`
 
-	// Percent is the part of the responses that must be fast.
+	// Percent is the percentage of responses that must be fast.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -443,11 +441,11 @@ type LatencyGoal struct {
 	Percent *int32 `json:"percent,omitempty"`
 }
 
-// Standby refers to a backend that takes over.
+// Standby refers to a backend for failover.
 //
 // +kubebuilder:validation:XValidation:message="only an XBackend needs no port",rule="has(self.port) || (has(self.kind) && self.kind == 'XBackend')"
 type Standby struct {
-	// Group is the group of its kind. Default: that of Services.
+	// Group is the backend's API group. Default: the core group.
 	//
 	// +optional
 	Group *gatewayv1.Group `json:"group,omitempty"`
@@ -462,8 +460,7 @@ type Standby struct {
 	// +required
 	Name ObjectName `json:"name"`
 
-	// Namespace is its namespace. Another one than that of the policy needs a ReferenceGrant for ServicePolicies there.
-	// Default: that of the policy.
+	// Namespace defaults to the policy's namespace. Any other namespace needs a ReferenceGrant for ServicePolicies there.
 	//
 	// +optional
 	Namespace *gatewayv1.Namespace `json:"namespace,omitempty"`
@@ -489,7 +486,7 @@ type UnverifiedTLS struct {
 	Hostname *gatewayv1.PreciseHostname `json:"hostname,omitempty"`
 }
 
-// Interval is a length of time from 1ms to 24h: `500ms`, `10s`, `1h30m`.
+// Interval is a duration from 1ms to 24h: `500ms`, `10s`, `1h30m`.
 //
 // +kubebuilder:validation:MaxLength=28
 // +kubebuilder:validation:Pattern=`^([0-9]{1,5}(h|m|s|ms)){1,4}$`
@@ -507,7 +504,7 @@ type ServicePolicyStatus struct {
 	// +kubebuilder:validation:MaxItems=8
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// Ancestors are the Gateways that connect to the Services, with whether each applies the policy.
+	// Ancestors are the Gateways that connect to the Services, each with the policy's status there.
 	//
 	// +optional
 	// +listType=atomic

@@ -32,9 +32,8 @@ type WasmConfig struct {
 	// +kubebuilder:validation:Pattern=`(^$|^[a-f0-9]{64}$)`
 	SHA256 *string `json:"sha256,omitempty"`
 
-	// ImagePullPolicy says whether an edit of the extension fetches the code again. With a hash, it has no effect:
-	// an edit then fetches the code only if the last fetch has failed.
-	// Default: `Always` for the tag `latest`, else `IfNotPresent`.
+	// ImagePullPolicy says whether an edit of the extension fetches the code again. With a hash it is ignored: an edit only
+	// retries a failed fetch. Default: `Always` for the tag `latest`, else `IfNotPresent`.
 	//
 	// +optional
 	ImagePullPolicy *PullPolicy `json:"imagePullPolicy,omitempty"`
@@ -56,7 +55,7 @@ type WasmConfig struct {
 	// +optional
 	PluginConfig *CodeConfig `json:"pluginConfig,omitempty"`
 
-	// PluginConfigText is passed to the plugin as it is, in place of `pluginConfig`. Istio's CRD lacks it.
+	// PluginConfigText is passed to the plugin verbatim, in place of `pluginConfig`. Istio's CRD lacks it.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=65536
@@ -129,7 +128,7 @@ type EnvVar struct {
 // +kubebuilder:validation:XValidation:message="only one of filterConfig or filterConfigText can be set",rule="!(has(self.filterConfig) && has(self.filterConfigText))"
 // +kubebuilder:validation:XValidation:message="failStrategy FAIL_RELOAD is only for wasm",rule="!has(self.failStrategy) || self.failStrategy != 'FAIL_RELOAD'"
 type DynamicModuleConfig struct {
-	// Name is that of a module in `spec.modules.registered` of the MeshConfig.
+	// Name refers to a module in `spec.modules.registered` of the MeshConfig.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -164,7 +163,7 @@ type DynamicModuleConfig struct {
 	// +optional
 	FilterConfig *CodeConfig `json:"filterConfig,omitempty"`
 
-	// FilterConfigText is passed to the filter as it is, in place of `filterConfig`.
+	// FilterConfigText is passed to the filter verbatim, in place of `filterConfig`.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxLength=65536
@@ -180,9 +179,8 @@ type DynamicModuleConfig struct {
 	// +optional
 	FailStrategy *FailStrategy `json:"failStrategy,omitempty"`
 
-	// ImagePullPolicy says whether an edit of the extension fetches the code again. With a hash, it has no effect:
-	// an edit then fetches the code only if the last fetch has failed.
-	// Default: `Always` for the tag `latest`, else `IfNotPresent`.
+	// ImagePullPolicy says whether an edit of the extension fetches the code again. With a hash it is ignored: an edit only
+	// retries a failed fetch. Default: `Always` for the tag `latest`, else `IfNotPresent`.
 	//
 	// +optional
 	ImagePullPolicy *PullPolicy `json:"imagePullPolicy,omitempty"`

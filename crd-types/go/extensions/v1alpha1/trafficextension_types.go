@@ -79,14 +79,14 @@ type TrafficExtensionSpec struct {
 	// +kubebuilder:validation:MaxItems=16
 	TargetRefs []PolicyTargetReference `json:"targetRefs,omitempty"`
 
-	// AtGateways makes an extension for the Services in `targetRefs` run at Gateways too, for the requests that they
-	// forward to these Services. With `false` it runs only in the mesh, and its status does not warn of that. Default:
+	// AtGateways makes an extension for the Services in `targetRefs` run at Gateways too, for the requests that they forward to
+	// these Services. With `false` it runs only in the mesh, and its status has no warning about Gateways. Default:
 	// `trafficExtensions.atGateways` of the Gateway's class. Istio's CRD lacks it.
 	//
 	// +optional
 	AtGateways *bool `json:"atGateways,omitempty"`
 
-	// Phase is the place among the other filters. Default: last before the request is forwarded.
+	// Phase is the position in the filter chain. Default: last before the request is forwarded.
 	//
 	// +optional
 	Phase *ExecutionPhase `json:"phase,omitempty"`
@@ -135,8 +135,8 @@ type TrafficExtensionSpec struct {
 	// +kubebuilder:validation:MaxItems=64
 	ValuesFrom []config.ValueFrom `json:"valuesFrom,omitempty"`
 
-	// BufferSize is the size of the largest body that the code can hold back, from `256Ki` to `64Mi`. Each request in
-	// progress can take that much of Envoy's memory. Default: `256Ki`. Istio's CRD lacks it.
+	// BufferSize is the largest body that the code can buffer, from `256Ki` to `64Mi`. Each request in progress can take that
+	// much of Envoy's memory. Default: `256Ki`. Istio's CRD lacks it.
 	//
 	// +optional
 	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
@@ -150,14 +150,14 @@ type TrafficExtensionSpec struct {
 	BackendRefs []CalloutBackend `json:"backendRefs,omitempty"`
 }
 
-// ExecutionPhase is the place of an extension among the other filters.
+// ExecutionPhase is an extension's position in the filter chain.
 //
 // +kubebuilder:validation:Enum=UNSPECIFIED;AUTHN;AUTHZ;STATS
 type ExecutionPhase string
 
 // WorkloadSelector selects proxies by labels.
 type WorkloadSelector struct {
-	// MatchLabels are labels that a pod must all have.
+	// MatchLabels are labels that a pod must have.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxProperties=4096
@@ -211,7 +211,7 @@ type TrafficSelector struct {
 	// +optional
 	Mode *WorkloadMode `json:"mode,omitempty"`
 
-	// Ports are ports of listeners, or of Services in the mesh. Default: all.
+	// Ports are listener ports, or Service ports in the mesh. Default: all.
 	//
 	// +optional
 	// +listType=map
@@ -245,7 +245,7 @@ type CalloutBackend struct {
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
 	Name string `json:"name"`
 
-	// Namespace is that of the Service. Another one than the extension's needs a ReferenceGrant.
+	// Namespace is the Service's namespace. One other than the extension's needs a ReferenceGrant.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -68,7 +68,7 @@ type EnvoyFilterSpec struct {
 	// +optional
 	WorkloadSelector *WorkloadLabels `json:"workloadSelector,omitempty"`
 
-	// TargetRefs select proxies as those of a TrafficExtension do.
+	// TargetRefs select proxies as in a TrafficExtension.
 	//
 	// +optional
 	// +listType=atomic
@@ -89,7 +89,7 @@ type EnvoyFilterSpec struct {
 
 // WorkloadLabels selects proxies by labels.
 type WorkloadLabels struct {
-	// Labels are labels that a pod must all have.
+	// Labels are labels that a pod must have.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxProperties=256
