@@ -82,13 +82,20 @@ describe("gatewright module", function () {
       { name: "crash", headers: { "x-name": "nobody" } },
       { name: "never sent" },
     ];
-    const { code, out } = await module("test", file, "--requests", await save("some.yaml", JSON.stringify(requests)));
+    const { code, out, err } = await module(
+      "test",
+      file,
+      "--requests",
+      await save("some.yaml", JSON.stringify(requests)),
+    );
     assert.match(out, /^FAIL .* needs libgcc_s\.so\.1, which Envoy's default image lacks.*gcc_eh.*\nok {4}POST \//);
     assert.match(
       out,
       /wrong: the status is 200, not 201; X-Greeting is "hello world", not "hi"; x-other is missing.*lacks "absent"/,
     );
     assert.match(out, /FAIL {2}crash: no response: .*\n1 passed, 3 failed\n$/);
+    assert.match(err, /hint: to see the hook and line of the crash.* gdb /);
+    assert.doesNotMatch(err, /#\d+: \[0x/);
     assert.equal(code, 1);
   });
 

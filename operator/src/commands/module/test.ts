@@ -26,6 +26,10 @@ const maxLogLines = 40;
  * do.
  */
 const cgoCheck = /\bcgo\b.*Go pointer/;
+/** Envoy's binary has no symbols, and its backtrace lacks the frame that has crashed. */
+const bareFrame = /^envoy: (#\d+: \[0x\w+\]$|Backtrace \(|Address mapping: )/;
+const findCrash = (envoy: string) =>
+  `to see the hook and line of the crash, build with -g, repeat the test after "ulimit -c unlimited", and run: gdb -batch -ex bt ${envoy} core`;
 const godebug = "spec.proxy.env: {GODEBUG: cgocheck=0} in the MeshConfig";
 
 /** Loads the file in an Envoy of its own, and sends requests through it. Returns whether everything passed. */
@@ -57,7 +61,9 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
     sendAll(gateway, requests, { print, fail }),
   );
 
-  if (failures.length > 0) for (const line of others.slice(0, maxLogLines)) tell(line);
+  const readable = others.filter((line) => !bareFrame.test(line));
+  if (failures.length > 0) for (const line of readable.slice(0, maxLogLines)) tell(line);
+  if (readable.length < others.length) tell(`hint: ${findCrash(envoy.path)}`);
   if ([...failures, ...log].some((line) => cgoCheck.test(line)))
     tell(`hint: the module needs GODEBUG=cgocheck=0: set it for this command, and ${godebug}`);
   else if (env["GODEBUG"]?.includes("cgocheck=0")) tell(`hint: this ran with GODEBUG; a cluster needs ${godebug}`);
