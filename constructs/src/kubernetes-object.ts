@@ -83,6 +83,7 @@ export abstract class KubernetesObject<
       specShape &&
       (() =>
         resolve(specShape, spec, "spec", {
+          kind,
           namespace: isGlobal ? undefined : (props.metadata?.namespace ?? this.chart.namespace),
           takesAnyKind: this.node.tryGetContext(settingsKey) === false,
           isPortable: isPortable(apiVersion),

@@ -10,7 +10,7 @@ import { Duration, Size } from "cdk8s";
 import { Construct } from "constructs";
 import { copyOf, filledIn } from "./copies.ts";
 import { duration } from "./duration.ts";
-import { type Fields, isFields } from "./json.ts";
+import { type Fields, isFields, isPlain } from "./json.ts";
 import { isLate, produced } from "./options.ts";
 import {
   isNamedObject,
@@ -45,6 +45,7 @@ export type Use = {
 
 /** The object that has the value. */
 export type Owner = {
+  readonly kind: string;
   readonly namespace: string | undefined;
   /** If true, a reference that can state its kind may name any, as other controllers may serve the object. */
   readonly takesAnyKind: boolean;
@@ -124,6 +125,12 @@ function resolveFields(shapeOf: (name: string) => Shape | undefined, value: Fiel
 
 function resolveStruct(shape: Struct<unknown, unknown>, value: Fields, field: string, context: Context): Fields {
   const { fields, members = [] } = shape;
+  if (members.some(({ type }) => type === "ExtensionRef") && isFilterConfig(value))
+    fail(
+      context,
+      field,
+      "it is a filter's configuration; pass it to new HttpFilter() as its filter, and list that here",
+    );
   if (!isNamedObject(value))
     return resolveFields((name) => (Object.hasOwn(fields, name) ? fields[name] : undefined), value, field, context);
   if (members.length === 0) return value;
@@ -136,6 +143,15 @@ function resolveStruct(shape: Struct<unknown, unknown>, value: Fields, field: st
   fail(context, field, wrongKind(originOf(value), kinds) ?? "");
   return value;
 }
+
+/** A rule's filter has a `type`. What `FilterConfig` creates has none, and a field that only an HTTPFilter has. */
+const isFilterConfig = (value: Fields): boolean =>
+  isPlain(value) &&
+  !isNamedObject(value) &&
+  value["type"] === undefined &&
+  Object.keys(value).some(
+    (name) => !/^(cors|extensionRef|externalAuth|urlRewrite|(request|response)[A-Z].*)$/.test(name),
+  );
 
 function resolveName(kinds: readonly string[], value: unknown, field: string, context: Context): unknown {
   const shape = { form: "reference", kinds, defaultKind: kinds[0] ?? "", has: ["name"], needs: [] } as const;
@@ -209,6 +225,11 @@ function portOf({ port: form, needs }: ReferenceShape, origin: Origin): Fields {
   return { port: form === "number" ? port : { number: port } };
 }
 
+const adviceFor = ({ kind }: Owner, field: string): string =>
+  kind === "TrafficExtension" && field.startsWith("spec.targetRefs")
+    ? "; from the root namespace, choose Gateways by selector, or create the extension beside its target, with a module of modules.registered"
+    : "";
+
 /** Fits a reference to the namespace of the object that has it. */
 function placeReference(shape: ReferenceShape, given: Fields, field: string, context: Required<Context>): Fields {
   const origin = originOfReference(given);
@@ -223,7 +244,7 @@ function placeReference(shape: ReferenceShape, given: Fields, field: string, con
       fail(
         context,
         field,
-        `${origin.kind} ${origin.name} is in namespace ${origin.namespace}, and can only be named from there`,
+        `${origin.kind} ${origin.name} is in namespace ${origin.namespace}, and can only be named from there${adviceFor(context.owner, field)}`,
       );
   }
   const { kind = origin?.kind ?? shape.defaultKind, name, port } = reference;

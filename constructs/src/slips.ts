@@ -7,6 +7,7 @@ import { undefinedConditions } from "./undefined-conditions.ts";
 
 export function slipsIn(object: ApiObject): readonly Problem[] {
   const { kind } = object;
+  if (kind === "TrafficExtension") return emptyTargets(resolutionOf(object).value);
   if (!/Route$|^(HTTPFilter|Gateway|ListenerSet|ReferenceGrant)$/.test(kind)) return [];
   const manifest: unknown = object.toJson();
   return [
@@ -14,6 +15,15 @@ export function slipsIn(object: ApiObject): readonly Problem[] {
     ...missingWeights(manifest),
     ...slashedExpressions(manifest),
   ];
+}
+
+/** The API reads an empty list as none, so a filter that has found no Gateway would put the code on all. */
+function emptyTargets(spec: unknown): readonly Problem[] {
+  const targets = valueAt(spec, "targetRefs");
+  if (!Array.isArray(targets) || targets.length > 0 || valueAt(spec, "selector") !== undefined) return [];
+  const message =
+    "it is empty, so the extension would run on all Gateways; give a target, or leave the field out if you mean all";
+  return [{ severity: "error", field: "spec.targetRefs", rule: "undefined-condition", message }];
 }
 
 /** A weight is no percentage: beside a backend without one, the weight 10 gets ten of eleven requests. */

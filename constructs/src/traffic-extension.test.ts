@@ -19,7 +19,16 @@ describe("TrafficExtension", () => {
     const chart = rootChart();
     const targets = [gatewayIn(new Chart(chart.node.root, "shop", { namespace: "shop" }))];
     new gw.TrafficExtension(chart, "script", { targets, lua });
-    assert.throws(() => Testing.synth(chart), /spec.targetRefs\[0\]: Gateway .* is in namespace shop/);
+    assert.throws(
+      () => Testing.synth(chart),
+      /spec.targetRefs\[0\]: Gateway .* is in namespace shop.*selector.*registered/,
+    );
+  });
+
+  it("rejects an empty list of targets, which would mean all Gateways", () => {
+    const chart = rootChart();
+    new gw.TrafficExtension(chart, "script", { targets: [], lua });
+    assert.throws(() => Testing.synth(chart), /spec.targetRefs: it is empty/);
   });
 
   it("rejects two forms of code, in the compiler and at synth", () => {

@@ -30,6 +30,12 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
     "[shop/empty] spec.listeners: Invalid value: 0: spec.listeners in body should have at least 1 items",
   ],
   [
+    "a filter's configuration in place of the filter",
+    // @ts-expect-error A rule lists filters.
+    ({ filtering }) => filtering(gw.FilterConfig.basicAuth({ secretRef: { name: "users" } })),
+    "[shop/site] spec.rules[0].filters[0]: it is a filter's configuration; pass it to new HttpFilter() as its filter, and list that here",
+  ],
+  [
     "two listeners of one name",
     ({ gateway }) => gateway.addListener("http", gw.Listener.http({ port: 81 })),
     "[shop/web] spec.listeners: Invalid value: Listener name must be unique within the Gateway",
