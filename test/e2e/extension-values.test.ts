@@ -109,6 +109,26 @@ describe("code with values from Secrets and ConfigMaps", function () {
     await gateway.answers(403);
   });
 
+  it("keeps a module's previous value if the new one crashes its trial", async () => {
+    const faulty = await gateway.ship((await buildModule("faulty")).bytes);
+    const guarded = extension("faulty", { valuesFrom, dynamicModule: { ...faulty, filterName: "hello" } });
+    await gateway.apply(guarded, data("Secret", "hush-good"));
+    await gateway.stamps("x-greeting-config", '{"auth":{"key":"hush-good"}}');
+    await gateway.apply(guarded, data("Secret", "hush-crash"));
+    await gateway.reports("faulty", "Programmed=False Crashed");
+    const { status, headers } = await send(gateway.target, "/");
+    assert.deepEqual([status, headers["x-greeting-config"]], [200, '{"auth":{"key":"hush-good"}}']);
+    await gateway.apply(guarded, data("Secret", "hush-better"));
+    await gateway.stamps("x-greeting-config", '{"auth":{"key":"hush-better"}}');
+    assert.doesNotMatch(gateway.product.output(), /Caught Segmentation fault/);
+  });
+
+  it("refuses an empty Secret, which an empty header would match", async () => {
+    await gateway.apply(extension("empty", { lua, valuesFrom }), data("Secret", ""));
+    assert.match(await gateway.reports("empty", "Accepted=False Invalid"), /entry "key" is empty/);
+    await gateway.answers(500, "/", withKey(""));
+  });
+
   it("shows no value in a status, the log or the output of translate", async () => {
     const { directory, output } = gateway.product;
     await gateway.apply(module("reject"), extension("script", { lua, valuesFrom }), data("Secret", 'hush-"3"'));

@@ -40,4 +40,4 @@ export { restrictCalls } from "./wasm/restrict-calls.ts";
 export const loadAuthoring = () => import("./authoring/index.ts");
 export const loadSigning = () => import("./authoring/signing.ts");
 export type { ModuleValues } from "./types.ts";
-export { canFill, filledSettings, withoutSecrets } from "./values.ts";
+export { canFill, effectiveSettings, filledOf, filledSettings, keepingValues, withoutSecrets } from "./values.ts";

@@ -90,8 +90,14 @@ export type WantedModule = {
   readonly overrides?: readonly RouteSettings[];
 };
 
-/** The values of an extension's `valuesFrom`, by the fields that they fill. */
-export type ModuleValues = { readonly byField: Readonly<Record<string, Sensitive>>; readonly hasSecrets: boolean };
+/** The values of an extension's `valuesFrom`. */
+export type ModuleValues = {
+  /** Identifies the current values, and tells nothing about them. */
+  readonly version: string;
+  /** By version, then by the field that a value fills. Has the current version, and those of the last good revisions. */
+  readonly byVersion: Readonly<Record<string, Readonly<Record<string, Sensitive>>>>;
+  readonly hasSecrets: boolean;
+};
 
 /** A route's override of an extension's settings. The default `filterName` is that of the extension. */
 export type RouteSettings = { readonly config: string; readonly filterName?: string };
@@ -162,6 +168,8 @@ export type ProxyCompatibility = {
 export type ModuleState = ModuleProgress & {
   readonly proxies?: readonly ProxyCompatibility[];
   readonly withheld?: readonly WithheldOverride[];
+  /** Has the values of the serving revision, also if its Secret or ConfigMap has changed since. */
+  readonly values?: ModuleValues;
 };
 
 type ModuleProgress =

@@ -1,17 +1,49 @@
-// The values that a module gets from Secrets and ConfigMaps. Its settings are stored and compared, so they only name the
-// fields. The values are filled in on the way to an Envoy, and every revision gets the current ones.
+// The values that a module gets from Secrets and ConfigMaps. Settings are stored, so they name only the fields and the
+// version of the values. A changed value thus makes a new revision, which needs a trial. Only memory holds the earlier values.
 import { fillField, stepsOfField } from "../core/lib/index.ts";
 import type { ModuleFailure, ModuleValues, WantedModule } from "./types.ts";
 
-type Settings = { readonly config?: string; readonly filled?: readonly string[] };
+type Filled = { readonly fields: readonly string[]; readonly version: string };
+type Settings = { readonly config?: string; readonly filled?: Filled };
 
 /** Few settings have such fields, and each event of a module asks for them. */
 const read = (settings: string): Settings => (settings.includes('"filled":') ? JSON.parse(settings) : {});
 
+/** What settings store in place of the values. */
+export const filledOf = ({ version, byVersion }: ModuleValues): Filled => ({
+  fields: Object.keys(byVersion[version] ?? {}),
+  version,
+});
+
+/** A process that has never seen the values of a revision gives it the current ones. */
+const versionFor = ({ version }: Filled, values: ModuleValues): string =>
+  version in values.byVersion ? version : values.version;
+
+const valueOf = (field: string, filled: Filled, values: ModuleValues | undefined) =>
+  values?.byVersion[versionFor(filled, values)]?.[field];
+
 /** Whether there is a value for each field that these settings leave open. */
 export function canFill(settings: string, values: ModuleValues | undefined): boolean {
-  const { filled = [] } = read(settings);
-  return filled.every((field) => values?.byField[field] !== undefined);
+  const { filled } = read(settings);
+  return filled?.fields.every((field) => valueOf(field, filled, values) !== undefined) ?? true;
+}
+
+/** The settings with the version of the values that they would get. */
+export function effectiveSettings(settings: string, values: ModuleValues | undefined): string {
+  const { filled, ...rest } = read(settings);
+  if (filled === undefined || values === undefined) return settings;
+  return JSON.stringify({ ...rest, filled: { ...filled, version: versionFor(filled, values) } });
+}
+
+/** Adds to the current values those earlier ones that any of these settings need. */
+export function keepingValues(
+  values: ModuleValues,
+  earlier: ModuleValues | undefined,
+  settings: readonly string[],
+): ModuleValues {
+  const needed = new Set(settings.map((each) => read(each).filled?.version));
+  const kept = Object.entries(earlier?.byVersion ?? {}).filter(([version]) => needed.has(version));
+  return { ...values, byVersion: { ...Object.fromEntries(kept), ...values.byVersion } };
 }
 
 /** The settings as an Envoy gets them. */
@@ -19,7 +51,8 @@ export function filledSettings({ settings = "{}", values }: Pick<WantedModule, "
   const { filled, ...rest } = read(settings);
   if (filled === undefined) return settings;
   const config: object = JSON.parse(rest.config || "{}");
-  for (const field of filled) fillField(config, "", stepsOfField(field), values?.byField[field]?.reveal() ?? "");
+  for (const field of filled.fields)
+    fillField(config, "", stepsOfField(field), valueOf(field, filled, values)?.reveal() ?? "");
   return JSON.stringify({ ...rest, config: JSON.stringify(config) });
 }
 

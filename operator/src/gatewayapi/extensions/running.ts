@@ -8,7 +8,7 @@ import type {
   TrafficExtension,
 } from "../../core/ir/index.ts";
 import { compareText, type Graph, isScriptOverLimit, type Table } from "../../core/lib/index.ts";
-import type { ModuleState, ReadyModule, RouteSettings, WantedModule } from "../../modules/index.ts";
+import type { ModuleState, ModuleValues, ReadyModule, RouteSettings, WantedModule } from "../../modules/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";
 import { bytesOfSize, limitsOfNamespace, scriptLimitsIn } from "../../filters/index.ts";
 import { createdAt } from "../created-at.ts";
@@ -105,9 +105,11 @@ function stageOf({ phase, wasm, dynamicModule }: TrafficExtensionSpec): TrafficE
 const restartOf = ({ wasm }: TrafficExtensionSpec, { kind }: ExtensionCode): Pick<TrafficExtension, "restarts"> =>
   kind === "wasm" && wasm?.failStrategy === undefined ? { restarts: true } : {};
 
-const overridableBuilds = (module: ReadyModule | undefined, wanted: WantedModule | undefined): readonly NativeCode[] =>
+const valuesOf = (state: ModuleState | undefined, wanted: WantedModule | undefined) => state?.values ?? wanted?.values;
+
+const overridableBuilds = (module: ReadyModule | undefined, values: ModuleValues | undefined): readonly NativeCode[] =>
   [...(module?.replaced?.toReversed() ?? []), module]
-    .map((build) => (build?.acceptsRouteConfig ? codeOf(build, wanted?.values) : undefined))
+    .map((build) => (build?.acceptsRouteConfig ? codeOf(build, values) : undefined))
     .filter((build) => build?.kind === "native");
 
 const withoutCode: ExtensionPlan & { kind: "valid" } = { kind: "valid", callouts: [] };
@@ -143,7 +145,7 @@ export function createRunning(
       };
     }
     const module = servingModule(state);
-    return module && codeOf(module, plan.wanted?.values);
+    return module && codeOf(module, valuesOf(state, plan.wanted));
   }
 
   function runningAt(site: Site, object: Stated): readonly Running[] {
@@ -153,7 +155,7 @@ export function createRunning(
     const state = inputs.modules?.get(keyOf(object))?.get(site.policy.className);
     const code = codeFor(site, object, plan, state) ?? { kind: fallbackOf(object.spec) };
     const { callouts, except, wanted } = plan.kind === "valid" ? plan : withoutCode;
-    const builds = code.kind === "native" ? overridableBuilds(servingModule(state), wanted) : [];
+    const builds = code.kind === "native" ? overridableBuilds(servingModule(state), valuesOf(state, wanted)) : [];
     const origin = { kind: "TrafficExtension", namespace, name };
     const stage = stageOf(object.spec);
     const network = { isGuard: isGuard(object.spec), failsOpen: fallbackOf(object.spec) === "allow" };

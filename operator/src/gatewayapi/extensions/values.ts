@@ -58,8 +58,10 @@ const entriesOf = ({ metadata, spec }: TrafficExtension, { objects }: Store) =>
 export function moduleValuesOf(object: TrafficExtension, store: Store): ModuleValues | undefined {
   const entries = entriesOf(object, store);
   if (entries.length === 0) return undefined;
+  const version = valuesVersionOf(object, store).join(" ");
   return {
-    byField: Object.fromEntries(entries.map(({ field, text }) => [field, new Sensitive(text)])),
+    version,
+    byVersion: { [version]: Object.fromEntries(entries.map(({ field, text }) => [field, new Sensitive(text)])) },
     hasSecrets: entries.some(({ kind }) => kind === "Secret"),
   };
 }

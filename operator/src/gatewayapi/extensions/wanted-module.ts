@@ -5,6 +5,7 @@ import { configText, moduleConfigOf, type NativeCode, type WasmCode } from "../.
 import { parseDurationMs, Sensitive } from "../../core/lib/index.ts";
 import {
   canFill,
+  filledOf,
   filledSettings,
   type ModuleRequest,
   type ModuleValues,
@@ -16,7 +17,7 @@ import { contentOf, type Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { entryText } from "../entry-text.ts";
 import type { ExtensionPolicy } from "./sites.ts";
-import { moduleValuesOf, valuesVersionOf } from "./values.ts";
+import { moduleValuesOf } from "./values.ts";
 
 /**
  * The settings of an extension's code. They are kept with the module, so that old code keeps its configuration until
@@ -56,11 +57,11 @@ export function wantedModule(
       ...(pullSecret && { pullSecret }),
     },
     policy: policy.delivery,
-    edition: [object.metadata.uid ?? "", contentOf(object), ...valuesVersionOf(object, inputs.store)].join(" "),
+    edition: [object.metadata.uid ?? "", contentOf(object)].join(" "),
     ...(object.metadata.uid !== undefined && { uid: object.metadata.uid }),
     ...(object.spec.dynamicModule && { firstEnvoyMs: firstEnvoyMsOf(object, policy) }),
     ...(policy.envoy && { envoy: policy.envoy }),
-    settings: JSON.stringify({ ...source.settings, filled: values && Object.keys(values.byField) }),
+    settings: JSON.stringify({ ...source.settings, filled: values && filledOf(values) }),
     ...(values && { values }),
   };
 }

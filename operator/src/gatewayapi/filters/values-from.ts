@@ -46,6 +46,8 @@ export function withValuesForCode(
         at,
         `entry ${JSON.stringify(source.key)} is not a text in UTF-8: give binary data to code in base64`,
       );
+    // An unset variable makes such a Secret, and a request with an empty header would then have the right key.
+    if (text === "" && source.kind !== "ConfigMap") values.reject?.(at, `entry ${JSON.stringify(source.key)} is empty`);
     const message = fillField(copy, name, stepsOfField(source.field), text);
     if (message !== undefined) return { field: `${at}.field`, message: `${source.field} ${message}` };
   }

@@ -26,7 +26,7 @@ const shownFields = words(`
 /** The fields in which users choose the names or the structure. Nothing in them is shown, not even a number. */
 export const opaqueFields = words(`
   data stringData binaryData annotations podAnnotations userAnnotations env json attributes volumeAttributes options
-  config typedConfig pluginConfig filterConfig filterContext byField patch patches settings filterSettings
+  config typedConfig pluginConfig filterConfig filterContext byVersion patch patches settings filterSettings
 `);
 
 const hidden = "[redacted]";

@@ -32,12 +32,14 @@ export function configuredBuilds({ serving }: Files): readonly ReadyModule[] {
 export function stateOf(life: Life, files: Files, { awaits, ignoredCrash }: Notes): ModuleState | undefined {
   const onTrial = { kind: "pending", isOnTrial: true, ...(awaits && { awaits }) } as const;
   const state = isServed(life) ? servedState(life, files.serving, ignoredCrash) : candidateState(life, files, onTrial);
+  if (state === undefined) return undefined;
+  const values = life.wanted.values && { values: life.wanted.values };
   const withheld = withheldOverrides(life, configuredBuilds(files));
   const previous = usableOf(state);
-  const isPorting = state?.kind === "ready" && files.untried.length > 0;
-  if (state === undefined || previous === undefined || (withheld.length === 0 && !isPorting)) return state;
+  const isPorting = state.kind === "ready" && files.untried.length > 0;
+  if (previous === undefined || (withheld.length === 0 && !isPorting)) return values ? { ...state, ...values } : state;
   const isJudged = !isPorting && withheld.every(({ failure }) => failure);
-  return isJudged ? { ...state, withheld } : { ...onTrial, previous, withheld };
+  return isJudged ? { ...state, withheld, ...values } : { ...onTrial, previous, withheld, ...values };
 }
 
 function servedState(

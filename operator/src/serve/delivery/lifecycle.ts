@@ -1,6 +1,13 @@
 // The life cycle of one extension's code, as a pure function of state and event. Each revision is fetched, tried, run
 // on the first Envoys, and then either served by all or withdrawn. docs/adr/0086-one-life-cycle-of-modules.md
-import { canFill, type ModuleFailure, type WantedModule, withoutSecrets } from "../../modules/index.ts";
+import {
+  canFill,
+  effectiveSettings,
+  keepingValues,
+  type ModuleFailure,
+  type WantedModule,
+  withoutSecrets,
+} from "../../modules/index.ts";
 import { usualArchitecture } from "./builds.ts";
 import { type Build, pairsOf, type Verdicts } from "./override-trials.ts";
 import { idOf, type Revision, type Served, type TrialRecord, type Verdict, type Withdrawal } from "./trial-record.ts";
@@ -149,13 +156,17 @@ export const createLife = (wanted: WantedModule): Life => ({
 export function step(before: Life, event: LifeEvent, nowMs: number): Life {
   const life = apply(before, event, nowMs);
   const { kind, use } = revisionOf(life.wanted);
-  // Drop withdrawn revisions, and those that cannot serve as a fallback: for another kind of filter, or for other values.
+  const { values } = life.wanted;
+  // Drop withdrawn revisions, and those that cannot serve as a fallback: they are for another kind of filter, they lack
+  // a value, or the only values that this process has for them are withdrawn.
   const served = life.served.filter(
     (each) =>
       each.kind === kind &&
       each.use === use &&
-      canFill(each.settings, life.wanted.values) &&
-      !life.withdrawal?.revisions.includes(revisionId(each)),
+      canFill(each.settings, values) &&
+      ![each.settings, effectiveSettings(each.settings, values)].some((settings) =>
+        life.withdrawal?.revisions.includes(revisionId({ ...each, settings })),
+      ),
   );
   const next = served.length === life.served.length ? life : { ...life, served };
   return served[0]?.first === undefined || canWait(next) ? next : everywhere(next, nowMs);
@@ -208,7 +219,11 @@ function apply(life: Life, event: LifeEvent, nowMs: number): Life {
   }
 }
 
-function edited(before: Life, { key, wanted, envoy }: LifeEvent & { readonly kind: "edited" }): Life {
+function edited(before: Life, { key, wanted: stated, envoy }: LifeEvent & { readonly kind: "edited" }): Life {
+  const inUse = before.served.map(({ settings }) => settings);
+  const wanted = stated.values
+    ? { ...stated, values: keepingValues(stated.values, before.wanted.values, inUse) }
+    : stated;
   const revision = revisionOf(wanted);
   const edit = idOf(key, revision, wanted.edition, wanted.envoy);
   const life = { ...before, wanted, envoy, edit, withdrawal: edit === before.edit ? before.withdrawal : undefined };

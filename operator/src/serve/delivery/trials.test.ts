@@ -7,8 +7,8 @@ import { create } from "@bufbuild/protobuf";
 import { NodeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { buildModule, type NativeModule } from "../../../../test/support/native-module.ts";
 import { refusingPlugin } from "../../../../test/support/refusing-plugin.ts";
-import { silentLogger, systemClock } from "../../core/lib/index.ts";
-import type { WantedModule } from "../../modules/index.ts";
+import { Sensitive, silentLogger, systemClock } from "../../core/lib/index.ts";
+import { filledOf, filledSettings, type WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
 import { createDelivery, type Delivery } from "./delivery.ts";
 import type { EnvoyPod } from "./first-envoys.ts";
@@ -46,7 +46,7 @@ describe("the trials of modules", function () {
     tried.push(config);
     if (candidate.wanted.envoy?.image === "bad") return { reason: "Crashed", message: "SIGSEGV" };
     if (config === "no pod") throw new Error("forbidden");
-    return config === "bad" ? { reason: "Crashed", message: "SIGSEGV" } : undefined;
+    return /^bad$|"bad"/.test(config) ? { reason: "Crashed", message: "SIGSEGV" } : undefined;
   };
 
   function open(pods: readonly EnvoyPod[] = []): Delivery {
@@ -99,6 +99,25 @@ describe("the trials of modules", function () {
     assert.equal(stateOf(delivery), "Crashed one");
     await use(delivery, "one");
     assert.deepEqual([stateOf(delivery), tried], ["ready one", ["one", "bad"]]);
+  });
+
+  it("keep the previous value of a Secret if the new one fails, and after a restart give neither", async () => {
+    async function give(delivery: Delivery, version: string, text: string) {
+      const values = { version, byVersion: { [version]: { key: new Sensitive(text) } }, hasSecrets: true };
+      const settings = JSON.stringify({ config: "{}", filled: filledOf(values) });
+      delivery.want(new Map([["0", { ...wanted(""), settings, values }]]));
+      await delivery.settled();
+      const state = delivery.state("0");
+      const served = usableOf(state);
+      return served && JSON.parse(filledSettings({ ...served, ...(state?.values && { values: state.values }) })).config;
+    }
+    const [delivery, restarted] = [open(), open()];
+    assert.equal(await give(delivery, "1", "good"), '{"key":"good"}');
+    assert.equal(await give(delivery, "2", "bad"), '{"key":"good"}');
+    assert.doesNotMatch(JSON.stringify([...delivery.trials.records()]), /good|"bad/);
+    restarted.trials.restore(delivery.trials.records());
+    assert.equal(await give(restarted, "2", "bad"), undefined);
+    assert.equal(await give(restarted, "3", "better"), '{"key":"better"}');
   });
 
   it("serve a module whose trial cannot run, and say why", async () => {
