@@ -5,6 +5,9 @@ import { currentLayout, type Limit, limitsOf } from "./filters/index.ts";
 /** The limits of all hosts of a route table, by its key. Only released programs pass `isEarlier`: see `compat/xds.ts`. */
 export type TableLimits = (routeTable: string, isEarlier?: boolean) => readonly Limit[];
 
+const keyOf = (host: string, { place, counter }: Limit): string =>
+  `${parseVirtualHostKey(host).routeTable} ${place} ${counter}`;
+
 export function createTableLimits(
   graph: Graph,
   ir: Pick<Ir, "virtualHosts">,
@@ -17,10 +20,14 @@ export function createTableLimits(
       return host && limitsOf(host, currentLayout(host));
     },
   });
-  const limitedHostsOf = graph.index("xds limited hosts of tables", limits, (_, key) => [
-    parseVirtualHostKey(key).routeTable,
-  ]);
+  // A listener's limit is in each of its hosts. The table reads it once, so that a new host does not rebuild the table.
+  const hostsOfLimits = graph.index("xds hosts of limits", limits, (all, host) => all.map((each) => keyOf(host, each)));
+  const distinct = graph.map("xds distinct limits", {
+    from: hostsOfLimits,
+    compute: ([host = ""], key) => limits.get(host)?.find((limit) => keyOf(host, limit) === key),
+  });
+  const ofTables = graph.index("xds limits of tables", distinct, (_, key) => [key.slice(0, key.indexOf(" "))]);
   const limitsIn: TableLimits = (routeTable) =>
-    [...(limitedHostsOf.get(routeTable) ?? [])].flatMap((host) => limits.get(host) ?? []);
+    [...(ofTables.get(routeTable) ?? [])].flatMap((key) => distinct.get(key) ?? []);
   return { limitsIn, limitsOfHost: (key) => limits.get(key) ?? [] };
 }

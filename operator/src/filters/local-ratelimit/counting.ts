@@ -31,6 +31,16 @@ export type Counting = {
  * express.
  */
 export function countingOf({ typedConfig }: NamedFilter): Counting | undefined {
+  const bytes = typedConfig?.value;
+  if (bytes === undefined) return undefined;
+  if (!countings.has(bytes)) countings.set(bytes, readCounting(typedConfig));
+  return countings.get(bytes);
+}
+
+/** All uses of a limit share its bytes, and each host asks several times. */
+const countings = new WeakMap<Uint8Array, Counting | undefined>();
+
+function readCounting(typedConfig: NamedFilter["typedConfig"]): Counting | undefined {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   const mode = config && modeOf(config);
   if (config === undefined || mode === undefined || config.localRateLimitPerDownstreamConnection) return undefined;

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { manifest, tablesOf } from "../../../../test/explain/support/tables.ts";
 import { gateway, route, rule } from "../../../../test/review/support/site.ts";
-import { currentLayout, filteredMark } from "./current-layout.ts";
+import { currentLayout } from "./current-layout.ts";
+import { filteredMark } from "./listener-layout.ts";
 
 /** Whether the listener marks a request once it has passed these filters of the Gateway. */
 async function marks(...filters: readonly object[]): Promise<boolean> {

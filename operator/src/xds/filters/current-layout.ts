@@ -1,4 +1,3 @@
-import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
 import {
   type BackendFilters,
   filtersAfter,
@@ -14,31 +13,15 @@ import {
   type Way,
   wayOf,
 } from "../../core/ir/index.ts";
-import { packAny } from "../../core/proto/index.ts";
-import { doNothing, merged } from "./chain.ts";
-import { onCountingRoute } from "./counting-route.ts";
+import { gateName, keepsPath, markOf, maxExceptedSettings, mayReroute, type NamedFilter } from "../../filters/index.ts";
+import { merged } from "./chain.ts";
 import { lockingSteps, needsLocks, recheckOf } from "./exceptions.ts";
-import { chooseRoute, corsOfListener, type Layout, ownEntries } from "./layout.ts";
-import {
-  extensionGate,
-  gateName,
-  isOf,
-  keepsPath,
-  markOf,
-  maxExceptedSettings,
-  mayReroute,
-  type NamedFilter,
-  traitsOf,
-  treatsUpgradesApart,
-} from "../../filters/index.ts";
+import { type Layout, ownEntries } from "./layout.ts";
+import { listenerLayout, needsBuffer } from "./listener-layout.ts";
 import { foreignCookies, withoutRepeatedLogins } from "./logins.ts";
-import { readingFlags } from "./route-flags.ts";
-import { excessOf, inFirstGates, inLists, inListsOfListener, inSlots } from "./sections.ts";
+import { alwaysFit, excessOf, inLists, inSlots } from "./sections.ts";
 import type { FilterStep } from "./step.ts";
-import { backendFiltersOf, hasOwnEntry, stepsOf, stepsOfListener } from "./steps.ts";
-
-/** This many filters without exceptions always fit, since none takes more than six slots, or counts in more than two buckets. */
-const alwaysFit = 6;
+import { backendFiltersOf, hasOwnEntry, stepsOf } from "./steps.ts";
 
 /**
  * Puts the filters of routes into lists. It uses slots instead if a request may
@@ -47,40 +30,16 @@ const alwaysFit = 6;
 export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
   // A request also changes its route when it leaves the temporary one that gives a listener's filter its buffer.
   const reroutes = mayReroute(host) || (host.filters ?? []).some(needsBuffer);
-  const counting = reroutes ? countingLimits(host.filters ?? []) : [];
-  const countingCluster = counting[0]?.servers?.[0]?.cluster;
-  const stepsOfHost = (filters: readonly RequestFilter[]) =>
-    stepsOfListener(
-      filters.filter((filter) => !isFirstGate(filter)),
-      (steps, filter) => (counting.includes(filter) ? onCountingRoute(steps) : steps),
-    );
   const needsSlots = (steps: readonly FilterStep[]) =>
     reroutes || steps.some(({ forUpgrades, exception }) => forUpgrades ?? exception);
   const place = (steps: readonly FilterStep[]) => (needsSlots(steps) ? inSlots(steps) : inLists(steps));
   const { filters: ofHost = [] } = host;
   const stepsOfShare = sharesOf(host, reroutes);
-  const hostExcess = ofHost.length > alwaysFit ? excessOf(stepsOfListener(ofHost), false) : undefined;
-  const ofListener = (steps: readonly FilterStep[], marks: readonly FilterStep[]) =>
-    inListsOfListener(reroutes ? choosingRoute(steps, marks) : [...steps, ...marks], hasBackstops);
-  const ofUpgrades = host.filters?.some(treatsUpgradesApart) && stepsOfHost(host.filters).map(asForUpgrades);
-  // The temporary route of an upgrade has no flags, so the upgrade leaves it before a step reads them.
-  const toOwnRoute = (filters: readonly RequestFilter[]) =>
-    readingFlags(filters).map(() => ({ filters: [markFiltered, chooseRoute] }));
-  const gates = ofHost.filter(isFirstGate);
+  const layoutOf = (filters: readonly RequestFilter[]) => listenerLayout({ filters, reroutes, hasBackstops });
+  const { placed, excess: hostExcess, ...temporaryRoutes } = layoutOf(ofHost);
   return {
-    listener: (filters) =>
-      merged(
-        inFirstGates(stepsOfListener(gates)),
-        corsOfListener(filters),
-        ofListener(stepsOfHost(filters), markIfBuffered(filters)),
-      ),
-    ...(countingCluster !== undefined && { countingCluster }),
-    ...(ofUpgrades && {
-      forUpgrades: merged(
-        inFirstGates([...toOwnRoute(gates), ...stepsOfListener(gates)]),
-        ofListener([...toOwnRoute(ofHost), ...ofUpgrades], [{ filters: [markFiltered] }]),
-      ).configs,
-    }),
+    listener: (filters) => (filters === ofHost ? placed : layoutOf(filters).placed),
+    ...temporaryRoutes,
     route: (route, first) =>
       merged(ownEntries(filtersOfRule(route)), place(isByShare(route) ? [] : stepsOfShare(route, first))),
     share: (route, first, backend) =>
@@ -98,24 +57,6 @@ export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
     },
     reroutes,
   };
-}
-
-const isFirstGate = (filter: RequestFilter): boolean => isOf(extensionGate, filter) && filter.config.isFirst;
-
-/**
- * The global limits of a listener that run while a request's route is not final. Envoy skips such a limit unless the
- * route has a backend, so they get a temporary route.
- */
-function countingLimits(filters: readonly RequestFilter[]): readonly RequestFilter[] {
-  const isGlobal = (filter: RequestFilter) => traitsOf(filter).limit === "global";
-  const end = filters.findLastIndex((filter) => !isGlobal(filter));
-  return filters.filter((filter, index) => index < end && isGlobal(filter));
-}
-
-/** Adds `marks` and a step that selects the route again. They come before the last steps, if those need a backend. */
-function choosingRoute(steps: readonly FilterStep[], marks: readonly FilterStep[]): readonly FilterStep[] {
-  const end = steps.findLastIndex(({ needsBackend }) => !needsBackend) + 1;
-  return steps.toSpliced(end, 0, ...marks, { filters: [chooseRoute] });
 }
 
 /**
@@ -164,34 +105,3 @@ function rechecksOf(
 }
 
 const asWithoutBackend = (step: FilterStep): FilterStep => ({ ...step, filters: step.withoutBackend ?? step.filters });
-
-/**
- * A step as it runs for upgrades. A route cannot remove a filter from its host's list, only replace it by one of the
- * same name. So each filter that upgrades skip is replaced by one that does nothing.
- */
-function asForUpgrades(step: FilterStep): FilterStep {
-  const { filters, forUpgrades = filters } = step;
-  const skipped = filters.filter(({ name }) => !forUpgrades.some((filter) => filter.name === name));
-  return { ...step, filters: [...skipped.map(({ name }) => doNothing(name)), ...forUpgrades] };
-}
-
-/** The namespace and key of metadata that an upgrade or a buffered request has once it has passed the filters of its listener. */
-export const filteredMark = { namespace: "gatewright.listener", key: "passed" } as const;
-
-/**
- * A last step for a listener whose filters need a buffer. It marks the request, which then no longer matches the
- * temporary route that gave it the buffer.
- */
-const markIfBuffered = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
-  filters.some(needsBuffer) ? [{ filters: [markFiltered] }] : [];
-
-const needsBuffer = (filter: RequestFilter): boolean => traitsOf(filter).bufferBytes !== undefined;
-
-const markFiltered: NamedFilter = {
-  name: "gatewright.passed",
-  typedConfig: packAny(ConfigSchema, {
-    metadata: [
-      { metadataNamespace: filteredMark.namespace, value: { [filteredMark.key]: true }, allowOverwrite: true },
-    ],
-  }),
-};

@@ -7,7 +7,8 @@ export { type Limit, tableLimits } from "./limits.ts";
 export { corsFilter, routerFilter, skippableCors } from "./names.ts";
 export { buildHttpFilters } from "./order.ts";
 export { backstopFilter } from "./backstop.ts";
-export { currentLayout, filteredMark } from "./current-layout.ts";
+export { currentLayout } from "./current-layout.ts";
+export { filteredMark } from "./listener-layout.ts";
 export { hasLimits, type Layout, limitsOf } from "./layout.ts";
 export {
   entriesWithLimits,
@@ -20,7 +21,7 @@ export {
 } from "./sections.ts";
 export { routeFlagsOf } from "./route-flags.ts";
 export { shareFilters } from "./sharing.ts";
-export { canShareLists, inTable, movableLists } from "./table-lists.ts";
+export { canShareLists, inTable, listsOfListener, movableLists } from "./table-lists.ts";
 export { backendFiltersOf, buildRequestFilter, filtersOfBackends } from "./steps.ts";
 export { stageName } from "./stages.ts";
 export { upgradeTypes } from "./upgrades.ts";

@@ -257,6 +257,9 @@ export function inSlots(steps: readonly FilterStep[]): Placed {
 
 const partNames = ["first", "middle", "last"] as const;
 
+/** This many filters without exceptions always fit, since none takes more than six slots, or counts in more than two buckets. */
+export const alwaysFit = 6;
+
 /** Says what these steps have too many of, such as rate limits, if Envoy cannot run them all. */
 export function excessOf(steps: readonly FilterStep[], isInSlots: boolean): string | undefined {
   const parts = divide(routeSection, steps);

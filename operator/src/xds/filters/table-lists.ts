@@ -6,6 +6,7 @@ import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
 import { type ConfigurationKey, configurationTraits, parseRouteTableKey } from "../../core/ir/index.ts";
+import { remembering } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { contentVersion } from "../version.ts";
@@ -74,12 +75,10 @@ const referenceBytes = 350;
 /** `first` is a filter that a list should start with, if all requests of the host pass that list before any other. */
 export function movableLists(host: VirtualHost, first: NamedFilter | undefined): readonly MovableList[] {
   const configs = host.typedPerFilterConfig;
-  return [...ofListener(host), ...ofRules(host)].flatMap(({ entries, remove, ...found }) => {
+  return [...ofListener(host), ...ofRules(host)].flatMap(({ entries, remove, config }) => {
     const start = entries.includes(tableEntries.beforeListener) ? first : undefined;
-    const filters = [{ ...(start ?? doNothing()), name: noList }, ...found.filters];
-    const { value } = list(filters);
-    if (found.filters.length === 0 || value.length <= referenceBytes) return [];
-    const hash = contentVersion(value);
+    const { filters, bytes, hash } = startingWith(start ?? noStart)(config);
+    if (filters.length === 1 || bytes <= referenceBytes) return [];
     const move = (id: string) => {
       remove(id);
       Object.assign(configs, { [entryName(id)]: switchedOn, [checkName(id)]: disarmed });
@@ -87,27 +86,45 @@ export function movableLists(host: VirtualHost, first: NamedFilter | undefined):
     return {
       ids: entries.map((entry) => entry + hash),
       filters,
-      savedBytes: value.length - referenceBytes,
+      savedBytes: bytes - referenceBytes,
       hasFirst: start !== undefined,
       move,
     };
   });
 }
 
+const noStart = doNothing();
+
+/** A host's list as its table would have it. Hosts share the lists of their listener, so each is encoded once. */
+const startingWith = remembering((start: NamedFilter) =>
+  remembering((config: Any) => {
+    const filters = [{ ...start, name: noList }, ...filtersIn(config).filter((filter) => !isCut(filter))];
+    const { value } = list(filters);
+    return { filters, bytes: value.length, hash: contentVersion(value) };
+  }),
+);
+
 type Found = {
   readonly entries: readonly Entry[];
-  readonly filters: readonly NamedFilter[];
+  readonly config: Any;
   readonly remove: (id: string) => void;
 };
 
 const isCut = ({ name }: NamedFilter): boolean => backstopNames.some((each) => each === name);
 
+/** What remains of a listener's last list when its filters move. */
+const cutsIn = remembering((config: Any) => {
+  const cuts = filtersIn(config).filter(isCut);
+  return cuts.length > 0 ? list(cuts) : switchedOn;
+});
+
 /** Backstops stay in the listener's entry. So if there are limits, only the lists before and after them can move. */
 function ofListener({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly Found[] {
   const { beforeListener, afterListener } = tableEntries;
-  const parts = listenerParts
-    .map((name) => ({ name, filters: filtersIn(configs[name]).filter((filter) => !isCut(filter)) }))
-    .filter(({ filters }) => filters.length > 0);
+  const parts = listenerParts.flatMap((name) => {
+    const config = configs[name];
+    return config && !filtersIn(config).every(isCut) ? { name, config } : [];
+  });
   const [first, last] = [parts[0], parts.at(-1)];
   // The route for upgrades replaces filters of the host's lists, which works only within one entry.
   const isReplaced = () => routes.some((route) => listenerParts.some((name) => name in route.typedPerFilterConfig));
@@ -116,14 +133,13 @@ function ofListener({ typedPerFilterConfig: configs, routes }: VirtualHost): rea
     for (const name of [...names, ...Object.keys(switchConfigs)]) delete configs[name];
   };
   if (first === last)
-    return [{ entries: [beforeListener, afterListener], filters: first.filters, remove: () => drop(listenerParts) }];
-  const found = (entry: Entry, { name, filters }: typeof first): Found => ({
+    return [{ entries: [beforeListener, afterListener], config: first.config, remove: () => drop(listenerParts) }];
+  const found = (entry: Entry, { name, config }: typeof first): Found => ({
     entries: [entry],
-    filters,
+    config,
     remove: () => {
-      const cuts = filtersIn(configs[name]).filter(isCut);
       drop([name]);
-      if (name === listenerParts.at(-1)) configs[name] = cuts.length > 0 ? list(cuts) : switchedOn;
+      if (name === listenerParts.at(-1)) configs[name] = cutsIn(config);
     },
   });
   return [found(beforeListener, first), found(afterListener, last)];
@@ -138,7 +154,10 @@ function ofRules({ typedPerFilterConfig: configs, routes }: VirtualHost): readon
     for (const { typedPerFilterConfig: own } of routes.flatMap(holdersOf))
       if (isOff(own[listEntry])) own[entryName(id)] = switchedOff;
   };
-  return listEntry in configs
-    ? [{ entries: [tableEntries.beforeRules], filters: filtersIn(configs[listEntry]), remove }]
-    : [];
+  const config = configs[listEntry];
+  return config ? [{ entries: [tableEntries.beforeRules], config, remove }] : [];
 }
+
+/** The lists of a host's listener. They are the same objects in all hosts that have the same filters. */
+export const listsOfListener = ({ typedPerFilterConfig: configs }: VirtualHost): FilterConfigs =>
+  Object.fromEntries(Object.entries(configs).filter(([name]) => listenerParts.includes(name)));

@@ -9,17 +9,17 @@ import {
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import { compareText, deepEqual } from "../../core/lib/index.ts";
 import { encode } from "../../core/proto/index.ts";
-import { buildRespond, inTable, movableLists, type NamedFilter } from "../filters/index.ts";
+import { type FilterConfigs, inTable, listsOfListener, movableLists, type NamedFilter } from "../filters/index.ts";
 import type { Encoded } from "../resource.ts";
 import { catchAllRoute } from "./listener-filters.ts";
-import { methodCaseRoute } from "./method-case.ts";
+import { methodCaseFilter, methodCaseRoute } from "./method-case.ts";
 import { everyPath } from "./route-init.ts";
 
 /** A list that a host would leave to its table. */
 export type Offer = {
   readonly ids: readonly string[];
   readonly savedBytes: number;
-  readonly host: { readonly body: Uint8Array; readonly keepsRoute: boolean };
+  readonly host: { readonly body: Uint8Array; readonly keepsRoute: boolean; readonly shared: FilterConfigs };
   /** Which of the host's lists it is. */
   readonly index: number;
 };
@@ -31,8 +31,8 @@ export type EncodedHost = Pick<Encoded, "body" | "compact"> & { readonly offers?
  * them instead. But if a filter can make Envoy select the route again, only the route sees the request's final method.
  */
 function listsOf(host: VirtualHost, keepsRoute: boolean) {
-  const route = keepsRoute ? host.routes.find(({ name }) => name === methodCaseRoute) : undefined;
-  return movableLists(host, route && buildRespond({ status: 400 }, route.match?.headers));
+  const refuses = keepsRoute && host.routes.some(({ name }) => name === methodCaseRoute);
+  return movableLists(host, refuses ? methodCaseFilter : undefined);
 }
 
 /** A compact form, whose bytes are built only when an Envoy is to get them. Forms with the same lists compare as equal. */
@@ -52,21 +52,28 @@ export class CompactForm {
   }
 }
 
-/** Adds its compact form to an encoded host. It keeps only the host's bytes in memory, and not its message. */
+/** Adds its compact form to an encoded host. It keeps the host's bytes and shared lists in memory, and not its message. */
 export function withOffers(encoded: Encoded, message: VirtualHost, keepsRoute: boolean): Encoded & EncodedHost {
-  const host = { body: encoded.body, keepsRoute };
+  const host = { body: encoded.body, keepsRoute, shared: listsOfListener(message) };
   const offers = listsOf(message, keepsRoute).map(({ ids, savedBytes }, index) => ({ ids, savedBytes, host, index }));
   if (offers.length === 0) return encoded;
   const lists = offers.flatMap(({ ids }) => ids);
   return { ...encoded, offers, compact: new CompactForm(lists, (ids) => compactHost(host, ids)) };
 }
 
-const filtersOf = ({ host: { body, keepsRoute }, index }: Offer): readonly NamedFilter[] =>
-  listsOf(fromBinary(VirtualHostSchema, body), keepsRoute)[index]?.filters ?? [];
-
-function compactHost({ body, keepsRoute }: Offer["host"], inItsTable: readonly string[]): Uint8Array {
+/** The decoded host gets its shared lists back, since what is known of them would be lost with a copy. */
+function decode({ body, shared }: Offer["host"]): VirtualHost {
   const host = fromBinary(VirtualHostSchema, body);
-  for (const { ids, hasFirst, move } of listsOf(host, keepsRoute)) {
+  Object.assign(host.typedPerFilterConfig, shared);
+  return host;
+}
+
+const filtersOf = ({ host, index }: Offer): readonly NamedFilter[] =>
+  listsOf(decode(host), host.keepsRoute)[index]?.filters ?? [];
+
+function compactHost(encoded: Offer["host"], inItsTable: readonly string[]): Uint8Array {
+  const host = decode(encoded);
+  for (const { ids, hasFirst, move } of listsOf(host, encoded.keepsRoute)) {
     const id = ids.find((each) => inItsTable.includes(each));
     if (id === undefined) continue;
     move(id);

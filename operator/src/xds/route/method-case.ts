@@ -3,12 +3,17 @@
 // methods, as Envoy does over HTTP/1.1.
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { mayHaveGuards } from "../../access/index.ts";
-import { headerByRegex, restrictsAccess, traitsOf } from "../../filters/index.ts";
+import { buildRespond, headerByRegex, restrictsAccess, traitsOf } from "../../filters/index.ts";
 import { answering, everyPath, type RouteInit } from "./route-init.ts";
 
 export const methodCaseRoute = "ambiguous-method";
 
-const refusal = answering(methodCaseRoute, { ...everyPath, headers: [headerByRegex(":method", ".*[a-z].*")] }, 400);
+const headers = [headerByRegex(":method", ".*[a-z].*")];
+
+const refusal = answering(methodCaseRoute, { ...everyPath, headers }, 400);
+
+/** The same refusal as a filter. */
+export const methodCaseFilter = buildRespond({ status: 400 }, headers);
 
 /** The routes that refuse methods in lower case. They go before the routes of the host's rules. */
 export const methodCaseRoutes = ({ filters = [], rerouting, routes }: VirtualHost): readonly RouteInit[] =>
