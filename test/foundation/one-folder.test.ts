@@ -1,4 +1,4 @@
-// docs/adr/0041-a-filter-is-one-folder.md
+// Keeps a filter's special cases inside its folder: operator/src/filters/kit/filter.ts.
 import assert from "node:assert/strict";
 import { filesOf, read } from "../docs/repository.ts";
 

@@ -1,4 +1,6 @@
-// The costs that the gate holds the product to: docs/adr/0114-the-gate-counts-costs.md
+// The costs that the gate holds the product to. They are counts of work, because CPU time on a busy machine varies by
+// more than a filter costs. The counts leave out the kernel, cache misses and Lua's garbage collection, and they
+// overstate SHA-256. So they show only whether a cost has grown, and a new Envoy may need new figures.
 import type { Budget } from "./budget.ts";
 import type { RequestKind } from "./requests.ts";
 

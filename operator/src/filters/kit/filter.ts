@@ -1,3 +1,6 @@
+// Everything that is special to a filter is in its folder, which exports one `Filter`. Other code asks for a filter's
+// traits and never looks at its name: if a filter needs something new, `Filter` gets a member that any filter may use.
+// Traits are not stored in the IR, where each route would repeat them, and they could disagree with the configuration.
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";

@@ -1,4 +1,7 @@
-// Puts filters into the order in which they run: docs/adr/0118-one-function-orders-filters.md
+// Puts filters into the order in which they run, so `xds` only lays out what it is given. The fixed order remains the
+// default for classes without named defaults, because an upgrade to `AsWritten` would change what their guards see.
+// With `AsWritten`, a list that cannot run is refused instead of reordered: the Gateway API forbids moving a listener's
+// filters, and a reordered list would no longer say what happens.
 import type { Filters, RequestFilter, VirtualHost } from "../../core/ir/index.ts";
 import {
   authenticates,

@@ -1,4 +1,4 @@
-// The owner of a backend can permit uses that skip its guards: docs/adr/0074. The status of each guard names them.
+// The owner of a backend can permit uses that skip its guards (`backends/purposes.ts`). Each guard's status names them.
 import { describeRoute, filtersOfRoute, type RequestFilter } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";

@@ -1,3 +1,5 @@
+// The request is found in the access log by its source port: Envoy replaces a client's request ID, an added header
+// could change the routing, and a response header would reveal the configuration.
 import { open } from "node:fs/promises";
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
