@@ -1,5 +1,6 @@
-// The import paths of `@gatewright/operator`. None is added or removed, and each is a fixed list of names:
-// docs/adr/0072-releases-are-recorded.md.
+// The import paths of `@gatewright/operator`. None is added or removed, and each is a fixed list of names, or every
+// helper that two folders share would become a promise. With `@internal` in place of lists, a forgotten tag would make a
+// name public. Names are deprecated one by one, because TypeScript ignores that tag on a file.
 
 /** operator/README.md describes these. */
 export const pathsForUsers: readonly string[] = ["check", "check/formats", "cli"];

@@ -1,4 +1,4 @@
-// No name becomes public by accident: docs/adr/0072-releases-are-recorded.md.
+// No name becomes public by accident: docs/contributing/release.md#what-a-release-promises
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";

@@ -1,4 +1,6 @@
 // What each release offered to programs. `npm run release:record` writes these files; nobody edits them.
+// A report that is updated with each change would let anybody make the test pass, and building the past releases in each
+// run would take minutes.
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
@@ -13,7 +15,7 @@ export type ReleaseRecord = Exports & {
   readonly commands: Commands;
 };
 
-/** The release whose names the operator's import paths list: docs/adr/0072-releases-are-recorded.md. */
+/** The release whose names the operator's import paths list. */
 export const fixedAt = "5a5d26bd";
 
 const fileOf = (commit: string) => path.join(import.meta.dirname, "records", `${commit.slice(0, 8)}.json.gz`);

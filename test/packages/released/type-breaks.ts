@@ -1,4 +1,6 @@
-// Finds what a program that was written against a release's types can no longer do: docs/adr/0072.
+// Finds what a program that was written against a release's types can no longer do. The compiler cannot tell: two
+// copies of a class with private members never match, and it overlooks the loss of an optional field. The records say
+// nothing about behaviour, type parameters or inferred types, which `programs.test.ts` and `narrowing.ts` cover.
 import type { Exports } from "./exports.ts";
 import type { ObjectShape, Shape, ShapeId, Signature, Slot } from "./shape.ts";
 
