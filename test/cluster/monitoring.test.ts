@@ -7,13 +7,18 @@ import { charts } from "../conformance/charts-command.ts";
 import { installCrds } from "../conformance/install-crds.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { filterRef } from "../e2e/support/filters.ts";
+import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate, makeRevocationList } from "../support/certificates.ts";
 import { type Collector, startCollector } from "../support/collector.ts";
 import { bareManifest } from "../support/manifest.ts";
+import { pullSecret } from "../support/module-manifests.ts";
 import { checkMetrics } from "../support/promtool.ts";
+import { pushImage } from "../support/push-image.ts";
+import { refusingPlugin } from "../support/refusing-plugin.ts";
+import { startRegistry } from "../support/registry.ts";
 import { backend, gateway, httpListener, httpsListener, route, secret, systemNamespace } from "./support/manifests.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { type Monitoring, type Prometheus, startPrometheus } from "./support/prometheus.ts";
@@ -22,6 +27,8 @@ describeInLab("monitoring in a cluster", function () {
   this.timeout(10 * 60_000);
   describeMonitoring();
 });
+
+const extensionCrds = path.join(import.meta.dirname, "../../crd-types/src/generated/crds/istio");
 
 const own = (kind: string, name: string, spec: object) => bareManifest("config.aether.io/v1", kind, name, spec);
 const withoutPods = (name: string, port = 8080) =>
@@ -109,6 +116,7 @@ function describeMonitoring(): void {
   async function install(): Promise<readonly Monitoring[]> {
     const image = `${imageName}:${await loadImage(lab, { version: "test" })}`;
     await installCrds(lab);
+    await kubectl(`apply --server-side --filename=${extensionCrds}`);
     const values = path.join(folder, "values.yaml");
     // What works with fewer series works with all of them.
     await writeFile(
@@ -283,5 +291,36 @@ function describeMonitoring(): void {
         [],
       );
     }
+  });
+
+  it("names a wasm plugin that requests crash, in its status and in an alert", async () => {
+    await using closing = new AsyncDisposableStack();
+    const host = `${addresses.node}:5000`;
+    const registry = closing.adopt(await startRegistry([addresses.node]), ({ remove }) => remove());
+    closing.defer(await registry.serveAt(host, lab.inside));
+    const files = { "plugin.wasm": refusingPlugin("x-crash", "good", "crashes") };
+    await pushImage(registry, "plugin", "1", { layers: [{ files }] });
+    const patch = JSON.stringify({ spec: { modules: { fetch: { caCertificates: registry.authority } } } });
+    await lab.kubectl(["patch", "meshconfig/class", "-n", systemNamespace, "--type=merge", `--patch=${patch}`]);
+    const credentials = pullSecret(registry.dockerConfig.replace(registry.host, host));
+    const wasm = { url: `oci://${host}/plugin:1`, imagePullSecret: credentials.metadata.name };
+    const selector = { matchLabels: { "gateway.networking.k8s.io/gateway-name": "edge" } };
+    const plugin = bareManifest("extensions.istio.io/v1alpha1", "TrafficExtension", "fragile", { selector, wasm });
+    await apply(systemNamespace, credentials, plugin);
+    const waitFor = `wait trafficextension/fragile -n ${systemNamespace} --timeout=180s --for=condition=`;
+    await kubectl(`${waitFor}Programmed`);
+
+    const edge = await kubectl("get gateway/edge -n shop -o jsonpath={.status.addresses[0].value}");
+    const statusWith = async (header: string) => {
+      const options = ["-so", "/dev/null", "-w", "%{http_code}", "-H", "host: good.example", "-H", header];
+      return (await lab.run(["curl", ...options, `http://${edge}/`])).stdout;
+    };
+    await until("the plugin", async () => (await statusWith("x-crash: 1")) === "503" || undefined);
+    await until("its recovery", async () => (await statusWith("x-calm: 1")) === "200" || undefined);
+    await kubectl(`${waitFor}Stable=False`);
+    const summary = `The wasm plugin of the TrafficExtension ${systemNamespace}/fragile has crashed`;
+    const isNamed = async () =>
+      (await prometheus.firing()).some(({ annotations }) => annotations["summary"] === summary);
+    await until("the alert", async () => (await isNamed()) || undefined, 120_000);
   });
 }

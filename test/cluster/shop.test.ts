@@ -1,10 +1,12 @@
-// The example of docs/reference/constructs.md in a cluster: what it writes is applied by kubectl, and served.
+// The cdk8s apps of docs/reference/constructs.md and examples/processor in a cluster: kubectl applies what they write.
 import assert from "node:assert/strict";
-import { readdir } from "node:fs/promises";
+import { createHmac } from "node:crypto";
+import { cp, readdir } from "node:fs/promises";
 import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
+import { writeDistroless } from "../lab/distroless.ts";
 import { mustRun } from "../lab/index.ts";
-import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { secret } from "./support/manifests.ts";
@@ -13,7 +15,7 @@ import { ownLab } from "../lab/testing/own-lab.ts";
 const host = "shop.example.com";
 const root = path.resolve(import.meta.dirname, "../..");
 
-describeInLab("the example of a shop", function () {
+describeInLab("the examples of cdk8s apps", function () {
   this.timeout(30 * 60_000);
   describeShop();
 });
@@ -59,6 +61,34 @@ function describeShop(): void {
     await answers("/cart/1", "200");
     await answers("/search", "200");
     await answers("/basket", "301");
+  });
+
+  slow.it("checks signatures with the filter in TypeScript, which is installed from tarballs", async () => {
+    const [packages, image] = [path.join(folder, "packages"), path.join(folder, "image")];
+    const project = path.join(image, "app");
+    await mustRun(["npm", "run", "--silent", `--prefix=${root}`, "pack", "--", packages]);
+    await cp(path.join(root, "examples/processor"), project, { recursive: true });
+    const install = `npm install --no-audit --no-fund ${packages}/gatewright-{crd-types,check,constructs}-*.tgz`;
+    await mustRun(["bash", "-ec", `cd ${project}; ${install}; npm test; IMAGE=lab.test/processor:1 npm run synth`]);
+    // This is what the example's Dockerfile builds, on this machine's Node.
+    await writeDistroless(image, process.execPath);
+    await cp(process.execPath, path.join(image, "bin/node"));
+    const command = ["/bin/node", "server.ts"];
+    await lab.addImage({ match: "lab.test/processor", root: image, command, user: "1000", workingDir: "/app" });
+    await lab.kubectl(["create", "secret", "generic", "webhook", "--from-literal=secret=ours"]);
+    await lab.kubectl(["apply", `--filename=${path.join(project, "dist")}`]);
+    await lab.kubectl(["wait", "--for=condition=Programmed", "gateway/web", "--timeout=240s"]);
+    const address = await lab.kubectl(["get", "gateway/web", "--output=jsonpath={.status.addresses[0].value}"]);
+    const send = async (key: string) => {
+      const signature = `x-hub-signature-256: sha256=${createHmac("sha256", key).update("push").digest("hex")}`;
+      return (await lab.run(["curl", "-s", "-H", signature, "-d", "push", `http://${address}:8080/hook`])).stdout;
+    };
+    await until(
+      "the webhook",
+      async () => (assert.match(await send("ours"), /X-Verified-Sender[^]*github/), true),
+      240_000,
+    );
+    assert.match(await send("guess"), /^wrong signature/);
   });
 
   const env = [
