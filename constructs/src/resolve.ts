@@ -45,7 +45,7 @@ export type Use = {
 
 /** The object that has the value. */
 export type Owner = {
-  readonly kind: string;
+  readonly kind?: string;
   readonly namespace: string | undefined;
   /** If true, a reference that can state its kind may name any, as other controllers may serve the object. */
   readonly takesAnyKind: boolean;
