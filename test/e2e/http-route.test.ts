@@ -349,6 +349,8 @@ spec:
       const locationOf = async (path: string) => (await send({ port, host: asked }, path)).headers["location"];
       assert.equal(await locationOf("/a:443/?b=:443/"), "https://a.moved.example.com/new/a:443/?b=:443/");
       assert.equal(await locationOf("/plain"), "http://a.moved.example.com/plain");
+      const exact = await send({ port, host: asked.replace("a.moved", "redirect") }, "/https/a:443/?b=:443/");
+      assert.equal(exact.headers["location"], "https://redirect.example.com/https/a:443/?b=:443/");
     }
   });
 

@@ -209,6 +209,13 @@ describe("Requests that fail on their way, with real traffic", function () {
     assert.deepEqual(await takenBy("/rude/none", {}), { status: 503, taken: 1 });
   });
 
+  it("lets no client ask for a retry after a reset", async () => {
+    const headers = { "x-envoy-retry-on": "reset", "x-envoy-retry-grpc-on": "unavailable" };
+    assert.deepEqual(await takenBy("/rude/silent", { headers }), { status: 503, taken: 1 });
+    const post = { method: "POST", body: "an order", headers };
+    assert.deepEqual(await takenBy("/rude/retry", post), { status: 503, taken: 1 });
+  });
+
   it("retries only the configured status codes, for any method", async () => {
     const post = (query: string, body: string) => ask(`/codes?${query}`, { method: "POST", body });
     assert.equal((await post("status=503&fail=2&id=a", "order")).status, 200);
@@ -252,6 +259,19 @@ describe("Requests that fail on their way, with real traffic", function () {
 
   it("ends a response that is not complete when backendRequest is over", async () => {
     await assert.rejects(ask("/drip"), /aborted|ECONNRESET/);
+    // Without `Connection: upgrade`, this is no upgrade.
+    await assert.rejects(ask("/drip", { headers: { upgrade: "websocket" } }), /aborted|ECONNRESET/);
+  });
+
+  it("keeps a WebSocket open when backendRequest is over", async () => {
+    const socket = connect(port, "127.0.0.1");
+    socket.write("GET /drip HTTP/1.1\r\nhost: tries.example.com\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n");
+    assert.match(String(await once(socket, "data")), /^HTTP\/1.1 101/);
+    // This later request has the same timeout.
+    await assert.rejects(ask("/drip"), /aborted|ECONNRESET/);
+    socket.write("still open");
+    assert.equal(String(await once(socket, "data")), "still open");
+    socket.destroy();
   });
 
   it("gives a Gateway's default retry to the rules that have none, and only at that Gateway", async () => {

@@ -32,7 +32,14 @@ import {
   type ResourceType,
   type XdsProblem,
 } from "./resource.ts";
-import { buildRouteTable, buildVirtualHost, withListsOfHosts, withModuleFacts } from "./route/index.ts";
+import {
+  allTableNeeds,
+  buildRouteTable,
+  buildVirtualHost,
+  tableNeedsOf,
+  withListsOfHosts,
+  withModuleFacts,
+} from "./route/index.ts";
 import { buildGenericSecret, buildSecret } from "./secret.ts";
 import { createSharedEntries } from "./shared-entries.ts";
 import { createTableParts, type TableParts } from "./split/index.ts";
@@ -176,6 +183,11 @@ export function createXdsTables(
   const blank = createBlankResources(graph, ir.listeners);
   const modulesIn = createTableModules(graph, ir);
   const parts = createTableParts(graph, ir, virtualHosts, limitsOfHost, modulesIn);
+  const needingHosts = graph.index("xds hosts by need", ir.virtualHosts, (host) =>
+    tableNeedsOf(host).map((need) => `${host.routeTable} ${need}`),
+  );
+  // It changes only with the first host that has a need, and with the last.
+  const tableNeeds = graph.join("xds needs of tables", { keysOf: [needingHosts], compute: () => true });
   const routeTables = builds("route", [ir.routeTables], (key) =>
     map(ir.routeTables.get(key), (table) => routeBuild(key, table)),
   );
@@ -184,7 +196,11 @@ export function createXdsTables(
     const keys = table.discovery === "vhds" ? [] : [...(ir.virtualHostsOf.get(key) ?? [])].sort();
     const hosts = keys.flatMap((host) => virtualHosts.get(host)?.encoded ?? []);
     const modules = modulesIn(key);
-    const encoded = withListsOfHosts(buildRouteTable(table, hosts, limitsIn(key), modules), candidatesIn(key));
+    const needs = allTableNeeds.filter((need) => tableNeeds.get(`${key} ${need}`));
+    const encoded = withListsOfHosts(
+      buildRouteTable({ ...table, needs }, hosts, limitsIn(key), modules),
+      candidatesIn(key),
+    );
     return { encoded: withModuleFacts(encoded, modules), problems: [] };
   }
 

@@ -17,7 +17,7 @@ route:
             request_headers_to_add:
               - header:
                   key: x-envoy-upstream-stream-duration-ms
-                  value: '%CEL("upgrade" in request.headers ? "" : "2500")%'
+                  value: "2500"
             name: team-a/app/1/0
             request_body_buffer_limit: "262144"
           - match:
@@ -69,11 +69,11 @@ route:
               cluster_not_found_response_code: INTERNAL_SERVER_ERROR
             request_headers_to_add:
               - header:
-                  key: x-envoy-upstream-stream-duration-ms
-                  value: '%CEL("upgrade" in request.headers ? "" : "500")%'
+                  key: x-envoy-retry-grpc-on
+                  value: unavailable
               - header:
-                  key: x-envoy-retry-on
-                  value: '%CEL(request.method in ["GET", "HEAD", "OPTIONS", "TRACE"] ? "reset" : "")%'
+                  key: x-envoy-upstream-stream-duration-ms
+                  value: "500"
             request_headers_to_remove:
               - x-envoy-expected-rq-timeout-ms
             name: team-a/app/4/0
@@ -101,11 +101,11 @@ route:
               cluster_not_found_response_code: INTERNAL_SERVER_ERROR
             request_headers_to_add:
               - header:
-                  key: x-envoy-upstream-stream-duration-ms
-                  value: '%CEL("upgrade" in request.headers ? "" : "500")%'
+                  key: x-envoy-retry-grpc-on
+                  value: unavailable
               - header:
-                  key: x-envoy-retry-on
-                  value: '%CEL(request.method in ["GET", "HEAD", "OPTIONS", "TRACE"] ? "reset" : "")%'
+                  key: x-envoy-upstream-stream-duration-ms
+                  value: "500"
             request_headers_to_remove:
               - x-envoy-expected-rq-timeout-ms
             name: team-a/app/4/0
@@ -120,5 +120,13 @@ route:
             request_body_buffer_limit: "262144"
     response_headers_to_remove:
       - x-envoy-upstream-service-time
+    request_headers_to_add:
+      - header:
+          key: x-envoy-retry-on
+          value: '%CEL("x-envoy-retry-grpc-on" in request.headers && request.method in ["GET", "HEAD", "OPTIONS", "TRACE"] ? "reset" : "")%'
+      - header:
+          key: x-envoy-upstream-stream-duration-ms
+          value: "%REQ(upgrade)%"
+        append_action: OVERWRITE_IF_EXISTS
     validate_clusters: false
     ignore_port_in_host_matching: true

@@ -39,7 +39,7 @@ const table: Readonly<Record<string, string>> = {
   "extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute": "filter_chain",
   "extensions.common.matching.v3.ExtensionWithMatcher": "extension_config xds_matcher",
   "config.route.v3.RouteConfiguration": `name virtual_hosts vhds ignore_port_in_host_matching validate_clusters
-    response_headers_to_add response_headers_to_remove typed_per_filter_config`,
+    request_headers_to_add response_headers_to_add response_headers_to_remove typed_per_filter_config`,
   "config.route.v3.VirtualHost":
     "name domains routes request_headers_to_remove response_headers_to_add response_headers_to_remove typed_per_filter_config",
   "config.route.v3.Route": `name match route redirect direct_response request_headers_to_add request_headers_to_remove

@@ -13,9 +13,8 @@ export function describeTries(
   method: string,
 ): string {
   const tryMs = Number(
-    route.requestHeadersToAdd
-      .find(({ header }) => header?.key === "x-envoy-upstream-stream-duration-ms")
-      ?.header?.value.match(/\d+/)?.[0],
+    route.requestHeadersToAdd.findLast(({ header }) => header?.key === "x-envoy-upstream-stream-duration-ms")?.header
+      ?.value,
   );
   const count = retryPolicy?.numRetries;
   const isSafe = ["GET", "HEAD", "OPTIONS", "TRACE"].includes(method);

@@ -1,7 +1,8 @@
 export { type Candidate, candidateOf, CompactForm, type EncodedHost, keyOfOffer } from "./compact.ts";
-export { buildRouteTable, withListsOfHosts, withModuleFacts } from "./table.ts";
+export { buildRouteTable, type TableHead, withListsOfHosts, withModuleFacts } from "./table.ts";
 export { buildVirtualHost, type HostBuild } from "./virtual-host.ts";
 export { buildMatch } from "./match.ts";
 export { ambiguousPathRoute } from "./dot-segments.ts";
 export { needsPin } from "./pin.ts";
+export { allTableNeeds, tableNeedsOf } from "./tries.ts";
 export { isForUploads } from "./uploads.ts";

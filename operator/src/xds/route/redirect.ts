@@ -3,7 +3,8 @@ import {
   RedirectAction_RedirectResponseCode,
   type RedirectActionSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import type { RedirectAction, Route } from "../../core/ir/index.ts";
+import { filtersOfRoute, type RedirectAction, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import { keepsPath } from "../../filters/index.ts";
 import { type HeaderOptionInit, literal } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
 import type { Init } from "../../core/proto/index.ts";
@@ -21,6 +22,19 @@ export function buildRedirect(action: RedirectAction, match: Route["match"]): Re
     stripQuery: action.query !== undefined,
     responseCode: responseCodes[action.status],
   };
+}
+
+/**
+ * On a host with an exact name, a redirect to its scheme's default port can state that name. It then needs no
+ * expression, which Envoy would compile again at each edit of the table.
+ */
+export function withKnownHost(route: Route, { host, rerouting, filters = [] }: VirtualHost): Route {
+  if (route.action.kind !== "redirect" || route.action.host !== undefined || host.includes("*")) return route;
+  const { port, ...action } = route.action;
+  const isDefault = (action.scheme === "https" && port === 443) || (action.scheme === "http" && port === 80);
+  // What may change a request's path may also change its host.
+  const keepsHost = rerouting === undefined && [...filters, ...filtersOfRoute(route)].every(keepsPath);
+  return isDefault && keepsHost ? { ...route, action: { ...action, host } } : route;
 }
 
 /**

@@ -8,6 +8,7 @@ import { adsConfigSource, encode, typeUrl } from "../../core/proto/index.ts";
 import { type Encoded, encodedBody } from "../resource.ts";
 import { contentVersion } from "../version.ts";
 import { type Candidate, candidatesAmong, chooseLists, CompactForm, type EncodedHost } from "./compact.ts";
+import { allTableNeeds, headersOfTable, type TableNeed } from "./tries.ts";
 
 /** The protobuf field number of `virtual_hosts` in RouteConfiguration. */
 const virtualHostsField = RouteConfigurationSchema.field.virtualHosts.number;
@@ -21,9 +22,14 @@ const announcing = (authority: string) => ({
   appendAction: HeaderValueOption_HeaderAppendAction.ADD_IF_ABSENT,
 });
 
+export type TableHead = Pick<RouteTable, "name" | "discovery" | "http3Authority"> & {
+  /** What the routes of its hosts need. Default: all that any route can need. */
+  readonly needs?: readonly TableNeed[];
+};
+
 /** Assembles a route table from its encoded virtual hosts. Reusing their bytes makes an edit cheap. */
 export function buildRouteTable(
-  { name, discovery, http3Authority }: Pick<RouteTable, "name" | "discovery" | "http3Authority">,
+  { name, discovery, http3Authority, needs = allTableNeeds }: TableHead,
   hosts: readonly EncodedHost[],
   limits: readonly Limit[],
   modules: FilterConfigs,
@@ -36,6 +42,7 @@ export function buildRouteTable(
     // Envoy need not check that clusters exist: they are sent before their routes, and a route to a missing cluster
     // fails only its own requests.
     validateClusters: false,
+    requestHeadersToAdd: [...headersOfTable(needs)],
     requestHeadersToRemove: [...removedRequestHeaders],
     // Clients need not know how fast backends are.
     responseHeadersToRemove: ["x-envoy-upstream-service-time"],

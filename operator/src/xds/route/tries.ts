@@ -1,20 +1,55 @@
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
+import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import type { ForwardAction, RouteAction } from "../../core/ir/index.ts";
+import type { ForwardAction, RouteAction, VirtualHost } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { failoverBufferBytes, routeBufferBytes } from "../../filters/index.ts";
 import { withStandbys } from "../failover.ts";
 import { alsoIfUnreached, statedRetryPolicy } from "../retry-policy.ts";
+import type { HeaderOptionInit } from "./headers.ts";
 import type { RouteInit } from "./route-init.ts";
 
-/**
- * After a reset or timeout the backend may have processed the request, so only safe methods are retried.
- * https://www.rfc-editor.org/rfc/rfc9110#section-9.2.1
- */
-const retriesOfSafeMethods = `%CEL(request.method in ["GET", "HEAD", "OPTIONS", "TRACE"] ? "reset" : "")%`;
+/** Marks the requests of a route with a retry. The router removes the header, and the route's policy has its value anyway. */
+const retryMark = { key: "x-envoy-retry-grpc-on", value: "unavailable" };
 
-/** A header value that is empty for upgrades, so that Envoy omits the header for them. */
-const unlessUpgrade = (value: number): string => `%CEL("upgrade" in request.headers ? "" : "${value}")%`;
+const durationHeader = "x-envoy-upstream-stream-duration-ms";
+
+/**
+ * The request headers with which a route table completes `routerSettings`. If routes had these expressions, Envoy would
+ * compile them again for each route at each edit. It ignores an empty value.
+ */
+const tableHeaders = {
+  // After a reset or timeout the backend may have processed the request, so only safe methods are retried.
+  // https://www.rfc-editor.org/rfc/rfc9110#section-9.2.1
+  retry: {
+    header: {
+      key: "x-envoy-retry-on",
+      value: `%CEL("${retryMark.key}" in request.headers && request.method in ["GET", "HEAD", "OPTIONS", "TRACE"] ? "reset" : "")%`,
+    },
+  },
+  // The router ignores a duration that is not a number, so an upgrade gets no limit.
+  backendTimeout: {
+    header: { key: durationHeader, value: "%REQ(upgrade)%" },
+    appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS,
+  },
+} satisfies Record<string, HeaderOptionInit>;
+
+/** A setting of routes that needs a header in their table. Each request of the table pays for that header. */
+export type TableNeed = keyof typeof tableHeaders;
+
+export const allTableNeeds: readonly TableNeed[] = ["retry", "backendTimeout"];
+
+const needsOf = (action: RouteAction): readonly TableNeed[] =>
+  action.kind === "forward"
+    ? allTableNeeds.filter((need) => (need === "retry" ? action.retry?.attempts : action.backendTimeoutMs))
+    : [];
+
+export const tableNeedsOf = ({ routes }: VirtualHost): readonly TableNeed[] => [
+  ...new Set(routes.flatMap(({ action }) => needsOf(action))),
+];
+
+export const headersOfTable = (needs: readonly TableNeed[]): readonly HeaderOptionInit[] =>
+  allTableNeeds.filter((need) => needs.includes(need)).map((need) => tableHeaders[need]);
 
 /** The rule's retry policy, if it has one. Otherwise the cluster's applies. */
 export function retries({
@@ -34,20 +69,17 @@ export function retries({
 /**
  * The retry and timeout settings that are not part of the route's action. Two of them are request headers, which the
  * router reads and removes, and which clients cannot send: the timeout for one attempt up to the end of its response
- * (`per_try_timeout` ends with the first byte), and which methods are retried after a reset.
+ * (`per_try_timeout` ends with the first byte), and the mark by which the table retries safe methods after a reset.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/router_filter
  */
 export function routerSettings(
   action: RouteAction,
 ): Pick<RouteInit, "requestHeadersToAdd" | "requestHeadersToRemove" | "requestBodyBufferLimit"> {
   if (action.kind !== "forward") return {};
-  const { retry, backends, backendTimeoutMs, requestTimeoutMs } = action;
-  const headers: readonly (readonly [string, string])[] = [
-    ...(backendTimeoutMs ? [["x-envoy-upstream-stream-duration-ms", unlessUpgrade(backendTimeoutMs)] as const] : []),
-    ...(retry && retry.attempts > 0 ? [["x-envoy-retry-on", retriesOfSafeMethods] as const] : []),
-  ];
+  const { backends, backendTimeoutMs, requestTimeoutMs } = action;
+  const headers = { retry: retryMark, backendTimeout: { key: durationHeader, value: String(backendTimeoutMs) } };
   return {
-    requestHeadersToAdd: headers.map(([key, value]) => ({ header: { key, value } })),
+    requestHeadersToAdd: needsOf(action).map((need) => ({ header: headers[need] })),
     // With a `per_try_timeout`, Envoy would send this header to the backend, even if the request has no timeout.
     requestHeadersToRemove: backendTimeoutMs && !requestTimeoutMs ? ["x-envoy-expected-rq-timeout-ms"] : [],
     requestBodyBufferLimit: BigInt(backends.some(({ members }) => members) ? failoverBufferBytes : routeBufferBytes),

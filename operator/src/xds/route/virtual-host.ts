@@ -21,6 +21,7 @@ import { reroutingMetadata } from "../traffic-extension/index.ts";
 import { entriesOf, filterHost } from "./listener-filters.ts";
 import { methodCaseRoutes } from "./method-case.ts";
 import { pinnedFirst } from "./pin.ts";
+import { withKnownHost } from "./redirect.ts";
 import { buildFailing, buildRoute, codeViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
 import { buildStep, isValidStep } from "./step.ts";
@@ -55,7 +56,7 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
   const flagsOf = routeFlagsOf(host.filters);
   const build = (route: Route) =>
     withAttributes(
-      withMetadata(withFinalScripts(buildRoute(route, layout), route, host, layout), {
+      withMetadata(withFinalScripts(buildRoute(withKnownHost(route, host), layout), route, host, layout), {
         ...(host.rerouting && reroutingMetadata(host, name, route)),
         ...flagsOf(route),
       }),

@@ -16,7 +16,15 @@ import {
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { FilterConfigs, Limit } from "../filters/index.ts";
 import type { Encoded } from "../resource.ts";
-import { buildRouteTable, CompactForm, type EncodedHost, type HostBuild, withModuleFacts } from "../route/index.ts";
+import {
+  buildRouteTable,
+  CompactForm,
+  type EncodedHost,
+  type HostBuild,
+  type TableHead,
+  tableNeedsOf,
+  withModuleFacts,
+} from "../route/index.ts";
 import { hostCheckConfig, needsHostCheck, withHostCheck } from "./host-check.ts";
 import { keyHeader } from "./key-module.ts";
 
@@ -27,7 +35,7 @@ export type TableParts = {
   readonly hostsOf: (name: string) => readonly string[];
   /** Assembles a part from hosts that `asInPart` has prepared. `source` is the key of the table that they come from. */
   readonly assemble: (
-    part: Pick<RouteTable, "name" | "http3Authority">,
+    part: Omit<TableHead, "discovery">,
     source: string,
     hosts: readonly EncodedHost[],
     limits: readonly Limit[],
@@ -92,7 +100,11 @@ export function createTableParts(
       if (table === undefined) return undefined;
       const keys = hostsOf(name);
       const own = keys.flatMap((key) => hosts.get(key) ?? []);
-      return withModuleFacts(assemble({ ...table, name }, source, own, keys.flatMap(limitsOfHost)), modulesIn(source));
+      const needs = keys.flatMap((key) => ir.virtualHosts.get(key) ?? []).flatMap(tableNeedsOf);
+      return withModuleFacts(
+        assemble({ ...table, name, needs }, source, own, keys.flatMap(limitsOfHost)),
+        modulesIn(source),
+      );
     },
     equal: (left, right) => left.version === right.version,
   });

@@ -31,7 +31,8 @@ export function forward(
   for (const level of share === undefined ? [route] : [share, route])
     editHeaders(request.headers, level.requestHeadersToRemove, level.requestHeadersToAdd, format);
   // These headers are instructions for the router, which removes them.
-  for (const name of ["x-envoy-retry-on", "x-envoy-upstream-stream-duration-ms"]) request.headers.delete(name);
+  for (const name of ["x-envoy-retry-on", "x-envoy-retry-grpc-on", "x-envoy-upstream-stream-duration-ms"])
+    request.headers.delete(name);
 
   const host = share?.hostRewriteSpecifier.value ?? action.hostRewriteSpecifier.value;
   if (typeof host === "string") {
