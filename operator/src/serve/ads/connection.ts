@@ -17,8 +17,8 @@ export type ConnectionOptions = {
   readonly logger: Logger;
   /** Called once, with the first request. */
   readonly admit: (node: Node, peer: Peer) => Admission;
-  /** Called when a request has arrived; the caller then calls `serve`. */
-  readonly onRequest: () => void;
+  /** Called when a request has arrived; the caller then calls `serve`. A client is new until it is admitted. */
+  readonly onRequest: (isNew: boolean) => void;
   /** Called once when the stream ends, for any reason. `stream` is undefined if the client was not admitted. */
   readonly onEnd: (stream: Stream | undefined, reason: string) => void;
 };
@@ -40,8 +40,11 @@ export type Connection = {
   readonly handlers: CallHandlers;
 };
 
-/** Requests that may wait for `serve`; when there are more, reading from the network pauses. */
-const maxWaiting = 16;
+/**
+ * Reading from the network pauses once so many requests or bytes wait for `serve`. For a new client it pauses after the
+ * first request, since a thousand may wait, and each has much more to say.
+ */
+const maxWaiting = { requests: 16, bytes: 64 * 1024 };
 
 /** Connects a gRPC call to a stream: decodes requests, sends responses, and ends both together. */
 export function createConnection(options: ConnectionOptions, pipe: Pipe): Connection {
@@ -117,11 +120,13 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
   function onMessage(bytes: Buffer): void {
     if (ended) return;
     waiting.push(bytes);
-    if (waiting.length >= maxWaiting && !isPaused) {
+    const isNew = admission === undefined;
+    const waitingBytes = waiting.reduce((sum, { length }) => sum + length, 0);
+    if (!isPaused && (isNew || waiting.length >= maxWaiting.requests || waitingBytes >= maxWaiting.bytes)) {
       isPaused = true;
       call.pause();
     }
-    onRequest();
+    onRequest(isNew);
   }
 
   function dispatch(relayed: Relayed | Promise<Relayed>): void {

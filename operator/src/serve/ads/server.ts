@@ -390,8 +390,9 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       connection.cut("it has stopped reading");
     }
 
-    const connection = createConnection(
-      { call, protocol, logger, admit, onEnd, onRequest: () => turns.take([connection]) },
+    const onRequest = (isNew: boolean) => (isNew ? turns.takeNewcomer(connection) : turns.take([connection]));
+    const connection: Connection = createConnection(
+      { call, protocol, logger, admit, onEnd, onRequest },
       outflow.open(onStuck),
     );
     return connection.handlers;

@@ -39,6 +39,29 @@ describe("Turns", () => {
     assert.deepEqual(done, [1, 2, 3, 4, 5]);
   });
 
+  it("let an item wait for at most one of many newcomers", async () => {
+    const done: string[] = [];
+    const turns = new Turns<string>((item) => done.push(item));
+    for (const item of ["a", "b", "c", "gone", "d"]) turns.takeNewcomer(item);
+    turns.drop("gone");
+    turns.take(["known"]);
+    while (turns.waiting > 0) await setImmediate();
+    assert.ok(done.indexOf("known") <= 1, done.join());
+    assert.deepEqual(done.toSpliced(done.indexOf("known"), 1), ["a", "b", "c", "d"]);
+  });
+
+  it("let newcomers in while the others never run out of work", async () => {
+    const arrived: string[] = [];
+    const turns = new Turns<string>((item) => {
+      if (item !== "known") arrived.push(item);
+      else if (arrived.length < 3) turns.take([item]);
+    });
+    turns.take(["known"]);
+    for (const item of ["a", "b", "c"]) turns.takeNewcomer(item);
+    while (turns.waiting > 0) await setImmediate();
+    assert.deepEqual(arrived, ["a", "b", "c"]);
+  });
+
   it("wait while they may not continue", () => {
     const done: number[] = [];
     let mayGoOn = false;

@@ -3,12 +3,16 @@ const sliceMs = 5;
 
 /**
  * Lets many streams work one after the other, in slices of `sliceMs`, so that neither a change for a thousand clients
- * nor their requests block the process.
+ * nor their requests block the process. Newcomers join that queue one at a time, so that the others never wait for a
+ * crowd of them.
  */
 export class Turns<T> {
   readonly #work: (item: T) => void;
   readonly #mayGoOn: () => boolean;
   readonly #waiting = new Set<T>();
+  readonly #newcomers = new Set<T>();
+  /** The newcomer that has joined the queue last. The next follows when it has had its turn, and the round is over. */
+  #joined: { readonly item: T } | undefined;
   /** Time spent working in this turn of the event loop. */
   #spentMs = 0;
   #isRoundOpen = false;
@@ -21,7 +25,7 @@ export class Turns<T> {
   }
 
   get waiting(): number {
-    return this.#waiting.size;
+    return this.#waiting.size + this.#newcomers.size;
   }
 
   take(items: Iterable<T>): void {
@@ -29,13 +33,20 @@ export class Turns<T> {
     this.resume();
   }
 
+  takeNewcomer(item: T): void {
+    if (!this.#waiting.has(item)) this.#newcomers.add(item);
+    this.resume();
+  }
+
   drop(item: T): void {
     this.#waiting.delete(item);
+    this.#newcomers.delete(item);
   }
 
   resume(): void {
-    if (this.#isWorking || this.#waiting.size === 0 || this.#spentMs >= sliceMs) return;
+    if (this.#isWorking || this.waiting === 0 || this.#spentMs >= sliceMs || !this.#mayGoOn()) return;
     this.#openRound();
+    this.#letNewcomerJoin();
     this.#isWorking = true;
     const began = performance.now() - this.#spentMs;
     try {
@@ -51,12 +62,21 @@ export class Turns<T> {
     }
   }
 
+  #letNewcomerJoin(): void {
+    const next = this.#newcomers.values().next();
+    if (this.#joined !== undefined || next.done) return;
+    this.#joined = { item: next.value };
+    this.#newcomers.delete(next.value);
+    this.#waiting.add(next.value);
+  }
+
   #openRound(): void {
     if (this.#isRoundOpen) return;
     this.#isRoundOpen = true;
     setImmediate(() => {
       this.#isRoundOpen = false;
       this.#spentMs = 0;
+      if (this.#joined && !this.#waiting.has(this.#joined.item)) this.#joined = undefined;
       this.resume();
     });
   }
