@@ -182,6 +182,79 @@ describe("The budget of a namespace", () => {
   });
 });
 
+describe("The costs that release 0.6.0 did not count", () => {
+  const api = "gateway.networking.k8s.io/v1";
+  const listeners = [
+    { name: "web", port: 80, protocol: "HTTP" },
+    { name: "tls", port: 443, protocol: "TLS", tls: { mode: "Passthrough" } },
+  ];
+
+  /** Opens a Gateway with a budget of 1 MiB, whose class has these defaults and settings. */
+  function openWith(defaults: string, settings: object, ...objects: readonly Manifest[]) {
+    const [gatewayClass = assert.fail(), mesh = assert.fail(), gateway = assert.fail()] = sharedGateway("1Mi");
+    const world = open("1Mi", ...objects);
+    const metadata = { ...gatewayClass.metadata, annotations: { "gatewright.dev/defaults": defaults } };
+    const changed = [
+      { ...gatewayClass, metadata },
+      { ...mesh, spec: { namespaceBudget: { configuration: "1Mi" }, ...settings } },
+      { ...gateway, spec: { gatewayClassName: "gatewright", listeners } },
+    ];
+    world.apply(changed.map(admit));
+    const backendsAt = (host: string) =>
+      world.ir.listeners
+        .get("team-a/gw|443")
+        ?.filterChains.filter(({ serverNames }) => serverNames.includes(host))
+        .map(({ tcp }) => `${tcp?.backends.length} backends, ${tcp?.addressLists?.length ?? 0} lists`);
+    return { ...world, backendsAt };
+  }
+
+  const retry = { attempts: 3 };
+  for (const [where, settings, ofRule] of [
+    ["a rule", {}, { retry }],
+    ["the Gateway's defaults", { routeDefaults: { http: { retry } } }, {}],
+  ] as const)
+    it(`refuse a route for the retry of ${where} only under named defaults`, () => {
+      const route = wide("r", (at) => ({ ...ruleOf(`/${at}`), ...ofRule }));
+      assert.match(openWith("0.7", settings, route).said("r"), /^False OverBudget/);
+      const stored = openWith("none", settings, route);
+      assert.match(stored.said("r"), /^True Accepted .*only a class with named defaults refuses/);
+      assert.ok(stored.routesAt("r-0.test")?.every((each) => each.endsWith("forward")));
+    });
+
+  it("leave room for the same route without a retry", () => {
+    const route = wide("r", (at) => ruleOf(`/${at}`));
+    assert.equal(openWith("0.7", {}, route).said("r"), "True Accepted");
+  });
+
+  const tlsRoute = (name: string, hosts: number) =>
+    manifest(api, "TLSRoute", name, {
+      spec: {
+        parentRefs: [{ name: "gw" }],
+        hostnames: range(hosts, (at) => `${name}-${at}.test`),
+        rules: [{ backendRefs: [{ name: "app", port: 80 }] }],
+      },
+    });
+  const principals = range(32, (at) => ({ cidr: `10.0.${2 * at}.0/24` }));
+  for (const target of [
+    { kind: "TLSRoute", name: "large" },
+    { kind: "Gateway", name: "gw", sectionName: "tls" },
+  ])
+    it(`count the address list of a ${target.kind} for each hostname of a TLSRoute`, () => {
+      const list = filterOf("list", { targetRefs: [target], rbac: { policies: [{ name: "p", principals }] } });
+      const objects = [list, tlsRoute("large", 20), tlsRoute("small", 2)];
+      const named = openWith("0.7", {}, ...objects);
+      assert.match(named.said("TLSRoute team-a/large"), /^False OverBudget .*in 20 hosts.*takes no connections/);
+      assert.deepEqual(named.backendsAt("large-0.test"), ["0 backends, 0 lists"]);
+      assert.equal(named.said("TLSRoute team-a/small"), "True Accepted");
+      named.remove("HTTPFilter team-a/list");
+      assert.deepEqual(named.backendsAt("large-0.test"), ["1 backends, 0 lists"]);
+
+      const stored = openWith("none", {}, ...objects);
+      assert.match(stored.said("TLSRoute team-a/large"), /^True Accepted .*only a class with named defaults/);
+      assert.deepEqual(stored.backendsAt("large-0.test"), ["1 backends, 1 lists"]);
+    });
+});
+
 describe("The work for one object", () => {
   afterEach(() => mock.restoreAll());
 

@@ -217,7 +217,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const guards = createRequiredGuards(graph, store, { ...gatewaySide, guardRequirements, rules, declaredGuards });
   // Budgets come before hosts, where a route's cost multiplies.
   const routesOfHost = indexRoutesOfHost(graph, attachments);
-  const budgets = createBudgets(graph, { ...gatewaySide, rules, routesOfHost });
+  const budgets = createBudgets(graph, { ...gatewaySide, rules, routesOfHost, routeDefaults });
   // Hosts come last: they join the rules of all routes with the listeners that these are attached to.
   const live = createLiveTables(graph, listenerGroups, [indexCapturedTables(graph, attachments), receivers.rules]);
   const virtualHosts = createVirtualHosts(

@@ -133,6 +133,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     attachments,
     rules,
     ...guards,
+    ...(routes.budgets && { standInsAt: routes.budgets.standInsAt }),
     telemetry,
   });
   const ofServices = createCapturedListeners(graph, inputs, {

@@ -24,7 +24,7 @@ export type Budgets = {
 
 type Sources = ClaimSources & Pick<GatewaySide, "classes" | "classFilters">;
 
-const unenforced: Budget = { bytes: initialBudget("configuration"), isEnforced: false };
+const unenforced: Budget = { bytes: initialBudget("configuration"), isEnforced: false, enforcesAddedCosts: false };
 
 const standIns = {
   each: remembering(standInsOf),
@@ -67,9 +67,11 @@ function groupOf(route: string): number {
 function createCosts(graph: Graph, sources: Sources): Table<NamespaceCost> {
   const budgets = graph.map("budgets", {
     from: sources.classFilters,
-    compute: ({ className }): Budget | undefined => {
-      const bytes = budgetOf(sources.classes.get(className)?.mesh?.spec, "configuration");
-      return bytes === undefined ? undefined : { bytes, isEnforced: true };
+    compute: ({ className }): Budget => {
+      const { mesh, defaults } = sources.classes.get(className) ?? {};
+      const bytes = budgetOf(mesh?.spec, "configuration");
+      const enforcesAddedCosts = defaults !== undefined;
+      return { bytes: bytes ?? unenforced.bytes, isEnforced: bytes !== undefined, enforcesAddedCosts };
     },
   });
   const claims = createClaims(graph, sources);
@@ -84,8 +86,11 @@ function createCosts(graph: Graph, sources: Sources): Table<NamespaceCost> {
       const [gateway] = group.split("|");
       const all = [...routes].flatMap((route) => claimsAt(route, gateway));
       return {
-        bytes: sumOf(all, ({ weight, hosts, copies }) => costIn(weight) * (hosts + copies)),
-        unsharedBytes: sumOf(all, ({ weight, hosts, copies }) => weight.bytes * (hosts + copies)),
+        bytes: sumOf(all, ({ weight, addedBytes, hosts, copies }) => (costIn(weight) + addedBytes) * (hosts + copies)),
+        unsharedBytes: sumOf(
+          all,
+          ({ weight, addedBytes, hosts, copies }) => (weight.bytes + addedBytes) * (hosts + copies),
+        ),
       };
     },
   });
@@ -123,12 +128,18 @@ function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }
       ? `the ${formatMebibytes(maxRouteBytes)} that one route may cost`
       : `what is left of the budget of ${formatMebibytes(budget.bytes)} that namespace ${namespaceOf(key)} has here`;
   const requests = form === "merged" ? "all requests below the prefix that their paths share" : "their requests";
-  const effect = form
+  const isHttp = kind === "HTTPRoute" || kind === "GRPCRoute";
+  const refusal = isHttp
     ? `so ${requests} get ${unavailableTo(kind).status}${isPartial ? " there" : ""}`
+    : "so the route takes no connections";
+  const leniency = budget.isEnforced
+    ? "but only a class with named defaults refuses routes for their retries, timeouts and connections"
     : "but the class does not enforce it";
-  const cure = isPartial
-    ? "give the route exact hostnames"
-    : "use fewer matches and hostnames, or smaller filters and expressions";
+  const effect = form ? refusal : leniency;
+  const smaller = isHttp
+    ? "use fewer matches and hostnames, or smaller filters and expressions"
+    : "use fewer hostnames, or shorter address lists on the route and its listener";
+  const cure = isPartial ? "give the route exact hostnames" : smaller;
   const setting = `${budget.isEnforced ? "raise" : "set"} spec.namespaceBudget.configuration in the class's MeshConfig`;
   const message = `${cost}, which exceeds ${limit}, ${effect}; ${cure}, or ${setting}`;
   const field = "spec.rules";

@@ -1,22 +1,27 @@
 // What each route asks of the budget of its namespace, at each of its Gateways.
 import { takesAll } from "../../access/index.ts";
-import { parseVirtualHostKey, virtualHostKey } from "../../core/ir/index.ts";
+import { configurationTraits, parseVirtualHostKey, type RouteDefaults, virtualHostKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { widerHostnames } from "../attach/index.ts";
 import { hostKeysOf } from "../routes/index.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
+import { costOfAddressLists, costOfConnections, costOfRetries } from "./added-costs.ts";
 import { sumOf, type Weight, weigh } from "./weight.ts";
 
 export type Claim = {
   readonly gateway: string;
   readonly weight: Weight;
+  /** What `added-costs.ts` adds to the weight, in each host. */
+  readonly addedBytes: number;
   /** The number of virtual hosts that the route is attached to. */
   readonly hosts: number;
   /** The number of narrower hosts that get a copy, for the requests that their own rules do not match. */
   readonly copies: number;
 };
 
-export type ClaimSources = Pick<GatewaySide, "attachments" | "reservedHosts"> & {
+export type ClaimSources = Pick<GatewaySide, "attachments" | "listenerGroups" | "reservedHosts"> & {
+  /** Keyed by Gateway key. */
+  readonly routeDefaults: Table<RouteDefaults>;
   readonly rules: Table<RulesView>;
   /** The keys of the routes that are attached to each virtual host. */
   readonly routesOfHost: Table<ReadonlySet<string>>;
@@ -29,18 +34,51 @@ export const hostsAt = (gateway: string, { parents }: AttachmentView = { parents
 /** Keyed by `routeKey`. */
 export function createClaims(graph: Graph, sources: ClaimSources): Table<readonly Claim[]> {
   const borrowers = indexBorrowers(graph, sources);
+  const costOfListener = createListenerCosts(graph, sources);
+
+  /** The mesh chooses its filter chains by Service, so a route adds none there. */
+  function ofConnections(
+    view: RulesView,
+    gateway: string,
+    { parents }: AttachmentView = { parents: [] },
+  ): readonly Claim[] {
+    const listeners = parents.flatMap((parent) => (parent.gateway === gateway ? parent.listeners : []));
+    if (listeners.some(({ proxy }) => configurationTraits(proxy).parentKind === "Service")) return [];
+    const hosts = hostsAt(gateway, { parents });
+    if (hosts.length === 0) return [];
+    const ofListeners = sumOf(hosts, (host) => costOfListener.get(parseVirtualHostKey(host).routeTable) ?? 0);
+    const addedBytes = costOfConnections(view) + Math.ceil(ofListeners / hosts.length);
+    return [{ gateway, weight: { bytes: 0 }, addedBytes, hosts: hosts.length, copies: 0 }];
+  }
+
   return graph.map("budgetClaims", {
     sharesParts: true,
     from: sources.rules,
-    compute: ({ rules }, key) => {
+    compute: (view, key) => {
       const attachment = sources.attachments.get(key);
-      const weight = weigh(rules.flatMap(({ routes }) => routes));
+      const weight = weigh(view.rules.flatMap(({ routes }) => routes));
       return [...new Set(attachment?.parents.map(({ gateway }) => gateway))].flatMap((gateway) => {
+        if (view.tcp ?? view.udp) return ofConnections(view, gateway, attachment);
         const hosts = hostsAt(gateway, attachment);
         const copies = sumOf(hosts, (host) => (host.includes("*") ? (borrowers.get(host)?.size ?? 0) : 0));
-        return weight.bytes > 0 && hosts.length > 0 ? { gateway, weight, hosts: hosts.length, copies } : [];
+        const addedBytes = costOfRetries(view, sources.routeDefaults.get(gateway));
+        return weight.bytes > 0 && hosts.length > 0 ? { gateway, weight, addedBytes, hosts: hosts.length, copies } : [];
       });
     },
+  });
+}
+
+/** What the address lists of a listener cost in each of its hosts, by the key of its route table. */
+function createListenerCosts(graph: Graph, { listenerGroups }: ClaimSources): Table<number> {
+  return graph.map("addressListCosts", {
+    from: graph.index("listenersWithAddressLists", listenerGroups, ({ listeners }) =>
+      listeners.flatMap(({ addressLists, routeTable }) => (addressLists ? (routeTable ?? []) : [])),
+    ),
+    compute: (groups, table) =>
+      sumOf(
+        [...groups].flatMap((group) => listenerGroups.get(group)?.listeners ?? []),
+        ({ routeTable, addressLists }) => (routeTable === table ? costOfAddressLists(addressLists) : 0),
+      ),
   });
 }
 

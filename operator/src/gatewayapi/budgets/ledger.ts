@@ -6,7 +6,12 @@ import type { RulesView } from "../views.ts";
 import type { Claim } from "./claims.ts";
 import { costIn, sumOf, weigh } from "./weight.ts";
 
-export type Budget = { readonly bytes: number; readonly isEnforced: boolean };
+export type Budget = {
+  readonly bytes: number;
+  readonly isEnforced: boolean;
+  /** Whether the costs of `added-costs.ts` can refuse a route. Otherwise they only cause a warning. */
+  readonly enforcesAddedCosts: boolean;
+};
 
 /** What a single route may cost where no budget is enforced. */
 export const maxRouteBytes = 512 * 2 ** 20;
@@ -41,18 +46,23 @@ const byAge = (left: Entry, right: Entry): number =>
 
 export function settleLedger(entries: readonly Entry[], budget: Budget): Ledger {
   const excesses = new Map<string, Excess>();
-  const spent = { withinBudget: 0, beyond: 0, onStandIns: 0 };
+  const spent = { ofAllCosts: 0, ofEnforcedCosts: 0, served: 0, onStandIns: 0 };
+
+  function spend(account: "ofAllCosts" | "ofEnforcedCosts", bytes: number): boolean {
+    const fits = spent[account] + bytes <= budget.bytes;
+    if (fits) spent[account] += bytes;
+    return fits;
+  }
 
   /** Returns whether this part of the route is served. */
-  function admit({ key, view, ...claim }: Entry, part: Excess["part"], bytes: number): boolean {
-    if (spent.withinBudget + bytes <= budget.bytes) {
-      spent.withinBudget += bytes;
-      return true;
-    }
-    const excess = { part, bytes, hosts: part === "route" ? claim.hosts : claim.copies, budget };
-    if (!budget.isEnforced && bytes <= maxRouteBytes) {
-      spent.beyond += bytes;
-      if (!excesses.has(key)) excesses.set(key, excess);
+  function admit({ key, view, ...claim }: Entry, part: Excess["part"], ofWeight: number): boolean {
+    const hosts = part === "route" ? claim.hosts : claim.copies;
+    const bytes = ofWeight + hosts * claim.addedBytes;
+    const enforced = budget.enforcesAddedCosts ? bytes : ofWeight;
+    const excess = { part, bytes, hosts, budget };
+    if (spend("ofEnforcedCosts", enforced) || (!budget.isEnforced && enforced <= maxRouteBytes)) {
+      spent.served += bytes;
+      if (!spend("ofAllCosts", bytes) && !excesses.has(key)) excesses.set(key, excess);
       return true;
     }
     const ofStandIns = weighStandIns(view).bytes * (claim.copies + (part === "route" ? claim.hosts : 0));
@@ -73,5 +83,5 @@ export function settleLedger(entries: readonly Entry[], budget: Budget): Ledger 
   }
   // Copies come last, since other teams decide their number. So no team can push another's routes off their own hosts.
   for (const entry of served) admit(entry, "copies", entry.copies * costIn(entry.weight));
-  return { bytes: spent.withinBudget + spent.beyond, excesses };
+  return { bytes: spent.served, excesses };
 }

@@ -7,9 +7,13 @@ import { presentingTarget, type RequiredGuards } from "../routes/index.ts";
 import type { GatewaySide, ListenerView, RulesView } from "../views.ts";
 import { downstreamTlsOf } from "./listener-view.ts";
 
+/** Gives a list for a route that does not fit into its namespace's budget. */
+export type StandInsAt = (routeKey: string, gateway: string, isCopy: boolean) => readonly unknown[] | undefined;
+
 type Sources = Pick<GatewaySide, "attachments" | "clientCertificates"> & {
   readonly rules: Table<RulesView>;
   readonly guards?: Pick<RequiredGuards, "closedAt">;
+  readonly standInsAt?: StandInsAt;
 };
 
 /** The filter chains of a listener that proxies connections. */
@@ -26,16 +30,17 @@ type Candidate = {
   readonly tcp: TcpProxy;
   readonly reencrypted: TcpProxy;
   readonly udp?: UdpProxy;
+  readonly isOverBudget?: true;
 };
 
 const nowhere: TcpProxy = { backends: [], failingWeight: 0 };
 
-/** A route that lacks a required guard keeps its hosts, so that no other route gets its connections. */
+/** A route that lacks a required guard, or room in its budget, keeps its hosts, so that no other route gets its connections. */
 const closed = { tcp: nowhere, reencrypted: nowhere, udp: {} };
 
 export function createConnectionChains(
   graph: Graph,
-  { attachments, clientCertificates, rules, guards }: Sources,
+  { attachments, clientCertificates, rules, guards, standInsAt }: Sources,
 ): ConnectionChains {
   const routesOf = graph.index("connectionRoutes", attachments, ({ parents }, key) => {
     const { kind } = parseRouteKey(key);
@@ -43,8 +48,11 @@ export function createConnectionChains(
     return parents.flatMap(({ listeners }) => listeners.map(({ routeTable }) => routeTable));
   });
 
-  const closing = (route: string, table: string, host: string) =>
-    guards?.closedAt(route, table, host).length ? closed : undefined;
+  function closing(route: string, table: string, host: string) {
+    if (standInsAt?.(route, gatewayOf(parseRouteTableKey(table).proxy), false))
+      return { ...closed, isOverBudget: true as const };
+    return guards?.closedAt(route, table, host).length ? closed : undefined;
+  }
 
   /** The route that serves each host of a listener: the most specific hostname wins, then the oldest route. */
   function winnersOf(routeTable: string): ReadonlyMap<string, Candidate> {
@@ -81,7 +89,8 @@ export function createConnectionChains(
     // Connections for this listener's host must not fall through to a wider listener, even without a route.
     const hosts = new Set([hostname, ...winners.keys()]);
     return [...hosts].toSorted().map((host): FilterChain => {
-      const winner = winners.get(host);
+      // The hosts of a route that is over its budget must not cost a copy of the listener's address lists.
+      const winner = winners.get(host)?.isOverBudget ? undefined : winners.get(host);
       const tcp = winner ? guardedAt(listener, winner.tcp) : nowhere;
       const certificate = clientCertificates.get(gatewayOf(parseRouteTableKey(routeTable).proxy));
       if (protocol !== TLSProtocolType) return { name: id, serverNames: [], tcp: presentingTcp(tcp, certificate) };

@@ -17,7 +17,7 @@ import { isHttp } from "../attach/index.ts";
 import type { RequiredGuards } from "../routes/index.ts";
 import type { AttachmentView, GatewayView, ListenerGroup, ListenerView, RulesView } from "../views.ts";
 import { transportOf } from "./conflicts.ts";
-import { createConnectionChains } from "./connection-chains.ts";
+import { createConnectionChains, type StandInsAt } from "./connection-chains.ts";
 import { downstreamTlsOf } from "./listener-view.ts";
 
 export type ListenerSources = {
@@ -31,6 +31,7 @@ export type ListenerSources = {
   readonly attachments: Table<AttachmentView>;
   readonly rules: Table<RulesView>;
   readonly guards?: Pick<RequiredGuards, "closedAt">;
+  readonly standInsAt?: StandInsAt;
   /** Keyed by Gateway key. */
   readonly telemetry: Table<Telemetry>;
 };
