@@ -9,7 +9,7 @@ import {
   ServiceAccount,
 } from "@gatewright/constructs/api";
 import { App, Chart } from "cdk8s";
-import type { Proxy } from "../../core/ir/index.ts";
+import { defaultTargetCPUPercent, type Proxy } from "../../core/ir/index.ts";
 import type { DesiredObject } from "../../core/lib/index.ts";
 import { accountMetadataOf, labelsOf, metadataOf, selectorLabels } from "./metadata.ts";
 import { infraName } from "./names.ts";
@@ -82,7 +82,7 @@ class ProxyChart extends Chart {
   private addAutoscaler(proxy: Proxy, metadata: Metadata): void {
     const { autoscaling } = proxy.deployment;
     if (autoscaling === undefined) return;
-    const { maxReplicas, targetCPUPercent = 80, targetMemoryPercent, behavior } = autoscaling;
+    const { maxReplicas, targetCPUPercent = defaultTargetCPUPercent, targetMemoryPercent, behavior } = autoscaling;
     const targets = {
       cpu: targetCPUPercent,
       ...(targetMemoryPercent !== undefined && { memory: targetMemoryPercent }),

@@ -7,8 +7,8 @@ import type {
   ResourceRequirements,
   TopologySpreadConstraint,
 } from "@gatewright/crd-types/core/v1";
-import { ownFolders, type Proxy } from "../../core/ir/index.ts";
-import { parseQuantity, testedEnvoy } from "../../core/lib/index.ts";
+import { concurrencyOf, ownFolders, type Proxy } from "../../core/ir/index.ts";
+import { testedEnvoy } from "../../core/lib/index.ts";
 import { agentContainer, agentMount } from "./agent.ts";
 import { bootstrapFile, bootstrapNeeds, containerMemory, reservedPorts } from "./bootstrap-needs.ts";
 import { furtherContainers } from "./further-containers.ts";
@@ -26,7 +26,6 @@ export const defaultImage = `docker.io/envoyproxy/envoy:distroless-v${testedEnvo
 
 /** The default requests of Envoy, enough for 1,000 routes and 5,000 connections: docs/reference/proxies.md. */
 const defaultRequests: Readonly<Record<string, string>> = { cpu: "100m", memory: "256Mi" };
-const defaultConcurrency = 2;
 
 /** The shortest time that running requests get to finish when a listener changes, even if `drainSeconds` is lower. */
 const minDrainSeconds = 30;
@@ -140,7 +139,7 @@ function envoy(proxy: Proxy, { agent }: PodSettings): Container {
         "--config-path": `${ownFolders.config}/${bootstrapFile}`,
         "--config-yaml": memoryLimitLayer("$(GATEWRIGHT_MEMORY_LIMIT)"),
         "--service-node": "$(POD_NAMESPACE)/$(POD_NAME)",
-        "--concurrency": String(concurrencyOf(proxy)),
+        "--concurrency": String(concurrencyOf(proxy.deployment)),
         "--drain-time-s": String(Math.max(minDrainSeconds, drain?.seconds ?? 0)),
         // Envoy's default strategy, `gradual`, picks the connections to close at random, so a request could still start
         // just before the drain time ends.
@@ -213,12 +212,6 @@ function portsOf(proxy: Proxy): readonly ContainerPort[] {
       protocol,
     })),
   ];
-}
-
-function concurrencyOf({ deployment: { concurrency, resources } }: Proxy): number {
-  if (concurrency !== undefined) return concurrency;
-  const limit = parseQuantity(resources?.limits?.["cpu"] ?? "");
-  return limit === undefined ? defaultConcurrency : Math.max(1, Math.ceil(limit));
 }
 
 function resourcesOf({ deployment: { resources: { requests = {}, limits } = {} } }: Proxy): ResourceRequirements {

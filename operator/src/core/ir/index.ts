@@ -202,6 +202,7 @@ export {
   withLists,
 } from "./way.ts";
 export { hostOf, maySpeakHttp2, membersOf, negotiatesHttp2, urlMark } from "./cluster.ts";
+export { concurrencyOf, defaultTargetCPUPercent } from "./proxy-cpu.ts";
 export { applyPatch, patchKeys, type ProxyPatch } from "./proxy-patch.ts";
 export { ownFolders, ownPorts } from "./proxy.ts";
 export type { RetryBudget } from "./traffic-policy.ts";

@@ -21,8 +21,8 @@ export const warningRules = {
   // Settings of classes and Gateways
   "dropped-protection":
     "A Gateway's own MeshConfig, or a class's new one, drops a protection of the class, such as source ranges.",
-  "over-budget":
-    "The routes of a namespace cost Envoy more than a new installation allows, and the class sets no budget.",
+  "over-budget": "The routes of a namespace cost Envoy more than its budget, but the class does not refuse them.",
+  "autoscaling-target": "Envoy cannot use the CPU at which its autoscaler would add a pod.",
   certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",
 
   // Backends and servers

@@ -25,7 +25,7 @@ import type { GatewayTlsView } from "./gateway-tls.ts";
 import { portsOf } from "./listener-ports.ts";
 import type { HasGuardedRoute } from "./guarded-routes.ts";
 import { isServing, viewListener } from "./listener-view.ts";
-import { type GatewayParameters, ignoredParameters } from "./parameters.ts";
+import { type GatewayParameters, parameterWarnings } from "./parameters.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 
 /**
@@ -177,7 +177,7 @@ function validateGateway(
       serves: true,
       note: `GatewayClass ${statedClass} was deleted; the Gateway is still served with its settings`,
     };
-  const note = gatewayClass.accepted ? ignoredParameters(parameters, gatewayClass) : words;
+  const note = gatewayClass.accepted ? parameterWarnings(parameters, gatewayClass) : words;
   return { serves: true, ...(note !== undefined && { note }) };
 }
 

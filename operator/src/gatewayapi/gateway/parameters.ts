@@ -17,6 +17,7 @@ import { classFieldsOf, gatewaysTelemetry, meshConfigProblem } from "../mesh-con
 import { formatKind, listed } from "../messages.ts";
 import { describeProblem, type Problem, type Subject } from "../problem.ts";
 import type { ClassView } from "../views.ts";
+import { unreachableTarget } from "./autoscaling.ts";
 import { ungrantedFields } from "./host-access.ts";
 import { droppedProtections } from "./overrides.ts";
 
@@ -145,11 +146,24 @@ function parametersOf(config: MeshConfig, stated: MeshConfigSpec = {}): GatewayP
   };
 }
 
+/** The warnings about a Gateway's settings, which its class and its own MeshConfig make together. */
+export function parameterWarnings(
+  parameters: GatewayParameters | undefined,
+  view: ClassView,
+): readonly Problem[] | undefined {
+  const own = parameters?.kind === "valid" ? parameters.deployment : undefined;
+  const warnings = [
+    ...(ignoredParameters(parameters, view) ?? []),
+    ...unreachableTarget(mergeDeployments(deploymentOf(view.mesh), own)),
+  ];
+  return warnings.length > 0 ? warnings : undefined;
+}
+
 /**
  * Warns of the class's protections that a Gateway's MeshConfig drops, and of its fields that only a class can use,
  * unless the class has the same MeshConfig.
  */
-export function ignoredParameters(
+function ignoredParameters(
   parameters: GatewayParameters | undefined,
   { mesh }: ClassView,
 ): readonly Problem[] | undefined {
