@@ -113,6 +113,21 @@ describe("the ADS server", () => {
     assert.equal(clock.waiting(), 0, "all timers are stopped");
   });
 
+  it("admits one new client in each turn of the event loop, so that connected ones are served in between", async () => {
+    const clients = 20;
+    const admittedAt: number[] = [];
+    let turn = 0;
+    await start({
+      authorize: () => {
+        admittedAt.push(turn);
+        return { kind: "proxy", key: node.cluster };
+      },
+    });
+    for (let count = 0; count < clients; count++) open().call.write(firstRequest);
+    for (; admittedAt.length < clients; turn++) await new Promise((next) => setImmediate(next));
+    assert.equal(new Set(admittedAt).size, clients);
+  });
+
   for (const protocol of ["delta", "sotw"] as const)
     it(`serves a client, ${protocol}`, async () => {
       await start();
