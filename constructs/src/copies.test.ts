@@ -69,47 +69,45 @@ describe("the options of constructs and factories", () => {
   });
 });
 
+/** An app whose `add` gives each new rule the same list `filters`. */
+function shop() {
+  const app = strictApp();
+  const chart = chartIn(app, "shop");
+  const guard = new gw.HttpFilter(chart, "login", { filter: login });
+  const parents = [new gw.Gateway(chart, "web", { listeners: { http: gw.Listener.http() } })];
+  const [site, backends] = [new gw.HttpRoute(chart, "site", { parents }), [serve(chart, "app")]];
+  const filters: (gw.HttpFilter | ReturnType<typeof gw.Filter.cors>)[] = [];
+  const add = (path: string) => site.addRule({ matches: [gw.Match.prefix(path)], filters, backends });
+  const statusOf = (path: string) => Routing.of(app).request(`http://shop.example.com${path}`).status;
+  return { app, chart, guard, parents, site, backends, filters, add, statusOf };
+}
+
 describe("an edit of a list that a rule has got", () => {
-  function shop() {
-    const app = strictApp();
-    const chart = chartIn(app, "shop");
-    const guard = new gw.HttpFilter(chart, "login", { filter: login });
-    const parents = [new gw.Gateway(chart, "web", { listeners: { http: gw.Listener.http() } })];
-    const [site, backends] = [new gw.HttpRoute(chart, "site", { parents }), [serve(chart, "app")]];
-    const add = (path: string, filters: gw.HttpFilter[]) =>
-      site.addRule({ matches: [gw.Match.prefix(path)], filters, backends });
-    const filters = [guard];
-    add("/admin", filters);
-    filters.pop();
-    return { app, chart, add, filters };
+  function withGuardRemoved() {
+    const made = shop();
+    made.filters.push(made.guard);
+    made.add("/admin");
+    made.filters.pop();
+    return made;
   }
 
   it("changes only the later rules", () => {
-    const { app, chart, add, filters } = shop();
-    add("/public", filters);
+    const { app, chart, add } = withGuardRemoved();
+    add("/public");
     assert.equal(printedBy(app), "");
     const { rules } = Testing.synth(chart).find(({ kind }) => kind === "HTTPRoute").spec;
     assert.deepEqual([rules[0].filters.length, rules[1].filters.length], [1, 0]);
   });
 
   it("gets a note if nothing uses the list afterwards", () => {
-    assert.match(printedBy(shop().app), /^note: \[shop\/site\] spec\.rules\[0\]\.filters: .*\[later-edit\]\n$/);
+    assert.match(
+      printedBy(withGuardRemoved().app),
+      /^note: \[shop\/site\] spec\.rules\[0\]\.filters: .*\[later-edit\]\n$/,
+    );
   });
 });
 
 describe("a list that the app fills after passing it", () => {
-  function shop() {
-    const app = strictApp();
-    const chart = chartIn(app, "shop");
-    const guard = new gw.HttpFilter(chart, "login", { filter: login });
-    const parents = [new gw.Gateway(chart, "web", { listeners: { http: gw.Listener.http() } })];
-    const [site, backends] = [new gw.HttpRoute(chart, "site", { parents }), [serve(chart, "app")]];
-    const filters: (gw.HttpFilter | ReturnType<typeof gw.Filter.cors>)[] = [];
-    const add = (path: string) => site.addRule({ matches: [gw.Match.prefix(path)], filters, backends });
-    const statusOf = (path: string) => Routing.of(app).request(`http://shop.example.com${path}`).status;
-    return { app, chart, guard, parents, site, backends, filters, add, statusOf };
-  }
-
   it("reaches each rule that has got it, with a note", () => {
     const { app, guard, filters, add, statusOf } = shop();
     add("/admin");

@@ -6,10 +6,12 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 export const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null;
 
-/** Whether a value is NaN or infinite, which JSON cannot say. */
+export const isUnset = (value: unknown): boolean => value === undefined || value === null;
+
+/** Whether a value is NaN or infinite, which JSON cannot represent. */
 export const isNotFinite = (value: unknown): boolean => typeof value === "number" && !Number.isFinite(value);
 
-/** Whether a value is a list or an object literal, and no instance of a class such as a construct. */
+/** Whether a value is a list or an object literal, and not an instance of a class such as a construct. */
 export const isPlain = (value: unknown): value is object =>
   Array.isArray(value) || (isFields(value) && Object.getPrototypeOf(value) === Object.prototype);
 
@@ -30,7 +32,7 @@ export function partsOf(value: unknown, field: string): readonly Part[] {
   return [{ field, value }, ...parts];
 }
 
-/** Envoy reads the names of fields in both spellings. */
+/** Converts a field name to camelCase. Envoy accepts both snake_case and camelCase. */
 export const camelCase = (name: string): string => name.replace(/_(\w)/g, (_, first: string) => first.toUpperCase());
 
 /** The value at a field such as `spec.rules[0].filters`. */

@@ -3,7 +3,7 @@ import type { DescMessage, JsonValue } from "@bufbuild/protobuf";
 import { placeholdersIn } from "@gatewright/crd-types/internal";
 import { Duration } from "cdk8s";
 import { millisecondsOf } from "./duration.ts";
-import { camelCase, isFields, isNotFinite, partsOf } from "./json.ts";
+import { camelCase, isFields, isNotFinite, isUnset, partsOf } from "./json.ts";
 import { create, fromJson, toJson } from "./libraries.ts";
 import { isInit, unknownFields } from "./message-fields.ts";
 
@@ -91,7 +91,7 @@ function ofJson(schema: DescMessage, config: object): JsonValue {
     return toJson(schema, fromJson(schema, JSON.parse(text)));
   } catch (error) {
     if (partsOf(config, "").some(({ value }) => placeholdersIn(value).length > 0)) return JSON.parse(text);
-    // The library names a list or a map, but not the entry.
+    // The protobuf library's error names the list or map, but not the entry.
     if (String(error).endsWith("must not be null")) rejectLost(config, (value) => value === null);
     throw error;
   }
@@ -100,14 +100,20 @@ function ofJson(schema: DescMessage, config: object): JsonValue {
 const inSeconds = (_key: string, value: unknown): unknown =>
   value instanceof Duration ? `${millisecondsOf(value) / 1000}s` : value;
 
-/** Throws for the first value that the message cannot keep. As a null, it could turn into a default such as 0. */
+/**
+ * Throws for the first value that the message cannot represent. It would be written as null, which could turn into a
+ * default such as 0.
+ */
 function rejectLost(config: object, isLost: (value: unknown) => boolean): void {
   for (const { field, value } of partsOf(config, ""))
     if (isLost(value) || (value === undefined && field.endsWith("]")))
       throw new TypeError(`${field.slice(1)} is ${String(value)}`);
 }
 
-/** Gives `json` the fields that are undefined or null in `given`. cdk8s drops them, but first the checks must see them. */
+/**
+ * Copies the fields that are undefined or null in `given` into `json`. cdk8s drops them later, but the checks must see
+ * them first.
+ */
 function withGaps(json: unknown, given: unknown): unknown {
   if (!isFields(json) || !isFields(given)) return json;
   if (Array.isArray(json)) return json.map((item, index) => withGaps(item, given[index]));
@@ -121,8 +127,8 @@ function withGaps(json: unknown, given: unknown): unknown {
   return { ...json, ...Object.fromEntries(fields) };
 }
 
-/** A message leaves out a map whose entries are all undefined. */
+/** Whether a value is unset, or is a map whose entries are all unset, which a message leaves out too. */
 function isGap(value: unknown): boolean {
   const parts = isFields(value) ? Object.values(value) : [value];
-  return parts.length > 0 && parts.every((part) => part === undefined || part === null);
+  return parts.length > 0 && parts.every(isUnset);
 }

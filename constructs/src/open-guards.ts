@@ -1,14 +1,12 @@
-// The undefined fields of an opaque filter without which Envoy lets more requests pass. Flags are not among them: an app
-// that leaves one undefined means false, and so does Envoy.
-import { camelCase, isFields, isPlain, partsOf, textAt, valueAt } from "./json.ts";
+// Finds the undefined fields of an opaque filter whose absence makes Envoy admit more requests. Boolean fields do not
+// count: an app that leaves one undefined means false, and Envoy reads it so.
+import { camelCase, isFields, isPlain, isUnset, partsOf, textAt, valueAt } from "./json.ts";
 
 /**
- * Without the field, an `error` lets strangers in. A `warning` is for an optional restriction, which an app may well
- * leave undefined on purpose.
+ * With an `error`, the missing field lets unauthenticated clients in. A `warning` is for an optional restriction, which
+ * an app may well leave undefined on purpose.
  */
 export type Gap = { readonly severity: "error" | "warning"; readonly field: string };
-
-export const isUnset = (value: unknown): boolean => value === undefined || value === null;
 
 const error = (field: string): Gap => ({ severity: "error", field });
 const warning = (field: string): Gap => ({ severity: "warning", field });
@@ -45,7 +43,7 @@ export function gapsInOpaque(typedConfig: unknown): readonly Gap[] {
   ];
 }
 
-/** The first of a message's fields with such a name, if it states some, and all are unset. */
+/** The first of a message's fields whose name matches, if the message lists some and all of them are unset. */
 function lacking(message: unknown, field: string, names: RegExp | undefined): readonly Gap[] {
   if (!isFields(message)) return [];
   const stated = Object.keys(message).filter((key) => names?.test(camelCase(key)));
@@ -69,8 +67,9 @@ function gapsInJwtRules(config: unknown, at: string): readonly Gap[] {
 }
 
 /**
- * By the name of a message, the fields of which it needs one to refuse anything. A header without a value to match passes
- * with any value, an address without a length stands for all addresses, and a filter without rules passes all requests.
+ * For each message name, the fields of which at least one must be set for the message to refuse anything. A header
+ * match without a value accepts any value, an address without a prefix length matches all addresses, and a filter
+ * without rules passes all requests.
  */
 const needed: readonly (readonly [message: RegExp, fields: RegExp])[] = [
   [/^(typedConfig|value|rbac)$/, /^(rbac|(shadow)?([rR]ules|[mM]atcher))$/],
@@ -80,15 +79,15 @@ const needed: readonly (readonly [message: RegExp, fields: RegExp])[] = [
   [/Ip$|^ranges$/, /^prefixLen$/],
 ];
 
-/** Optional fields of what admits requests. The default `action` admits those whom a policy names. */
+/** Optional fields that narrow what is allowed. The default `action` allows the clients that a policy names. */
 const narrowsAllowed = /^(action|headers|queryParameters|cookies)$/;
-/** Optional fields of what denies requests. */
+/** Optional fields that widen what is denied. */
 const widensDenied = /^(policies|end)$/;
 
-/** `allows` says whether the requests that `message` matches pass. Each negation on the way turns that round. */
+/** `allows` says whether the requests that `message` matches are admitted. Each enclosing negation inverts it. */
 function gapsInMatch(message: unknown, field: string, allows = true): readonly Gap[] {
   if (Array.isArray(message)) return message.flatMap((item, at) => gapsInMatch(item, `${field}[${at}]`, allows));
-  // The name of a policy is the user's, and says nothing about its message.
+  // The user chooses the name of a policy, so the name says nothing about the type of its message.
   const name = /\.policies\.[^[]*$/.test(field) ? "policy" : camelCase(field.replace(/^.*\.|\[\d+\]$/g, ""));
   if (!isFields(message) || !isPlain(message) || name.startsWith("shadow") || message["action"] === "LOG") return [];
   const isNegated =

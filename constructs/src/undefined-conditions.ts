@@ -1,7 +1,7 @@
 // cdk8s leaves out a field that is undefined or null, as from an unset variable. Some objects are valid without the field,
 // and then let more requests or references pass.
-import { partsOf, valueAt } from "./json.ts";
-import { type Gap, gapsInOpaque, isUnset } from "./open-guards.ts";
+import { isUnset, partsOf, valueAt } from "./json.ts";
+import { type Gap, gapsInOpaque } from "./open-guards.ts";
 import { settled } from "./options.ts";
 import type { Problem } from "./resolve.ts";
 
@@ -18,12 +18,13 @@ export function undefinedConditions(kind: string, given: unknown): readonly Prob
   const pattern = conditions[kind];
   if (pattern === undefined) return [];
   const spec = settled(given);
-  // The conditions of a policy that denies let fewer requests pass if one is missing.
+  // In a deny policy, a missing condition lets fewer requests pass, not more.
   const denies = valueAt(spec, "rbac.action") === "DENY";
   const typed = partsOf(spec, "spec").flatMap(({ field, value }) =>
     isUnset(value) && pattern.test(field) && !(denies && field.startsWith("spec.rbac")) ? field : [],
   );
-  const message = "it is undefined, and without it more would pass; give a value, or leave the field out";
+  const message =
+    "it is undefined, and without it more requests would be allowed; give a value, or leave the field out";
   return [
     ...typed.map((field): Gap => ({ severity: "error", field })),
     ...gapsInOpaque(valueAt(spec, "typedConfig")),

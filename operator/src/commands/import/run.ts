@@ -62,7 +62,10 @@ export async function runImport(sources: Sources, options: RunOptions): Promise<
 
 export const hasIngress = ({ objects }: Sources): boolean => objects.some(({ kind }) => kind === "Ingress");
 
-/** Converts with the user's answers, and adds the open questions to their file. `lack` is the error for no input. */
+/**
+ * Converts with the user's answers, and adds the open questions to their file. `lack` is the error message for an input
+ * with nothing to convert.
+ */
 function withDecisions<T extends { readonly notes: readonly Note[] }>(
   { unreadable }: Sources,
   options: RunOptions,
@@ -105,7 +108,7 @@ function fromEnvoyGateway(sources: Sources, options: RunOptions): Report {
     "--gateway-namespace": options.gatewayNamespace,
   }).find(([, value]) => value);
   if (unfit !== undefined) throw new ImportError(`${unfit[0]} is only for Ingresses`);
-  // A policy that cannot be read may be a guard, and nothing tells its targets.
+  // A policy that cannot be read may be a guard, and we cannot tell what it targets.
   const lost = unreadable.filter(({ isOfEnvoyGateway }) => isOfEnvoyGateway).map(formatUnreadable);
   if (lost.length > 0) throw new ImportError([...lost, "nothing is imported"].join("\n"));
   const imported = withDecisions(sources, options, "the input has no Gateway or policy of Envoy Gateway", (decisions) =>
@@ -125,9 +128,12 @@ function fromEnvoyGateway(sources: Sources, options: RunOptions): Report {
         ...switching(imported.gateways, "Envoy Gateway again. Its objects have not changed."),
       ];
   const closed = [...new Set(notes.flatMap(({ object, answer }) => (answer === "deny" ? (object ?? []) : [])))];
-  const replacing = closed.map((object) => `Write what takes the place of ${object}: its requests get 403.`);
-  const hasSessions = [...imported.files.values()].some((text) => /^kind: XBackendTrafficPolicy$/m.test(text));
-  const preparing = [...deciding(imported.notes, options), ...replacing, ...(hasSessions ? [installCrds] : [])];
+  const replacing = closed.map((object) => `Write a replacement for ${object}: until then, its requests get 403.`);
+  const preparing = [
+    ...deciding(imported.notes, options),
+    ...replacing,
+    ...(imported.hasSessions ? [installCrds] : []),
+  ];
   const nextSteps = check ? [] : [...preparing, ...steps];
   return { hosts: [], objects: objectStates(notes), notes, unreadable, files, nextSteps };
 }

@@ -29,7 +29,7 @@ type ErrorPages = (ServerCall | FixedPage) & { readonly statuses: readonly numbe
 export const maxPageBytes = 262_144n;
 
 /** The largest page in a ConfigMap. It is smaller, because Envoy gets it with the routes. */
-const maxFixedBytes = 65_536;
+export const maxFixedBytes = 65_536;
 
 function fixedPage(from: api.ConfigMapKeyReference, contentType: string | undefined, values: ValueReader): FixedPage {
   const field = "spec.errorPages.bodyFrom";

@@ -66,6 +66,7 @@ export function createOutput() {
   return {
     add,
     specOf,
+    hasKind: (kind: string) => objects.values().some(({ object }) => object.kind === kind),
     /** Adds an HTTPFilter, and returns the route's filter that refers to it. */
     addFilter(file: string, metadata: Metadata & Reference, spec: HTTPFilterSpec) {
       const isFree = deepEqual(specOf("HTTPFilter", metadata) ?? spec, spec);

@@ -29,6 +29,8 @@ export type ImportedGateways = {
   readonly gateways: readonly string[];
   /** The manifests, and the script for the routes that need a second parent. */
   readonly files: ReadonlyMap<string, string>;
+  /** Whether the manifests have an XBackendTrafficPolicy, which needs the experimental CRDs. */
+  readonly hasSessions: boolean;
   readonly notes: readonly Note[];
 };
 
@@ -68,7 +70,7 @@ function usable(objects: readonly SourceObject[], notes: Notes): readonly Source
       continue;
     }
     if (group !== "" && earlier && !deepEqual(earlier.value["spec"], source.value["spec"]))
-      notes.confirm({ source, topic: "duplicate" }, "the input has several versions of it, and the last one counts");
+      notes.confirm({ source, topic: "duplicate" }, "the input has several versions of it, and the last one is used");
     // Kustomize and Flux add the namespace later. In `default`, a policy would miss its targets.
     if (group === envoyGatewayGroup && hasNamespaces && !textOf(dig(source.value, "metadata", "namespace")))
       notes.confirm(
@@ -104,7 +106,7 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   const extensions = readPolicies(conversion, "EnvoyExtensionPolicy", extensionConverters);
   checkRouteLogins(placing, security, [backend, extensions]);
   checkEarlyHeaders(placing, client, [security, backend, extensions]);
-  // Gateways come first, since their settings can close a policy.
+  // Gateways are converted first, since their settings can make a policy fail closed.
   const routing = new Map(gateways.map((gateway) => [gateway, addGateway(placing, gateway, client, backend)]));
   for (const policies of [security, backend, client, extensions]) placeFilters(placing, policies);
   noteStackedPolicies(placing, [security, backend]);
@@ -124,7 +126,7 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
       notes.confirm({ source, topic: "kind" }, "no imported Gateway uses it, so no load balancer gets its settings");
     else if (!notes.has(source, "targetRefs"))
       notes.add({ source, topic: "kind" }, "not served", "no imported Gateway or route uses it");
-  if (notes.all().length === 0) return { gateways: [], files: new Map(), notes: [] };
+  if (notes.all().length === 0) return { gateways: [], files: new Map(), hasSessions: false, notes: [] };
   addGatewayClass(conversion);
   for (const [topic, message] of Object.entries(generalDifferences)) notes.add({ topic }, "differs", message);
   const unchanged = options.isInPlace ? [] : routes.filter(({ isCopied }) => !isCopied);
@@ -142,6 +144,7 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   return {
     gateways: gateways.map((each) => keyOf({ ...each, name: newName(conversion, each.name) })),
     files,
+    hasSessions: conversion.output.hasKind("XBackendTrafficPolicy"),
     notes: notes.all(),
   };
 }

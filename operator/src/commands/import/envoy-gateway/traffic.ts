@@ -1,5 +1,6 @@
 // The filters of a BackendTrafficPolicy, a ClientTrafficPolicy and an EnvoyExtensionPolicy.
 import { parseQuantity } from "../../../core/lib/index.ts";
+import { maxFixedBytes } from "../../../filters/index.ts";
 import { manifest, nameOf } from "../convert/output.ts";
 import { serverIn } from "./backends.ts";
 import {
@@ -87,7 +88,10 @@ const statusPattern = (code: Field): string =>
     .map(([digit, some]) => (some.length === 100 ? `${digit}..` : some.join("|")))
     .join("|");
 
-/** `errorPages`, which follows edits of the ConfigMap, if the only override replaces nothing but the body, without commands. */
+/**
+ * Converts `responseOverride` to `errorPages`, which follows later edits of the ConfigMap. That works only for a single
+ * override that replaces just the body, and has no command operators.
+ */
 function errorPage(conversion: Conversion, { items: [only, ...others] }: Field) {
   if (only === undefined || others.length > 0 || only.at("response.body.type").text !== "ValueRef") return undefined;
   const { from: bodyFrom, text } = entryIn(conversion, only.at("response.body.valueRef"), "response.body");
@@ -97,7 +101,7 @@ function errorPage(conversion: Conversion, { items: [only, ...others] }: Field) 
   const spec = {
     errorPages: { statuses, bodyFrom, contentType: only.at("response.contentType").text ?? "text/plain" },
   };
-  return rejectionOf(manifest("HTTPFilter", { name: "imported" }, spec)) || Buffer.byteLength(text) > 65_536
+  return rejectionOf(manifest("HTTPFilter", { name: "imported" }, spec)) || Buffer.byteLength(text) > maxFixedBytes
     ? undefined
     : spec;
 }
