@@ -1,4 +1,5 @@
-// Writes `dist/libraries.js` so that it loads each library at its first use. An ES module cannot do that without `await`.
+// Writes `dist/libraries.js` so that it loads each library at its first use. An ES module cannot do that without
+// `await`.
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 

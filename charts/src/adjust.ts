@@ -10,7 +10,7 @@ const valueAt = (values: unknown, path: string) => path.split(".").reduce((at, k
 export const unsetValues = ["null", "false", '""', "{}", "[]"];
 export const isSet = (value: unknown): boolean => !unsetValues.includes(JSON.stringify(value ?? null));
 
-/** The parts of `nulls` in whose place the value has a null. */
+/** The entries of `nulls` at whose paths the value has a null. */
 const forNulls = (value: unknown, nulls: unknown): object =>
   Object.fromEntries(
     Object.entries(mappingOf(nulls)).flatMap(([key, inner]) => {
@@ -67,8 +67,8 @@ export function adjust(object: Manifest, values: object): Manifest {
 }
 
 /**
- * Lets the operator's Deployment name the adjusting values that are set. `npm run deploy` stops an upgrade that would
- * reset them, and cannot tell their fields from those that an administrator has patched in.
+ * Records on the operator's Deployment which adjusting values are set. `npm run deploy` needs that to stop an upgrade
+ * that would reset them, since it cannot tell their fields from those that an administrator has patched in.
  */
 export function namingValues(object: Manifest, values: object): Manifest {
   const names = new Set(adjustments.flatMap(({ value }) => (isSet(valueAt(values, value)) ? value.split(".", 1) : [])));

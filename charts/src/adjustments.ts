@@ -1,22 +1,24 @@
-// Most values only put something of Kubernetes' own format into an object of the installation. This table says where.
-// `adjust.ts` applies it for cdk8s, and `helm/adjust-template.ts` for Helm, so a new value of that sort is one row.
+// Most values just put something in Kubernetes' own format into an object of the installation. This table says where.
+// `adjust.ts` applies it for cdk8s, and `helm/adjust-template.ts` for Helm, so a new value of that sort needs only one
+// row.
 import { defaultsAnnotation, formerSettings, switchedOff } from "@gatewright/crd-types/internal";
 import { name } from "./operator-options.ts";
 
 export type Adjustment = {
   /** The path of the value. The adjustment is skipped if that is unset, empty or false. */
   readonly value: string;
-  /** The path of a value that also makes it be skipped, if it is set. */
+  /** The path of another value. The adjustment is also skipped if that value is set. */
   readonly unless?: string;
-  /** A regular expression for the objects' `Kind/name`. */
+  /** A regex for the objects' `Kind/name`. */
   readonly objects: string;
   /** The path of the field. `*` stands for each item of a list. */
   readonly field: string;
   /** A key of that field, which may have dots. */
   readonly key?: string;
   /**
-   * `merge` merges mappings, replaces lists, and removes a key for a null. `fill` adds the keys that a mapping lacks.
-   * `append` adds items to a list, and `name` also removes the earlier ones of their names. `registry` moves an image.
+   * `merge` merges mappings, replaces lists, and removes a key whose value is null. `fill` adds the keys that a mapping
+   * lacks. `append` adds items to a list, and `name` also removes existing items of the same names. `registry` replaces
+   * an image's registry.
    */
   readonly how: "merge" | "fill" | "append" | "name" | "registry";
   /** What is put there in place of the value. */
@@ -78,7 +80,7 @@ const inHostNetwork = {
 
 const budget = `PodDisruptionBudget/${name}`;
 
-/** In the order in which they apply. Of those that `fill` the same key, the first counts. */
+/** In the order in which they apply. If several `fill` the same key, the first wins. */
 export const adjustments: readonly Adjustment[] = [
   { value: "hostNetwork", objects: operator, field: "spec", how: "merge", put: inHostNetwork },
   {
@@ -88,7 +90,7 @@ export const adjustments: readonly Adjustment[] = [
     how: "merge",
     put: { "pod-security.kubernetes.io/enforce": "privileged" },
   },
-  // The operator would take a user that is not its image's for one that the platform has assigned.
+  // Otherwise the operator would assume that a user other than its image's was assigned by the platform.
   ...["podSecurityContext", "securityContext"].map(
     (context): Adjustment => ({
       value: `${context}.runAsUser`,
@@ -131,7 +133,7 @@ export const adjustments: readonly Adjustment[] = [
     how: "merge",
     put: formerSettings,
   },
-  // The class's defaults would bring a removed setting back.
+  // The class's defaults would restore a setting that was merely removed.
   { value: "meshConfig", objects: "MeshConfig/.*", field: "spec", how: "merge", nulls: switchedOff },
   {
     value: "defaults",

@@ -5,7 +5,10 @@ import { Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { classDescription, labels, type OperatorOptions } from "./operator-options.ts";
 
-/** It is not `default`, which the operator may have created: Helm would adopt that without changing it. */
+/**
+ * The name is not `default`, because the operator may have created that MeshConfig, and Helm would adopt it without
+ * changing it.
+ */
 export const settingsName = "chart-values";
 
 /** The MeshConfig into which the value `meshConfig` is merged, and the class with a reference to it. */

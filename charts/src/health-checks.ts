@@ -15,7 +15,7 @@ const problems = {
   RolloutStuck: "True",
 };
 
-/** The reasons of problems that end by themselves. */
+/** The reasons of problems that resolve by themselves. */
 const waiting = ["Pending", "AddressNotAssigned", "ParentNotProgrammed", "OnFirstEnvoy", "Enrolling", "Leaving"];
 
 /** The lists of a status whose entries have conditions. */
@@ -33,12 +33,12 @@ const mayLackStatus: ReadonlySet<KindName> = new Set([
   "XTelemetryPolicy",
 ] as const);
 
-/** The same sync may yet create a target, or move it to our Gateway. Flux waits until the Kustomization's timeout. */
+/** The same sync may still create a target, or move it to our Gateway. Flux waits until the Kustomization's timeout. */
 const lackingTarget = ["TargetNotFound", "TargetNotServed", "InvalidTarget"];
 
 /**
- * Argo CD applies the target of an earlier wave's object only once that object is healthy, and then does not ask again.
- * So such an object is healthy for this long after its last edit or the loss of its target.
+ * Argo CD applies a later wave, with the target, only once the earlier wave's object is healthy, and does not check
+ * that object again. So such an object counts as healthy for this long after its last edit or the loss of its target.
  */
 export const targetGraceSeconds = 120;
 

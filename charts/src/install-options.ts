@@ -98,7 +98,7 @@ export function readValues(text: string, given: object = {}): InstallationProps 
   if ((values["image"] ?? "") === "") return "image is missing: set it, or pass --image";
   const complete = withDefaults(values);
   if (typeof complete === "string") return complete;
-  // A null for a name that is no value has no effect in Helm, and must not reach the props of the same name.
+  // In Helm, a null for an unknown value has no effect. So it must not reach a prop of the same name either.
   const known = Object.entries(values).filter(([name]) => Object.hasOwn(defaults, name));
   return { ...Object.fromEntries(known), image: complete.image };
 }

@@ -19,7 +19,7 @@ import { RateLimitService } from "./rate-limit.ts";
 import { UserRoles } from "./user-roles.ts";
 
 /**
- * All that installs Gatewright, as one chart: what `gatewright-charts install` prints. Without `meshConfig` or
+ * Everything that installs Gatewright, as one chart: what `gatewright-charts install` prints. Without `meshConfig` or
  * `defaults` it has no GatewayClass, since applying one would remove the fields that the administrator has applied to
  * it. The operator then creates the class.
  */

@@ -92,7 +92,7 @@ export function jsonSchemas(channel: Channel, overlay?: Overlay): ReadonlyMap<st
   ]);
 }
 
-/** Lets each field of a schema's mappings be null, by which a value of Helm removes it. */
+/** Makes each field of a schema's mappings nullable, since a null in Helm's values removes the field. */
 export function withNulls(schema: Schema): Schema {
   const { properties, additionalProperties } = schema;
   const orNull = (each: Schema): Schema => ({ if: { type: "null" }, else: withNulls(each) });

@@ -11,7 +11,7 @@ export type OperatorOptions = {
   /** The operator's namespace. It is also the root namespace, where MeshConfigs are read. */
   readonly namespace: string;
   readonly image: string;
-  /** The number of replicas. One of them writes, and all serve proxies. */
+  /** The number of replicas. Only the leader writes to the cluster, and all replicas serve proxies. */
   readonly replicas: number;
   /** The `controllerName` in GatewayClasses. */
   readonly controllerName: string;
@@ -59,7 +59,7 @@ export type OperatorOptions = {
   /** The image of the Valkey in which that service keeps its counts. */
   readonly rateLimitStoreImage?: string;
   /**
-   * Whether the platform gives each pod a user, as OpenShift does. The pods of `RateLimitService` then set no
+   * Whether the platform assigns each pod a user ID, as OpenShift does. The pods of `RateLimitService` then set no
    * `runAsUser`.
    */
   readonly assignedUsers?: boolean;

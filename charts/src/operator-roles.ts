@@ -125,7 +125,7 @@ export class OperatorRoles extends Chart {
       metadata: {
         name: namespace,
         labels: { ...labels, "pod-security.kubernetes.io/enforce": "restricted" },
-        // It holds the CA, the classes' settings and what the operator has saved.
+        // The namespace holds the CA, the classes' settings and the operator's saved state.
         annotations: keepAnnotations,
       },
     });
@@ -157,11 +157,11 @@ export class OperatorRoles extends Chart {
       { verbs: ["create", "get", "update"], resources: [ApiResource.LEASES] },
       // Creates the settings of a new installation.
       { verbs: ["create"], resources: resourcesOf(["MeshConfig"]) },
-      // Beside many HTTPFilters, a write to this one shows that their watch is current.
+      // With many HTTPFilters, the operator writes to this marker to confirm that its watch of them is up to date.
       { verbs: ["create", "patch"], resources: [resource(kinds.HTTPFilter.group, "httpfilters", "gatewright-marker")] },
       // Renews the CA that the operator and proxies trust. The other verbs are granted above.
       { verbs: ["update"], resources: [ApiResource.SECRETS] },
-      // Tries a module in a pod before Envoys get it, and reads why it has failed.
+      // Tests a module in a pod before Envoys get it, and reads the pod's log if it fails.
       { verbs: ["create", "delete"], resources: [ApiResource.PODS] },
       { verbs: ["get"], resources: resourcesOf(["Pod"], "/log") },
     ]);

@@ -1,5 +1,5 @@
-// In an upgrade from a store without a password, old pods of the service cannot use the new store. So the old one runs
-// until the new one has been ready for 20 s, and its counts are then lost.
+// In an upgrade from a store without a password, old pods of the service cannot use the new store. So the old store
+// runs until the new one has been ready for 20 s, and its counters are then lost.
 import type { Container } from "@gatewright/crd-types/core/v1";
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
@@ -48,7 +48,7 @@ export const rateLimitEnvironment = (root: string, storeAddress: string): Readon
   REDIS_STARTUP_MAX_INTERVAL: "2s",
   DISABLE_STATS: "true",
   DEBUG_HOST: "127.0.0.1",
-  // The jitter is small, because counts need not outlive their period.
+  // The jitter is small, because counters need not outlive their period.
   EXPIRATION_JITTER_MAX_SECONDS: "10",
 });
 

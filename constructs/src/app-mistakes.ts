@@ -1,4 +1,4 @@
-// Mistakes that only an app shows, and its manifests do not.
+// Finds mistakes that are visible only in the app, and not in its manifests.
 import { findKind } from "@gatewright/crd-types";
 import type { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
@@ -40,7 +40,10 @@ export function mistakesOf({ root, objects, settings }: Cluster): readonly Const
   ];
 }
 
-/** Finds what a failed look-up or an unset variable has left: NaN, and undefined in a list. The checks cannot read these. */
+/**
+ * Finds what a failed look-up or an unset variable has left behind: NaN, and undefined in a list. The manifest checks
+ * cannot see these values.
+ */
 export function missingValues(construct: ApiObject, manifest: unknown): readonly ConstructProblem[] {
   if (findKind(construct.apiVersion, construct.kind) === undefined) return [];
   return entriesIn(manifest).flatMap(({ field, key, value }) => {
@@ -63,19 +66,25 @@ function misplacedSettings(root: IConstruct): readonly ConstructProblem[] {
   return withIgnoredSettings(root).map((scope) => warning(scope, "", "no-effect", message));
 }
 
-/** Finds the references that cannot leave their namespace, in an object whose chart has none. */
+/**
+ * Finds references that must stay within their namespace but point elsewhere, in an object whose chart has no
+ * namespace.
+ */
 function targetsElsewhere(object: ApiObject, { defaultNamespace }: ClusterSettings): readonly Problem[] {
   return resolutionOf(object).uses.flatMap(({ field, kind, name, namespace, origin }): readonly Problem[] => {
     const needed = origin?.namespace ?? defaultNamespace;
     if (namespace !== undefined || needed === defaultNamespace || field.startsWith("spec.proxy.")) return [];
-    const message = `${kind} ${name} is in namespace ${needed}, and can only be named from there`;
+    const message = `${kind} ${name} is in namespace ${needed}, and can only be referenced from that namespace`;
     return defaultNamespace === undefined
       ? [{ severity: "warning", field, rule: "no-namespace", message: `${message} (${namespaceHint})` }]
       : [{ severity: "error", field, rule: "no-namespace", message }];
   });
 }
 
-/** A Gateway outside of the app hardly names a class by a generated name. */
+/**
+ * Finds a GatewayClass that no Gateway of the app uses. If its name is generated, a Gateway outside of the app is
+ * unlikely to use it either.
+ */
 function unusedClass(own: ApiObject, objects: readonly ApiObject[]): readonly ConstructProblem[] {
   if (own.kind !== "GatewayClass" || !hasGeneratedName(own)) return [];
   if (objects.some((each) => each.kind === "Gateway" && each.toJson().spec?.gatewayClassName === own.name)) return [];
@@ -86,13 +95,16 @@ function unusedClass(own: ApiObject, objects: readonly ApiObject[]): readonly Co
 /** The API server reads `generateName` only if an object has no name, and cdk8s always writes one. */
 function unusedPrefix(object: ApiObject): readonly ConstructProblem[] {
   if (!hasGeneratedName(object) || object.metadata.toJson().generateName === undefined) return [];
-  const message = `it has no effect, since cdk8s names the object ${object.name}; set metadata.name instead`;
+  const message = `this field has no effect, since cdk8s names the object ${object.name}; set metadata.name instead`;
   return object.toJson().metadata.name === undefined
     ? []
     : [warning(object, "metadata.generateName", "unused-prefix", message)];
 }
 
-/** The provider of a login knows its callback path, which must therefore not change when code is moved. */
+/**
+ * Finds an OIDC filter with a generated name in its callback path. That path is registered at the provider, so it must
+ * not change when code is moved.
+ */
 function movingLogin(filter: ApiObject): readonly ConstructProblem[] {
   if (filter.kind !== "HTTPFilter" || !hasGeneratedName(filter)) return [];
   const { oidc } = filter.toJson().spec ?? {};
@@ -101,7 +113,10 @@ function movingLogin(filter: ApiObject): readonly ConstructProblem[] {
   return [warning(filter, "spec.oidc.callbackPath", "generated-name", message)];
 }
 
-/** A class outside of the app may name a MeshConfig, but only one of the root namespace, and hardly by a generated name. */
+/**
+ * Finds a MeshConfig that nothing in the app uses. A class outside of the app could, but only if the MeshConfig is in
+ * the root namespace, and is unlikely to if its name is generated.
+ */
 function unusedMeshConfig(
   config: ApiObject,
   objects: readonly ApiObject[],

@@ -38,7 +38,7 @@ export type BackendTlsPolicyOptions = CommonOptions & {
   readonly subjectAltNames?: NonNullable<BackendTLSPolicySpec["validation"]["subjectAltNames"]>;
 };
 
-/** Envoy connects to these Services with TLS, and verifies them with these CAs. */
+/** Makes Envoy connect to the target Services with TLS, and verify their certificates against the given CAs. */
 export class BackendTlsPolicy extends api.BackendTlsPolicy {
   readonly #spec: Mutable<inputs.BackendTLSPolicySpec>;
 

@@ -1,5 +1,6 @@
-// A construct keeps its options as they were at the call. Otherwise an app that reuses a list could take a guard from an
-// earlier rule. There is one exception, since released apps rely on it: an app may pass a list, and fill it afterwards.
+// A construct copies its options when it is called. Otherwise an app that reuses a list could remove a guard from an
+// earlier rule by accident. There is one exception, since released apps rely on it: an app may pass a list, and add to
+// it afterwards.
 import { isPlain, mapParts, partsOf } from "./json.ts";
 import { isLate } from "./options.ts";
 import { isNamedObject, withOriginOf } from "./origins.ts";
@@ -8,12 +9,12 @@ import { isNamedObject, withOriginOf } from "./origins.ts";
 type Contents = readonly (readonly [string, unknown])[];
 
 const sources = new WeakMap<object, { readonly original: object; readonly contents: Contents }>();
-/** What an original had when it was last copied. */
+/** The contents of an original when it was last copied. */
 const lastContents = new WeakMap<object, Contents>();
 
 const isOption = (value: unknown): value is object => isPlain(value) && !isLate(value) && !isNamedObject(value);
 
-/** Copies lists and plain objects at any depth. Constructs and late values stay themselves. */
+/** Copies lists and plain objects at any depth. Constructs and late values (`Lazy` and tokens) are not copied. */
 export function copyOf<Value>(value: Value): Value {
   if (!isOption(value)) return value;
   const [copy, contents] = [withOriginOf(value, mapParts(value, copyOf)), Object.entries(value)];
@@ -22,7 +23,7 @@ export function copyOf<Value>(value: Value): Value {
   return copy;
 }
 
-/** Whether `now` has all that `before` had, and a list has it in the same order. */
+/** Whether `now` contains everything that `before` did; for a list, in the same order. */
 function keeps(now: Contents, before: Contents, isList: boolean): boolean {
   if (!isList) {
     const fields = new Map(now);
@@ -44,7 +45,7 @@ const isSame = (one: Contents, other: Contents): boolean =>
  */
 export type Edit = "filled" | "extended" | "changed";
 
-/** The edit of a copy's original, and the copy with what that edit adds at its top. */
+/** Returns how a copy's original was edited, and the copy with that edit's top-level additions. */
 function follow<Copy extends object>(copy: Copy): { readonly edit: Edit | undefined; readonly value: Copy } {
   const source = sources.get(copy);
   if (source === undefined) return { edit: undefined, value: copy };
@@ -61,7 +62,10 @@ function follow<Copy extends object>(copy: Copy): { readonly edit: Edit | undefi
   return { edit: "filled", value: withOriginOf(copy, value) as Copy };
 }
 
-/** A spec with all that the app has filled in since. It is the spec itself if there is nothing. Late values stay as they are. */
+/**
+ * A spec with everything that the app has added to its originals since. Returns the spec itself if there is nothing.
+ * Late values stay as they are.
+ */
 export function filledIn(spec: unknown): unknown {
   if (!isOption(spec)) return spec;
   const { value } = follow(spec);

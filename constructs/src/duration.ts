@@ -2,7 +2,7 @@ import type { Duration } from "cdk8s";
 
 const unitsMs = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
 
-/** The milliseconds of a Duration, without the error of floating point: cdk8s takes 2.01 s for 2009.9999999999998 ms. */
+/** The milliseconds of a Duration, without floating-point error: cdk8s converts 2.01 s to 2009.9999999999998 ms. */
 export const millisecondsOf = (value: Duration): number =>
   Number(value.toMilliseconds({ integral: false }).toPrecision(15));
 

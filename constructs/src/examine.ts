@@ -1,4 +1,4 @@
-// Puts together all that one cluster of an app will have, and checks it.
+// Collects all objects that one cluster of an app will have, and checks them.
 import type { Finding, ObjectId } from "@gatewright/check";
 import { latestDefaults } from "@gatewright/crd-types/internal";
 import { resolutionOf } from "./kubernetes-object.ts";
@@ -15,12 +15,16 @@ import { isReason } from "./strictness.ts";
 import { contradictionsIn, readSurroundings } from "./surroundings.ts";
 import { asWritten } from "./written.ts";
 
-/** Something that the checks could not do. It fails no synthesis, and `rule` lets an app acknowledge it. */
+/**
+ * Something that the checks could not do. It never fails the synthesis, and an app can acknowledge it by its `rule`.
+ */
 export type Note = { readonly rule: string; readonly message: string };
 
 export type Examination = Input & {
   readonly cluster: Cluster;
-  /** What exposures and diffs get. They must know the placeholders, and the copies that contradict each other. */
+  /**
+   * The input for `Exposure` and `RoutingDiff`, which need the original placeholders and the conflicting duplicates.
+   */
   readonly unsettled?: Input;
   /** The names of its placeholders, in the order that decides their samples. */
   readonly placeholders: readonly string[];
@@ -31,9 +35,9 @@ export type Examination = Input & {
   /** The objects that the app has declared, and that even its surroundings lack, such as `Gateway edge/web`. */
   readonly outside: () => readonly string[];
   readonly notes: () => readonly Note[];
-  /** All that the assertions take for granted. */
+  /** All assumptions that the assertions make. */
   readonly assumptions: () => readonly string[];
-  /** Why Envoy may serve this route after all, although it answers with an error here. */
+  /** Why Envoy may serve this route in the cluster, although it returns an error in this simulation. */
   readonly doubtsAbout: (route: ObjectId | undefined) => readonly string[];
 };
 
@@ -54,16 +58,19 @@ const rulesOfDefaults: ReadonlySet<string> = new Set([
   "over-budget",
 ]);
 
-/** The reason of a condition can depend on any setting of the class. Of the many `no-effect`, only one depends on a default. */
+/**
+ * Whether a finding may depend on the class's named defaults. The reason of a condition can depend on any setting of
+ * the class; of the many `no-effect` warnings, only one does.
+ */
 const mayDependOnDefaults = ({ severity, rule, message }: Finding): boolean =>
   severity === "warning" && (rulesOfDefaults.has(rule) || isReason(rule) || message.includes("spec.atGateways"));
 
-/** Whether a step of the checks has crashed, or the objects were too many for it. */
+/** Whether a step of the checks has crashed, or had too many objects. */
 const isFailure = ({ rule }: Finding): boolean => rule === "internal" || rule === "file";
 
 /**
- * `own` can replace the cluster's objects, as by those of an earlier version. With the `placeholders` of another
- * examination, the two use the same samples.
+ * `own` can replace the cluster's objects, for example with those of an earlier version. Pass the `placeholders` of
+ * another examination to make both use the same samples.
  */
 export function examine(
   cluster: Cluster,
@@ -129,7 +136,9 @@ export function examine(
   const assumedRouteOf = (finding: Finding) =>
     settings.isComplete === true ? undefined : routeOfOtherTeam(finding, rendered);
 
-  /** What keeps the checks from seeing the cluster. These findings have no name, since they concern the whole app. */
+  /**
+   * What keeps the checks from examining the cluster. These findings name no object, since they concern the whole app.
+   */
   function obstacles(): readonly Finding[] {
     const warning = { severity: "warning", name: "", field: "" } as const;
     const contradictions = sampled.copies
@@ -233,7 +242,10 @@ export function examine(
     );
   const hasClass = rendered.some((each) => each.object.kind === "GatewayClass" && !servers.isOfOther(each));
   const assumesDefaults = !hasClass && settings.defaults === undefined;
-  /** Whatever the latest defaults refuse gets a warning without them, so only such a warning needs a second run. */
+  /**
+   * Anything that the latest defaults reject gets a warning under older defaults, so a second run is needed only after
+   * such a warning.
+   */
   function onDefaults(): readonly Note[] {
     if (!assumesDefaults || !findings().some(mayDependOnDefaults)) return [];
     const latest = examine({ ...cluster, settings: { ...settings, defaults: latestDefaults } }, own, placeholders);
@@ -254,7 +266,7 @@ export function examine(
     findings,
     causesOf,
     outside,
-    // An app without surroundings has declared each of these objects, and needs no reminder.
+    // An app without surroundings has declared each of these objects itself, and needs no reminder.
     notes: () => [...unchecked(), ...(surroundings === undefined ? [] : assumed()), ...onDefaults()],
     assumptions: () => [
       ...[...unchecked(), ...assumed()].map(({ message }) => message),
@@ -277,7 +289,7 @@ export function examine(
       const routes = new Map(
         rendered.filter(({ object }) => object.kind.endsWith("Route")).map((each) => [each.name, idOf(each)]),
       );
-      // Such an error is a warning only if the settings of the class are not known.
+      // Such an error is downgraded to a warning only if the settings of the class are unknown.
       const refused = checked().filter(
         (each) => !isError(each) && each.rule === "NotAllowed" && (routes.get(each.name) ?? id) === id,
       );

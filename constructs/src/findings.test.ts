@@ -154,12 +154,12 @@ const warned: Readonly<Record<string, readonly [(shop: Shop) => unknown, rule: s
   "a star in a prefix": [
     ({ route, cart }) => route({ matches: [gw.Match.prefix("/cart/*")], backends: [cart] }),
     "literal-path",
-    /\* is no pattern here.*the prefix \/cart matches all paths below it/,
+    /\* is not a wildcard here.*the prefix \/cart matches all paths below it/,
   ],
   "a parameter in a path": [
     ({ route, cart }) => route({ matches: [gw.Match.exact("/users/:id")], backends: [cart] }),
     "literal-path",
-    /:id is no pattern here.*the regular expression \/users\/\[\^\/\]\+ /,
+    /:id is not a wildcard here.*the regular expression \/users\/\[\^\/\]\+ /,
   ],
   "a backend without a weight beside one with a weight": [
     ({ route, cart }) => route({ backends: [cart, gw.Backend.fromServiceName("canary", { port: 80, weight: 10 })] }),

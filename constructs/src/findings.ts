@@ -1,4 +1,4 @@
-// What is wrong with an app: by the checks of `gatewright check`, and by those that only constructs allow.
+// Finds an app's problems, with the checks of `gatewright check` and with those that only constructs make possible.
 import type { Finding } from "@gatewright/check";
 import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import { ApiObject } from "cdk8s";
@@ -19,8 +19,8 @@ import { asWritten, unwrittenObjects } from "./written.ts";
 const acknowledged = new WeakMap<IConstruct, Set<string>>();
 
 /**
- * Says that the errors and warnings of these rules are expected, for a construct and everything in it. Each ends with
- * its rule, such as `[no-effect]`.
+ * Declares that the errors and warnings of these rules are expected, for a construct and everything in it. Each message
+ * ends with the name of its rule, such as `[no-effect]`.
  */
 export function acknowledge(construct: IConstruct, ...rules: readonly [string, ...string[]]): void {
   acknowledged.set(construct, new Set([...(acknowledged.get(construct) ?? []), ...rules]));
@@ -35,7 +35,10 @@ const isUnannotated = ({ construct, severity, rule }: ConstructProblem): boolean
   !ApiObject.isApiObject(construct) ||
   !acknowledgedBy({ metadata: construct.metadata.toJson() }).includes(rule);
 
-/** The problems of one cluster that are not acknowledged. There is no examination if its objects cannot be read. */
+/**
+ * The problems of one cluster that are not acknowledged. The examination is undefined if the cluster's objects cannot
+ * be read.
+ */
 export function problemsIn(cluster: Cluster): {
   readonly problems: readonly ConstructProblem[];
   readonly examination?: Examination;
@@ -61,7 +64,7 @@ export function problemsIn(cluster: Cluster): {
     ...ofApp.filter(isUnannotated),
     ...examination.findings().flatMap((finding) => {
       const object = byPath.get(finding.name);
-      // No annotation silences what the app causes in another app's object.
+      // An annotation cannot silence a problem that this app causes in another app's object.
       return problemOf(finding, object, examination).filter((each) => object === undefined || isUnannotated(each));
     }),
   ];
@@ -103,14 +106,17 @@ function hintFor({ severity, rule, field, message, hint }: Finding, object: ApiO
   return hint && inAppTerms(hint);
 }
 
-/** `gatewright check` speaks of files and flags. */
+/** Rewords a message of `gatewright check`, which mentions files and flags, for an app. */
 const inAppTerms = (text: string): string =>
   text
     .replace(/^(duplicate of the object in .*):1$/, "$1")
     .replaceAll("the files", "the app and its surroundings")
     .replaceAll("--complete", "the setting `isComplete`");
 
-/** Whoever owns an object also owns its grants. So if even the surroundings lack the object, they may lack its grant. */
+/**
+ * The owner of an object also owns its ReferenceGrants. So if even the surroundings lack the object, they may lack its
+ * grant too.
+ */
 function isGrantedElsewhere(object: ApiObject, field: string, { cluster, outside }: Examination): boolean {
   const use = useAt(object, field);
   if (use?.origin === undefined || cluster.settings.isComplete === true) return false;
@@ -136,7 +142,7 @@ export function reportOn(clusters: readonly Cluster[]): Report {
     const names = new Set(group.map(({ cluster }) => cluster.name));
     if (clusterNameOf(problem.construct) !== undefined || names.size === clusters.length)
       return { ...problem, isStrict };
-    // An object that all clusters get need not be used in each.
+    // An object that is deployed to all clusters need not be used in each.
     if (problem.rule === "no-effect" && /refers to it|has this class/.test(problem.message)) return [];
     return { ...problem, isStrict, message: `in the cluster ${[...names].join(", ")}: ${problem.message}` };
   });
@@ -158,9 +164,9 @@ export function reportOn(clusters: readonly Cluster[]): Report {
 }
 
 const effectsOfEdits: Readonly<Record<Edit, string>> = {
-  filled: "the app has added to it after passing it, and the output has the addition",
-  extended: "the app has added to it and passed it again, and only the later use has the addition",
-  changed: "the app has changed it after passing it, which has no effect",
+  filled: "the app added to this value after passing it, and the output has the addition",
+  extended: "the app added to this value and passed it again, and only the later use has the addition",
+  changed: "the app changed this value after passing it, which has no effect",
 };
 
 function laterEdits(construct: ApiObject): readonly string[] {

@@ -28,7 +28,7 @@ export function annotateForGitOps({ objects }: Cluster): void {
   const byId = Map.groupBy(objects, (each) => idOf({ kind: each.kind, name: each.name, namespace: namespaceOf(each) }));
   const find = (named: Named) => byId.get(idOf(named)) ?? [];
   const ofKind = (kind: string) => objects.filter((each) => each.kind === kind);
-  /** These objects with all that they need to be healthy, such as Secrets, servers and grants. */
+  /** These objects, plus everything that they need to become healthy, such as Secrets, servers and grants. */
   function withNeeds(first: readonly ApiObject[]): ReadonlySet<ApiObject> {
     const all = new Set(first);
     for (const object of all)
@@ -54,7 +54,9 @@ export function annotateForGitOps({ objects }: Cluster): void {
   }
 }
 
-/** What the app has stated wins. Argo CD's options are a list, and each of them counts by itself. */
+/**
+ * Values that the app has set take precedence. Argo CD's sync options are a list, and each option is merged separately.
+ */
 function annotate({ metadata }: ApiObject, annotations: Readonly<Record<string, string>>): void {
   for (const [name, value] of Object.entries(annotations)) {
     const stated: string | undefined = metadata.toJson()?.annotations?.[name];

@@ -1,4 +1,5 @@
-// kubectl applies a file from top to bottom, and a filter's target is open until the filter exists. So the filter comes first.
+// kubectl applies a file from top to bottom, and a filter's target is unprotected until the filter exists. So the
+// filter is written first.
 import { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
 import { listAt, textAt, valueAt } from "./json.ts";
@@ -20,8 +21,8 @@ const harmless = [
 export const mayGuard = (spec: unknown): boolean => harmless.every((form) => valueAt(spec, form) === undefined);
 
 /**
- * Makes the objects in the filter's chart depend on it, if they would let requests pass that it must guard. Other charts
- * are left alone: a dependency between charts renames all files of the app.
+ * Makes the objects in the filter's chart depend on the filter, if they would otherwise serve requests that it must
+ * guard. Other charts are left alone, since a dependency between charts renames all files of the app.
  */
 export function writeBeforeTargets(filter: ApiObject, { value: spec, uses }: Resolution): void {
   const targets = uses.filter(({ field }) => field.startsWith("spec.targetRefs"));
@@ -40,7 +41,7 @@ export function writeBeforeTargets(filter: ApiObject, { value: spec, uses }: Res
     if (object.chart === filter.chart && isGuarded(object) && !earlier.has(object)) object.addDependency(filter);
 }
 
-/** The objects that the app wants before this one. A dependency of theirs on it would close a cycle. */
+/** The objects that the app orders before this one. Making them depend on it would create a cycle. */
 function predecessorsOf(object: ApiObject): ReadonlySet<IConstruct> {
   const found = new Set<IConstruct>([object]);
   for (const { node } of found)

@@ -145,6 +145,6 @@ describe("the short forms", () => {
     const { site, front, guard } = createShop();
     assert.throws(() => guard({ except: [gw.Match.prefix("/a", { headers: { a: "b" } })] }), /cannot match headers/);
     assert.throws(() => site.addRule({ backends: [{ service: front, name: "other" }] }), /either name or service/);
-    assert.throws(() => gw.Listener.http({ admit: ["Shop Team"] }), /is no name of a namespace/);
+    assert.throws(() => gw.Listener.http({ admit: ["Shop Team"] }), /is not a valid namespace name/);
   });
 });

@@ -35,7 +35,10 @@ export type HttpFilterOptions = CommonOptions &
     readonly except?: readonly (Exception | (HTTPRouteMatch & Omit<Exception, "path">))[];
   };
 
-/** Released programs read `clientID` from the options as a string. The construct also takes a login without it. */
+/**
+ * Released programs read `clientID` from the options as a string, so the type keeps it. The construct also accepts an
+ * `oidc` without it.
+ */
 type Options = Omit<HttpFilterOptions, "filter"> & { readonly filter: Config };
 
 const known = ["filter", "targets", ...placementFields.filter((field) => field !== "targetRefs")] as const;
@@ -77,7 +80,8 @@ export class HttpFilter extends api.HttpFilter {
 
   #oidc(): NonNullable<FilterForm["oidc"]> {
     const { oidc } = this.toJson().spec;
-    if (oidc === undefined) throw new TypeError(`${this.node.path}: only a filter with oidc has the paths of a login`);
+    if (oidc === undefined)
+      throw new TypeError(`${this.node.path}: only a filter with oidc has a callback path and a logout path`);
     return oidc;
   }
 }
@@ -93,7 +97,7 @@ function exceptionOf(entry: HTTPRouteMatch & Omit<Exception, "path">): Exception
   return { ...exception, ...("method" in entry && { methods: entry.methods ?? (method && [method]) }) } as Exception;
 }
 
-/** A reference that is no construct is read as in the `parents` of a route: by default it names a Gateway. */
+/** A reference that is not a construct is read as in the `parents` of a route: by default it names a Gateway. */
 function targetOf(target: FilterTarget): TargetRef {
   if (typeof target !== "object" || isNamedObject(target) || !isParent(target)) return target;
   const { group = "gateway.networking.k8s.io", kind = "Gateway", name, namespace, port, ...others } = target;

@@ -15,7 +15,10 @@ export type HttpsRedirectOptions = Omit<HttpRouteOptions, "rules"> & {
   readonly statusCode?: 301 | 302 | 307 | 308;
 };
 
-/** A route that redirects all requests to HTTPS. Its `parents` are HTTP listeners: on an HTTPS listener it would loop. */
+/**
+ * A route that redirects all requests to HTTPS. Its `parents` must be HTTP listeners: on an HTTPS listener it would
+ * loop.
+ */
 export class HttpsRedirect extends HttpRoute {
   constructor(scope: Construct, id: string, { port, statusCode = 301, ...route }: HttpsRedirectOptions) {
     super(scope, id, route);

@@ -34,7 +34,7 @@ export function watchObjects(watcher: (object: ApiObject) => void): void {
 export const resolutionOf = (object: object): Resolution =>
   resolvers.get(object)?.() ?? { value: undefined, problems: [], uses: [] };
 
-/** The spec that an object has got, with its constructs and late values. */
+/** The spec that was passed to an object, with its constructs and late values unresolved. */
 export const givenSpecOf = (object: object): unknown => givenSpecs.get(object);
 
 /** Whether the object's name comes from its place in the tree of constructs. */
@@ -51,8 +51,9 @@ export abstract class KubernetesObject<
   Kind extends string = string,
 > extends ApiObject {
   /**
-   * An object of this kind that the cluster has, but the app does not define. References take it like a construct, and
-   * synthesis does not warn that it is missing. Without `namespace`, it is in that of the object that refers to it.
+   * Refers to an object of this kind that exists in the cluster, but that the app does not define. References accept it
+   * like a construct, and synthesis does not warn that it is missing. Without `namespace`, it is in the namespace of
+   * the object that refers to it.
    */
   static fromName<Kind extends string>(
     this: Identity<Kind>,
@@ -117,7 +118,7 @@ export abstract class KubernetesObject<
       restoreNulls(manifest, () => resolvers.get(this)?.().value ?? givenSpecOf(this));
       return manifest;
     } catch (error) {
-      // cdk8s names no field when it meets a value that it cannot write.
+      // cdk8s does not name the field when it meets a value that it cannot write.
       const misplaced = misplacedIn({ ...this.#props, ...specOf(this) }, "", String(error));
       throw misplaced.length > 0 ? failure(misplaced, error) : error;
     }
@@ -138,7 +139,7 @@ function specOf(object: object): { readonly spec?: unknown } {
   return resolution === undefined ? {} : { spec: resolution.value };
 }
 
-/** Names the fields with an instance of a class that `complaint` is about, such as a construct or a Duration. */
+/** Names the fields that hold the class instance that `complaint` is about, such as a construct or a Duration. */
 function misplacedIn(value: unknown, field: string, complaint: string): readonly string[] {
   if (typeof value !== "object" || value === null) return [];
   if (Array.isArray(value)) return value.flatMap((item, index) => misplacedIn(item, `${field}[${index}]`, complaint));

@@ -33,7 +33,7 @@ export const withValues = ({ rendered, options }: Input, given: Values = {}): In
 export type Sampled = Input & {
   /** The findings that hold whatever the values are. */
   readonly findings: () => readonly Finding[];
-  /** Each late value that keeps something from being checked, with the text that takes its place. */
+  /** Each late value that prevents a check, with the text that replaces it. */
   readonly late: readonly string[];
   /** The names of all placeholders, in the order that decides their samples. */
   readonly placeholders: readonly string[];
@@ -41,15 +41,15 @@ export type Sampled = Input & {
 };
 
 /**
- * Replaces the placeholders that the checks object to.
- * With the `placeholders` of other objects as `order`, each placeholder gets the sample that it has there.
+ * Replaces the placeholders that the checks reject with sample values. If `order` has the `placeholders` of other
+ * objects, each placeholder gets the same sample as there.
  */
 export function withSamples(given: Input, order: readonly string[] = []): Sampled {
   const { input, unread } = withoutLateData(given);
   const uses = input.rendered.flatMap(usesIn);
   const byName = Map.groupBy(uses, ({ name }) => name);
   const names = [...new Set([...order, ...byName.keys()])];
-  /** Gives the values that are `varied` another sample of their form. */
+  /** Gives each value in `varied` a different sample of the same form. */
   const samples =
     (forms: Forms, varied: readonly string[] = []) =>
     (name: string) =>
@@ -61,7 +61,10 @@ export function withSamples(given: Input, order: readonly string[] = []): Sample
   const { chosen, found } = chooseForms(uses, check);
   const result = fillInput(input, samples(chosen));
 
-  /** Checks with other samples. A value keeps its own if the other is invalid, which would hide all else of its object. */
+  /**
+   * Checks again with different samples. A value keeps its first sample if the second is invalid, since that would hide
+   * all other findings about its object.
+   */
   function checkVaried(first: readonly Finding[], varied: readonly string[]): ReadonlySet<string> {
     const second = check(chosen, varied);
     const known = new Set(first.map(placeOf));
@@ -73,7 +76,7 @@ export function withSamples(given: Input, order: readonly string[] = []): Sample
   function findings(): readonly Finding[] {
     const first = found ?? check(chosen);
     if (chosen.size === 0 || first.length === 0) return first;
-    // A finding that quotes a sample is about the sample, and reads differently for another one.
+    // A finding that quotes a sample is only about that sample, so its text changes when the sample does.
     const second = checkVaried(first, [...chosen.keys()]);
     const sampled = uses.filter(({ name }) => chosen.has(name));
     // A late port may turn out to be the one that a reference names.
@@ -86,9 +89,11 @@ export function withSamples(given: Input, order: readonly string[] = []): Sample
       if (lacks.some((text) => finding.message.includes(text))) return [];
       const own = sampled.filter((use) => isRefusedBy(finding, use));
       if (own.length === 0 && second.has(gistOf(finding))) return finding;
-      // An error of form leaves its object out. Where that is due to a whole placeholder, the note says so.
+      // A schema error leaves its object out of the checks. If the cause is a placeholder that makes up a whole value,
+      // the note says so.
       if (!isOfForm(finding) || (own.length > 0 && own.every(({ isWhole }) => isWhole))) return [];
-      const hint = "no sample for the placeholder fits; if the text is right, give its value in the setting `values`";
+      const hint =
+        "no sample for the placeholder fits; if the placeholder is correct, give its value in the setting `values`";
       return { ...finding, severity: "warning" as const, hint };
     });
   }
@@ -107,10 +112,13 @@ export function withSamples(given: Input, order: readonly string[] = []): Sample
 const isRefusedBy = (finding: Finding, { object, field }: Use): boolean =>
   isOfForm(finding) && object === finding.name && field === finding.field;
 
-/** A Service lacks a port whatever its name and namespace are. */
+/**
+ * The part of a finding that is compared. A Service's missing port is the same finding whatever the Service's name and
+ * namespace are.
+ */
 const gistOf = (finding: Finding): string => contentOf(finding).replace(/\S+(?= has no port )/, "");
 
-/** A Secret or ConfigMap with late data counts as one outside of the app. */
+/** A Secret or ConfigMap whose data are filled in later is treated as if it were outside of the app. */
 function withoutLateData({ rendered, options }: Input) {
   const late = rendered.filter(({ object }) => hasLateData(object));
   const others = rendered.filter((each) => !late.includes(each));

@@ -1,4 +1,4 @@
-// Most apps call none of these. So in the package, `defer-libraries.ts` replaces this module by one that loads each
-// library at its first use. Keep each export in one line, as that script reads them.
+// Most apps use none of these libraries. So in the published package, `defer-libraries.ts` replaces this module with
+// one that loads each library at its first use. Keep each export on one line, because that script parses them.
 export { create, fromJson, toJson } from "@bufbuild/protobuf";
 export { parse, parseAllDocuments } from "yaml";

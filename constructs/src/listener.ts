@@ -93,7 +93,7 @@ const endsTls = (certificates: Ended["certificates"], options: ListenerTlsOption
 function namespaceOf(caller: string, admitted: NonNullable<ListenerOptions["admit"]>[number]): string {
   if (typeof admitted === "string") {
     if (/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$|[$#]\{/.test(admitted)) return admitted;
-    throw new TypeError(`${caller}: admit: "${admitted}" is no name of a namespace`);
+    throw new TypeError(`${caller}: admit: "${admitted}" is not a valid namespace name`);
   }
   if (!Chart.isChart(admitted)) return requireKind(`${caller}: admit`, admitted, ["Namespace"]).name;
   if (admitted.namespace !== undefined) return admitted.namespace;

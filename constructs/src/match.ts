@@ -22,7 +22,7 @@ function match(options: MatchOptions, path?: NonNullable<HTTPRouteMatch["path"]>
     ...(path !== undefined && { path }),
     ...(headers !== undefined && { headers: namedValues(headers) }),
     ...(queryParams !== undefined && { queryParams: namedValues(queryParams) }),
-    // An undefined method stays, because it is a mistake if the match becomes an exception of a filter.
+    // An undefined method is kept, so that the checks can report it if the match becomes an exception of a filter.
     ...("method" in options && Object.fromEntries([["method", method]])),
   };
 }
@@ -33,7 +33,7 @@ export const Match = {
   prefix: (value: string, options: MatchOptions = {}) => match(options, { type: "PathPrefix", value }),
   /** Matches exactly this path. */
   exact: (value: string, options: MatchOptions = {}) => match(options, { type: "Exact", value }),
-  /** Matches the whole path against an RE2 expression. */
+  /** Matches the whole path against an RE2 regex. */
   regex: (value: string, options: MatchOptions = {}) => match(options, { type: "RegularExpression", value }),
   /** Requests of any path. */
   request: (options: MatchOptions) => match(options),

@@ -7,7 +7,7 @@ import { validateAtSynth } from "./validation.ts";
 
 export type MeshConfigOptions = CommonOptions & inputs.MeshConfigSpec;
 
-/** What only an administrator may set, for all Gateways of a class. */
+/** The settings that only an administrator may choose, for all Gateways of a class. */
 export class MeshConfig extends api.MeshConfig {
   constructor(scope: Construct, id: string, props: MeshConfigOptions | api.MeshConfigInput = {}) {
     const { metadata, spec, ...options } = props;

@@ -1,4 +1,4 @@
-// A chart without a namespace gets one only when it is applied. The checks take it to be in `default`, which may be wrong.
+// A chart without a namespace gets one only when it is applied. The checks assume `default`, which may be wrong.
 import type { Finding } from "@gatewright/check";
 import { entriesIn } from "./json.ts";
 import { lacksNamespace, placeOf, type Rendered } from "./rendered.ts";
@@ -10,8 +10,8 @@ export const namespaceHint =
 const maxTried = 8;
 
 /**
- * Turns each error into a warning that would be gone if the app's objects without a namespace went to one that the
- * objects mention. `checkIn` checks them there.
+ * Downgrades an error to a warning if it would disappear when the objects without a namespace are applied to one of the
+ * namespaces that the app mentions. `checkIn` runs the checks for such a namespace.
  */
 export function withoutNamespaceErrors(
   findings: readonly Finding[],
@@ -22,7 +22,8 @@ export function withoutNamespaceErrors(
   }: { readonly own: readonly Rendered[]; readonly all: readonly Rendered[]; readonly rootNamespace: string },
   checkIn: (namespace: string) => readonly Finding[],
 ): readonly Finding[] {
-  // The reasons of conditions are in CamelCase. The other rules judge an object by itself.
+  // The reasons of conditions are in CamelCase. All other rules look at a single object, so the namespace cannot matter
+  // to them.
   const firm = new Set(
     findings.filter(({ severity, rule }) => severity === "error" && /^[A-Z]/.test(rule)).map(placeOf),
   );

@@ -1,4 +1,4 @@
-// Tells the references to objects outside of the app that are meant so from those that are mistakes.
+// Distinguishes intended references to objects outside of the app from mistakes.
 import type { Finding, ObjectId } from "@gatewright/check";
 import type { ApiObject } from "cdk8s";
 import { resolutionOf } from "./kubernetes-object.ts";
@@ -29,7 +29,7 @@ const isProduct = ({ origin }: Use): boolean => origin?.isProduct === true;
 function likelyMeant({ kind, name, namespace, origin }: Use, objects: readonly ApiObject[]): ApiObject | undefined {
   return objects.find((object) => {
     if (object.kind !== kind) return false;
-    // An author who has written another namespace means that one.
+    // If the author wrote a different namespace explicitly, that namespace is intended.
     if (object.metadata.namespace !== namespace) return object.name === name && origin?.namespace === undefined;
     return object.name !== name && (ownerOf(object).node.id === name || isSlip(name, object.name));
   });
@@ -44,7 +44,7 @@ function isSlip(one: string, other: string): boolean {
   return /[a-z]/.test(first) && [second + rest, second + first + rest].includes(short.slice(at));
 }
 
-/** The route that the finding misses in an exception, if it is in a namespace of which no route is known. */
+/** The missing route that the finding reports in an exception, if we know no route of that route's namespace. */
 export function routeOfOtherTeam({ name, field, message }: Finding, all: readonly Rendered[]): string | undefined {
   const [, key, namespace] = /Route (([^ /]+)\/\S+) does not exist/.exec(message) ?? [];
   if (key === undefined || !/^spec\.except\[\d+\]\.routes/.test(field)) return undefined;
@@ -58,7 +58,7 @@ export function routeOfOtherTeam({ name, field, message }: Finding, all: readonl
 export const useAt = (object: ApiObject, field: string): Use | undefined =>
   resolutionOf(object).uses.findLast((each) => `${field}.`.startsWith(`${each.field}.`));
 
-/** What to do about a reference, in this field of the object, to an object that the app does not define. */
+/** Advice for a reference, in this field of the object, to an object that the app does not define. */
 export function hintForMissing(
   object: ApiObject,
   field: string,

@@ -29,7 +29,9 @@ export function rejectField(owner: string, options: object, field: string, optio
   if (namesIn(options).includes(field)) throw new TypeError(`${owner}: unknown option ${field}; use ${option}`);
 }
 
-/** Returns the list, or throws if it is none or has a gap, such as a construct that is not created yet. */
+/**
+ * Returns the list. Throws if it is not a list, or has an undefined item, such as a construct that is not created yet.
+ */
 export function requireList<Item>(option: string, list: readonly Item[]): readonly Item[] {
   if (!Array.isArray(list)) throw new TypeError(`the option ${option} must be a list`);
   const gap = list.findIndex((item) => item === undefined || item === null);
@@ -42,7 +44,7 @@ export const isLate = (value: unknown): value is Lazy | { readonly resolve: () =
   value instanceof Lazy ||
   (typeof value === "object" && value !== null && "resolve" in value && typeof value.resolve === "function");
 
-/** What a late value is now. Other values are returned as they are. */
+/** The current value of a late value. Other values are returned as they are. */
 export const produced = (value: unknown): unknown =>
   isLate(value) ? produced(value instanceof Lazy ? value.produce() : value.resolve()) : value;
 
@@ -52,7 +54,7 @@ export function whenKnown<Given, Result>(value: Given, convert: (value: Given) =
   return isLate(value) ? Lazy.any({ produce: () => convert(produced(value) as Given) }) : convert(value);
 }
 
-/** What a value is now, with the late values at any depth. */
+/** The current value, with late values resolved at any depth. */
 export function settled(given: unknown): unknown {
   const value = produced(given);
   return isPlain(value) ? mapParts(value, settled) : value;

@@ -1,5 +1,5 @@
-// The objects that references point to. A reference of the API has no room for all that synthesis must know of its
-// target, so that is remembered beside it.
+// The objects that references point to. The API's references have no room for everything that synthesis must know about
+// their targets, so we store that separately.
 import { findKindInGroup, groupOf } from "@gatewright/crd-types";
 import { ApiObject } from "cdk8s";
 import { Construct } from "constructs";
@@ -96,7 +96,7 @@ function namespaceOf(object: NamedObject & Subject): string | undefined {
   return object.metadata === undefined ? object.toSubjectConfiguration?.().namespace : object.metadata.namespace;
 }
 
-/** Whether a kind is neither of Kubernetes, nor one that we know. */
+/** Whether a kind belongs neither to Kubernetes nor to the kinds that we know. */
 export const isOfOtherProject = (group: string, kind: string): boolean =>
   group.includes(".") && !/(\.k8s\.io|aether\.io)$/.test(group) && findKindInGroup(group, kind) === undefined;
 
@@ -118,10 +118,13 @@ export function withOrigin<Reference extends object>(reference: Reference, origi
   return reference;
 }
 
-/** The references that were made from a construct. They name a namespace only if it is another one. */
+/**
+ * The references that were made from a construct. They include a namespace only if it differs from the referring
+ * object's.
+ */
 export const relative = new WeakSet<object>();
 
-/** Tells a copy what is known of its original. */
+/** Records for a copy what is known about its original. */
 export function withOriginOf<Reference extends object>(original: object, copy: Reference): Reference {
   if (relative.has(original)) relative.add(copy);
   return withOrigin(copy, originOfReference(original));

@@ -24,7 +24,7 @@ export function standInsForOthers({ otherClasses = [], otherGateways = [] }: Clu
   return [...classes, ...gateways].map((object) => ({ name: "", object: { apiVersion, ...object } }));
 }
 
-/** Who serves an object. If nobody can tell, `missing` is the class or Gateway on which that depends. */
+/** The controller that serves an object. If that is unknown, `missing` is the class or Gateway that would decide it. */
 type Server = "ours" | "other" | { readonly missing: string };
 
 /** A route that Gatewright serves, with its parents that another controller serves. */
@@ -33,7 +33,7 @@ export type SharedRoute = { readonly route: Rendered; readonly others: readonly 
 const ofApiServer =
   /^(schema|cel|cel-not-judged|crd|metadata|builtin|overlay|yaml|unknown-field|unknown-kind|unserved-version|duplicate-object|internal)$/;
 
-/** The Gateway API demands these verdicts of every controller. */
+/** The Gateway API requires every controller to report these problems. */
 const ofEveryController =
   /^(BackendNotFound|RefNotPermitted|NoMatchingParent|NoMatchingListenerHostname|NotAllowedByListeners)$/;
 
@@ -63,7 +63,8 @@ export function createServers(rendered: readonly Rendered[], settings: ClusterSe
     const targets = listAt(object, "spec.targetRefs");
     if (isPortable(object.apiVersion) && targets.length > 0 && targets.every(namesOtherKind) && hasOther())
       return "other";
-    // One of our filters has no effect on another controller's Gateway, and must say so. That controller's policies do.
+    // One of our filters has no effect on another controller's Gateway, so its finding stays. That controller's own
+    // policies do have an effect there.
     const references = isKnown
       ? [...listAt(object, "spec.parentRefs"), valueAt(object, "spec.parentRef")]
       : [...listAt(object, "spec.targetRefs"), valueAt(object, "spec.targetRef")];
@@ -84,11 +85,15 @@ export function createServers(rendered: readonly Rendered[], settings: ClusterSe
     .map((route) => ({ route, others: othersOf(route) }))
     .filter(({ route, others }) => others.length > 0 && serverOf(route) !== "other");
 
-  /** Drops a finding about another controller's object, and makes an error a warning if the object may be one. */
+  /**
+   * Drops a finding about another controller's object, and downgrades an error to a warning if the object may belong to
+   * another controller.
+   */
   function judge(finding: Finding): readonly Finding[] {
     const each = byName.get(finding.name);
     if (each === undefined || ofApiServer.test(finding.rule)) return [finding];
-    // The other controller's policy has its effect there. But a route that we serve too may lack its guard here.
+    // The other controller's policy takes effect on that controller's Gateway. But a route that we serve too may lack
+    // this guard on our Gateway.
     const reached = shared.filter(({ route, others }) => [route, ...others].some((one) => isTargetOf(each, one)));
     if (reached.length > 0 && finding.rule === "lost-guard") return [finding];
     if (reached.length > 0 && finding.message.endsWith("is not supported and has no effect")) return [];

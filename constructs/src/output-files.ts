@@ -10,7 +10,10 @@ import { objectsIn } from "./settings.ts";
 export const mistakesOfOutput = (root: IConstruct): readonly ConstructProblem[] =>
   root instanceof App ? [...overwrittenFiles(root), ...guardsInLaterFiles(root)] : [];
 
-/** cdk8s names the file of a single object by its kind and name, so a namesake of another namespace replaces it. */
+/**
+ * cdk8s names the file of a single object by its kind and name, so an object of the same name in another namespace
+ * overwrites it.
+ */
 function overwrittenFiles(app: App): readonly ConstructProblem[] {
   const hasFolders = app.yamlOutputType === YamlOutputType.FOLDER_PER_CHART_FILE_PER_RESOURCE;
   if (!hasFolders && app.yamlOutputType !== YamlOutputType.FILE_PER_RESOURCE) return [];

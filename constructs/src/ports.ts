@@ -48,5 +48,5 @@ export const listPorts = (ports: readonly Port[]): string =>
 export function hintForNamedPort(origin: Origin | undefined): string {
   const ports = origin === undefined ? [] : portsOf(origin);
   const known = ports.length === 0 ? "" : `; ${origin?.kind} ${origin?.name} has ${listPorts(ports)}`;
-  return `give the port as a number, since this field takes no name or text${known}`;
+  return `give the port as a number, since this field does not accept a string${known}`;
 }

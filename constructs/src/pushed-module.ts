@@ -41,7 +41,7 @@ function readPushed(owner: string, file: string): Pushed {
     : fail(`${file} is not one TrafficExtension with the hash of a module`);
 }
 
-/** An option that is undefined, as from an unset variable, leaves the file's field alone. */
+/** An option that is undefined, such as from an unset variable, does not override the file's field. */
 const stated = (options: object = {}) =>
   Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 

@@ -5,8 +5,8 @@ import { isNamedObject, type Origin, originOf, originOfReference, withOrigin, wr
 import type { NamedObject } from "./shapes.ts";
 
 /**
- * The target of a policy or filter. By the `never` members, the compiler rejects the workloads, ConfigMaps and Secrets of
- * cdk8s-plus, whose kinds it does not know.
+ * The target of a policy or filter. The `never` members make the compiler reject the workloads, ConfigMaps and Secrets
+ * of cdk8s-plus, whose kinds it does not know.
  */
 export type Target<Reference> = Reference & {
   readonly containers?: never;
@@ -58,6 +58,6 @@ export function seenFrom<Reference extends object>(namespace: string | undefined
 
 export type LocalReference = { readonly group: string; readonly kind: string; readonly name: string };
 
-/** Makes a reference without a namespace. Synthesis fails if an object of another namespace has it. */
+/** Makes a reference without a namespace. Synthesis fails if an object in another namespace uses it. */
 export const localReference = (origin: Origin): LocalReference =>
   withOrigin({ group: origin.group, kind: origin.kind, name: origin.name }, origin);

@@ -30,6 +30,6 @@ export const inNamespace = (each: Rendered, namespace: string | undefined): Rend
     ? each
     : { name: each.name, object: { ...each.object, metadata: { ...each.object.metadata, namespace } } };
 
-/** Tells a finding from others, in checks of slightly different objects. */
+/** Identifies a finding across checks of slightly different objects. */
 export const placeOf = ({ name, field, rule }: Finding): string => JSON.stringify([name, field, rule]);
 export const contentOf = (finding: Finding): string => placeOf(finding) + finding.message;

@@ -276,7 +276,7 @@ const refused: Readonly<Record<string, readonly [(shop: Shop) => unknown, RegExp
   "a Secret that only its own namespace can name": [
     ({ other, users }) =>
       new gw.TrafficExtension(other, "e", { wasm: { url: "oci://a/b", imagePullSecret: users } }).toJson(),
-    /spec.wasm.imagePullSecret: Secret users is in namespace shop, and can only be named from there/,
+    /spec.wasm.imagePullSecret: Secret users is in namespace shop, and can only be referenced from that namespace/,
   ],
   "a construct where no reference is": [
     ({ cart, ruleSpec }) => ruleSpec({ name: cart as never }),

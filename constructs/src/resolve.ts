@@ -1,11 +1,12 @@
-// Turns an input into the values of the API: constructs into references, Durations and Sizes into text or numbers. The
-// generated shapes say where those can be. A value without any is returned as it is, not copied.
+// Converts an input to the API's values: constructs to references, and Durations and Sizes to strings or numbers. The
+// generated shapes say which fields can hold those. A value without any is returned as it is, not copied.
 //
 // The shapes are generated from the Go types, so a new reference, duration or size needs no wrapper. References are
-// known by Kubernetes' conventions for names and by a short table, since upstream types can get no markers. Without
-// shapes, nothing would say which kinds a field takes. The types of crd-types stay narrow, because the operator and
-// released programs expect strings. The compiler knows only the kinds of our constructs; others are checked at run
-// time. What we know of a factory's reference is kept beside it, so a copy counts as written by hand.
+// recognized by Kubernetes' naming conventions and by a short table, since we cannot add markers to upstream types.
+// Without shapes, we would not know which kinds a field accepts. The types of crd-types stay narrow, because the
+// operator and released programs expect strings. The compiler knows only the kinds of our constructs; others are
+// checked at run time. What we know about a factory's reference is tied to that very object, so a copy of it counts as
+// written by hand.
 import { Duration, Size } from "cdk8s";
 import { Construct } from "constructs";
 import { copyOf, filledIn } from "./copies.ts";
@@ -47,9 +48,11 @@ export type Use = {
 export type Owner = {
   readonly kind?: string;
   readonly namespace: string | undefined;
-  /** If true, a reference that can state its kind may name any, as other controllers may serve the object. */
+  /** If true, a reference with a `kind` field may name any kind, since other controllers may serve the object. */
   readonly takesAnyKind: boolean;
-  /** Set for a kind of the Gateway API. Other controllers serve such a policy too, and for targets of their own kinds. */
+  /**
+   * Set for a kind of the Gateway API. Other controllers serve such a policy too, also for targets of their own kinds.
+   */
   readonly isPortable?: boolean;
 };
 
@@ -172,7 +175,8 @@ function resolveReference(shape: ReferenceShape, value: Fields, field: string, c
   else if (isNamedObject(name)) reference = referenceTo(shape, name, others, field, context);
   const origin = originOfReference(reference);
   const isRelative = relative.has(reference);
-  // Another controller may serve the object, and know the kinds of its own project. The checks find out which does.
+  // Another controller may serve the object, and may know the kinds of its own project. The checks find out which
+  // controller serves it.
   const mayBeForOther =
     origin !== undefined &&
     !shape.kinds?.includes(origin.kind) &&
@@ -219,7 +223,7 @@ function identityOf({ has, needs, defaultKind }: ReferenceShape, origin: Origin)
 function portOf({ port: form, needs }: ReferenceShape, origin: Origin): Fields {
   if (form === undefined || portlessKinds.includes(origin.kind)) return {};
   if (isOfOtherProject(origin.group, origin.kind) && portsOf(origin).length === 0) return {};
-  // An XBackend has one port. The Gateway API forbids references to repeat it, and some of our kinds demand that.
+  // An XBackend has one port. The Gateway API forbids references to repeat that port, but some of our kinds require it.
   if (origin.kind === "XBackend" && !needs.includes("port")) return {};
   const port = firstPortOf(origin);
   return { port: form === "number" ? port : { number: port } };
@@ -238,13 +242,13 @@ function placeReference(shape: ReferenceShape, given: Fields, field: string, con
   let reference = relative.has(given) && stated === here ? local : given;
   if (origin !== undefined && !shape.has.includes("namespace")) {
     reference = { ...identityOf(shape, origin), ...local };
-    // The Envoys of a MeshConfig run in the namespaces of their Gateways, and find their Secrets and volumes there.
-    // If the owner has no namespace, only the checks know to which one it is applied.
+    // The Envoys of a MeshConfig run in the namespaces of their Gateways, and find their Secrets and volumes there. If
+    // the owner has no namespace, only the checks know in which namespace it is applied.
     if (here !== undefined && (origin.namespace ?? here) !== here && !field.startsWith("spec.proxy."))
       fail(
         context,
         field,
-        `${origin.kind} ${origin.name} is in namespace ${origin.namespace}, and can only be named from there${adviceFor(context.owner, field)}`,
+        `${origin.kind} ${origin.name} is in namespace ${origin.namespace}, and can only be referenced from that namespace${adviceFor(context.owner, field)}`,
       );
   }
   const { kind = origin?.kind ?? shape.defaultKind, name, port } = reference;

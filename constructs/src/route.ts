@@ -23,7 +23,7 @@ export type RouteOptions = CommonOptions & {
    */
   readonly useDefaultGateways?: NonNullable<CommonRouteSpec["useDefaultGateways"]>;
   /**
-   * Declares that strangers may reach the backends, for Gateways with `requireGuards`. It sets the label
+   * Declares that unauthenticated clients may reach the backends, for Gateways with `requireGuards`. It sets the label
    * `gatewright.dev/public`, and removes no guard.
    * @default false
    */
@@ -57,7 +57,7 @@ export const routeOptions = ["parents", "useDefaultGateways", "isPublic"] as con
 
 export function labelIfPublic(route: ApiObject, props: object): void {
   const label = whenKnown("isPublic" in props ? props.isPublic : undefined, (isPublic) => {
-    // The text "false", as from a variable, must not open a route.
+    // The string "false", such as from an environment variable, must not make a route public.
     if (typeof (isPublic ?? false) !== "boolean")
       throw new TypeError(`${route.node.path}: isPublic must be true or false`);
     return isPublic === true ? "true" : undefined;

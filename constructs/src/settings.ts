@@ -1,4 +1,4 @@
-// What an app says about its clusters, and which of its objects go to which.
+// An app's settings for its clusters, and which of its objects are deployed to which cluster.
 import type { CheckOptions } from "@gatewright/check";
 import { defaultsNames, isDefaultsName } from "@gatewright/crd-types/internal";
 import { ApiObject } from "cdk8s";
@@ -12,20 +12,22 @@ const clusterKey = "gatewright.dev/cluster";
 /** The value of the context key `gatewright.dev/check`, which describes the app's cluster. */
 export type ClusterSettings = Omit<CheckOptions, "existing" | "samples" | "values"> & {
   /**
-   * With `"all"`, each warning that is not acknowledged fails the synthesis. With `true`, only the warnings that 0.4.0
-   * had do, so that an upgrade does not stop the app.
+   * With `"all"`, each warning that is not acknowledged fails the synthesis. With `true`, only the warnings that
+   * existed in 0.4.0 do, so that an upgrade does not break the app.
    */
   readonly strict?: boolean | "all";
   /**
-   * What other apps put into the cluster: files or folders of manifests, manifests, or the other apps or their charts.
-   * The app is checked together with these objects, and does not write them.
+   * What other apps put into the cluster: files or folders of manifests, manifest objects, or the other apps or their
+   * charts. The app is checked together with these objects, but does not write them.
    */
   readonly surroundings?: readonly (string | object)[];
   /** The values with which placeholders such as `${DOMAIN}` are checked, by name. The output keeps the placeholders. */
   readonly values?: Readonly<Record<string, string | number | boolean>>;
   /** The namespace to which objects without one are applied, as by `kubectl apply --namespace`. */
   readonly defaultNamespace?: string;
-  /** Writes the annotations with which Argo CD applies guards first, and Argo CD and Flux never prune a Gateway. */
+  /**
+   * Writes the annotations that make Argo CD apply guards first, and that keep Argo CD and Flux from pruning a Gateway.
+   */
   readonly gitops?: boolean;
   /** The names of the GatewayClasses outside of the app that other controllers serve. */
   readonly otherClasses?: readonly string[];
@@ -63,15 +65,16 @@ function requireSettings(caller: string, settings: ClusterSettings): ClusterSett
 
 function requireName(caller: string, name: unknown): string {
   if (typeof name === "string" && name !== "") return name;
-  throw new TypeError(`${caller}: the name of a cluster must be a text that is not empty`);
+  throw new TypeError(`${caller}: the name of a cluster must be a non-empty string`);
 }
 
-/** The calls of `setCluster`. They are not kept as context, which a construct refuses once it has children. */
+/** The calls of `setCluster`. They are not stored as context, which cannot be set once a construct has children. */
 const declared = new WeakMap<IConstruct, { readonly name: string; readonly settings?: ClusterSettings }>();
 
 /**
- * Says that the objects in `scope` go to the cluster `name`, and returns `scope`. Each cluster is checked by itself,
- * together with the objects that are in no such scope. `settings` override those of the app for this cluster.
+ * Declares that the objects in `scope` are deployed to the cluster `name`, and returns `scope`. Each cluster is checked
+ * separately, together with the objects that are in no such scope. `settings` override those of the app for this
+ * cluster.
  */
 export function setCluster<Scope extends IConstruct>(scope: Scope, name: string, settings?: ClusterSettings): Scope {
   if (!Construct.isConstruct(scope)) throw new TypeError("setCluster: pass an app, a chart, or another construct");
@@ -93,7 +96,7 @@ function ownNameOf(scope: IConstruct): string | undefined {
   return name === undefined ? undefined : requireName(`${scope.node.path}: ${clusterKey}`, name);
 }
 
-/** The cluster of a construct, or undefined if it goes to all clusters of its app. */
+/** The cluster of a construct, or undefined if the construct is deployed to all clusters of its app. */
 export const clusterNameOf = (construct: IConstruct): string | undefined =>
   construct.node.scopes.map(ownNameOf).findLast((name) => name !== undefined);
 

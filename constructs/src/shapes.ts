@@ -1,5 +1,5 @@
-// What the generated inputs are made of. An input is a type of the API that also takes constructs, Durations and Sizes.
-// Its shape tells `resolve.ts` at run time which fields those are.
+// The building blocks of the generated input types. An input is a type of the API that also accepts constructs,
+// Durations and Sizes. Its shape tells `resolve.ts` at run time which fields accept them.
 
 /** A structural type that the constructs of cdk8s and of every cdk8s-plus release satisfy. */
 export type NamedObject = {

@@ -1,4 +1,4 @@
-// Finds the rules that take requests away from the guard of another namespace's rule.
+// Finds the rules that take requests away from a guarded rule of another namespace, and so bypass its guard.
 import { type CheckOptions, type Exposure, exposeObjects, type Finding } from "@gatewright/check";
 import { listAt, textAt } from "./json.ts";
 import { namespaceOf, type Rendered } from "./rendered.ts";

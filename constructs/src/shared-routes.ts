@@ -1,5 +1,6 @@
-// During a migration, a route may have a Gateway of each controller. Neither applies the other's filters and policies,
-// so the route needs each guard twice. Here are the guards that only Gatewright has; `check` finds the reverse.
+// During a migration, a route may be attached to a Gateway of each controller. Neither controller applies the other's
+// filters and policies, so the route needs each guard twice. This file finds the guards that only Gatewright has;
+// `check` finds those that only the other controller has.
 import { checkObjects, exposeObjects, type Finding } from "@gatewright/check";
 import { findKind } from "@gatewright/crd-types";
 import { entriesIn, listAt, textAt, valueAt } from "./json.ts";
@@ -42,7 +43,10 @@ const ownFiltersIn = ({ object }: Rendered) =>
     .filter(({ value }) => textAt(valueAt(value, "extensionRef"), "kind") === "HTTPFilter")
     .map(({ field, value }) => ({ field, name: textAt(value, "extensionRef.name") }));
 
-/** `check` says this of a policy that refuses strangers, if no filter of ours takes its place. A limit lets them pass. */
+/**
+ * Matches what `check` says about a policy that refuses unauthenticated clients, if no filter of ours replaces it. A
+ * rate limit does not count, since it lets them pass.
+ */
 const ofGuard = / will be open, unless .*(Auth|oidc|jwt|rbac|client-ca|a TrafficExtension|an HTTPFilter takes)/;
 
 function guardsOfOthers({ rendered, options }: Input): readonly Rendered[] {

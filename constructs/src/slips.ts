@@ -1,4 +1,4 @@
-// Slips of a program that give a valid object with another meaning.
+// Programming mistakes that produce a valid object with an unintended meaning.
 import type { ApiObject } from "cdk8s";
 import { listAt, textAt, valueAt } from "./json.ts";
 import { resolutionOf } from "./kubernetes-object.ts";
@@ -26,7 +26,7 @@ function emptyTargets(spec: unknown): readonly Problem[] {
   return [{ severity: "error", field: "spec.targetRefs", rule: "undefined-condition", message }];
 }
 
-/** A weight is no percentage: beside a backend without one, the weight 10 gets ten of eleven requests. */
+/** A weight is not a percentage: next to a backend without a weight, the weight 10 gets ten of eleven requests. */
 const missingWeights = (route: unknown): readonly Problem[] =>
   listAt(route, "spec.rules").flatMap((rule, index): readonly Problem[] => {
     const weights = listAt(rule, "backendRefs").map((backend) => valueAt(backend, "weight"));
@@ -38,7 +38,7 @@ const missingWeights = (route: unknown): readonly Problem[] =>
     return [{ severity: "warning", field: `spec.rules[${index}].backendRefs[${at}]`, rule: "missing-weight", message }];
   });
 
-/** `String(/^\/a$/)` keeps the slashes around the expression. */
+/** `String(/^\/a$/)` keeps the slashes around the regex. */
 function slashedExpressions(manifest: unknown): readonly Problem[] {
   const paths = [
     ...listAt(manifest, "spec.rules").flatMap((rule, index) =>

@@ -17,7 +17,10 @@ export type CommonOptions = {
 
 type ObjectProps<Spec> = { readonly metadata?: ApiObjectMetadata; readonly spec: Spec };
 
-/** Returns the props for the generated construct. Of a plain `spec` only the top is copied, since apps may fill it later. */
+/**
+ * Returns the props for the generated construct. A plain `spec` gets only a shallow copy, since apps may add to it
+ * later.
+ */
 export function objectOf<Spec extends object, Options extends CommonOptions>(
   props: ObjectProps<Spec> | Options,
   toSpec: (options: Options) => Spec,

@@ -1,5 +1,6 @@
-// Which problems fail a strict synthesis. Apps deploy by synthesis, so `strict: true` must not start to fail with an
-// upgrade: it stands for the warnings of 0.4.0. Nothing is added to these lists. A new warning gets a new rule.
+// Decides which problems fail a strict synthesis. Apps are deployed by synthesizing them, so `strict: true` must not
+// start to fail after an upgrade: it covers only the warnings of 0.4.0. Never add to these lists; give a new warning a
+// new rule.
 import type { Problem } from "./resolve.ts";
 import type { ClusterSettings } from "./settings.ts";
 
@@ -22,7 +23,10 @@ const added: Readonly<Record<string, RegExp>> = {
     /^it matches every IPv|^no Gateway of the app has this class|both read the one header|limits add up|of the class, it runs first/,
 };
 
-/** The reason of a condition is a warning only in place of an error, where the app does not show the whole cluster. */
+/**
+ * Whether a rule is the reason of a condition. Such a finding is a warning only if it would be an error, but the app
+ * does not show the whole cluster.
+ */
 export const isReason = (rule: string): boolean => /^[A-Z]/.test(rule);
 
 export function failsWith({ strict }: ClusterSettings, { severity, rule, message }: Problem): boolean {

@@ -161,7 +161,7 @@ describe("a team's app", () => {
     const synth = (source: string | object) => () => createTeam({ surroundings: [source] }).app.synthYaml();
     assert.throws(synth(path.join(outdir, "none")), /surroundings: .*none does not exist/);
     assert.throws(synth(outdir), /has no objects/);
-    assert.throws(synth({ kind: "Gateway" }), /surroundings\[0\] is no path/);
+    assert.throws(synth({ kind: "Gateway" }), /surroundings\[0\] is not a path/);
     writeFileSync(path.join(outdir, "bad.yaml"), "a: [1\nb: 2");
     assert.throws(synth(outdir), /surroundings: .*bad\.yaml: .*line/);
   });

@@ -25,7 +25,7 @@ function objectsOf(source: string | object, name: string, cluster: Cluster): rea
   if (typeof source === "string") return filesAt(source).flatMap(readFile);
   if (!Construct.isConstruct(source)) {
     const found = manifestsIn(source).map((object) => ({ name, object }));
-    return found.length > 0 ? found : fail(`${name} is no path, no construct, and no manifest with a kind and a name`);
+    return found.length > 0 ? found : fail(`${name} is not a path, a construct, or a manifest with a kind and a name`);
   }
   // Of an app with several clusters, only the cluster of the same name counts.
   const all = clustersOf(source.node.root)
@@ -49,7 +49,7 @@ function filesAt(place: string): readonly string[] {
     .map((file) => path.join(place, file));
 }
 
-/** cdk8s's `Yaml.load` would pass over a syntax error in silence. */
+/** cdk8s's `Yaml.load` would silently ignore a syntax error. */
 const readFile = (file: string): readonly Rendered[] =>
   parseAllDocuments(readFileSync(file, "utf8"), { merge: true }).flatMap((document) => {
     // The further lines of the parser's message quote the file, which may have secrets.
@@ -68,7 +68,7 @@ export function manifestsIn(value: unknown): readonly Manifest[] {
   return isFields(value) ? listAt(value, "items").flatMap(manifestsIn) : [];
 }
 
-/** The objects that differ from an earlier one of the same name, in a way that the checks of `all` may notice. */
+/** The objects that differ from an earlier object of the same name, in a way that may affect the checks of `all`. */
 export function contradictionsIn(around: readonly Rendered[], all: readonly Rendered[]): readonly Rendered[] {
   const copies = [...Map.groupBy(around, idOf).values()].filter((group) => group.length > 1);
   if (copies.length === 0) return [];

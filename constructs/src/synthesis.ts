@@ -1,4 +1,5 @@
-// cdk8s validates the whole app again for each chart that it writes, which takes quadratic time. Ours run only once.
+// cdk8s validates the whole app again for each chart that it writes, which takes quadratic time. Our validations run
+// only once.
 import { App } from "cdk8s";
 import type { IConstruct } from "constructs";
 

@@ -21,6 +21,6 @@ export function unquotedNumbersIn(value: unknown, path: Path = []): readonly Pat
   );
 }
 
-/** It leaves out the text, which may be a secret. */
+/** The message omits the string, which may be a secret. */
 export const unquotedNumberMessage =
-  "cdk8s writes this text without quotes, and kubectl reads it as a number; change the text, or quote it in the output";
+  "cdk8s writes this string without quotes, and kubectl reads it as a number; change the string, or quote it in the output";

@@ -1,10 +1,10 @@
-// Finds the routes of the app's own Gateways that redirect to HTTPS, where no listener takes the client.
+// Finds the routes of the app's own Gateways that redirect to HTTPS although no listener serves the redirect's target.
 import type { ApiObject } from "cdk8s";
 import { listAt, valueAt } from "./json.ts";
 import { resolutionOf } from "./kubernetes-object.ts";
 import type { Problem } from "./resolve.ts";
 
-/** The ports that a Gateway or ListenerSet serves with TLS. A port that is no number may be any. */
+/** The ports that a Gateway or ListenerSet serves with TLS. A port that is not a number may turn out to be any port. */
 function tlsPortsOf(owner: ApiObject): readonly unknown[] {
   const { spec } = owner.toJson();
   const secure = listAt(spec, "listeners").filter((listener) => valueAt(listener, "tls") !== undefined);

@@ -1,4 +1,4 @@
-// Finds the grants that open an object to a chart that does not use it.
+// Finds the ReferenceGrants that give a chart access to an object that it does not use.
 import { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
 import type { Problem } from "./resolve.ts";
@@ -12,7 +12,7 @@ export function recordGrant(grant: ApiObject, purpose: Purpose): void {
   purposes.set(grant, purpose);
 }
 
-/** It searches the manifests, because objects of `Include`, `Helm` and `cdk8s import` do not list their references. */
+/** Searches the manifests, because objects of `Include`, `Helm` and `cdk8s import` do not list their references. */
 export function unusedGrant(grant: ApiObject): readonly Problem[] {
   const purpose = purposes.get(grant);
   if (purpose === undefined) return [];

@@ -9,7 +9,7 @@ import { isInSynthesis, validateOnce } from "./synthesis.ts";
 import { asWritten, isReadingChart, watchCharts } from "./written.ts";
 
 const apps = new WeakSet<IConstruct>();
-/** The apps that have a high-level construct. Errors fail only their synthesis. */
+/** The apps that have a high-level construct. Only in these apps do errors fail the synthesis. */
 const enforced = new WeakSet<IConstruct>();
 const problems = new WeakMap<IConstruct, string[]>();
 /** The state in which an app has last passed the checks. */
@@ -57,7 +57,7 @@ function printOnce(text: string, warned: Set<string>): void {
   warned.add(text);
 }
 
-/** All that the checks read. Undefined if it cannot be read, which they then report. */
+/** Everything that the checks read. Undefined if it cannot be read, which the checks then report. */
 function stateOf(root: IConstruct, clusters: readonly Cluster[]): string | undefined {
   try {
     const states = clusters.map((each) => [

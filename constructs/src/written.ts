@@ -44,7 +44,7 @@ export const unwrittenObjects = (root: IConstruct): readonly ConstructProblem[] 
     .filter((object) => outputs.get(object.chart)?.has(JSON.stringify(object.toJson())) === false)
     .map((object) => ({
       construct: object,
-      // Only a grant gets into a chart that its author did not name.
+      // A ReferenceGrant is the only object that can end up in a chart that its author did not name.
       severity: object.kind === "ReferenceGrant" ? "error" : "warning",
       field: "",
       rule: "already-written",

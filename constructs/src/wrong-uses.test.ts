@@ -192,7 +192,7 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
           new gw.HttpFilter(other, "f", { filter: gw.EnvoyFilter.headerToMetadata({ header: "a", metadataKey: "a" }) }),
         ),
       ),
-    "[shop/site] spec.rules[0].filters[0].extensionRef: HTTPFilter other-f-c8447418 is in namespace other, and can only be named from there",
+    "[shop/site] spec.rules[0].filters[0].extensionRef: HTTPFilter other-f-c8447418 is in namespace other, and can only be referenced from that namespace",
   ],
   [
     "an extension that is no filter",
@@ -253,7 +253,7 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
   [
     "a policy for a Service of another namespace",
     ({ other, cart }) => new gw.BackendTlsPolicy(other, "p", { targets: [cart], hostname: "db.internal" }),
-    "[other/p] spec.targetRefs[0]: Service cart is in namespace shop, and can only be named from there",
+    "[other/p] spec.targetRefs[0]: Service cart is in namespace shop, and can only be referenced from that namespace",
   ],
   [
     "a policy for a name that is none",
@@ -297,7 +297,7 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
       const listener = new gw.Gateway(other, "edge").addListener("http", gw.Listener.http());
       new gw.HttpFilter(chart, "f", { filter: gw.EnvoyFilter.localRateLimit({ requests: 1 }), targets: [listener] });
     },
-    "[shop/f] spec.targetRefs[0]: Gateway other-edge-c8fe33dc is in namespace other, and can only be named from there",
+    "[shop/f] spec.targetRefs[0]: Gateway other-edge-c8fe33dc is in namespace other, and can only be referenced from that namespace",
   ],
   [
     "a filter without rules",

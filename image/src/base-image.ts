@@ -1,4 +1,4 @@
-// Pulls the image on which our layers go where Debian's packages cannot be had.
+// Pulls the base image for our layers, for machines that cannot download Debian's packages.
 import { posix } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { fieldOf, listOf, parseJson, textOf } from "../../operator/src/core/lib/index.ts";

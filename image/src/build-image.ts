@@ -31,7 +31,7 @@ export async function buildImage(options: BuildOptions): Promise<BuiltImage> {
   const cache = options.cache ?? defaultCache(env);
   const downloads = path.join(cache, "downloads");
   const [manifest, lock, pins, source] = [await readManifest(), await readLock(), await readPins(), readSource(env)];
-  // The systems come first, so that the user learns of a wrong mirror or base before the long work.
+  // The system layers are prepared first, so that the user learns of a wrong mirror or base before the slow steps.
   const systems = [];
   for (const architecture of architectures) {
     const system = await findSystem({ ...options, architecture, downloads, offline, pins, mirrors, env });

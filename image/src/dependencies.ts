@@ -91,6 +91,6 @@ function checkPortable(entries: readonly Entry[]): void {
   );
   if (native.length > 0)
     throw new ImageError(
-      `these dependencies are made for one processor only:\n${native.map(({ path: name }) => name).join("\n")}`,
+      `these dependencies are built for one CPU architecture only:\n${native.map(({ path: name }) => name).join("\n")}`,
     );
 }

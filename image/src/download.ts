@@ -24,7 +24,7 @@ export async function kept(
   });
   if (known !== undefined && isIt(known)) return known;
   const bytes = await get();
-  if (!isIt(bytes)) throw new ImageError(`${what} is not what is pinned: its ${algorithm} is not ${hex}`);
+  if (!isIt(bytes)) throw new ImageError(`${what} does not match its pin: its ${algorithm} is not ${hex}`);
   await mkdir(folder, { recursive: true });
   // Concurrent downloads write separate files, and the last rename wins.
   await writeFile(`${file}.${process.pid}`, bytes);

@@ -30,7 +30,7 @@ export function complete(entries: readonly Entry[]): readonly Entry[] {
 }
 
 /**
- * The file system that layers add up to. No entry of it lies below a link.
+ * The file system that results from applying the layers. No entry in it is below a symbolic link.
  * https://github.com/opencontainers/image-spec/blob/v1.1.1/layer.md#applying-changesets
  */
 export function flatten(layers: readonly (readonly Entry[])[]): readonly Entry[] {

@@ -47,7 +47,7 @@ export function readSource(env: NodeJS.ProcessEnv): Source {
   };
   const [revision, committed] = git("log", "-1", "--format=%H %ct")?.split(" ") ?? [];
   const seconds = env["SOURCE_DATE_EPOCH"] ?? committed ?? "0";
-  if (!/^\d+$/.test(seconds)) throw new ImageError(`SOURCE_DATE_EPOCH is ${seconds}: it is a number of seconds`);
+  if (!/^\d+$/.test(seconds)) throw new ImageError(`SOURCE_DATE_EPOCH is ${seconds}: it must be a number of seconds`);
   const clean = git("status", "--porcelain", "--untracked-files=normal") === "";
   return { created: new Date(Number(seconds) * 1000), revision: clean ? revision : undefined };
 }

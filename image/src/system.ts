@@ -1,4 +1,4 @@
-// Chooses what lies below our layers: Debian's packages where this machine can get them, and otherwise a base image.
+// Chooses the system below our layers: Debian's packages if this machine can download them, and otherwise a base image.
 import { type BaseImage, pullBase } from "./base-image.ts";
 import { type DebianOptions, type DebianSystem, debianSystem } from "./debian/debian-layer.ts";
 import { ImageError, NoDebianError } from "./image-error.ts";
@@ -9,7 +9,7 @@ export type System = DebianSystem | BaseImage;
 export const defaultBase = "gcr.io/distroless/cc-debian13:nonroot";
 
 export type SystemOptions = DebianOptions & {
-  /** Builds on this image, even where Debian's packages can be had. */
+  /** Builds on this image, even if Debian's packages are available. */
   readonly base?: string | undefined;
   /** The host of a registry that may use plain HTTP, or any certificate. */
   readonly insecureHost?: string | undefined;

@@ -57,7 +57,10 @@ export const hashSources = (paths: readonly string[]): Promise<string> =>
 export const withBuildLock = <T>(work: () => Promise<T>): Promise<T> =>
   withLock(path.join(stateFolder, "lock"), () => undefined, work);
 
-/** Calls `write`, unless `output`, a path of the repository, still is what it wrote from the same sources. */
+/**
+ * Calls `write`, unless `output`, a path in the repository, is unchanged since `write` produced it from the same
+ * sources.
+ */
 export async function unlessCurrent(step: string, sources: string, output: string, write: () => unknown) {
   const stateFile = path.join(stateFolder, `${step}.state`);
   const state = async () => `sources ${sources}\noutputs ${await hashFiles(root, [output])}\n`;

@@ -6,7 +6,7 @@ export type Wheel = { readonly platform: string; readonly sha256: string; readon
 const records =
   /^(docs\/performance\/|test\/packages\/released\/|CHANGELOG\.md$|packaging\/src\/envoy-update\.test\.ts$)/;
 
-/** These pages say which version to install. Elsewhere, a bare version says with which one something was tried. */
+/** These pages say which version to install. On other pages, a bare version records what something was tested with. */
 const instructions = new Set([
   "CONTRIBUTING.md",
   "docs/reference/commands/standalone.md",

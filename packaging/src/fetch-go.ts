@@ -23,7 +23,7 @@ export async function fetchGo(folder: string): Promise<string> {
   const name = `v0.0.1-${goToolchain}.${platform}`;
   const url = `${proxyOf(process.env["GOPROXY"])}/golang.org/toolchain/@v/${name}.zip`;
   const archive = await download(url);
-  if (sumOf(archive) !== sum) throw new Error(`${url} has another hash than expected.`);
+  if (sumOf(archive) !== sum) throw new Error(`${url} does not have the expected hash.`);
   for (const entry of zipEntries(archive)) {
     const file = entry.name.slice(`golang.org/toolchain@${name}/`.length);
     const target = path.join(folder, file);

@@ -1,4 +1,4 @@
-// `npm run envoy:update`: brings the hashes and the images in line with an edit of `testedEnvoy`.
+// `npm run envoy:update`: updates the hashes and the images after an edit of `testedEnvoy`.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

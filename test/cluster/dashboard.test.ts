@@ -184,10 +184,13 @@ function describeDashboard(): void {
       ),
     );
     assert.equal(existing, missing);
-    assert.match(await fetchAs(bob, "/api/tables"), /^the tables need the right .*:bob lacks for .*HTTPRoute/);
+    assert.match(
+      await fetchAs(bob, "/api/tables"),
+      /^viewing the tables needs permission .*:bob lacks for .*HTTPRoute/,
+    );
     assert.match(
       await fetchAs(admin, "/api/tables"),
-      /^the tables need the right .*gatewright-viewer lacks for .*Secret/,
+      /^viewing the tables needs permission .*gatewright-viewer lacks for .*Secret/,
     );
   });
 

@@ -112,7 +112,7 @@ describe("answerTables()", () => {
   it("says what is wrong with a question", async () => {
     const { tables } = shop();
     await assert.rejects(ask(tables, { table: "rulse" }), { status: 404, message: /did you mean rules/ });
-    await assert.rejects(ask(tables, { key: "a" }), { status: 400, message: /needs table/ });
+    await assert.rejects(ask(tables, { key: "a" }), { status: 400, message: /needs the parameter table/ });
     await assert.rejects(ask(tables, { tabel: "a" }), { status: 400, message: /unknown parameter tabel/ });
   });
 

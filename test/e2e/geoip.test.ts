@@ -179,8 +179,14 @@ describe("countries and networks", function () {
     }
     agent.destroy();
     const broken = [
-      [countryDatabase(codes).subarray(0, 500), /^FetchFailed: .*last good one stays in use: it is no valid MaxMind/],
-      [networks, /^FetchFailed: spec.geoIP.countryDatabase of GatewayClass gatewright .* it is no country database/],
+      [
+        countryDatabase(codes).subarray(0, 500),
+        /^FetchFailed: .*last good one stays in use: it is not a valid MaxMind/,
+      ],
+      [
+        networks,
+        /^FetchFailed: spec.geoIP.countryDatabase of GatewayClass gatewright .* it is not a database of the kind country/,
+      ],
     ] as const;
     for (const [database, message] of broken) {
       await servers.publish("country", database);

@@ -92,7 +92,7 @@ describe("pasted filters", function () {
       "misspelled",
       "local_ratelimit",
       wrapped(limit, { ...twice, token_buckets: {} }),
-      /typedConfig\.value\.token_buckets: is no field/,
+      /typedConfig\.value\.token_buckets: is not a field/,
     ],
     ["rule", "local_ratelimit", wrapped(limit, { ...twice, stat_prefix: "" }), /typedConfig\.value\.stat_prefix: /],
     ["other-type", "local_ratelimit", script, /typedConfig\.type_url: .*Lua is not what/],

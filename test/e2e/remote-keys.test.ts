@@ -233,7 +233,7 @@ describe("JWT keys from a URL", function () {
     );
     await answers("id", 200, next.tokenOf({ iss: issuer }));
     assert.deepEqual([...new Set(provider.requests.map(({ headers }) => headers.host))], ["id.invalid"]);
-    await says("other", /KeysUnavailable.*no name of the BackendTLSPolicy/);
+    await says("other", /KeysUnavailable.*none of the names that the BackendTLSPolicy expects/);
     await says("foreign", /Accepted=False RefNotPermitted: spec.jwt.providers\[0\].backendRef/);
   });
 
@@ -246,7 +246,7 @@ describe("JWT keys from a URL", function () {
       provider.instead = (_, response) => response.end("<html>");
       await says(
         "kept",
-        /KeysFresh=False FetchFailed: .* last fetched at \S+Z and expire at .*is no discovery document/,
+        /KeysFresh=False FetchFailed: .* last fetched at \S+Z and expire at .*is not an OIDC discovery document/,
       );
       provider.stop();
       await says("kept", /ECONNREFUSED/);

@@ -25,7 +25,7 @@ describe("explain, for a line of the access log,", () => {
     const { code, text } = await run([cut]);
     assert.match(
       text,
-      /got 200, but its response was cut: .* 2 attempts.* field timeouts\.backendRequest .* cure Raise/,
+      /got 200, but its response was cut off: .* 2 attempts.* field timeouts\.backendRequest .* cure Raise/,
     );
     assert.equal(code, 0);
     assert.equal((await runJson([cut])).route, "demo/shop/0/0");
@@ -58,7 +58,7 @@ describe("explain, for a line of the access log,", () => {
   it("tells a stated 500 from an invalid rule by the manifests", async () => {
     const ask = async (path: string, rule: number) =>
       (await run([line("500 - direct_response", path, rule), "-"], manifests)).text;
-    assert.match(await ask("/stated", 0), /got 500: the rule answers by itself/);
+    assert.match(await ask("/stated", 0), /got 500: the rule returns a direct response/);
     assert.match(await ask("/invalid", 1), /got 500: the rule is closed.*cannot have a body/);
   });
 });

@@ -49,7 +49,7 @@ describe("explain, about what Gatewright does by itself", () => {
 
   for (const [expected, path, ...headers] of [
     [/matches without its parameters/, "/admin;x"],
-    [/matches in another case/, "/Admin"],
+    [/matches case-insensitively/, "/Admin"],
     [/400: the path's parameters/, "/a/%2e%2e;x/admin"],
     [/matches with the method that an override header names/, "/items", override("DELETE")],
     [/400: a header such as X-HTTP-Method-Override/, "/files", override("PUT")],
@@ -58,7 +58,7 @@ describe("explain, about what Gatewright does by itself", () => {
     [/x-original-url is removed, because/, "/", "x-original-url: /admin"],
     [/ignores its exception, because the backend may read the path/, "/admin/help/%252e%252e/a"],
     [/ignores its exception, because an override header/, "/admin/hook", override("PUT")],
-    [/ignores its exception, because the rule could take/, "/admin/help/out"],
+    [/ignores its exception, because the rule could route/, "/admin/help/out"],
     [/removes the password/, "/admin/help", `authorization: Basic ${btoa("a:b")}`],
   ] as const)
     it(`gives the reason for ${[path, ...headers].join(" with ")}`, () => {

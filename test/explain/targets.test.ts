@@ -108,7 +108,10 @@ describe("the settings of a Gateway", () => {
     assert.match(text, /policy near allows.*has a buffer of 64Ki/);
     assert.match(text, /15s in all, 2 retries \(503.*with the Gateway's default timeouts and retry/);
     assert.match(await ask("198.51.100.1", "-H", "x-client: 192.0.2.7"), /no policy allows/);
-    assert.match(await ask("10.0.0.1", "-H", "x-forwarded-for: 192.0.2.7"), /has no address where the trusted proxies/);
+    assert.match(
+      await ask("10.0.0.1", "-H", "x-forwarded-for: 192.0.2.7"),
+      /has no client address in the header where the trusted proxies/,
+    );
   });
 });
 

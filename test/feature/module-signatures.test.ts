@@ -330,9 +330,12 @@ describe("Signatures of modules", function () {
           );
         const { tlogs } = JSON.parse(stranger.trustRoot);
         for (const root of [stranger.trustRoot, edited({ tlogs }), edited({ ctlogs: tlogs }), "{"])
-          assert.match(await verdict(url, of(undefined, root)), /^SignatureInvalid: .*does not hold under trustRoot/);
+          assert.match(
+            await verdict(url, of(undefined, root)),
+            /^SignatureInvalid: .*cannot be verified with trustRoot/,
+          );
         assert.match(await verdict(url, { identities: [{ issuer, subject }] }), /under Sigstore's public trust root/);
-        assert.match(await verdict(url, trusting(ours)), /a signature is keyless, and there are no identities$/);
+        assert.match(await verdict(url, trusting(ours)), /a signature is keyless, and the policy lists no identities$/);
       });
 
       it(`refuses a signature that was logged too late, or not at all, in the layout "${layout}"`, async () => {
@@ -396,8 +399,8 @@ describe("Signatures of modules", function () {
     it("pushes nothing with a key that it cannot use, and prints no secret", async () => {
       const pem = await readFile(ours.file, "utf8");
       for (const [key, env, expected] of [
-        [ours.file, { COSIGN_PASSWORD: "wrong" }, /ours\.key does not open with the password in COSIGN_PASSWORD/],
-        [ours.publicFile, {}, /ours\.pub is no private key/],
+        [ours.file, { COSIGN_PASSWORD: "wrong" }, /ours\.key cannot be decrypted with the password in COSIGN_PASSWORD/],
+        [ours.publicFile, {}, /ours\.pub is not a private key/],
         [pem, {}, /^error: --key takes a file or env:..NAME, not the key itself\n$/],
         ["env://ABSENT", {}, /the variable ABSENT is not set/],
         ["awskms:///alias/a", {}, /for awskms:.., push without it and run cosign sign/],

@@ -56,7 +56,7 @@ describe("spec.modules.signatures", () => {
   for (const [signatures, expected] of [
     [{ publicKeys: [key, privateKey] }, /^problems publicKeys\[1\]: is a private key; give its public key$/],
     [{ publicKeys: [key + key] }, /^problems publicKeys\[0\]: has several PEM blocks/],
-    [{ publicKeys: [certificate] }, /^problems publicKeys\[0\]: is no public key in PEM/],
+    [{ publicKeys: [certificate] }, /^problems publicKeys\[0\]: is not a public key in PEM/],
     [{ publicKeys: [key.replace("MF", "")] }, /^problems publicKeys\[0\]: is a damaged public key/],
     [{ publicKeys: [pemOf(small)] }, /^problems publicKeys\[0\]: .* less than 2048 bits/],
     [
@@ -64,7 +64,7 @@ describe("spec.modules.signatures", () => {
       /^problems publicKeys\[0\]: is of the type x25519/,
     ],
     [{ identities: [{ issuer: "a", subjectRegex: "*" }] }, /^problems identities\[0\].subjectRegex: RE2 rejects it/],
-    [{ identities, trustRoot: certificate }, /^problems trustRoot: is no JSON object/],
+    [{ identities, trustRoot: certificate }, /^problems trustRoot: is not a JSON object/],
     [withRoot({ certificateAuthorities: [] }), /^problems trustRoot: has no certificateAuthorities/],
     [withRoot({ tlogs: [], timestampAuthorities: [] }), /^problems trustRoot: has neither tlogs nor/],
     [withRoot({ ctlogs: [{}] }), /^problems trustRoot: ctlogs\[0\] cannot be read/],

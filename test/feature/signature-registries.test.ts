@@ -161,7 +161,7 @@ describe("Signatures in other registries and by other signers", function () {
 
   it("fails, and sets no tag, if it cannot find its own signature", async () => {
     habits = { forgets: true };
-    await assert.rejects(push(ours.privateKey), /has taken the signature, but does not return it/);
+    await assert.rejects(push(ours.privateKey), /has accepted the signature, but does not return it/);
     assert.ok(!content.has("1"));
   });
 

@@ -387,8 +387,8 @@ describe("typed forms of an HTTPFilter", () => {
       ["keySources[0].header", /valuesFrom\[0\]\.field: keySources\[0\]\.header has a value in typedConfig, too$/],
       ["credentials[3].key", /leaves entries out$/],
       ["keySources.header", /does not fit typedConfig: keySources is something else$/],
-      ["constructor.a", /is no field$/],
-      ["nothing.at", /^Invalid spec\.typedConfig\.nothing: is no field of /],
+      ["constructor.a", /is not a field$/],
+      ["nothing.at", /^Invalid spec\.typedConfig\.nothing: is not a field of /],
     ] as const)
       it(`refuses ${field}`, () => assert.match(said(opaque({}, key(field))), message));
 

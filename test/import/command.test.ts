@@ -50,8 +50,8 @@ describe("gatewright import", function () {
     assert.deepEqual(
       notes.filter(({ topic }) => topic in annotations).map(({ verdict, message }) => `${verdict}, ${message}`),
       [
-        "not served, www.a.example: Ingress shop/www has this name, and takes precedence",
-        "not served, b.example: Ingress shop/b has this name, and takes precedence",
+        "not served, www.a.example: Ingress shop/www has this hostname, and takes precedence",
+        "not served, b.example: Ingress shop/b has this hostname, and takes precedence",
       ],
     );
     assert.ok(hosts.some(({ host }) => host === "free.example"));
@@ -77,7 +77,7 @@ describe("gatewright import", function () {
       first.out,
     );
     assert.match(first.out, /^apiVersion: v1\nkind: Namespace/);
-    assert.match(first.err, /not served, path \/: Ingress shop\/a has it too.*Ingress shop\/rival/);
+    assert.match(first.err, /not served, path \/: Ingress shop\/a has the same path.*Ingress shop\/rival/);
   });
 
   it("updates its folder, and keeps edited files", async () => {
@@ -260,7 +260,7 @@ describe("gatewright import", function () {
       "ssl-early-data": "differs",
     });
     assert.match((await space.run()).out, /experimental CRDs, or import with --channel standard/);
-    assert.match((await space.run("--channel", "standard")).out, /the standard channel has no sessions/);
+    assert.match((await space.run("--channel", "standard")).out, /the standard channel has no session persistence/);
   });
 
   it("imports a snippet only if the controller served it", async () => {

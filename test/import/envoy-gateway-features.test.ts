@@ -107,12 +107,12 @@ describe("import from Envoy Gateway asks", () => {
     [
       "local limits that share a count",
       [policy("BackendTrafficPolicy", "web", mixed, "Gateway")],
-      /one count for all routes/,
+      /one counter for all routes/,
     ],
     [
       "a shared limit beside another",
       traffic({ rateLimit: { global: { rules: [limit(1), limit(2, { shared: true })] } } }),
-      /the other kind refuses/,
+      /a shared rule refuses still counts/,
     ],
     ["a city", geography(inPlaces("Allow", { city: "Bonn" })), /^blocked .* only countries/m],
     ["a country and a network at once", geography(inPlaces("Allow", { country: "DE", asn: 1 })), /^blocked /m],

@@ -4,8 +4,9 @@ import { settingsName } from "../class-settings.ts";
 const fail = (message: string, values: string) => `{{- fail (printf ${JSON.stringify(message)} ${values}) }}`;
 
 /**
- * Stops a release that would take settings from the class, or whose `meshConfig` would not reach it. The latter happens
- * if the class has outlasted an uninstall: Helm's client-side apply adopts a custom resource without changing it.
+ * Stops a release that would remove settings from the class, or whose `meshConfig` would not reach the class. The
+ * latter happens if the class has survived an uninstall: Helm's client-side apply adopts a custom resource without
+ * changing it.
  */
 export const settingsGuard = `{{- if and .Values.gatewayClass (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass") }}
 {{- with lookup "gateway.networking.k8s.io/v1" "GatewayClass" "" .Values.gatewayClass }}

@@ -30,7 +30,7 @@ const empty = (schema: Schema, description: string): Value => ({
 
 /** The values of the operator's workload that each of the `components` has too. */
 const workloadValues = {
-  podLabels: empty(labels, "Labels of all pods of this chart. Those of Envoys are in meshConfig"),
+  podLabels: empty(labels, "Labels of all pods of this chart. For the pods of Envoys, use meshConfig"),
   deploymentAnnotations: empty(texts, "Annotations of the operator's Deployment"),
   podSecurityContext: empty(free, "Merged with the security context of the operator's pods, such as {fsGroup: 2000}"),
   securityContext: empty(free, "Merged with the security context of the operator's container"),
@@ -41,11 +41,11 @@ const workloadValues = {
   dnsPolicy: empty(text(), "The DNS policy of the operator's pods"),
   dnsConfig: empty(free, "The DNS settings of the operator's pods"),
   hostAliases: empty(list(), "Entries of /etc/hosts in the operator's pods"),
-  extraArgs: empty(list(text()), "Further arguments of the operator"),
-  extraEnv: empty(named, "Further environment variables of the operator, such as [{name: HTTPS_PROXY, value: ...}]"),
-  extraEnvFrom: empty(list(), "Secrets and ConfigMaps with further environment variables of the operator"),
-  extraVolumes: empty(named, "Further volumes of the operator's pods"),
-  extraVolumeMounts: empty(named, "Further mounts of the operator's container"),
+  extraArgs: empty(list(text()), "Extra arguments of the operator"),
+  extraEnv: empty(named, "Extra environment variables of the operator, such as [{name: HTTPS_PROXY, value: ...}]"),
+  extraEnvFrom: empty(list(), "Secrets and ConfigMaps with extra environment variables of the operator"),
+  extraVolumes: empty(named, "Extra volumes of the operator's pods"),
+  extraVolumeMounts: empty(named, "Extra volume mounts of the operator's container"),
 };
 
 const component = fields({
@@ -60,7 +60,7 @@ const component = fields({
 
 /**
  * Values that a parent chart passes to its dependencies. `enabled` is the usual name in a dependency's `condition`. We
- * follow nothing in `global`: an upgrade would move running pods to a registry that may lack their images.
+ * ignore everything in `global`: otherwise an upgrade would move running pods to a registry that may lack their images.
  */
 export const parentValues = { global: { type: "object" }, enabled: flag } as const;
 
@@ -83,12 +83,12 @@ export const valuesOf = (image: string) =>
     imagePullSecrets: {
       default: [],
       description:
-        "Secrets for the operator's image, such as [{name: registry}]. Those for Envoy's image are in a MeshConfig",
+        "Pull secrets for the operator's image, such as [{name: registry}]. Set those for Envoy's image in a MeshConfig",
       schema: { type: "array", items: { type: "object", properties: { name: text() }, required: ["name"] } },
     },
     replicas: {
       default: 2,
-      description: "One replica writes to the cluster, all serve Envoys",
+      description: "The number of operator replicas. Only the leader writes to the cluster, but all serve Envoys",
       schema: { type: "integer", minimum: 1, maximum: 99 },
     },
     controllerName: {
@@ -112,18 +112,19 @@ export const valuesOf = (image: string) =>
     commonLabels: empty(labels, "Labels of all objects and pods, also of those that the operator creates"),
     watchNamespaces: {
       default: [],
-      description: "The only namespaces that the operator watches beside its own; they must exist. Empty: all",
+      description: "Limits the operator to these namespaces and its own; they must exist. Empty: all namespaces",
       schema: { type: "array", items: text({ pattern: `^${label}$`, maxLength: 63 }), uniqueItems: true },
     },
     watchNamespaceLabel: {
       default: "",
-      description: "As watchNamespaces, by a label such as team=shop. Each of these namespaces needs a RoleBinding",
+      description:
+        "Like watchNamespaces, but selects them by a label such as team=shop. Each of these namespaces needs a RoleBinding",
       schema: text({ pattern: "^([A-Za-z0-9_./-]+=[A-Za-z0-9_.-]*)?$" }),
     },
     sharedCrds: {
       default: true,
       description:
-        "The CRDs of the Gateway API and of Istio's kinds. Set it to false where the platform manages them, and with Flux, which overwrites existing CRDs",
+        "Installs the CRDs of the Gateway API and of Istio's kinds. Set it to false where the platform manages them, and with Flux, which overwrites existing CRDs",
       schema: flag,
     },
     proxyImage: { default: "", description: "Envoy's image, unless a MeshConfig sets one", schema: text() },
@@ -162,7 +163,7 @@ export const valuesOf = (image: string) =>
     ),
     components: empty(
       fields(Object.fromEntries(Object.keys(components).map((name) => [name, component]))),
-      `The values from resources to extraVolumeMounts for the other pods: ${Object.keys(components).join(", ")}`,
+      `The values from resources to extraVolumeMounts, for the chart's other pods: ${Object.keys(components).join(", ")}`,
     ),
     logLevel: {
       default: "info",
@@ -189,10 +190,14 @@ export const valuesOf = (image: string) =>
       description: "The address that backends see in the mesh: client, or node if the network plugin needs it",
       schema: text({ enum: ["client", "node"] }),
     },
-    meshResources: { default: meshDefaults.resources, description: "Of the mesh's pod on each node", schema: free },
+    meshResources: {
+      default: meshDefaults.resources,
+      description: "CPU and memory of the mesh's pod on each node",
+      schema: free,
+    },
     rateLimit: {
       default: false,
-      description: "envoyproxy/ratelimit and a Valkey, which keep the counts of globalRateLimit",
+      description: "envoyproxy/ratelimit and a Valkey, which keep the counters of globalRateLimit",
       schema: flag,
     },
     rateLimitImage: {
@@ -208,7 +213,7 @@ export const valuesOf = (image: string) =>
     assignedUsers: {
       default: false,
       description:
-        "Set it where the platform gives each pod a user, as OpenShift does: the pods of rateLimit name none",
+        "Set it if the platform assigns each pod a user ID, as OpenShift does: the pods of rateLimit then set none",
       schema: flag,
     },
     dashboard: {

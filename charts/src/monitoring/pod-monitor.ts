@@ -54,13 +54,13 @@ const notStartingWith = (prefix: string): string =>
     .map((letter, at) => `${prefix.slice(0, at)}[^${letter}]`)
     .join("|");
 
-/** Envoy leaves the other statistics out itself, which also makes a scrape smaller. Names of clusters have no dots. */
+/** Envoy itself leaves out the other statistics, which also makes a scrape smaller. Names of clusters have no dots. */
 const fewerOfProxies = {
   ...proxies,
   params: { filter: [`^(${notStartingWith("cluster.")}|cluster[.][^.]+[.](${mainStatistics})$)`] },
 };
 
-/** A node takes no parameters, so Prometheus drops the others. */
+/** A node's metrics endpoint takes no query parameters, so Prometheus drops the other statistics. */
 const fewerOfNodes = {
   ...nodes,
   metricRelabelings: [

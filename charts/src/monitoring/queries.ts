@@ -10,7 +10,7 @@ export const requestRate = (window: string, condition?: string): string =>
 
 /**
  * A query for the share of each rule's requests that fail. It also looks at `grpc_status`, because a failed gRPC call
- * has the code 200, as has a response that was cut.
+ * has the code 200, as does a response that was cut off.
  */
 export function errorShare(window: string): string {
   const errors = `${requestRate(window, 'code=~"5.."')} or ${requestRate(window, `grpc_status=~"${grpcErrors}"`)}`;

@@ -1,4 +1,4 @@
-// Leads from the objects that `@gatewright/check` names back to the app's constructs.
+// Maps the objects that `@gatewright/check` names back to the app's constructs.
 import type { ObjectId } from "@gatewright/check";
 import { kinds } from "@gatewright/crd-types";
 import type { ApiObject } from "cdk8s";
@@ -41,7 +41,7 @@ export function isSame(expected: NamedObject, actual: NamedObject | undefined): 
   return one.kind === other.kind && one.name === other.name && namespaces[0] === namespaces[1];
 }
 
-/** Throws if the object is a construct of another app or cluster, and this one has its own of that name. */
+/** Throws if the object is a construct of another app or cluster, and this cluster has its own object of that name. */
 export function rejectNamesake(expected: NamedObject, { find }: AppObjects): void {
   const { kind, name, namespace = "default", object } = originOf(expected);
   const own = object && originOf(find({ kind, name, namespace })).object;

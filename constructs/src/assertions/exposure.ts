@@ -5,7 +5,10 @@ import { renderValidApp, withLateValues } from "./valid-app.ts";
 
 /** Every host, path and port that an app serves, with its backends and guards, as `gatewright exposure` lists them. */
 export class Exposure {
-  /** The exposure of the whole cluster that `scope` goes to, as the app is now. Throws if the app has errors there. */
+  /**
+   * The exposure of the whole cluster that `scope` is deployed to, in the app's current state. Throws if the app has
+   * errors in that cluster.
+   */
   static of(scope: IConstruct): Exposure {
     const examination = renderValidApp("Exposure.of", scope);
     const { rendered, options } = examination.unsettled ?? examination;
@@ -20,11 +23,11 @@ export class Exposure {
   readonly lines: Answer["lines"];
   /** The backends that are reached both with and without a guard. */
   readonly partlyGuarded: Answer["partlyGuarded"];
-  /** The hosts of which several namespaces serve a part. */
+  /** The hosts that are shared by routes of several namespaces. */
   readonly sharedHosts: Answer["sharedHosts"];
   /** The table, as `gatewright exposure` prints it. */
   readonly text: string;
-  /** What is taken for granted, because the app and its surroundings do not say it. */
+  /** The assumptions that were made where the app and its surroundings give no information. */
   readonly assumptions: readonly string[];
 
   private readonly ask: (allowed?: readonly Allowed[]) => Answer;
@@ -39,7 +42,7 @@ export class Exposure {
     this.ask = ask;
   }
 
-  /** Throws if a request reaches a backend without a guard, or may do so, and `allowed` does not list its line. */
+  /** Throws if a request reaches a backend without a guard, or may do so, unless `allowed` lists its line. */
   expectOnlyOpen(allowed: readonly Allowed[]): this {
     const { notAllowed, gaps, text } = this.ask(requireList("allowed", allowed));
     if (notAllowed.length + gaps.length === 0) return this;

@@ -7,7 +7,10 @@ import { clustersOf } from "../settings.ts";
 /** An error or a warning of synthesis. */
 export type Finding = {
   readonly severity: "error" | "warning";
-  /** The construct that it is about. This member is not enumerable, so that a failed test does not print the whole app. */
+  /**
+   * The construct that the finding is about. This member is not enumerable, so that a failed test does not print the
+   * whole app.
+   */
   readonly construct: IConstruct;
   /** The path of that construct. */
   readonly path: string;
@@ -20,7 +23,7 @@ export type Finding = {
 
 export const Findings = {
   /**
-   * The errors and the warnings that synthesis has for a construct and everything in it, without those that are
+   * The errors and warnings that synthesis reports for a construct and everything in it, except those that are
    * acknowledged. The whole app is checked, even if it has switched the checks off.
    */
   of: (scope: IConstruct): readonly Finding[] => {

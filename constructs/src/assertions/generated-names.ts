@@ -19,7 +19,7 @@ function placeOf(object: ApiObject): string {
   ]);
 }
 
-/** The generated texts of a cluster, by their places. */
+/** The generated names and labels of a cluster, by their places. */
 function generatedIn({ objects }: Cluster): ReadonlyMap<string, unknown> {
   const texts = objects.flatMap((object) => {
     const labels = entriesIn(object.toJson()).filter(({ field }) => field.endsWith(`metadata.labels.${addressLabel}`));
@@ -27,7 +27,7 @@ function generatedIn({ objects }: Cluster): ReadonlyMap<string, unknown> {
     const all = [...labels, ...(isGenerated ? [{ field: "metadata.name", value: object.name }] : [])];
     return all.map(({ field, value }) => [placeOf(object) + field, value] as const);
   });
-  // A cluster with several scopes may have a place twice, and nothing tells which is which.
+  // In a cluster with several scopes, the same place may occur twice, and we cannot tell the two apart.
   const byPlace = Map.groupBy(texts, ([place]) => place);
   return new Map([...byPlace.values()].filter((group) => group.length === 1).flat());
 }

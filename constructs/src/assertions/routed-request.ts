@@ -9,16 +9,16 @@ import { type AppObjects, describeObject, isSame, rejectNamesake } from "./app-o
 /** A backend, with the share of the requests that it gets, from 0 to 1. */
 export type Destination = { readonly backend: NamedObject; readonly port?: number; readonly share: number };
 
-/** What a test expects of a request. What it leaves out is not compared. */
+/** What a test expects of a request. Fields that it omits are not compared. */
 export type Expectation = {
   readonly route?: NamedObject;
   /** The name of the rule, or its index in the route. */
   readonly rule?: string | number;
-  /** All backends that get the request, in any order. An empty list says that it reaches none. */
+  /** All backends that get the request, in any order. An empty list means that the request reaches no backend. */
   readonly backends?: readonly (NamedObject | { readonly name: string })[];
   /** All HttpFilters and TrafficExtensions that act on the request, in their order. */
   readonly filters?: readonly NamedObject[];
-  /** The status with which Envoy answers, without asking a backend. */
+  /** The status that Envoy returns itself, without calling a backend. */
   readonly status?: number;
   /** The target of a redirect. */
   readonly location?: string;
@@ -30,22 +30,27 @@ const expectable = ["route", "rule", "backends", "filters", "status", "location"
 
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"];
 
-/** How many losing rules a failed expectation lists if it is about none of them. */
+/** How many non-matching rules a failed expectation lists, if it names none of them. */
 const closest = 3;
 
-/** What happens to a request. Objects of the app are its own constructs, and others are what `fromName` returns. */
+/**
+ * What happens to a request. Objects of the app appear as the app's own constructs, and other objects as the results of
+ * `fromName`.
+ */
 export class RoutedRequest {
   /** The route that takes the request, if one does. */
   readonly route: NamedObject | undefined;
-  /** The name of the rule that takes it, or its index if it has none. */
+  /** The name of the rule that takes the request, or the rule's index if it has no name. */
   readonly rule: string | number | undefined;
-  /** The backends that get the request. It is empty if Envoy answers, or closes the connection. */
+  /** The backends that get the request. It is empty if Envoy responds itself, or closes the connection. */
   readonly backends: readonly NamedObject[];
   /** The backends with their ports and shares. */
   readonly destinations: readonly Destination[];
-  /** The HttpFilters and TrafficExtensions that act on the request, in their order, up to the one that answers it. */
+  /**
+   * The HttpFilters and TrafficExtensions that act on the request, in their order, up to the one that responds to it.
+   */
   readonly filters: readonly NamedObject[];
-  /** The status with which Envoy answers. It is undefined if a backend answers. */
+  /** The status that Envoy returns itself. It is undefined if a backend responds. */
   readonly status: number | undefined;
   /** The target of a redirect. */
   readonly location: string | undefined;
@@ -53,7 +58,7 @@ export class RoutedRequest {
   readonly path: string | undefined;
   /** What can happen instead, such as a 429 of a rate limit, or a 401 for a wrong password. */
   readonly alternatives: readonly string[];
-  /** The way of the request, as `gatewright explain` prints it. */
+  /** How the request is handled, step by step, as `gatewright explain` prints it. */
   readonly explanation: string;
 
   private readonly title: string;
@@ -85,7 +90,10 @@ export class RoutedRequest {
     this.whyLost = (expected) => whyLost(this, expected, outcome, objects);
   }
 
-  /** Throws unless the request goes as expected. The error shows its way, and why the expected rule did not get it. */
+  /**
+   * Throws unless the request is handled as expected. The error shows each step, and why the expected rule did not get
+   * the request.
+   */
   expect(expectation: Expectation): this {
     knownOptions("expect", expectation, expectable);
     const unset = Object.entries(expectation).find(([, value]) => value === undefined);
@@ -97,11 +105,12 @@ export class RoutedRequest {
     const routes = objectsOf("route", expectation.route && [expectation.route], routeKinds);
     for (const object of [routes, expected.backends, filters].flatMap((list) => list ?? [])) this.requireOwn(object);
     const failures = [...failuresOf(this, expected)];
-    // A wrong port would make every empty list true.
+    // With a wrong port, every expectation of an empty list would pass.
     if (failures.length === 0 && this.route === undefined && this.status === undefined && this.backends.length === 0)
       failures.push("nothing answers at this URL; if you mean that, assert that `route` and `status` are undefined");
     if (failures.length === 0) return this;
-    if (this.hasAppChanged()) failures.push("the app has changed since Routing.of, which sees it as it was then");
+    if (this.hasAppChanged())
+      failures.push("the app has changed since Routing.of was called, and those changes are not seen");
     const lost = this.whyLost(expected);
     const lines = [this.title, ...failures.map((failure) => `  ${failure}`), "", this.explanation.trimEnd()];
     throw new Error([...lines, ...(lost.length > 0 ? ["Not these:", ...lost] : [])].join("\n"));
@@ -154,7 +163,7 @@ function failuresOf(actual: RoutedRequest, expected: Expected): readonly string[
   const hasFilters = (wanted: readonly NamedObject[]) =>
     wanted.length === actual.filters.length && wanted.every((one, index) => isSame(one, actual.filters[index]));
   const unanswered =
-    actual.backends.length > 0 ? "none from Envoy: a backend answers, so expect its `backends`" : "none";
+    actual.backends.length > 0 ? "none from Envoy: a backend responds, so expect its `backends`" : "none";
   return [
     route && !isSame(route, actual.route) && failure("the route", listed([route]), listed([actual.route ?? []].flat())),
     rule !== undefined && !isRule(actual.route, actual.rule, rule) && failure("the rule", rule, actual.rule ?? "none"),
@@ -169,7 +178,10 @@ function failuresOf(actual: RoutedRequest, expected: Expected): readonly string[
   ].filter((each) => typeof each === "string");
 }
 
-/** Says why the rules lost that would have met the expectation, or else why the closest ones did. */
+/**
+ * Says why the rules that would have met the expectation did not get the request. If there are none, says it for the
+ * closest rules.
+ */
 function whyLost(
   actual: RoutedRequest,
   expected: Expected,

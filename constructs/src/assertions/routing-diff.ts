@@ -25,8 +25,9 @@ const isManifests = (version: IConstruct | readonly object[]): version is readon
 /** The requests that two versions of an app handle differently, as `gatewright diff` reports them. */
 export class RoutingDiff {
   /**
-   * Compares two apps, or two clusters of one app by a construct of each. `before` can also be manifests, such as
-   * `Yaml.load` returns for the last output, which get the surroundings and values of `after`. Throws if an app has errors.
+   * Compares two apps. To compare two clusters of one app, pass a construct of each. `before` can also be manifests,
+   * such as `Yaml.load` returns for the last output, which get the surroundings and values of `after`. Throws if an app
+   * has errors.
    */
   static between(before: IConstruct | readonly object[], after: IConstruct): RoutingDiff {
     const later = renderValidApp("RoutingDiff.between", after);

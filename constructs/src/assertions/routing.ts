@@ -21,13 +21,13 @@ export type RequestOptions = Omit<Request, "url" | "gateway"> & {
 };
 
 /**
- * Says what Envoy would do with requests, by the engine of `gatewright explain`. It assumes that backends have
+ * Says what Envoy would do with requests, using the engine of `gatewright explain`. It assumes that backends have
  * endpoints, and that the objects outside of the app exist.
  */
 export class Routing {
   /**
-   * The routing of the whole cluster that `scope` goes to, as the app is now. Throws if the app has errors there that
-   * would fail its synthesis.
+   * The routing of the whole cluster that `scope` is deployed to, in the app's current state. Throws if the app has
+   * errors in that cluster that would fail its synthesis.
    */
   static of(scope: IConstruct): Routing {
     const examination = renderValidApp("Routing.of", scope);
@@ -38,7 +38,7 @@ export class Routing {
     return new Routing(translateObjects(rendered, options), objects, () => snapshot() !== first, examination);
   }
 
-  /** What is taken for granted, because the app and its surroundings do not say it. */
+  /** The assumptions that were made where the app and its surroundings give no information. */
   readonly assumptions: readonly string[];
 
   private readonly configuration: Configuration;
@@ -60,8 +60,8 @@ export class Routing {
   }
 
   /**
-   * Follows a request, and sends nothing. The URL has the listener's port, and its scheme can also be `tcp`, `tls` or
-   * `udp`. Throws if only a real Envoy can tell what happens.
+   * Simulates a request, without sending anything. The URL must have the listener's port, and its scheme can also be
+   * `tcp`, `tls` or `udp`. Throws if only a real Envoy can tell what happens.
    */
   request(url: string, options: RequestOptions = {}): RoutedRequest {
     const known = ["method", "headers", "grpc", "sni", "from", "fromNamespace", "gateway"] as const;
@@ -86,7 +86,7 @@ export class Routing {
     return new RoutedRequest(title, { ...outcome, alternatives, text }, this.objects, this.hasChanged);
   }
 
-  /** The placeholders and generators that may give a request a rule. */
+  /** The placeholders and generators that could add a rule for a request. */
   private unseen(): readonly string[] {
     const { rendered = [], options = {} } = this.examination?.unsettled ?? {};
     const ofMatches = rendered

@@ -3,10 +3,13 @@ import { type Examination, examine } from "../examine.ts";
 import { describeProblem, problemsIn } from "../findings.ts";
 import { clusterOf } from "../settings.ts";
 
-/** With these warnings about a whole app, the checks have not seen it. */
+/** The app-wide warnings that mean that the checks could not examine the app. */
 const obstacles = new Set(["internal", "duplicate-object"]);
 
-/** Renders the whole cluster that `scope` goes to. Throws if it has errors, or if the checks could not see it. */
+/**
+ * Renders the whole cluster that `scope` is deployed to. Throws if it has errors, or if the checks could not examine
+ * it.
+ */
 export function renderValidApp(caller: string, scope: IConstruct): Examination {
   if (!Construct.isConstruct(scope)) throw new TypeError(`${caller}: pass an app, or a construct in one`);
   const cluster = clusterOf(caller, scope);

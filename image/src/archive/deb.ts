@@ -22,13 +22,13 @@ export function readDeb(bytes: Uint8Array): DebianPackage {
     return readTar(decompress(...found));
   };
   const control = member("control").find(({ path }) => path === "control");
-  if (control?.kind !== "file") throw new ImageError("a package says nothing of itself");
+  if (control?.kind !== "file") throw new ImageError("a package has no control file");
   return { control: Buffer.from(control.content).toString("utf8"), entries: member("data") };
 }
 
 /** The members of an `ar` archive by name. */
 function readAr(bytes: Buffer): ReadonlyMap<string, Buffer> {
-  if (bytes.toString("latin1", 0, 8) !== "!<arch>\n") throw new ImageError("this is no Debian package");
+  if (bytes.toString("latin1", 0, 8) !== "!<arch>\n") throw new ImageError("this is not a Debian package");
   const members = new Map<string, Buffer>();
   for (let at = 8; at + 60 <= bytes.length; ) {
     const name = bytes.toString("latin1", at, at + 16).trim();
@@ -50,7 +50,7 @@ function decompress(name: string, bytes: Buffer): Buffer {
   } catch (error) {
     throw new ImageError(`${name} cannot be decompressed: ${messageOf(error)}`);
   }
-  throw new ImageError(`${name} is compressed in a way that is not known`);
+  throw new ImageError(`${name} has an unknown compression format`);
 }
 
 function unxz(bytes: Buffer): Buffer {

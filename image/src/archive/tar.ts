@@ -116,7 +116,8 @@ function readEntry(
   const prefix = text(block, 257, 5) === "ustar" && block[262] === 0 ? text(block, 345, 155) : "";
   const name = extra.path ?? (prefix === "" ? text(block, 0, 100) : `${prefix}/${text(block, 0, 100)}`);
   const path = name.replace(/^(\.?\/)+/, "").replace(/\/+$/, "");
-  if (path.split("/").includes("..")) throw new ImageError(`an archive holds ${name}, which leads out of it`);
+  if (path.split("/").includes(".."))
+    throw new ImageError(`an archive holds ${name}, which points outside of the archive`);
   const target = extra.linkpath ?? text(block, 157, 100);
   const mode = number(block, 100, 8) & 0o7777;
   if (path === "" || path === ".") return undefined;

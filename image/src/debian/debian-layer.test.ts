@@ -127,7 +127,7 @@ describe("the Debian layer", () => {
   it("must match its pins", async () => {
     const pins = [pin("libc6", makeDeb(library))];
     served.set("/pool/libc6.deb", makeDeb(authorities));
-    await assert.rejects(entriesOf(pins), /libc6 1-2 is not what is pinned/);
+    await assert.rejects(entriesOf(pins), /libc6 1-2 does not match its pin/);
     assert.deepEqual(await readdir(work), []);
   });
 

@@ -37,7 +37,10 @@ class ReplacedError extends NoDebianError {
   }
 }
 
-/** Collects the pinned packages. If one has been replaced, it takes the newest of all, since these fit together. */
+/**
+ * Collects the pinned packages. If the mirror has replaced one of them, it takes the newest version of all, since only
+ * those are sure to fit together.
+ */
 export async function debianSystem(options: DebianOptions, findNewest = newestPins): Promise<DebianSystem> {
   try {
     return await collect(options.pins.packages[options.architecture], options);

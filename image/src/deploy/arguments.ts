@@ -55,7 +55,7 @@ export type Installation = {
 export type Deployment = SystemArguments & {
   readonly kind: "deploy";
   readonly repository: string;
-  /** Without one, the image is pushed. */
+  /** The program that loads the image into a local cluster. If undefined, the image is pushed. */
   readonly loader: Loader | undefined;
   readonly installation: Installation | undefined;
 };

@@ -43,7 +43,7 @@ function requireDefaults(installed: OperatorDeployment, next: OperatorDeployment
   );
 }
 
-/** The name under which the manifests are checked before there is an image. */
+/** The placeholder image name with which the manifests are checked before the image is built. */
 const unbuilt = `${localRepository}:unbuilt`;
 
 function requireNoPull({ spec }: OperatorDeployment): void {
@@ -55,7 +55,7 @@ function requireNoPull({ spec }: OperatorDeployment): void {
     );
 }
 
-/** The cluster's CRDs by name, and whether each is one of ours. These have the category `gatewright`. */
+/** The cluster's CRDs by name, and whether each is one of ours. Ours have the category `gatewright`. */
 async function readCrds(kubectl: Kubectl): Promise<ReadonlyMap<string, boolean>> {
   const format = String.raw`{range .items[*]}{.metadata.name} {.spec.names.categories[*]}{"\n"}{end}`;
   const rows = (await kubectl(["get", "crds", `--output=jsonpath=${format}`])).split("\n").map((row) => row.split(" "));
@@ -134,8 +134,8 @@ export async function openCluster(kubectl: Kubectl, installation: Installation, 
       const crds = objects.filter(isCrd);
       report(`applying ${crds.length} CRDs`);
       await apply(crds.filter((crd) => !isShared(crd)));
-      // These are new, ours, or meant to be replaced. But they may have another field manager, as they do after the
-      // guide's `kubectl create`.
+      // These CRDs are new, ours, or meant to be replaced. But they may have another field manager, as they do after
+      // the guide's `kubectl create`.
       if (crds.some(isShared)) await apply(crds.filter(isShared), "--force-conflicts");
       await kubectl(["wait", "--for=condition=Established", ...crds.map(({ metadata }) => `crd/${metadata.name}`)]);
       report(`applying the operator in namespace ${namespace}`);

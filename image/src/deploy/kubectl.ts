@@ -10,7 +10,7 @@ export type Kubectl = (args: readonly string[], input?: string) => Promise<strin
 
 export type Connection = {
   readonly context: string;
-  /** Stays with that context, even if the user switches to another during the build. */
+  /** Runs kubectl with that context, even if the user switches to another during the build. */
   readonly kubectl: Kubectl;
   /** The processor architectures of the nodes. */
   readonly architectures: readonly Architecture[];

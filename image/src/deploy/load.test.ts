@@ -40,7 +40,7 @@ describe("loading the image into a local cluster", () => {
     it(`names the context's cluster to ${loader}, and refuses another's context`, async () => {
       await load(loader, context);
       assert.match(String(await read("arguments")), expected);
-      await assert.rejects(openLoader(loader, "prod"), /the context prod is no running cluster of/);
+      await assert.rejects(openLoader(loader, "prod"), /the context prod is not a running cluster of/);
     });
 
   it("hands over an archive that has the same image for containerd and Docker", async () => {

@@ -20,7 +20,7 @@ export const isLoader = (name: string): name is Loader => Object.hasOwn(loaders,
 
 export const createCommand = (loader: Loader): string => `${loader} ${loaders[loader].create}`;
 
-/** With this host, a node that lacks the image asks no stranger's registry for it. */
+/** With this host, a node that lacks the image does not try to pull it from somebody else's registry. */
 export const localRepository = "localhost/gatewright/operator";
 
 /** Checks the program and the context. Returns a function that loads an image, and returns the image's reference. */
@@ -37,7 +37,7 @@ export async function openLoader(loader: Loader, context: string) {
       : context.startsWith(prefix);
   if (!isItsCluster)
     throw new ImageError(
-      `the context ${context} is no running cluster of ${loader}: choose one with --context, or run \`${createCommand(loader)}\``,
+      `the context ${context} is not a running cluster of ${loader}: choose one with --context, or run \`${createCommand(loader)}\``,
     );
 
   return async (layout: string, { digest, platforms: [platform, other] }: BuiltImage): Promise<string> => {

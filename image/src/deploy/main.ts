@@ -1,5 +1,5 @@
-// `npm run deploy`. The options are in arguments.ts. Nothing here imports generated code, so that a mistake in the
-// options or a missing program shows before that is generated.
+// `npm run deploy`. The options are in arguments.ts. Nothing here imports generated code, so that a wrong option or a
+// missing program is reported before the code is generated.
 import { generateCode } from "../../../packaging/src/build-packages.ts";
 import { defaultOutput } from "../arguments.ts";
 import { buildImage } from "../build-image.ts";

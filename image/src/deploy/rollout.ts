@@ -8,8 +8,8 @@ export type Rollout = { readonly namespace: string; readonly image: string; read
 const [stepSeconds, steps] = [10, 30];
 
 /**
- * k3d and minikube can exit with 0 after a failed load. A node that then tries to pull the image proves that, so the
- * wait ends early. A failed pull from a registry may pass.
+ * k3d and minikube can exit with 0 after a failed load. If a node then tries to pull the image, the load has failed, so
+ * the wait ends early. A failed pull from a registry may be temporary.
  */
 export async function untilRolledOut(kubectl: Kubectl, { namespace, image, loader }: Rollout): Promise<void> {
   const run = (...args: readonly string[]) => kubectl([...args, `--namespace=${namespace}`]);

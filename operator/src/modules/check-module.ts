@@ -53,7 +53,7 @@ async function checkNative(
     ...(native.startsThreads && { startsThreads: true }),
   };
   const running = parseEnvoyVersion(envoyVersion);
-  if (running === undefined) throw new TypeError(`"${envoyVersion}" is no version of Envoy`);
+  if (running === undefined) throw new TypeError(`"${envoyVersion}" is not an Envoy version`);
   const ofExtension = builtForEnvoy === undefined ? undefined : builtFor(builtForEnvoy);
   const ofAbi = native.abiVersion === undefined ? undefined : fromAbi(native.abiVersion);
   const stated = closeRange(claim, ofAbi) ?? ofExtension ?? ofAbi;
@@ -74,7 +74,7 @@ export async function expectWasm(path: string): Promise<void> {
   try {
     const head = Buffer.alloc(wasmMark.length);
     await file.read(head, 0, head.length, 0);
-    if (!head.equals(wasmMark)) throw new ModuleFault("InvalidModule", "it is no WebAssembly module");
+    if (!head.equals(wasmMark)) throw new ModuleFault("InvalidModule", "it is not a WebAssembly module");
   } finally {
     await file.close();
   }

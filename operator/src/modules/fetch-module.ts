@@ -255,7 +255,9 @@ function choose(collector: ReturnType<typeof createCollector>, { request, name, 
   });
   if (request.sha256 !== undefined && ![sha256, ...digests].includes(request.sha256)) {
     const isOfIndex = request.kind === "native" && digests.length > 1;
-    const hint = isOfIndex ? `; to pin the builds for all processors, use the digest of the index, ${digests[0]}` : "";
+    const hint = isOfIndex
+      ? `; to pin the builds for all CPU architectures, use the digest of the index, ${digests[0]}`
+      : "";
     throw new ModuleFault("ChecksumMismatch", `the module has the sha256 ${sha256}, not ${request.sha256}${hint}`);
   }
   return { kind: "file", path, sha256, digests } as const;

@@ -62,7 +62,10 @@ export async function readNativeModule(path: string): Promise<NativeModule> {
       .filter((name) => name.startsWith(hookPrefix))
       .map((name) => name.slice(hookPrefix.length));
     if (!hooks.includes("program_init"))
-      throw new ModuleFault("InvalidModule", `it is no module for Envoy: it has no function ${hookPrefix}program_init`);
+      throw new ModuleFault(
+        "InvalidModule",
+        `it is not a dynamic module for Envoy: it has no function ${hookPrefix}program_init`,
+      );
     const startsThreads = imports.values().some((name) => threadFunctions.test(name));
     return { ...library, hooks: new Set(hooks), abiVersion: await findAbiVersion(file), startsThreads };
   } finally {
@@ -77,7 +80,7 @@ export function expectHooks({ hooks }: NativeModule, use: ModuleRequest["use"]):
   const [first = ""] = missing;
   throw new ModuleFault(
     "InvalidModule",
-    `it is no ${use === "http" ? "HTTP" : "network"} filter: ${missing.length} functions are missing, as ${hookPrefix}${first}`,
+    `it is not ${use === "http" ? "an HTTP" : "a network"} filter: ${missing.length} functions are missing, such as ${hookPrefix}${first}`,
   );
 }
 

@@ -33,7 +33,7 @@ export function parseSourceUrl(
         `modules come from oci://, https://, http:// and file://, not from ${scheme}://`,
       );
   }
-  throw new ModuleFault("NotFound", "its url is no URL");
+  throw new ModuleFault("NotFound", "its url is not a valid URL");
 }
 
 function pathOf(url: string): string {

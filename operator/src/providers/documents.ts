@@ -7,10 +7,10 @@ type Invalid = { readonly kind: "invalid"; readonly message: string };
 
 const invalid = (message: string): Invalid => ({ kind: "invalid", message });
 
-/** The most bytes of keys that a provider may have, because each route with the filter carries a copy of them. */
+/** The maximum size of a provider's keys. It is limited because each route with the filter carries a copy of them. */
 const maxKeysBytes = 64 * 1024;
 
-/** The most keys that a set may list. Reading a key can take a millisecond, in which the operator does nothing else. */
+/** The maximum number of keys in a set. Parsing a key can block the operator for a millisecond. */
 const maxKeys = 256;
 
 /** The algorithms that Envoy verifies, by the type and curve of the key. */
@@ -32,7 +32,7 @@ export function parseKeySet(
   maxCount = maxKeys,
 ): { readonly kind: "keys"; readonly keys: string } | Invalid {
   const listed = fieldOf(parseJson(text), "keys");
-  if (!Array.isArray(listed)) return invalid("is no JSON Web Key Set");
+  if (!Array.isArray(listed)) return invalid("is not a JSON Web Key Set");
   if (listed.length > maxCount) return invalid(`has more than ${maxCount} keys`);
   const usable = new Set(listOf(listed).flatMap((key) => formatKey(fieldsOf(key)) ?? []));
   if (usable.size === 0) return invalid("has no public key for signatures");
@@ -69,7 +69,8 @@ export type Discovered = {
 
 export function parseDiscovery(text: string, issuer: string): Discovered | Invalid {
   const document = parseJson(text);
-  if (!isFields(document) || typeof document["issuer"] !== "string") return invalid("is no discovery document");
+  if (!isFields(document) || typeof document["issuer"] !== "string")
+    return invalid("is not an OIDC discovery document");
   if (document["issuer"] !== issuer && !document["issuer"].includes(tenantPlaceholder))
     return invalid(`names the issuer ${JSON.stringify(document["issuer"].slice(0, 200))}, not "${issuer}"`);
   const methods = listOf(document["token_endpoint_auth_methods_supported"]);

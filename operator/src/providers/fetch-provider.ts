@@ -54,7 +54,7 @@ export function clientFor({ authorities, backend }: WantedProvider, rules: Rules
       allowsLoopback,
     },
     // Modules can be pinned by a hash, but keys cannot. So a wildcard that allows plain HTTP for registries must not
-    // apply to keys, or anybody on the way could forge them.
+    // apply to keys, or anybody on the network path could forge them.
     insecureHosts: policies.flatMap(({ insecureHosts = [] }) => insecureHosts).filter((host) => host !== "*"),
     proxiedHosts: policies.flatMap(({ proxiedHosts = [] }) => proxiedHosts),
     authorities: [...policies.map(({ caCertificates }) => caCertificates), authorities].flatMap((pem) => pem ?? []),
@@ -75,7 +75,9 @@ function viaOf({ service, servers, tls }: NonNullable<WantedProvider["backend"]>
       rejectUnauthorized: authorities.kind !== "unverified",
       secureContext: trusting([authorities.kind === "bundle" ? authorities.pem : machineAuthorities()]),
       checkServerIdentity: (_, certificate) =>
-        hasName(certificate, tls) ? undefined : new Error("its certificate has no name of the BackendTLSPolicy"),
+        hasName(certificate, tls)
+          ? undefined
+          : new Error("its certificate has none of the names that the BackendTLSPolicy expects"),
     },
   };
 }

@@ -142,7 +142,7 @@ describe("createProviderStore()", () => {
   const documents: readonly (readonly [string, (issuer: string) => unknown, RegExp])[] = [
     ["another issuer", (issuer) => ({ issuer: `${issuer}/` }), /names the issuer "http:.*\/", not "http:/],
     ["no URL of keys", (issuer) => ({ issuer, jwks_uri: "file:///keys" }), /no valid jwks_uri/],
-    ["no key set", (issuer) => ({ issuer, jwks_uri: issuer }), /is no JSON Web Key Set/],
+    ["no key set", (issuer) => ({ issuer, jwks_uri: issuer }), /is not a JSON Web Key Set/],
     ["no usable key", (issuer) => ({ issuer, jwks_uri: issuer, keys: [{ kty: "oct", k: "AA" }] }), /no public key/],
     ["too many keys", (issuer) => ({ issuer, jwks_uri: issuer, keys: Array(257).fill(one) }), /more than 256 keys/],
     ["too many bytes", () => "x".repeat(2 ** 20), /has more than 1048576 bytes/],

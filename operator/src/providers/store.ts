@@ -1,18 +1,20 @@
 // Fetches the keys of identity providers, and keeps them fresh.
 //
 // Envoy's `remote_jwks` caches keys in the route table, so it would lose them at any edit, and refuse valid tokens
-// while the provider is down. Instead each replica fetches the keys and sends them inline, and the leader saves the
-// last good ones for starts and outages. Filters share a fetch only if URLs, Service and CA are equal, or a tenant
-// could supply another's keys. A filter belongs to no class, so the address limits of all classes apply together.
+// while the provider is down. Instead, each replica fetches the keys and sends them inline, and the leader saves the
+// last known good keys for restarts and outages. Filters share a fetch only if their URLs, Service and CA are equal;
+// otherwise one tenant could supply another's keys. A filter belongs to no class, so the address restrictions of all
+// classes apply together.
 //
-// Until there are keys, Envoy gets a public key whose private key nobody has. Without the provider, it would take its
-// tokens for none, which an `optional` filter admits. While no operator runs, Envoys keep keys of any age.
+// Until there are keys, Envoy gets a public key whose private key nobody has. If the provider were left out instead,
+// Envoy would treat its tokens as absent, and an `optional` filter would admit them. While no operator runs, Envoys
+// keep their keys however old they are.
 //
-// Keys are parsed on the thread that serves all tenants, so each namespace has a share of providers and fetches. The
-// share follows from the objects alone, so `check` can report it and all replicas agree. With a token bucket, no status
+// Keys are parsed on the thread that serves all tenants, so each namespace has a quota of providers and fetches. The
+// quota depends only on the objects, so `check` can report it and all replicas agree. With a token bucket, no status
 // could show the pause, and a shared provider would let one namespace empty another's bucket. A worker thread would
-// still share the CPU. A higher minimum of `refreshInterval` would invalidate stored filters, and not limit retries. An
-// edit of a provider is fetched at once, and only the API server limits such edits.
+// still share the CPU. A higher minimum for `refreshInterval` would invalidate stored filters, and would not limit
+// retries. An edited provider is fetched at once, and only the API server limits the rate of such edits.
 import { setImmediate as nextTick } from "node:timers/promises";
 import type { WantedProvider, ProviderState } from "../core/ir/index.ts";
 import {
@@ -56,8 +58,8 @@ export type ProviderStore = {
   readonly isWanted: (id: string) => boolean;
   readonly state: (wanted: WantedProvider) => ProviderState;
   /**
-   * Returns a provider's keys when Envoy has met a token with an unknown key. It fetches them first, unless it did so a
-   * moment ago. The result is empty if that fetch has failed, and undefined if no provider has this id.
+   * Returns a provider's keys when Envoy has seen a token with an unknown key ID. It fetches them first, unless it did
+   * so a moment ago. The result is empty if that fetch has failed, and undefined if no provider has this id.
    */
   readonly fetchKeys: (id: string) => Promise<string | undefined>;
   /** Calls `listener` when a state may have changed. Returns a function that unsubscribes. */
@@ -77,7 +79,9 @@ type Job = FetchJob & {
   attempts: number;
   readonly stopped: AbortSignal;
   readonly tried: PromiseWithResolvers<void>;
-  /** The last fetch that a token has asked for. `done` is resolved by the next attempt that starts. */
+  /**
+   * The last fetch that a token with an unknown key has triggered. `done` is resolved by the next attempt that starts.
+   */
   demand?: { readonly atMs: number; readonly done: PromiseWithResolvers<void> };
 };
 
@@ -193,7 +197,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     const job = jobs.get(id);
     if (job === undefined) return undefined;
     const pauseMs = Math.max(demandPauseMs, job.wanted.minPauseMs ?? 0);
-    // A provider that fails needs no extra fetch, since it is already retried as often as it allows.
+    // A failing provider needs no extra fetch, since it is already retried as often as is allowed.
     if (job.outcome?.failure === undefined && Math.abs(nowMs() - (job.demand?.atMs ?? -Infinity)) >= pauseMs) {
       job.demand = { atMs: nowMs(), done: Promise.withResolvers() };
       store.wake(id);

@@ -23,7 +23,7 @@ export function buildEndpoints({ cluster, addresses }: Endpoints, settings: Sett
   if (unusable.length === 0) return { encoded, problems: [] };
   const violations = unusable.map(({ address, port }) => ({
     path: "",
-    message: `${address}:${port} is no IP address and port`,
+    message: `${address}:${port} is not an IP address and port`,
   }));
   return { encoded, problems: [{ type: "endpoint", resource: cluster, effect: "left-out", violations }] };
 }

@@ -56,7 +56,7 @@ function chainViolations(chain: ListenerChain, { hasSecret }: ChainContext): rea
   const details: ProblemDetail[] = [];
   const badName = chain.serverNames.find((name) => !/^(\*\.)?[^*]+$/.test(name));
   if (badName !== undefined) {
-    details.push({ path: "filter_chain_match", message: `${JSON.stringify(badName)} is no server name` });
+    details.push({ path: "filter_chain_match", message: `${JSON.stringify(badName)} is not a valid server name` });
   }
   if (chain.tls !== undefined && !chain.tls.certificates.some(hasSecret)) {
     details.push({ path: "transport_socket", message: "there is no usable certificate" });

@@ -62,8 +62,8 @@ export async function isPublished(
 }
 
 /**
- * Publishes a package. Returns false if npm has the version already, and only hides it while it scans the package for
- * malware. `untilPublished` then finds out whether that is the same package.
+ * Publishes a package. Returns false if npm already has the version but hides it during its malware scan.
+ * `untilPublished` then finds out whether that is the same package.
  */
 export async function publishPackage(folder: string, file: string, options: readonly string[]): Promise<boolean> {
   try {

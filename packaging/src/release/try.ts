@@ -10,7 +10,8 @@ export type TryOptions = { readonly folder: string; readonly context: string; re
 const attempts = 60;
 
 export async function tryRelease({ folder, context, registry }: TryOptions): Promise<void> {
-  if (!isLoopback(registry)) throw new ReleaseError(`--registry ${registry}: an untried image goes only to localhost`);
+  if (!isLoopback(registry))
+    throw new ReleaseError(`--registry ${registry}: an untested image may be pushed only to localhost`);
   const kubectl = (...args: readonly string[]) => run(["kubectl", `--context=${context}`, ...args]);
   const release = readRelease(folder);
   const image = await pushReleasedImage(folder, release, registry);

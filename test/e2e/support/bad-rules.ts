@@ -145,12 +145,12 @@ export const badFilters: readonly BadFilter[] = [
   {
     name: "a field of a message spelled wrong",
     filter: headerMutation("bad", "responseMutation: []"),
-    says: /spec\.typedConfig\.mutations\.responseMutation: is no field of envoy\.[\w.]+Mutations/,
+    says: /spec\.typedConfig\.mutations\.responseMutation: is not a field of envoy\.[\w.]+Mutations/,
   },
   {
     name: "a field in the middle spelled wrong, in snake_case",
     filter: headerMutation("bad", "request_mutations: [{append: {heder: {key: x-a, value: v}}}]"),
-    says: /spec\.typedConfig\.mutations\.request_mutations\[0\]\.append\.heder: is no field/,
+    says: /spec\.typedConfig\.mutations\.request_mutations\[0\]\.append\.heder: is not a field/,
   },
   {
     name: "a value of another type",

@@ -190,7 +190,8 @@ notes:
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "HTTPRoute far rules: differs, it uses objects or header commands of Envoy Gateway, so the new Gateway serves the copy far-gatewright:
     edit that too when you edit this route"
-  - "BackendTrafficPolicy checked healthCheck: decide, healthCheck is left out: Envoy sees no pods of a Service with routingType: Service"
+  - "BackendTrafficPolicy checked healthCheck: decide, healthCheck is left out: with routingType: Service, Envoy connects to the cluster IP
+    and does not see single pods"
   - "BackendTrafficPolicy checked backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add
     a route"
   - "EnvoyProxy proxy backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add a route"
@@ -208,14 +209,14 @@ notes:
   - "BackendTrafficPolicy checked timeout.http.maxConnectionDuration: same, maxConnectionAge"
   - "BackendTrafficPolicy pods routingType: same, routeTo"
   - "BackendTrafficPolicy pods loadBalancer.type: same, loadBalancing.algorithm"
-  - "BackendTrafficPolicy pods loadBalancer.backendUtilization: differs, only the reports in responses count, with fixed periods, and
-    clients get Endpoint-Load-Metrics too"
-  - "BackendTrafficPolicy pods http2.connectionKeepalive: differs, http2; only interval and timeout count"
+  - "BackendTrafficPolicy pods loadBalancer.backendUtilization: differs, only the load reports in responses are used, with fixed periods,
+    and clients get Endpoint-Load-Metrics too"
+  - "BackendTrafficPolicy pods http2.connectionKeepalive: differs, http2; only interval and timeout are imported"
   - "ClientTrafficPolicy clients proxyProtocol.forwardProtoConfig.httpsDestinationPorts: same, clients.httpsPorts"
   - "ClientTrafficPolicy clients proxyProtocol.forwardProtoConfig.httpDestinationPorts: differs, all other ports have the scheme of their
     listener"
   - "ClientTrafficPolicy clients connection.connectionLimit.value: same, clients.maxConnections"
-  - "ClientTrafficPolicy clients http2.connectionKeepalive: differs, clients.http2; only interval and timeout count"
+  - "ClientTrafficPolicy clients http2.connectionKeepalive: differs, clients.http2; only interval and timeout are imported"
   - "ClientTrafficPolicy clients tls.session.resumption.stateless: differs, clients.tls.sessionResumption; both tickets and IDs resume
     sessions, unless the port verifies client certificates"
   - "ClientTrafficPolicy clients tls.fingerprints: same, clients.tlsFingerprints"

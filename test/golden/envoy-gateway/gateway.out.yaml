@@ -155,7 +155,7 @@ script: >
 notes:
   - "EnvoyProxy proxy annotations: differs, external-dns.alpha.kubernetes.io/hostname is left out, since the old load balancer still has
     that name or address"
-  - "Gateway web addresses: differs, the old Gateway has these addresses, so the new one gets others"
+  - "Gateway web addresses: differs, the old Gateway still uses these addresses, so the new Gateway gets different ones"
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
   - "SecurityPolicy office replaced: decided, SecurityPolicy shop/db replaces it for its listener; until you decide, these requests must
     pass both; decision: except"

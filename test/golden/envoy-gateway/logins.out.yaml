@@ -265,8 +265,8 @@ notes:
   - "SecurityPolicy server extAuth.http.path: same, ext_authz"
   - "SecurityPolicy server extAuth.http.headersToBackend[]: differs, ext_authz; the backend never gets the client's own value"
   - "SecurityPolicy server extAuth.failOpen: same, ext_authz"
-  - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users log in again once, and only browsers get 302, others 401. Set-Cookie has
-    other names and comes with Cache-Control, and backends get no Cookie of the login"
+  - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users must log in once more. Only browsers get 302; other clients get 401.
+    Set-Cookie has different names and comes with Cache-Control, and the login's cookies are removed from the Cookie header for backends"
   - "SecurityPolicy sso oidc.clientID: same, oidc"
   - "SecurityPolicy sso oidc.clientSecret.name: same, oidc"
   - "SecurityPolicy sso oidc.clientSecret.group: same, oidc"

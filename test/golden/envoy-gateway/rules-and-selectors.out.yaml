@@ -157,8 +157,8 @@ notes:
     input"
   - "SecurityPolicy sso targetSelectors[].matchLabels: same, targetSelectors for routes, and targetRefs for the Gateways and ListenerSets of
     the input"
-  - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users log in again once, and only browsers get 302, others 401. Set-Cookie has
-    other names and comes with Cache-Control, and backends get no Cookie of the login"
+  - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users must log in once more. Only browsers get 302; other clients get 401.
+    Set-Cookie has different names and comes with Cache-Control, and the login's cookies are removed from the Cookie header for backends"
   - "SecurityPolicy sso oidc.clientIDRef.name: same, oidc"
   - "SecurityPolicy sso oidc.clientIDRef.group: same, oidc"
   - "SecurityPolicy sso oidc.clientIDRef.kind: same, oidc"

@@ -338,11 +338,11 @@ notes:
   - "BackendTrafficPolicy upload backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add a
     route"
   - "BackendTrafficPolicy all compressor[].type: differs, compression; Envoy prefers Brotli, uses Zstd only if it knows the length, and
-    passes Accept-Encoding on. Its own refusals get no Vary"
+    passes Accept-Encoding on. Envoy's own error responses get no Vary"
   - "BackendTrafficPolicy all compressor[].brotli: differs, the library's default settings apply"
   - "BackendTrafficPolicy all retry.numRetries: same, routeDefaults of the Gateway"
   - "BackendTrafficPolicy all retry.retryOn.triggers[]: decide, failed connections are always retried, and resets only for safe methods"
-  - "BackendTrafficPolicy all loadBalancer.type: differs, loadBalancing; keys may move to other pods once"
+  - "BackendTrafficPolicy all loadBalancer.type: differs, loadBalancing; hash keys may move to other pods once, at the migration"
   - "BackendTrafficPolicy all loadBalancer.consistentHash: differs, loadBalancing.hashBy; a cookie with a ttl becomes a session, whose
     Set-Cookie has another value and Gatewright's attributes"
   - "BackendTrafficPolicy all healthCheck.active.type: decide, healthCheck; unhealthy endpoints get no requests, even if all are unhealthy"
@@ -355,19 +355,19 @@ notes:
   - "BackendTrafficPolicy upload timeout.http.requestTimeout: same, routeDefaults of the Gateway"
   - "BackendTrafficPolicy upload timeout.http.streamIdleTimeout: same, idleTimeout for a route, and clients.streamIdleTimeout for a Gateway"
   - "BackendTrafficPolicy upload timeout.tcp.connectTimeout: same, connectTimeout"
-  - "BackendTrafficPolicy upload requestBuffer.limit: differs, buffer; WebSockets still work. A 413 has another text, and comes before an
-    injected fault"
-  - "BackendTrafficPolicy upload requestBuffer.mode: differs, buffer; WebSockets still work. A 413 has another text, and comes before an
+  - "BackendTrafficPolicy upload requestBuffer.limit: differs, buffer; WebSockets still work. A 413 has a different body, and comes before
+    an injected fault"
+  - "BackendTrafficPolicy upload requestBuffer.mode: differs, buffer; WebSockets still work. A 413 has a different body, and comes before an
     injected fault"
   - "BackendTrafficPolicy upload rateLimit.local.rules[].limit.requests: differs, a local limit; the typed form sets no X-RateLimit-*
     headers"
   - "BackendTrafficPolicy upload rateLimit.local.rules[].limit.unit: same, a rate limit"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].clientSelectors[].headers[].name: same, a rate limit"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].clientSelectors[].headers[].type: same, a rate limit"
-  - "BackendTrafficPolicy upload rateLimit.global.rules[].limit.requests: differs, a global limit, which needs the Helm value rateLimit; the
-    hosts of a rule share its count"
+  - "BackendTrafficPolicy upload rateLimit.global.rules[].limit.requests: differs, a global limit, which needs the Helm value rateLimit; all
+    hosts of a rule share one counter"
   - "BackendTrafficPolicy upload rateLimit.global.rules[].limit.unit: same, a rate limit"
-  - "EnvoyExtensionPolicy code lua[].inline: decide, lua; the script is copied, runs in a sandbox after all guards, and answers 500 if it
+  - "EnvoyExtensionPolicy code lua[].inline: decide, lua; the script is copied, runs in a sandbox after all guards, and returns 500 if it
     raises an error"
   - "EnvoyExtensionPolicy code extProc[].backendRefs[].name: same, backendRef"
   - "EnvoyExtensionPolicy code extProc[].backendRefs[].port: same, backendRef"

@@ -276,6 +276,6 @@ problems:
     effect: left-out
     violations:
       - path: ""
-        message: not-an-address:8000 is no IP address and port
+        message: not-an-address:8000 is not an IP address and port
       - path: ""
-        message: 192.0.2.4:0 is no IP address and port
+        message: 192.0.2.4:0 is not an IP address and port

@@ -161,7 +161,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   }
 
   /**
-   * Asks for a kind's own path to confirm that it is missing, since a starting server lists fewer kinds than it has.
+   * Requests a kind's own path to confirm that it is missing, since a starting server lists fewer kinds than it has.
    */
   async function confirmMissing(name: KindName): Promise<ServedKind | string | undefined> {
     if (isBuiltIn(name)) return offeredBuiltIn(name);

@@ -9,7 +9,7 @@ import { type FieldPlace, type OptionalField, optionalFields } from "../../core/
 export type FieldReading = {
   /** Reads changed CRDs. Resolves to whether the result has changed. Rejects if a request fails. */
   readonly look: (signal: AbortSignal) => Promise<boolean>;
-  /** Marks the CRDs as changed. */
+  /** Marks the CRDs as changed, so that they are read again. */
   readonly doubt: () => void;
   readonly absent: () => ReadonlySet<OptionalField>;
 };

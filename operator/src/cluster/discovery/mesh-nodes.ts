@@ -21,7 +21,7 @@ export function certificateOf({ metadata, spec }: Pod): "own" | "shared" | undef
 
 export type MeshPod = {
   readonly node: string;
-  /** What the pod is for. An `earlier proxy` is of an earlier release, and does not answer the capture test. */
+  /** What the pod is for. An `earlier proxy` belongs to an earlier release, and does not answer the capture test. */
   readonly role: "test" | "proxy" | "earlier proxy";
   readonly isReady: boolean;
   /** When the pod's readiness last changed. */

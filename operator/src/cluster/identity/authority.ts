@@ -31,7 +31,10 @@ export type Subject = {
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 
-/** Clocks differ, so a certificate is valid from earlier on: by an hour for each day that it lasts, from 5 minutes to 6 hours. */
+/**
+ * How far a certificate's start of validity is backdated to allow for clock skew: an hour for each day of its lifetime,
+ * but at least 5 minutes and at most 6 hours.
+ */
 export const backdatingOf = (durationMs: number): number => Math.min(Math.max(durationMs / 24, 300_000), 6 * 3_600_000);
 
 export const lifetimeFrom = (now: number, durationMs: number): Lifetime => ({
@@ -40,8 +43,8 @@ export const lifetimeFrom = (now: number, durationMs: number): Lifetime => ({
 });
 
 /**
- * The term of a certificate that `authority` renews after `share` of its lifetime. One that ends with that CA is never
- * too old, since a new one would last no longer.
+ * The period during which a certificate needs no renewal: `share` of its lifetime. A certificate that expires together
+ * with `authority` is never due, since a new one would last no longer.
  */
 export function renewalTermOf(pem: string, share: number, authority: string): Term {
   const term = termOf(pem, share);
@@ -98,8 +101,8 @@ export async function signCertificate(
   const certificate = await X509CertificateGenerator.create(
     {
       notBefore: lifetime.notBefore,
-      // The certificate expires with its CA at the latest. With a later date it would stop working with the CA all the
-      // same, but would be renewed too late.
+      // The certificate expires with its CA at the latest. With a later date it would still stop working when the CA
+      // expires, but would be renewed too late.
       notAfter: new Date(Math.min(lifetime.notAfter.getTime(), issuer.notAfter.getTime())),
       serialNumber: serialNumber(),
       subject: [{ CN: [subject.commonName] }],

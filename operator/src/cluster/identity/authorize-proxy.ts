@@ -8,8 +8,8 @@ export type ConnectingProxy = {
 };
 
 /**
- * Maps an Envoy to the configuration that it names in `node.cluster`, if its certificate was issued for that one. All
- * Envoys with the same configuration share its state.
+ * Maps an Envoy to the configuration that it names in `node.cluster`, if its certificate was issued for that
+ * configuration. All Envoys with the same configuration share its state.
  */
 export function authorizeProxy({
   nodeCluster,

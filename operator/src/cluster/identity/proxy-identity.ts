@@ -41,7 +41,9 @@ export async function proxySecretData(
   return { ...believed, "tls.crt": toBase64(pair.certificate), "tls.key": toBase64(pair.privateKey.reveal()) };
 }
 
-/** The term of what `proxySecretData` has returned. The first of its CAs is the one that signs. */
+/**
+ * The period during which the result of `proxySecretData` needs no renewal. The first of its CAs is the one that signs.
+ */
 export const proxyTermOf = (data: SecretData): Term =>
   renewalTermOf(fromBase64(data["tls.crt"] ?? ""), renewAt, fromBase64(data["ca.crt"] ?? ""));
 

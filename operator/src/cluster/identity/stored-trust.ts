@@ -117,8 +117,8 @@ export async function openStoredTrust(
   }
 
   /**
-   * Replaces a CA of ours that is not valid, as after an old backup was restored, before it signs anything. If that
-   * fails, the leader tries again.
+   * Replaces a CA of ours that is not valid, such as one from an old backup, before it signs anything. If that fails,
+   * the leader tries again.
    */
   async function withValidAuthority(read: Read): Promise<Read> {
     if (!read.isOurs || isValidAt(read.trust.authority.certificate, now())) return read;
@@ -158,7 +158,7 @@ export async function openStoredTrust(
     return { trust: reading.trust, version: secret.metadata.resourceVersion, isOurs: carriesOurLabel(secret) };
   }
 
-  /** A CA that is not valid now, as that of an old backup, does not replace one that is. */
+  /** A CA that is not valid now, such as one from an old backup, does not replace a valid one. */
   function readUpdate(secret: ObservedSecret): Read | string {
     const read = readSecret(secret);
     if (typeof read === "string" || !isValidAt(trust.authority.certificate, now())) return read;
@@ -217,7 +217,7 @@ export async function openStoredTrust(
       logger.warn({ secret: `${namespace}/${secretName}`, failure: apiFailure(answer) }, "the CA cannot be renewed");
   }
 
-  /** Logs each problem with the dates of an admin's CA once. */
+  /** Logs each problem with the validity period of an admin's CA once. */
   function warnOfDates(): void {
     if (isOurs) return;
     const { certificate } = trust.authority;
@@ -245,7 +245,7 @@ export async function openStoredTrust(
     damage: () => damage,
     mend: async (mayWrite) => (mayWrite && damage?.isOurs === true ? await storeAgain(damage) : undefined),
     renew: async (mayWrite) => {
-      // Time alone can make a refused Secret the better one.
+      // A Secret that we refused earlier can become the better one just because time has passed.
       const read = damage?.secret && readUpdate(damage.secret);
       if (typeof read === "object") {
         damage = undefined;

@@ -34,7 +34,8 @@ export async function renewTrust(trust: Trust, now: number, durationMs = authori
   const next = trust.next && isValidAt(trust.next.certificate, now) ? trust.next : undefined;
   const create = () => createAuthority(lifetimeFrom(now, durationMs));
   if (!isValidAt(authority.certificate, now)) {
-    // An old backup, a long pause or a wrong clock. It may be this clock that is wrong, so no CA loses its trust.
+    // The cause is an old backup, a long pause or a wrong clock. Since our own clock may be the wrong one, all CAs stay
+    // trusted.
     const successor = next ?? (await create());
     const bundle = [...new Set([successor.certificate, ...certificatesIn(trust.bundle)])].join("");
     return { authority: successor, bundle };

@@ -49,8 +49,8 @@ export const proxyFolders = { configFolder: ownFolders.config, secretFolder: own
 const heapShare = 0.85;
 
 /**
- * A LimitRange or an autoscaler can give a pod another limit than we ask for. So the pod tells Envoy its real limit,
- * under this runtime key.
+ * A LimitRange or an autoscaler can give a pod a different memory limit than we request. So the pod passes its real
+ * limit to Envoy, under this runtime key.
  */
 export const containerMemory = { runtimeKey: "gatewright.container_memory_bytes", heapShare } as const;
 

@@ -1,6 +1,7 @@
-// We create these pods with the operator's rights, so only a class can add containers, volumes and a cloud role. Its
-// Gateways may then not choose image, environment or nodes, or their owners could run code with those rights.
-// Kubernetes' whole types would make the CRD nearly too large for `kubectl apply`, so rarer fields need a patch.
+// We create these pods with the operator's permissions, so only a class can add containers, volumes and a cloud role.
+// Its Gateways may then not choose image, environment or nodes, or their owners could run code with those permissions.
+// Embedding Kubernetes' full types would make the CRD almost too large for `kubectl apply`, so rarer fields need a
+// patch.
 import type { Container } from "@gatewright/crd-types/core/v1";
 import type { FurtherContainer, Proxy } from "../../core/ir/index.ts";
 import { imageUser, needsRoot, unprivileged } from "./security.ts";
@@ -29,7 +30,7 @@ export function furtherContainers(proxy: Proxy): readonly Container[] {
       },
       securityContext: {
         ...unprivileged(securityContext?.runAsUser === 0),
-        // Kubernetes rejects a privileged container that may not escalate.
+        // Kubernetes rejects a privileged container with `allowPrivilegeEscalation: false`.
         ...(securityContext?.privileged === true && { allowPrivilegeEscalation: true }),
         ...(needsRoot(proxy) && { runAsUser: imageUser, runAsGroup: imageUser }),
         ...securityContext,

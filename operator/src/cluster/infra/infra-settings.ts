@@ -9,7 +9,10 @@ export type InfraSettings = {
    * refers to.
    */
   readonly files: Readonly<Record<string, string>>;
-  /** Further files of the ConfigMap, in base64. Envoy opens them while it runs, so a change replaces no pod. */
+  /**
+   * Further files of the ConfigMap, in base64. Envoy opens them while it runs, so changing them does not replace the
+   * pods.
+   */
   readonly binaryFiles?: Readonly<Record<string, string>>;
   /** Labels for all objects and pods. Any other label of the same key takes precedence. */
   readonly commonLabels?: Readonly<Record<string, string>> | undefined;
@@ -18,7 +21,7 @@ export type InfraSettings = {
   readonly identity: Readonly<Record<string, string>>;
   /** Envoy's image if MeshConfig names none. */
   readonly image?: string;
-  /** Set if the platform gives each pod a user, and rejects pods that name one. */
+  /** Set if the platform assigns a user ID to each pod, and rejects pods that set one. */
   readonly assignsUsers?: boolean;
   /** The settings of the agent beside Envoy. Undefined if the pods have none. */
   readonly agent?: AgentSettings;

@@ -23,8 +23,8 @@ export async function keepInternal(
   const external = addresses.filter(({ routability }) => routability === "").length;
   const isInternal = external === 0;
   const hasLostField = !isInternal && external === addresses.length && internalAt.startsWith(`${proxy.uid}/`);
-  // Finds out whether the CRD has dropped `routability`. We take its loss for a user's edit only if the Gateway's
-  // generation has changed and the CRD still has the field.
+  // Finds out whether the CRD has dropped `routability`. The missing field counts as a user's edit only if the
+  // Gateway's generation has changed and the CRD still has the field.
   const isDropped =
     hasLostField && (dropped !== undefined || internalAt === generation || !(await crdHasRoutability()));
   if (!isInternal && !isDropped) return proxy;

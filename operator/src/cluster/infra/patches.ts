@@ -17,7 +17,10 @@ const workloadWith = (spec: object) => ({ spec: { template: { spec } } });
 export const patchedPod = (spec: object, { deployment: { kind = "Deployment", patches } }: Proxy): unknown =>
   podIn(patched(workloadWith(spec), kind, patches));
 
-/** One patch serves all Gateways of a class, so it may change a port that this one lacks. Only a name adds a port. */
+/**
+ * One patch serves all Gateways of a class, so it may change a port that this Gateway lacks. Such an entry is dropped,
+ * unless it has a name, in which case it adds the port.
+ */
 function withoutStrayPorts(service: unknown): unknown {
   const ports = listOf(fieldAt(service, "spec", "ports")).filter((port) => fieldOf(port, "name") !== undefined);
   return mergePatch(service, { spec: { ports } });

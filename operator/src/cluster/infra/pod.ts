@@ -67,8 +67,8 @@ const podAnnotations = (proxy: Proxy, { files, agent }: InfraSettings) => ({
 });
 
 /**
- * What the bootstrap has gained since earlier releases. None of it is a reason to end the connections of running Envoys,
- * so it does not count as a change: they get it when their pods are next replaced.
+ * What has been added to the bootstrap since earlier releases. None of it justifies ending the connections of running
+ * Envoys, so it does not count as a change: Envoys get it when their pods are next replaced.
  */
 const improvements = [
   // Since 0.6.0, the probe port reads a PROXY header.
@@ -156,7 +156,7 @@ function envoy(proxy: Proxy, { agent }: PodSettings): Container {
     env: [
       field("POD_NAME", "metadata.name"),
       field("POD_NAMESPACE", "metadata.namespace"),
-      // If the container has no limit, this gives the node's memory.
+      // If the container has no memory limit, this yields the node's allocatable memory.
       { name: "GATEWRIGHT_MEMORY_LIMIT", valueFrom: { resourceFieldRef: { resource: "limits.memory" } } },
       // Started as root, the entrypoint of Envoy's other images would try to change to another user.
       ...Object.entries({ ...(needsRoot(proxy) && { ENVOY_UID: "0" }), ...deployment.env }).map(([name, value]) => ({

@@ -28,7 +28,7 @@ type IPFamily = "IPv4" | "IPv6";
 
 /** The facts about the cluster on which the Services of a Gateway depend. */
 export type ServiceSurroundings = {
-  /** `spec` of an existing Service in the Gateway's namespace, by name. */
+  /** The `spec` of an existing Service in the Gateway's namespace, by name. */
   readonly standing?: (name: string) => ServiceSpec | undefined;
   /** The first IP family of Services that do not specify one. Default: IPv4. */
   readonly clusterFamily?: IPFamily;

@@ -15,15 +15,18 @@ export type Scope = { readonly namespace: string; readonly name?: string };
 export type CatchUpOptions = {
   /** The only objects that matter. Default: all. */
   readonly scopes?: readonly Scope[] | undefined;
-  /** If there are too many objects to compare, it suffices that the watch has reached this resourceVersion. */
+  /** If there are too many objects to compare, it is enough for the watch to have reached this resourceVersion. */
   readonly enough?: string | undefined;
-  /** A resourceVersion of another kind in the same etcd. A list that is older proves nothing. */
+  /** A resourceVersion of another kind in the same etcd. A list that is older than this proves nothing. */
   readonly notBefore?: string | undefined;
-  /** The same of a kind that may have an etcd of its own. A list that stays older counts after a few seconds. */
+  /**
+   * Like `notBefore`, for a kind that may be in a separate etcd. A list that stays older is accepted after a few
+   * seconds.
+   */
   readonly likelyNotBefore?: string | undefined;
 };
 
-/** The list and watch that is to catch up. */
+/** The list-watch that has to catch up. */
 export type Follower = {
   /** The last reported resourceVersion of each object. */
   readonly known: ReadonlyMap<string, string>;
@@ -58,13 +61,14 @@ export const fewObjects = 100;
 const maxScopes = 20;
 /** With more objects, we wait for a bookmark instead. That takes a second or two, but costs the same for any number. */
 const maxCompared = 500;
-/** How long a watch that works may take to bring what the list has shown. */
+/** How long a healthy watch may take to deliver what the list has shown. */
 const headStartMs = 50;
-/** How long it may take to bring a write to the marker. */
+/** How long a healthy watch may take to deliver a write to the marker. */
 const markMs = 500;
 /**
- * The times of the second watch. Our list makes the cache of its API server ask etcd for its progress, so the first
- * bookmark usually suffices. If the watch reaches another API server, that one hears from etcd only every few seconds.
+ * The durations of the second watch. Our list makes the API server's cache ask etcd for its progress, so the first
+ * bookmark usually suffices. If the watch reaches a different API server, that one hears from etcd only every few
+ * seconds.
  */
 const besideSeconds = [3, 5];
 
@@ -73,7 +77,7 @@ type Listed = { readonly kind: "listed"; readonly page: Page; readonly version: 
 export function createCatchUp(follower: Follower): CatchUp {
   const { known, position, clock, closed } = follower;
   const waiters = new Set<(failure?: Failure) => void>();
-  /** Whether the last list stayed older than `likelyNotBefore`, so that waiting for the next one would be in vain. */
+  /** Whether the last list stayed older than `likelyNotBefore`, so that waiting for the next one would be pointless. */
   let isApart = false;
 
   /** Waits until a condition holds, an attempt fails, or the action that `start` begins is over. */
@@ -116,7 +120,7 @@ export function createCatchUp(follower: Follower): CatchUp {
     };
   }
 
-  /** Resolves with false if lists must decide. */
+  /** Confirms by a write to the marker. Resolves with false if we have to compare lists instead. */
   async function confirmByMark(): Promise<boolean> {
     const before = position();
     const mark = before === undefined ? undefined : await follower.mark();
@@ -155,7 +159,7 @@ export function createCatchUp(follower: Follower): CatchUp {
         await pause(pauseMs, closed, clock);
         continue;
       }
-      // A list of all objects may have followed the restore meanwhile.
+      // A full list may have caught up with the restore of etcd meanwhile.
       if (isBehind(own) && !isOlder(follower.newest(), own)) follower.onRewind();
       if (isBehind(own) || isBehind(wanted.notBefore))
         return { kind: "refused", message: "the API server's list is older than changes that it has sent" };
@@ -173,7 +177,8 @@ export function createCatchUp(follower: Follower): CatchUp {
     follower.onListed(version);
     const hasPassed = () => isOlder(position(), version) === false;
     const listed = new Map(page.objects.map((object) => [keyOfRaw(object), object.metadata.resourceVersion]));
-    // The comparison is stronger than the position: it also fails if etcd was restored, and we have not noticed yet.
+    // Comparing objects is stricter than comparing the position: it also fails if etcd was restored and we have not
+    // noticed yet.
     const isDone = page.isLast ? compare(listed, version, scope) : hasPassed;
     if (page.isLast) await until(isDone, (over) => clock.after(headStartMs, over));
     return await pursue(isDone, hasPassed);
@@ -186,7 +191,7 @@ export function createCatchUp(follower: Follower): CatchUp {
       if (position() === undefined) follower.listAgain();
       const failure = await until(isListed);
       if (failure !== undefined) return failure;
-      // A comparison needs only events, but the position of an idle kind needs a bookmark.
+      // A comparison needs only events, but the position of an idle kind advances only with a bookmark.
       if (seconds === undefined || (isDone === hasPassed && !follower.sendsBookmarks())) break;
       await until(() => isDone() || hasPassed(), beside(seconds));
     }

@@ -291,7 +291,7 @@ describe("connectToCluster()", function () {
         reachable,
       );
       const misnamed = await check(configOf({ token: "first" }, clusterOf({ "tls-server-name": "other.example" })));
-      assert.match(misnamed.kind === "unreachable" ? misnamed.message : "", /its certificate is for other names/);
+      assert.match(misnamed.kind === "unreachable" ? misnamed.message : "", /its certificate is for other hostnames/);
       const unsafe = { server: address, "insecure-skip-tls-verify": true };
       assert.deepEqual(await check(configOf({ token: "first" }, unsafe)), reachable);
       assert.deepEqual(await check(configOf(undefined, unsafe)), refused(address));

@@ -98,6 +98,6 @@ function versionOf(body: unknown): string {
 
 function hint(status: number): string {
   if (status === 401) return " (the token or client certificate is invalid or has expired)";
-  if (status === 403) return " (the user or service account lacks the right to do this)";
+  if (status === 403) return " (the user or service account lacks the permission to do this)";
   return "";
 }

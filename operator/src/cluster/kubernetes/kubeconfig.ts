@@ -108,6 +108,6 @@ function faultOfUser(user: Chosen["user"]): string | undefined {
   if (user.exec && user.authProvider) return "has both exec and auth-provider";
   if (user.exec && !user.exec.command) return "has a plugin without a command";
   if (!user.as && [uid, ...groups, ...Object.keys(extra)].some(Boolean))
-    return "impersonates (as-…) a uid, groups or extra fields, but has no user name (as)";
+    return "impersonates a uid, groups or extra fields (as-…), but has no user name (as)";
   return undefined;
 }

@@ -50,7 +50,7 @@ export type ListWatchState = {
   readonly listedVersion?: string;
   /** The newest resourceVersion that any list or event has had. Only a restore of etcd lowers it. */
   readonly newestVersion?: string | undefined;
-  /** Set while the watch cannot continue, and a new list is not complete yet. */
+  /** Set from when the watch cannot continue until a new list is complete. */
   readonly isListingAgain?: true;
   readonly objects: number;
   /** How many lists were started. More than one means that a watch could not continue. */
@@ -67,8 +67,9 @@ export type ListWatch = {
   /** Keys of all known objects. */
   readonly keys: () => Iterable<string>;
   /**
-   * Makes the next list report an object, even if it is unchanged or absent. Call it for what you have learnt from a
-   * response: if a restore of etcd undoes a write that the watch has missed, the list would find no difference.
+   * Makes the next list report an object, even if it is unchanged or absent. Call it for each object that you know from
+   * a response: if a restore of etcd undoes a write that the watch has missed, the list would otherwise find no
+   * difference.
    */
   readonly doubt: (key: string) => void;
   /** Continues with another path for the same objects: another version of the API. */

@@ -29,7 +29,7 @@ const listTimeoutMs = 60_000;
 /** A watch that ends within this time without any event counts as a failure. */
 const shortMs = 5_000;
 const catchUpTimeoutMs = 10_000;
-/** How long after its time a watch may still send or end. */
+/** How long after its timeout a watch may still send events or end. */
 const overtimeMs = 5_000;
 /**
  * After this many failures to get a page, the list starts again: a server may reject the continue token of another
@@ -48,8 +48,8 @@ const maxRetryAfterMs = 60_000;
  * Reports all objects of a kind and their changes until it is closed: reads the list, then watches. If a watch cannot
  * continue, it compares a new list with the last known state and reports only the differences, deletions included.
  *
- * Only a watch that has ended on time is continued. After any other end, etcd may have been restored from a backup, and
- * the API server would accept our resourceVersion although it now stands for another history.
+ * A watch is resumed only if it ended at its timeout. After any other end, etcd may have been restored from a backup,
+ * and the API server would accept our resourceVersion although it now stands for another history.
  */
 export function createListWatch(options: ListWatchOptions): ListWatch {
   const { api, name, selectors, logger, clock = systemClock, random = Math.random } = options;
@@ -75,7 +75,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   let lateLists = 0;
   /** Whether a second watch can expect a bookmark. Kubernetes promises none. */
   let sendsBookmarks = true;
-  /** The position that a second watch has reached, whose events the first one must not repeat. */
+  /** The position that a second watch has reached. The first watch must not repeat the events up to there. */
   let ahead: string | undefined;
   let listedVersion: string | undefined;
   let lastLineMs = Number.NEGATIVE_INFINITY;
@@ -146,11 +146,14 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       pageFailures = 0;
       lastPageMs = now();
       if (isOlder(resourceVersion(), floor)) {
-        // Also if the next list is new enough: a restored etcd may have overtaken us by then.
+        // Do this even if the next list is new enough: a restored etcd may have passed our version by then.
         forget();
         const pauseMs = latePausesMs[lateLists++];
         if (pauseMs !== undefined) return { kind: "late", pauseMs };
-        logger.info({}, `${name}: the API server has gone back to an earlier state, listing again`);
+        logger.info(
+          {},
+          `${name}: the API server has gone back to an earlier state, as after a restore of etcd; listing again`,
+        );
         newest = undefined;
       }
       [floor, lateLists] = [undefined, 0];
@@ -200,7 +203,10 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     return { kind: "ended" };
   }
 
-  /** The first watch goes on meanwhile, because only its end tells whether the server's history is still the same. */
+  /**
+   * Opens a second watch. The first one keeps running, because only the way it ends tells whether the server's history
+   * is still the same.
+   */
   async function watchBeside(seconds: number, signal: AbortSignal): Promise<void> {
     const listsBefore = lists;
     let hadBookmark = false;
@@ -233,7 +239,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     });
   }
 
-  /** Takes an event of a watch, unless the other watch has brought it already, which has `reached` that version. */
+  /** Processes an event of a watch, unless the other watch has already `reached` that version and delivered it. */
   function take(event: WatchEvent, reached: string | undefined): void {
     if (event.kind === "unreadable") throw new Interruption(event);
     if (event.kind === "error") throw new Interruption(answered(event.response));
@@ -327,7 +333,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     if (position === undefined) return times.excuse();
     const limitMs = times.cut(ageMs, Math.min(ageMs, now() - lastLineMs));
     if (limitMs !== undefined)
-      logger.info({}, `${name}: watches break after ${Math.round(limitMs / 1_000)} s, so they now end earlier`);
+      logger.info({}, `${name}: watches break after ${Math.round(limitMs / 1_000)} s, so their timeout is now shorter`);
   }
 
   /**
@@ -413,7 +419,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       return {
         isListed: listedVersion !== undefined,
         ...(listedVersion !== undefined && { listedVersion, ...(position === undefined && { isListingAgain: true }) }),
-        // Without lists, we would not learn of a restore.
+        // Only a list can reveal a restore of etcd.
         newestVersion: trouble?.kind === "forbidden" || trouble?.kind === "missing" ? undefined : newest,
         objects: known.size,
         lists,

@@ -1,4 +1,4 @@
-// A watch keeps the order of writes. So when it brings a write of our own, it has brought all earlier ones of that
+// A watch delivers writes in order. So once it delivers a write of our own, it has delivered all earlier writes of that
 // kind, however many objects the kind has.
 import { randomUUID } from "node:crypto";
 import { isSuccess } from "./api-failure.ts";

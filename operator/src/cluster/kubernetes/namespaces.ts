@@ -67,7 +67,10 @@ type Kind = {
 /** The state of one namespace. In the phase `forbidden` it is still being listed, but nothing waits for it. */
 type Member = { phase: "listing" | "forbidden" | "watched"; cancelGrace?: () => void };
 
-/** Follows the namespaces that are named or have a label. Their objects are read with the rights of each namespace. */
+/**
+ * Follows the namespaces that are named or have a label. Their objects are read with the permissions that each
+ * namespace grants.
+ */
 export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces {
   const { api, logger, own, names, label, clock = systemClock } = options;
   const kinds = new Set<Kind>();
@@ -133,7 +136,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     member.cancelGrace ??= clock.after(forbiddenGraceMs, () => {
       logger.warn(
         { namespace, failure: failure()?.message },
-        `namespace ${namespace} is not watched until a RoleBinding there gives the operator its rights`,
+        `namespace ${namespace} is not watched until a RoleBinding there gives the operator its permissions`,
       );
       enter(namespace, member, "forbidden");
     });
@@ -186,7 +189,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     };
   }
 
-  /** A namespace that has taken our rights away must not hold up the others. We cannot read its routes either. */
+  /** A namespace that has revoked our permissions must not hold up the others. We cannot read its routes either. */
   async function catchUp({ watches }: Kind, wanted: CatchUpOptions = {}): Promise<Failure | undefined> {
     const failures = [...watches].map(async ([namespace, watch]) => {
       const within = wanted.scopes?.filter((scope) => scope.namespace === namespace);

@@ -5,9 +5,9 @@ export type Outcome =
   | { readonly kind: "listed" }
   /** The list is older than what we have seen, and is to be repeated. */
   | { readonly kind: "late"; readonly pauseMs: number }
-  /** The server has ended the watch on time. */
+  /** The server has ended the watch at its timeout. */
   | { readonly kind: "ended" }
-  /** The watch has ended early, or has outlasted its time. */
+  /** The watch has ended early, or has run past its timeout. */
   | { readonly kind: "untimely" }
   /** The server no longer has the requested resourceVersion or page. */
   | { readonly kind: "expired" }
@@ -15,7 +15,7 @@ export type Outcome =
   | { readonly kind: "unreadable" | "unreachable"; readonly message: string }
   | { readonly kind: "failed"; readonly error: unknown };
 
-/** Thrown from within to end a watch. */
+/** Thrown inside a watch's callback to end that watch. */
 export class Interruption extends Error {
   readonly outcome: Outcome;
   constructor(outcome: Outcome) {

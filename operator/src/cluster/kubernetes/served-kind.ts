@@ -12,6 +12,9 @@ export type ServedKinds = {
   readonly served: () => ReadonlyMap<KindName, ServedKind>;
   /** Returns a function that unsubscribes. */
   readonly onChange: (listener: () => void) => () => void;
-  /** Tells of a kind whose CRD has changed, several times, since the API server lags behind its CRDs. */
+  /**
+   * Calls the listener for a kind whose CRD has changed. It does so several times, since the API server lags behind its
+   * CRDs.
+   */
   readonly onRedefined?: (listener: (kind: KindName, at: ServedKind) => void) => () => void;
 };

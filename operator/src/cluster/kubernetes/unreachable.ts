@@ -14,7 +14,7 @@ const explanations: Readonly<Record<string, string>> = {
   HPE_INVALID_CONSTANT: "not an HTTP response: is it an https address?",
   CERT_HAS_EXPIRED: "its certificate has expired",
   CERT_NOT_YET_VALID: "its certificate is not valid yet: is the clock right?",
-  ERR_TLS_CERT_ALTNAME_INVALID: "its certificate is for other names",
+  ERR_TLS_CERT_ALTNAME_INVALID: "its certificate is for other hostnames",
   DEPTH_ZERO_SELF_SIGNED_CERT: "the given certificate authority (CA) did not sign its certificate",
   SELF_SIGNED_CERT_IN_CHAIN: "the given certificate authority (CA) did not sign its certificate",
   UNABLE_TO_GET_ISSUER_CERT: "the given certificate authority (CA) did not sign its certificate",

@@ -1,6 +1,6 @@
 /**
  * Whether a resourceVersion is older than another. Versions are revisions of etcd, and may be compared within a kind:
- * https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-versions. Undefined if one is no number.
+ * https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-versions. Undefined if either is not a number.
  */
 export function isOlder(version: string | undefined, other: string | undefined): boolean | undefined {
   if (!isRevision(version) || !isRevision(other)) return undefined;

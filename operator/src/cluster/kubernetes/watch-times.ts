@@ -1,14 +1,21 @@
-// A dead connection looks like a kind without changes. The only sign of life that Kubernetes promises is the end of a
-// watch, so watches are short. But starting them again is half of an idle operator's work. So where bookmarks keep
-// coming, they take that role. They do for an idle kind only if etcd reports its progress, as kubeadm sets it up.
+// Chooses the timeouts of watches. A dead connection looks the same as a kind without changes. The only sign of life
+// that Kubernetes promises is the end of a watch, so watches are short. But restarting them is half of an idle
+// operator's work. So where bookmarks keep coming, they serve as the sign of life, and watches are long. An idle kind
+// gets bookmarks only if etcd sends progress notifications, as kubeadm configures it.
 export type WatchTimes = {
-  /** How long the next watch should last. Only a small kind risks a long one, since a missing bookmark costs a list. */
+  /**
+   * How long the next watch should last. Only a kind with few objects gets a long watch, since a missing bookmark costs
+   * a new list.
+   */
   readonly nextSeconds: (isSmall: boolean) => number;
-  /** Call it when a watch has ended on time, and say whether a bookmark has advanced it. */
+  /** Call it when a watch has ended at its timeout, and say whether a bookmark has advanced it. */
   readonly ended: (hadBookmark: boolean) => void;
-  /** Call it when a watch has not ended on time. Returns the time that it was allowed, if that was the same before. */
+  /**
+   * Call it when a watch has been cut off. Returns how long it was allowed to last, if the previous one was cut off
+   * after the same time.
+   */
   readonly cut: (ageMs: number, idleMs: number) => number | undefined;
-  /** Call it when the API server is away, which explains the last cut. */
+  /** Call it when the API server is unavailable, which explains why the last watch was cut off. */
   readonly excuse: () => void;
 };
 
@@ -17,15 +24,20 @@ export const shortSeconds = 48;
 export const longSeconds = 240;
 /** How often the API server sends a bookmark, if it does. */
 export const bookmarkSeconds = 60;
-/** So many watches in a row must have brought a bookmark. */
+/** This many watches in a row must have received a bookmark. */
 export const trialWatches = 2;
-/** An earlier cut is an accident, and no proxy's timeout. */
+/** A watch that is cut off sooner than this was hit by an accident, and not by a proxy's timeout. */
 const minLimitMs = 7_000;
 const sameLimitMs = 1_000;
-/** How long a cut counts. The next longer watch may be cut again, which costs a list. */
+/**
+ * How long we remember that a watch was cut off. After that, a longer watch may be cut off again, which costs a list.
+ */
 const holdMs = { once: 10 * 60_000, repeated: 24 * 3_600_000 };
 
-/** Chooses the times of one kind's watches. After a cut, they end before a proxy could cut them again. */
+/**
+ * Chooses the timeouts of one kind's watches. After a watch is cut off, later ones end before a proxy could cut them
+ * off again.
+ */
 export function createWatchTimes(now: () => number): WatchTimes {
   let last: { readonly limitMs: number; readonly untilMs: number; readonly isRepeated: boolean } | undefined;
   let withBookmarks = 0;

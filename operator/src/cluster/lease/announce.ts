@@ -7,8 +7,8 @@ import { released } from "./lease-spec.ts";
 type Options = Pick<LeaderElectionOptions, "api" | "namespace" | "name" | "controllerName" | "watched" | "now">;
 
 /**
- * Creates the Lease without a holder, unless it exists. Other operators then know that the namespace is this one's,
- * before it joins the election. A failure is left to the election, which reports it.
+ * Creates the Lease without a holder, unless it exists. Other operators then know that the namespace belongs to this
+ * operator, before it joins the election. Failures are ignored here, since the election reports them.
  */
 export async function announce({ api, namespace, name, controllerName, watched, now }: Options): Promise<void> {
   const spec = released(undefined, now());

@@ -162,7 +162,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     if (holder !== toldHolder)
       lead.warn(
         { holder, controllerName },
-        `an operator in namespace ${lease.metadata.namespace} has the same controller name, ${controllerName}, and leads: this operator writes nothing until that one terminates. To run both, give each its own --controller-name`,
+        `an operator in namespace ${lease.metadata.namespace} has the same controller name, ${controllerName}, and is the leader: this operator writes nothing until that one terminates. To run both, give each its own --controller-name`,
       );
     toldHolder = holder;
   }

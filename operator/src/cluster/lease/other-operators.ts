@@ -29,8 +29,8 @@ export type OtherOperators = {
   /** Whether the Leases have been listed, or listing them failed although the API server is reachable. */
   readonly isKnown: () => boolean;
   /**
-   * The Lease of an operator in another namespace that leads for the same controller name. Both would write for the
-   * same Gateways.
+   * The Lease of an operator in another namespace that leads for the same controller name. Both operators would write
+   * to the same Gateways.
    */
   readonly namesake: () => Lease | undefined;
   /** Whether another operator runs, or has run, in a namespace. */

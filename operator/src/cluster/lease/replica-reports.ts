@@ -16,13 +16,15 @@ export type ReplicaReportsOptions = {
 /** Stores this replica's report, and returns the stored reports of all replicas by their names. */
 export type ExchangeReports = (own: string) => Promise<ReadonlyMap<string, string>>;
 
-/** These Leases lack our label `managed-by`, because operators take each Lease with that label for another operator's. */
+/**
+ * These Leases lack our label `managed-by`, because operators treat each Lease with that label as another operator's.
+ */
 const label = "gatewright.dev/replica";
 const reportAnnotation = "gatewright.dev/report";
 
 /**
- * Lets replicas tell each other something every few seconds, through a Lease for each. Nothing watches these Leases, so
- * a report causes no work in the loop. They are listed each time, because a watch can fall silent unnoticed.
+ * Lets replicas exchange reports every few seconds, through one Lease for each replica. Nothing watches these Leases,
+ * so a report causes no work in the reconcile loop. They are listed each time, because a watch can go silent unnoticed.
  */
 export function createReportExchange(options: ReplicaReportsOptions): ExchangeReports {
   const { api, namespace, replica, podUid, controllerName } = options;

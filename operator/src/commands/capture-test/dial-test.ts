@@ -1,10 +1,11 @@
 // Tests from a pod whether its node enforces mTLS.
 //
-// A bridge or a network plugin can deliver packets past netfilter, and `gatewright node` in the host's network would
-// not take that way. The pod dials only what its node's report names, so who asks for results cannot aim it. Each
-// replica asks for them, since a pushed report would reach one, and readiness is a single bit for all policies. Reports
-// are plain HTTP: a forged one can falsify a status or hasten a step, but opens no port. The test is a sample of one
-// pod for each port.
+// The test needs a pod: a bridge or a network plugin can deliver a pod's packets without passing netfilter, and
+// `gatewright node`, which runs in the host's network, would not take that path. The pod dials only the targets in its
+// node's report, so a caller cannot choose them. Each replica of the operator polls for the results, since a pushed
+// report would reach only one replica, and readiness is a single bit for all policies. Reports are plain HTTP: a forged
+// one can falsify a status or speed up a step of enrolment, but cannot open a port. The test samples one pod for each
+// port.
 import { connect } from "node:net";
 import {
   type DialTarget,

@@ -1,11 +1,12 @@
-// Some network plugins replace a Service's address before nftables sees it, and the captures then match nothing. The
-// test's Service has no endpoints, and Envoy's onward connection is led back to this pod, so the test covers replies
-// too. Readiness carries the result, so the pod needs no access to the API server. The test only reports: no rule can
-// refuse what it never sees.
+// Tests from a pod whether its node captures connections to Services. Some network plugins replace a Service's address
+// before nftables sees it, so our rules match nothing. The test's Service has no endpoints, and Envoy's upstream
+// connection is redirected back to this pod, so the test covers replies too. The result is the pod's readiness, so the
+// pod needs no access to the API server. The test can only report a failure: nftables cannot refuse traffic that it
+// never sees.
 //
-// The node's own pod cannot test this, since it is in the host's network, and a namespace of its own would need
-// `SYS_ADMIN`. Reading a plugin's configuration works only for known plugins, and by counters, a Service that nobody
-// calls looks like one that is bypassed.
+// The mesh's own pod cannot run this test, since it is in the host's network, and creating a network namespace would
+// need `SYS_ADMIN`. Reading a plugin's configuration works only for known plugins. Packet counters cannot tell an
+// unused Service from a bypassed one.
 import { lookup } from "node:dns/promises";
 import { get } from "node:http";
 import { reportPath } from "../../core/ir/index.ts";
@@ -46,7 +47,7 @@ export async function runCaptureTest({
       // The name is looked up again only after a failure, so that a passing test does not depend on DNS.
       if (address === undefined || problem !== undefined) ({ address } = await lookup(service));
     } catch (error) {
-      if (address === undefined) return `the Service of the test cannot be resolved: ${messageOf(error)}`;
+      if (address === undefined) return `the name of the test's Service cannot be resolved: ${messageOf(error)}`;
     }
     return await request(address, port);
   }

@@ -13,7 +13,7 @@ export const withOperatorAccess = (command: Command): Command =>
     .option("--ads-name <host>", "host name of the operator's xDS server", `gatewright.${rootNamespace}.svc`)
     .option(
       "--ads-host <host>",
-      "connect to this host or IP address instead; the certificate must still have --ads-name",
+      "connect to this host or IP address instead; the server's certificate must still match --ads-name",
     )
     .option("--ads-port <port>", "port of the operator's xDS server", port, 18_000)
     .option("--identity-folder <dir>", "the folder with tls.crt, tls.key and ca.crt", "/etc/gatewright/identity");

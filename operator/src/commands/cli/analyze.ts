@@ -4,13 +4,13 @@ import type { AnalyzeOptions } from "./run-analyze.ts";
 
 export function analyzeCommand(io: Io, finish: Finish): Command {
   return new Command("analyze")
-    .description("List the dynamic modules that an upgrade of Envoy would break. It fetches them, and runs none.")
+    .description("List the dynamic modules that an upgrade of Envoy would break. The modules are fetched, but not run.")
     .argument("<file...>", "files or folders with TrafficExtensions, MeshConfigs and pull secrets; - is standard input")
     .requiredOption("--envoy-version <version>", "the version to upgrade to, such as 1.41")
     .addOption(
       new Option(
         "--architecture <name>",
-        "the proxies' processor (default: the MeshConfig's, else this machine's)",
+        "the proxies' CPU architecture (default: the MeshConfig's, else this machine's)",
       ).choices(["amd64", "arm64"]),
     )
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"))

@@ -2,7 +2,10 @@ import { latestDefaults } from "@gatewright/crd-types/internal";
 import { assumedDefaults, lacksClass } from "../../inspect/overview/index.ts";
 import type { ReviewOptions, Version } from "../../inspect/review/index.ts";
 
-/** Runs a review. If it had to assume the defaults, and the latest ones give another result, a note says so. */
+/**
+ * Runs a review. If the review had to assume the class's defaults, and the latest defaults give a different result,
+ * adds a note that says so.
+ */
 export function notingDefaults<
   Versions extends readonly Version[],
   Result extends { readonly notes: readonly string[] },
@@ -21,7 +24,10 @@ export function notingDefaults<
     : { ...result, notes: [...result.notes, assumedDefaults] };
 }
 
-/** Without the latest defaults, whatever they would reorder or refuse has a warning, except for a default Gateway. */
+/**
+ * Whether the latest defaults could change the result. Under older defaults, anything that the latest would reorder or
+ * reject gets a warning; only a default Gateway does not.
+ */
 const mayDiffer = ({ changes, configuration: { statuses } }: Version): boolean =>
   changes.some(({ object }) => object?.kind === "Gateway" && object.spec.defaultScope === "All") ||
   [...statuses.keys()].some((key) => statuses.get(key)?.problems?.some(({ isWarning }) => isWarning));

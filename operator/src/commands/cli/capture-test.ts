@@ -16,11 +16,14 @@ export function captureTestCommand(io: Io, finish: Finish): Command {
     .description("Test whether the mesh captures the requests of this pod. The charts run it on each node.")
     .requiredOption("--service <host>", "the --test-service of `gatewright node`")
     .addOption(
-      new Option("--port <port>", "the --health-port of `gatewright node`; /readyz has the result on the same port")
+      new Option(
+        "--port <port>",
+        "the --health-port of `gatewright node`; this pod serves its result at /readyz on the same port",
+      )
         .argParser(wholeNumber(1, 65_535))
         .default(15_020),
     )
-    .option("--node-address <ip>", "an address of the node, which says what to dial in order to test mTLS")
+    .option("--node-address <ip>", "an IP address of the node; the node reports which pods to dial for the mTLS test")
     .addOption(logLevelOption())
     .addOption(logFormatOption())
     .addHelpText("after", "\nExit codes: 0 stopped by a signal, 2 could not run.\n")

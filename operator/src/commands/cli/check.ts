@@ -27,7 +27,7 @@ export function checkCommand(io: Io, finish: Finish): Command {
     .addOption(
       new Option(
         "--kubernetes-version <version>",
-        "release of Kubernetes, such as 1.36; determines the served versions of its kinds",
+        "Kubernetes version of the cluster, such as 1.36; decides which API versions are served",
       )
         .argParser(kubernetesMinor)
         .default(minors.newest, `1.${minors.newest}`),

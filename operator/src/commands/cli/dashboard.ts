@@ -13,7 +13,7 @@ type Options = {
 
 export function dashboardCommand(io: Io, finish: Finish): Command {
   return new Command("dashboard")
-    .description("Open the read-only dashboard of a cluster's operator, with your own rights.")
+    .description("Open the read-only dashboard of a cluster's operator, with your own RBAC permissions.")
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG")
     .option("--context <name>", "the kubeconfig's context (default: its current one)")
     .addOption(operatorNamespaceOption())

@@ -21,17 +21,20 @@ export function diffCommand(io: Io, finish: Finish): Command {
     .description("Show which requests two versions of manifests treat differently.")
     .argument("[old]", "the earlier manifests: a file or a folder; - is standard input")
     .argument("[new]", "the later manifests")
-    .option("--old <path>", "a further file or folder of the earlier version; can be repeated", collect)
-    .option("--new <path>", "a further file or folder of the later version; can be repeated", collect)
+    .option("--old <path>", "another file or folder of the earlier version; can be repeated", collect)
+    .option("--new <path>", "another file or folder of the later version; can be repeated", collect)
     .addOption(
       new Option(
         "--fail-on <kinds>",
-        `what makes the exit code 1: ${failureKinds.join(", ")} (default: any)`,
+        `the kinds of change that give exit code 1: ${failureKinds.join(", ")} (default: any)`,
       ).argParser(parseKinds),
     )
     .option("--all", "also show unusual requests, and all details of a long report", false)
-    .option("--max-classes <number>", "the most classes of requests to show", wholeNumber(1, 1_000_000), 100);
-  return addReviewOptions(command, "take the cluster of this kubeconfig context as old, and apply new to it on paper")
+    .option("--max-classes <number>", "the maximum number of request classes to show", wholeNumber(1, 1_000_000), 100);
+  return addReviewOptions(
+    command,
+    "compare the cluster of this kubeconfig context with the result of applying the new manifests; nothing is applied",
+  )
     .addHelpText("after", examples)
     .action(async (first: string | undefined, second: string | undefined, options: DiffOptions) => {
       const { runDiff } = await import("./run-review.ts");

@@ -23,8 +23,9 @@ export async function explainLive(options: SourceOptions, io: Io): Promise<Expla
     const own = envoys.filter(({ object }) =>
       isMesh ? object.kind === "Nodes" : gateways.includes(`${object.namespace}/${object.name}`),
     );
-    // The operator's explanation already leaves out an object that an Envoy has rejected. It can be wrong only for
-    // Envoys that are behind, or that have rejected a resource for which no object is blamed.
+    // The operator's explanation already leaves out objects that an Envoy has rejected. So it can be wrong only for
+    // Envoys that have an outdated configuration, or that rejected a resource which the operator could not trace to an
+    // object.
     const stale = own.filter(
       ({ state, rejected }) => state === "behind" || state === "disconnected" || rejected.some(({ object }) => !object),
     );
@@ -35,7 +36,7 @@ export async function explainLive(options: SourceOptions, io: Io): Promise<Expla
       ),
       ...stale.map(
         ({ name }) =>
-          `${name === "" ? "No Envoy is connected; one that runs" : `Envoy ${name} is not up to date, and`} may serve an older configuration.`,
+          `${name === "" ? "No Envoy is connected; a running Envoy" : `Envoy ${name} is not up to date, and`} may serve an older configuration.`,
       ),
     ]);
     const isDoubtful = stale.length > 0 && answer.certainty !== "unknown";
@@ -53,7 +54,7 @@ export async function explainLive(options: SourceOptions, io: Io): Promise<Expla
       const lost = answer.lost.slice(0, maxLost);
       const limit =
         maxLost === Infinity && answer.moreLost > 0
-          ? [`The operator lists at most ${lost.length} routes that lose.`]
+          ? [`The operator lists at most ${lost.length} of the routes that do not get the request.`]
           : [];
       return {
         ...answer,
@@ -64,7 +65,7 @@ export async function explainLive(options: SourceOptions, io: Io): Promise<Expla
     },
     ports: [],
     notes: [
-      `Answered by the operator with the rights of ${client.user}.`,
+      `Answered by the operator with the permissions of ${client.user}.`,
       ...(client.version === productVersion()
         ? []
         : [

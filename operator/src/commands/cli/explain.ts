@@ -18,19 +18,22 @@ export function explainCommand(io: Io, finish: Finish): Command {
     .option("--sni <name>", "the TLS server name (default: the URL's host)")
     .option("--from <address>", "the IP address that the connection comes from")
     .addOption(
-      new Option("--from-namespace <namespace>", "a pod of this namespace calls a Service").conflicts("gateway"),
+      new Option(
+        "--from-namespace <namespace>",
+        "explain a mesh request, from a pod in this namespace to a Service",
+      ).conflicts("gateway"),
     )
-    .option("-g, --gateway <namespace/name>", "the Gateway, if several have the port", objectName)
+    .option("-g, --gateway <namespace/name>", "the Gateway to use, if several listen on the port", objectName)
     .optionsGroup("Tests:")
     .option(
       "--expect <outcome>",
-      "namespace/route[/rule], Service/namespace/name, a status of Envoy, or none; can be repeated",
+      "the expected result: namespace/route[/rule], Service/namespace/name, a status that Envoy returns, or none; can be repeated",
       collect,
     )
     .option("--requests <file>", "instead of a question: a file of requests and expectations, or an access log")
     .option(
       "--old, --before <path>",
-      "list requests that these earlier manifests answer differently; can be repeated",
+      "list the requests that these earlier manifests handle differently; can be repeated",
       collect,
     )
     .addOption(
@@ -51,13 +54,13 @@ export function explainCommand(io: Io, finish: Finish): Command {
       "for --send: where Envoy listens on loopback (default: 127.0.0.1, the URL's port)",
     )
     .optionsGroup("A cluster instead of files:")
-    .option("--context <name>", "read the cluster of this kubeconfig context with your rights")
-    .option("--live", "ask the operator what Envoys serve now; needs its dashboard")
+    .option("--context <name>", "read the cluster of this kubeconfig context with your permissions")
+    .option("--live", "ask the operator what the Envoys serve now; its dashboard must be enabled")
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG")
-    .option("--operator-namespace <namespace>", "where the operator runs", rootNamespace)
+    .option("--operator-namespace <namespace>", "the operator's namespace", rootNamespace)
     .optionsGroup("Options:")
     .option("-n, --namespace <namespace>", "the namespace of the object")
-    .option("--all", "list all routes that lose", false)
+    .option("--all", "list all routes that do not get the request", false)
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"))
     .addOption(classOption())
     .addOption(defaultsOption().conflicts("live"))

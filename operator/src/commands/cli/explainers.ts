@@ -46,7 +46,7 @@ export async function explainFiles(paths: readonly string[], options: SourceOpti
   const manifests = await readManifests(paths, options, io);
   if (manifests.kind === "unreadable") throw new ExplainError(manifests.message);
   const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatProblem);
-  // The default GatewayClass is always added, so fewer than two objects means that the files gave none.
+  // The default GatewayClass is always added, so with fewer than two objects the files contained none.
   if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
   const open = (defaults: DefaultsName | undefined) =>
     translate(

@@ -8,10 +8,21 @@ export function exposureCommand(io: Io, finish: Finish): Command {
   const command = new Command("exposure")
     .description("List every host, path and port that is served, with its backends and guards.")
     .argument("[file...]", "files or folders to read; - is standard input")
-    .option("--allow <file>", "a YAML list of the URLs that may be open; anything else that is open fails")
+    .option(
+      "--allow <file>",
+      "a YAML list of the URLs that may be reached without a guard; any other such URL gives exit code 1",
+    )
     .option("--strict", "with several Gateways, an entry of --allow counts only if it names its Gateway")
-    .option("--max-classes <number>", "the most classes of requests to show", wholeNumber(1, 1_000_000), 50_000);
-  return addReviewOptions(command, "read the cluster of this kubeconfig context with your rights, instead of files")
+    .option(
+      "--max-classes <number>",
+      "the maximum number of request classes to show",
+      wholeNumber(1, 1_000_000),
+      50_000,
+    );
+  return addReviewOptions(
+    command,
+    "read the cluster of this kubeconfig context with your permissions, instead of files",
+  )
     .addHelpText("after", examples)
     .action(async (paths: string[], options: ExposureOptions) => {
       const { runExposure } = await import("./run-review.ts");

@@ -6,8 +6,8 @@ import { exitCodes, type Finish, type Io } from "./io.ts";
 
 export function fetchModuleCommand(io: Io, finish: Finish): Command {
   return withOperatorAccess(new Command("fetch-module"))
-    .description("Copy a module from the operator. The pod that tries a module runs it.")
-    .requiredOption("--sha256 <hash>", "the hash of the file")
+    .description("Copy a module from the operator. Module trial pods run this command.")
+    .requiredOption("--sha256 <hash>", "the SHA-256 hash of the module's file")
     .requiredOption("--out, --output <file>", "where to write it")
     .addHelpText("after", "\nExit codes: 0 written, 2 could not run.\n")
     .action(async (options: FetchModuleOptions) => {

@@ -20,7 +20,7 @@ export function importCommand(io: Io, finish: Finish): Command {
       "--out <dir>",
       "write or update this folder (default: objects to standard output, report to standard error)",
     )
-    .option("--class <name>", "import only this IngressClass or GatewayClass (default: all of the source)")
+    .option("--class <name>", "import only this IngressClass or GatewayClass (default: all classes in the input)")
     .option(
       "--host <host>",
       "import only this host, and those already in the folder; can be repeated",
@@ -31,11 +31,19 @@ export function importCommand(io: Io, finish: Finish): Command {
         .choices(["standard", "experimental"])
         .default("experimental"),
     )
-    .option("--tidy", "prefer plain prefixes to case-insensitive and open-ended matches", false)
+    .option(
+      "--tidy",
+      "write plain prefix matches, in place of the case-insensitive regexes that reproduce nginx",
+      false,
+    )
     .option("--decisions <file>", "the answers to the report's questions (default: <dir>/decisions.txt)")
     .option("--check", "write nothing, and fail if the folder is out of date", false)
-    .option("--prove", "send requests through a local Envoy, and compare the answers with those of nginx", false)
-    .addOption(new Option("--log <file>", "also replay this access log of the controller").implies({ prove: true }))
+    .option(
+      "--prove",
+      "send requests through a local Envoy, and compare the responses with those that nginx would give",
+      false,
+    )
+    .addOption(new Option("--log <file>", "also replay this access log of ingress-nginx").implies({ prove: true }))
     .addOption(
       new Option("--against <url>", "also send GET requests to the old controller; once for http, once for https")
         .argParser(repeated(httpUrl))

@@ -27,7 +27,10 @@ export type Manifests =
   | {
       readonly kind: "read";
       readonly changes: readonly Change[];
-      /** Whether the files have no class of ours. `changes` always has one. */
+      /**
+       * Whether the files lack a Gatewright GatewayClass. `changes` has one in any case, because a default class is
+       * added.
+       */
       readonly lacksClass: boolean;
       readonly problems: readonly Problem[];
       readonly place: RowContext["place"];

@@ -31,7 +31,7 @@ export function moduleCommand(io: Io, finish: Finish): Command {
   command
     .command("init")
     .description("Write a working module with a test.")
-    .argument("<folder>", "a new or empty folder; it names the module")
+    .argument("<folder>", "a new or empty folder; the module is named after it")
     .addOption(new Option("-l, --language <name>", "its language").choices(["rust", "go", "c"]).default("rust"))
     .action((folder: string, { language }: { readonly language: string }) =>
       run(async ({ initModule }) => {
@@ -43,7 +43,7 @@ export function moduleCommand(io: Io, finish: Finish): Command {
     );
   command
     .command("test")
-    .description("Load a module in an Envoy of its own, and send requests through it.")
+    .description("Load a module in a separate Envoy, and send requests through it.")
     .argument("<file>", "a shared library, or a .wasm file")
     .addOption(extensionOption())
     .option("--requests <file>", "what to send and expect (default: requests.yaml beside the module)")
@@ -56,16 +56,19 @@ export function moduleCommand(io: Io, finish: Finish): Command {
     .command("push")
     .description("Push a module as an OCI image with your Docker credentials, and print its TrafficExtension.")
     .argument("<image>", "registry/repository:tag")
-    .argument("<file...>", "a shared library for each processor, or a .wasm file")
+    .argument("<file...>", "a shared library for each CPU architecture, or a .wasm file")
     .addOption(extensionOption())
     .option(
       "--envoy-version <version>",
-      "the Envoy that it was built for (default: the extension's annotation, or its ABI)",
+      "the Envoy version that the module was built for (default: the extension's annotation, or the module's ABI version)",
     )
-    .option("--ca-file <file>", "CAs of the registry in PEM, beside those of the system")
+    .option("--ca-file <file>", "a PEM file with CAs for the registry, in addition to the system's CAs")
     .option("--insecure", "allow plain HTTP and any certificate", false)
-    .option("--key <file>", "sign it with this private key, or that in env://NAME; COSIGN_PASSWORD opens it")
-    .option("--out <file>", "replace this file with the TrafficExtension in one step, and do not print it")
+    .option(
+      "--key <file>",
+      "sign the image with this private key, a file or env://NAME; COSIGN_PASSWORD decrypts the key",
+    )
+    .option("--out <file>", "write the TrafficExtension to this file atomically, instead of printing it")
     .action((image: string, files: string[], flags: Flags<Commands.PushModuleOptions>) =>
       run(async ({ pushModule }) => {
         const extension = await pushModule(image, files, { ...flags, ...shared });

@@ -49,7 +49,7 @@ export function nodeCommand(io: Io, finish: Finish): Command {
     .option("--test-service <host>", "the Service that `gatewright capture-test` calls from a pod of this node")
     .option("--ads-name <host>", "host name of the operator's xDS server", `gatewright.${rootNamespace}.svc`)
     .addOption(portOption("--ads-port", "port of the operator's xDS server", 18_000))
-    .option("--ads-socket <path>", "a Unix socket of an xDS server instead, without mTLS")
+    .option("--ads-socket <path>", "connect to an xDS server at this Unix socket instead, without mTLS")
     .option("--identity-folder <dir>", "the folder with tls.crt, tls.key and ca.crt", "/etc/gatewright/identity")
     .addOption(
       new Option(
@@ -71,7 +71,7 @@ export function nodeCommand(io: Io, finish: Finish): Command {
     .addOption(
       new Option(
         "--handover-seconds <seconds>",
-        "take over from a running process, and drain this long after handing over to the next",
+        "take over from a running process, and drain for this long after handing over to the next one",
       ).argParser(wholeNumber(0, 86_400)),
     )
     .addOption(logLevelOption())

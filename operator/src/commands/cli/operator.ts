@@ -78,7 +78,7 @@ export function operatorCommand(io: Io, finish: Finish): Command {
     .option("--identity-secret <name>", "the Secret with the CA for mTLS between operator and proxies", "gatewright-ca")
     .option(
       "--mesh-namespace <name>",
-      "the namespace of the mesh's DaemonSet, which gets its certificate there (default: none)",
+      "the namespace of the mesh's DaemonSet; the operator writes the DaemonSet's certificate there (default: none)",
     )
     .option("--proxy-image <image>", "Envoy's image, unless a MeshConfig sets one")
     .option(
@@ -86,10 +86,14 @@ export function operatorCommand(io: Io, finish: Finish): Command {
       "this operator's image, for module delivery Agent (default: no agents; proxies use the mirror)",
     )
     .option("--image-registry <registry>", "a registry with copies of the images of Envoy and the agent")
-    .option("--common-labels <name=value>", "labels for all objects that it creates, separated by commas", parseLabels)
+    .option(
+      "--common-labels <name=value>",
+      "labels for all objects that the operator creates, separated by commas",
+      parseLabels,
+    )
     .option(
       "--no-assigned-users",
-      "the platform gives pods no user, although this one runs as another than its image's",
+      "assume that the platform assigns no user IDs to pods, even if the operator does not run as its image's user",
     )
     .option(
       "--module-cache <dir>",
@@ -102,7 +106,7 @@ export function operatorCommand(io: Io, finish: Finish): Command {
     )
     .option(
       "--no-cluster-trust-bundles",
-      "behave as if the cluster had none: references to them get the reason InvalidKind",
+      "ignore the cluster's ClusterTrustBundles: references to them get the reason InvalidKind",
     )
     .addOption(logLevelOption())
     .addOption(logFormatOption())

@@ -35,7 +35,7 @@ export async function readValues(path: string | undefined, io: Io): Promise<Late
   return Object.fromEntries(
     entries.map(([name, value]) => {
       if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") return [name, value];
-      throw new OptionFileError(`${path}: ${name} must be a text, a number or a boolean`);
+      throw new OptionFileError(`${path}: ${name} must be a string, a number or a boolean`);
     }),
   );
 }

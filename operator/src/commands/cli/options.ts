@@ -1,5 +1,5 @@
-// Options that several subcommands have. A concept has the same flag in all of them. Where a command was released with
-// another flag, that stays as the option's second one, after which commander names the value.
+// Options that several subcommands share. A concept has the same flag in all of them. If a command was released with a
+// different flag, that flag stays as the option's alias. Commander names the parsed value after the alias.
 import { defaultsNames } from "@gatewright/crd-types/internal";
 import { InvalidArgumentError, Option } from "commander";
 import { logFormats, logLevels } from "../../core/lib/index.ts";
@@ -21,10 +21,14 @@ export const shortNamespaceOption = (): Option =>
   Object.assign(new Option("-n <name>", "the same as --operator-namespace"), { attributeName: () => "namespace" });
 
 export const classOption = (): Option =>
-  new Option("--gateway-class <name>", "a GatewayClass that exists without a file").default(defaultClass);
+  new Option("--gateway-class <name>", "a GatewayClass that is assumed to exist, even if no file defines it").default(
+    defaultClass,
+  );
 
 export const defaultsOption = (): Option =>
-  new Option("--defaults <name>", "the defaults of a GatewayClass that names none").choices(defaultsNames);
+  new Option("--defaults <name>", "the named defaults to assume for a GatewayClass that selects none").choices(
+    defaultsNames,
+  );
 
 export const logLevelOption = (byDefault = "info"): Option =>
   new Option("--log-level <level>", `the lowest level that is logged (default: ${byDefault})`).choices(logLevels);

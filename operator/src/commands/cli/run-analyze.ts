@@ -57,7 +57,7 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   const compatible = results.filter(({ verdict }) => verdict === "compatible").length;
   io.err(
     results.length === 0
-      ? "the files name no dynamic module\n"
+      ? "the files refer to no dynamic module\n"
       : `compatible with Envoy ${envoyVersion}: ${compatible} of ${results.length}\n`,
   );
   return compatible === results.length && problems.length === 0 ? exitCodes.ok : exitCodes.problems;

@@ -78,7 +78,10 @@ async function withEnvoy(inputs: readonly Input[], options: CheckOptions, io: Io
   return await checkWithEnvoy(inputs, options, (config) => validateConfig(envoy.path, config));
 }
 
-/** Whatever the latest defaults refuse gets a warning without them, so files without warnings need no second run. */
+/**
+ * Whether the latest defaults could change the result. Anything that they reject gets a warning under older defaults,
+ * so files without warnings need no second run.
+ */
 function dependsOnDefaults(
   inputs: readonly Input[],
   options: CheckOptions,

@@ -42,7 +42,8 @@ export type ExplainCommandOptions = SourceOptions &
     readonly output: "text" | "json";
   };
 
-const lackOfHeaders = "The log has no headers but host and user-agent; the requests are explained without others.";
+const lackOfHeaders =
+  "The log records only the headers host and user-agent, so the requests are explained without other headers.";
 
 type Run = {
   readonly options: ExplainCommandOptions;
@@ -133,7 +134,7 @@ async function open(paths: readonly string[], options: ExplainCommandOptions, io
 
 const maxLostOf = ({ all, output }: ExplainCommandOptions) => (all ? Infinity : { text: 3, json: 50 }[output]);
 
-/** The line of an access log that is the question, if it is one. */
+/** The parsed line, if the user's question is a line of an access log. */
 function loggedIn([question = ""]: readonly string[]): Logged | undefined {
   const logged = readLogLine(question.trim());
   if (logged.status !== "") return logged;
@@ -141,7 +142,10 @@ function loggedIn([question = ""]: readonly string[]): Logged | undefined {
   throw new ExplainError("pass one whole line of the access log, in the default format or as JSON with a status");
 }
 
-/** Explains a line of the access log. That needs no configuration, but with one it also shows the request's way. */
+/**
+ * Explains a line of the access log. This works without a configuration; with one, it also shows how the request is
+ * routed.
+ */
 async function runLogged(
   logged: Logged,
   paths: readonly string[],

@@ -87,7 +87,7 @@ async function sidesOf(
   io: Io,
 ): Promise<readonly [Source, Source]> {
   const { old: moreOld = [], new: moreNew = [] } = options;
-  // A single path is the side that no option names.
+  // With a single path argument, that path is whichever version, old or new, no option has named.
   const count = isCluster(options) || (paths.length === 1 && moreOld.length > 0 && moreNew.length === 0) ? 0 : 1;
   const [earlier, later] = [
     [...paths.slice(0, count), ...moreOld],
@@ -98,7 +98,7 @@ async function sidesOf(
   if (earlier.includes("-") && later.includes("-")) throw new ReviewError("only one side can be standard input");
   const inputs = await readInputs(later, io);
   if (!isCluster(options)) return readSides([await readInputs(earlier, io), inputs], settings);
-  // The cluster has the real values, from which any sample would differ.
+  // The cluster has the real values of placeholders, so a sample value would always show up as a difference.
   const files = fromInputs(inputs, { values: settings.values ?? {} });
   const cluster = await readCluster(options, io, files);
   return [fromCluster(cluster), applyTo(cluster, files)];
@@ -129,7 +129,7 @@ const withAdvice = <Result extends Pick<Diff, "gaps" | "notes">>(result: Result)
   notes: [...adviceOn(result.gaps, "--values", "--accept"), ...result.notes],
 });
 
-/** `run` resolves to whether the command has found something that fails it. */
+/** `run` resolves to true if the command has found something that gives exit code 1. */
 async function reporting(io: Io, run: () => Promise<boolean>): Promise<ExitCode> {
   try {
     return (await run()) ? exitCodes.problems : exitCodes.ok;
@@ -167,7 +167,7 @@ async function readAllowedFile(path: string, io: Io): Promise<readonly Allowed[]
   });
 }
 
-/** Also reads the Secrets and ConfigMaps that only `applied` refers to. */
+/** Reads the cluster, including the Secrets and ConfigMaps that only the objects in `applied` refer to. */
 async function readCluster(options: CommonOptions, io: Io, applied?: Source): Promise<Cluster> {
   const { connectCommand } = await import("./connect-command.ts");
   const { readSnapshot } = await import("../../inspect/explain/kubernetes/index.ts");

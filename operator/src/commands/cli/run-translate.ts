@@ -60,7 +60,7 @@ export async function translate(paths: readonly string[], options: TranslateOpti
     const { kind, showSecrets } = options;
     const output = envoyOutput(translation.xds, { gateway: gateway.key, kind, showSecrets });
     io.out(format(showSecrets ? output : withoutSecretValues(output, translation.store), options.output));
-    // The defaults change every Gateway's configuration, so the note is only for a person at a terminal.
+    // The defaults affect every Gateway's configuration, so the note would always appear. Show it only on a terminal.
     if (manifests.lacksClass && options.defaults === undefined && io.terminal) io.err(`note: ${assumedDefaults}\n`);
     return problems.some(({ isWarning }) => !isWarning) ? exitCodes.problems : exitCodes.ok;
   } finally {

@@ -34,7 +34,7 @@ function placeholdersIn({
 
 const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[a-z\d]+/g) ?? [];
 
-/** Whether a filter may have built this regular expression from the value. Escaping keeps the value's words and their order. */
+/** Whether a filter may have built this regex from the value. Escaping keeps the value's words and their order. */
 function isMadeOf(pattern: string, value: string): boolean {
   const [text, words] = [pattern.toLowerCase(), wordsOf(value)];
   let end = 0;

@@ -54,7 +54,7 @@ export function standaloneCommand(io: Io, finish: Finish): Command {
     .addOption(controllerOption())
     .option("--strict", "exit with code 1 if there are problems after reading all files", false)
     .option("--plain", "print lines instead of a table on a terminal", false)
-    .addOption(logLevelOption("warn with the table, else info"))
+    .addOption(logLevelOption("warn while the table is shown, otherwise info"))
     .addOption(logFormatOption())
     .addHelpText("after", examples)
     .action(async (paths: string[], options: Options) => finish(report(io, await run(io, paths, options))));

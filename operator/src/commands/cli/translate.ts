@@ -20,7 +20,7 @@ export function translateCommand(io: Io, finish: Finish): Command {
     .description("Print the Envoy configuration of a Gateway. Nothing is started or changed.")
     .argument("<file...>", "files or folders to read; - is standard input")
     .addOption(new Option("-o, --output <format>", "output format").choices(["yaml", "json"]).default("yaml"))
-    .addOption(new Option("-k, --kind <kind>", "only resources of this kind").choices(kinds))
+    .addOption(new Option("-k, --kind <kind>", "print only the Envoy resources of this type").choices(kinds))
     .addOption(new Option("-g, --gateway <namespace/name>", "the Gateway, if there are several").argParser(objectName))
     .option("--bind <address>", "the address of Gateways without spec.addresses", "0.0.0.0")
     .option("--show-secrets", "print private keys and other values of Secrets", false)

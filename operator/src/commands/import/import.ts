@@ -107,7 +107,7 @@ function isEveryPath({ locations }: Server, test: (location: Location) => boolea
   return served.length > 0 && served.every(test);
 }
 
-/** The hosts of which no path is served, because something that they need cannot be imported. */
+/** The hosts that serve no path, because something that they need cannot be imported. */
 export const closedHosts = ({ sites }: Imported): readonly string[] =>
   sites.flatMap(({ chosen, closed }) =>
     chosen.flatMap((server) => (isEveryPath(server, (location) => closed.has(location)) ? server.host : [])),

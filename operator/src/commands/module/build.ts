@@ -34,8 +34,8 @@ export async function readBuild(file: string): Promise<Build> {
   try {
     if (file.endsWith(".wasm")) {
       await expectWasm(file);
-      // Wasm runs on any processor. Its image is labelled amd64, because that is the platform for which Istio pulls
-      // plugins.
+      // Wasm runs on any CPU architecture. Its image is labelled amd64, because that is the platform for which Istio
+      // pulls plugins.
       return { ...content, form: "wasm", architecture: "amd64", missing: [], warnings: [] };
     }
     const { architecture, abiVersion = "", libraries, glibcMinor } = await readNativeModule(file);

@@ -1,7 +1,7 @@
-// The templates declare Envoy's ABI themselves, and must follow its changes. The SDKs have traps that show late or only
-// in a cluster: they come from Envoy's repository, that for Rust needs libclang and links a library which Envoy's image
-// lacks, and that for Go needs `GODEBUG=cgocheck=0`. The module's settings are a TrafficExtension from the start, so
-// there is no second format to learn and convert.
+// The templates declare Envoy's ABI themselves, and must follow its changes. They do not use Envoy's SDKs, whose
+// problems show up late or only in a cluster: the SDKs are fetched from Envoy's repository, the Rust SDK needs libclang
+// and links a library that Envoy's image lacks, and the Go SDK needs `GODEBUG=cgocheck=0`. The module's settings are a
+// TrafficExtension from the start, so there is no second format to learn and convert.
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { InputError } from "./input-error.ts";
@@ -13,7 +13,9 @@ const placeholder = "my-module";
 export async function initModule(folder: string, language: string): Promise<string> {
   const name = basename(resolve(folder));
   if (!/^[a-z](?:[-a-z0-9]{0,61}[a-z0-9])?$/.test(name))
-    throw new InputError(`the folder names the module, so "${name}" must be lower-case letters, digits and hyphens`);
+    throw new InputError(
+      `the module is named after its folder, so "${name}" must be lower-case letters, digits and hyphens`,
+    );
   await mkdir(folder, { recursive: true });
   if ((await readdir(folder)).some((entry) => entry !== ".git")) throw new InputError(`${folder} is not empty`);
   for (const part of ["common", language]) {

@@ -21,7 +21,7 @@ export type PushModuleOptions = ExtensionOptions & {
   readonly tell: (line: string) => void;
 };
 
-/** Pushes one build, or one for each processor. Returns the TrafficExtension that runs them, as YAML. */
+/** Pushes one build, or one for each CPU architecture. Returns the TrafficExtension that runs them, as YAML. */
 export async function pushModule(image: string, files: readonly string[], options: PushModuleOptions): Promise<string> {
   const { env, tell, caFile, insecure: isInsecure } = options;
   const { packImage, parseReference, pushImage, versionAnnotation } = await loadAuthoring();
@@ -43,8 +43,8 @@ export async function pushModule(image: string, files: readonly string[], option
 
   const { digest } = packed.root;
   tell(`pushed ${sign ? "and signed " : ""}${target}@${digest}`);
-  // The URL has the digest, so the extension keeps its code when the tag moves. For several processors, `sha256` is the
-  // image's digest, since no single file's hash fits all.
+  // The URL has the digest, so the extension keeps its code when the tag moves. For several architectures, `sha256` is
+  // the image's digest, since no single file's hash fits all.
   const source = {
     url: `oci://${target}@${digest}`,
     sha256: builds.length > 1 ? digest.replace("sha256:", "") : sha256,
@@ -74,7 +74,7 @@ function firstOf(builds: readonly Build[]): Build {
   const libraries = builds.filter(({ form }) => form === "dynamicModule");
   const processors = new Set(libraries.map(({ architecture }) => architecture));
   if (first && (!second || processors.size === builds.length)) return first;
-  throw new InputError("give one wasm plugin, or one library for each processor");
+  throw new InputError("give one wasm plugin, or one library for each CPU architecture");
 }
 
 function versionOf(builds: readonly Build[], stated: string): string {
@@ -82,6 +82,6 @@ function versionOf(builds: readonly Build[], stated: string): string {
   if (text === undefined || others.length > 0)
     throw new InputError("the files do not say which Envoy they were built for: add --envoy-version");
   const version = parseEnvoyVersion(text);
-  if (version === undefined) throw new InputError(`"${text}" is no version of Envoy, such as 1.40`);
+  if (version === undefined) throw new InputError(`"${text}" is not an Envoy version, such as 1.40`);
   return formatEnvoyVersion(version);
 }

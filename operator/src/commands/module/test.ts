@@ -46,7 +46,7 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
   if (envoy.warning !== undefined) tell(`warning: ${envoy.warning}`);
   if (extension.spec["backendRefs"]) tell("warning: the Services of backendRefs do not exist here, so calls fail");
   if (extension.spec["valuesFrom"])
-    tell("warning: valuesFrom fills nothing here; test with --extension and a file that states values");
+    tell("warning: valuesFrom has no effect in this test; pass --extension with a file that has the values inline");
   for (const warning of customImage ? [] : build.warnings) tell(`warning: ${warning}`);
 
   const failures: string[] = [];
@@ -71,7 +71,10 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
   return failures.length === 0;
 }
 
-/** A logger that tells at once what the code says, at any level. It keeps the `others`, if they are warnings or errors. */
+/**
+ * A logger that prints the module's own log lines immediately, at any level. Other warnings and errors are collected in
+ * `others`.
+ */
 function createLog(tell: (line: string) => void) {
   const log: string[] = [];
   const others: string[] = [];
@@ -90,7 +93,10 @@ function createLog(tell: (line: string) => void) {
   return { logger, log, others };
 }
 
-/** Lines without a component were written to standard error. Envoy's own lines about wasm matter only if they have a backtrace. */
+/**
+ * Whether a log line comes from the module. Lines without a component were written to standard error. Envoy's own lines
+ * about wasm count only if they have a backtrace.
+ */
 function isFromCode(fields: object, message: string): boolean {
   const component = fieldOf(fields, "component");
   if (component === "wasm") return /^envoy: (wasm log|Function: \S+ failed)/.test(message);

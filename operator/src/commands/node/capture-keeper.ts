@@ -89,7 +89,7 @@ export function createCaptureKeeper(
           formatFlag("alive", point.port, true) +
           (inEffect === undefined ? upgradeHoldRemoval : ""),
       );
-      if (problem !== undefined) logger.info({}, "the node's rules can be written again");
+      if (problem !== undefined) logger.info({}, "the node's nftables rules can be written again");
       problem = undefined;
       lapses.onWritten(startedMs, captures);
       if (!deepEqual(inEffect, captures)) onChange(captures);
@@ -102,7 +102,7 @@ export function createCaptureKeeper(
     writing ??= write()
       .catch((error: unknown) => {
         if (problem === undefined)
-          logger.error({ err: messageOf(error) }, "the node's rules cannot be written; trying again");
+          logger.error({ err: messageOf(error) }, "the node's nftables rules cannot be written; trying again");
         problem = messageOf(error);
       })
       .finally(() => (writing = undefined));
@@ -134,7 +134,7 @@ export function createCaptureKeeper(
         await removeReplyRouting(point, run);
       } else if ((await run("nft", [`list table ${stayClosedTable}`])).code !== 0)
         await expireClosed(uninstallTimeout).catch((error: unknown) =>
-          logger.error({ err: messageOf(error) }, "the node's rules cannot be written, and will not expire"),
+          logger.error({ err: messageOf(error) }, "the node's nftables rules cannot be written, and will not expire"),
         );
     },
   };

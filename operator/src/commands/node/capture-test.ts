@@ -6,8 +6,8 @@ import { jumpTo } from "./mtls-chains.ts";
 import { families, isOf, lines, openTimeout, replaceChain, table } from "./nft.ts";
 
 /**
- * What the capture test calls: the cluster IP of a Service without endpoints. The port has the number of the health
- * port, which is the same for the node and for the testing pod.
+ * What the capture test calls: the cluster IP of a Service without endpoints. Its port is the health port's number,
+ * which is the same for the node and for the testing pod.
  */
 export type TestTarget = { readonly address: string; readonly port: number };
 

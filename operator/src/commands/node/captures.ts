@@ -5,13 +5,13 @@ import { isFields } from "../../core/lib/index.ts";
 export type Chain = {
   readonly name: string;
   readonly isHttp: boolean;
-  /** Set if the chain's connections call enrolled ports with the identity of their pod. */
+  /** Set if connections of this chain use the client pod's identity when they call mTLS ports. */
   readonly identifiesPods?: true;
 };
 
 export type KnownPod = {
   readonly address: string;
-  /** Tells apart the pods that have had this address: it changes when another pod gets the address. */
+  /** Distinguishes the pods that have had this address: it changes when another pod gets the address. */
   readonly id: string;
   /** The filter chain for the consumer routes of the pod's namespace, if that has any. */
   readonly chain: Chain | undefined;

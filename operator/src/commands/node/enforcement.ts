@@ -1,5 +1,5 @@
-// Reads from the node's Envoy what the kernel has to do for mTLS. Because Envoy is the source, the kernel never lets a
-// pod through that Envoy does not know yet.
+// Reads from the node's Envoy what the kernel has to enforce for mTLS. Since the data comes from Envoy, the kernel
+// never admits a pod that Envoy does not know yet.
 import { callerFilter, closingChain, type MeshNode, receiverName } from "../../core/ir/index.ts";
 import { callerText } from "../../xds/index.ts";
 import { field, hasCallerFilter, list, socketsOf } from "./captures.ts";

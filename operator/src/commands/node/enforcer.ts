@@ -22,14 +22,15 @@ export type Enforcer = {
     readonly isEnforced: boolean;
     readonly onWritten: () => Promise<boolean>;
   }>;
-  /** Whether the kernel has rules for mTLS, or may have. */
+  /** Whether the kernel has, or may have, rules for mTLS. */
   readonly isInUse: () => boolean;
   readonly report: () => Omit<NodeReport, "isSettled">;
 };
 
 /**
- * How long the receiver still takes connections for a pod that has gone, and closes them at once. A caller may learn of
- * the pod's end later than the pod's node, and would otherwise wait for its connect timeout before it tries another pod.
+ * How long the receiver keeps accepting connections for a deleted pod, to close them at once. A caller may learn of the
+ * deletion later than the pod's node does, and would otherwise wait for its connect timeout before it tries another
+ * pod.
  */
 const formerMs = 15_000;
 
@@ -47,7 +48,7 @@ export function createEnforcer(
   let inEffect: Enforcement = wanted;
   /** What was written last. */
   let last: Enforced | undefined;
-  /** When the pod of each address has gone. */
+  /** For each address, when its pod was deleted. */
   const former = new Map<string, number>();
   const route = createReceiverRoutes(point, run);
   /**
@@ -72,7 +73,7 @@ export function createEnforcer(
    */
   async function endConnectionsTo(address: string): Promise<void> {
     await unmarkConnections(run, address, meshPort, marks.captured).catch((error: unknown) =>
-      logger.error({ address, err: messageOf(error) }, "the mTLS connections to a pod that has gone cannot be ended"),
+      logger.error({ address, err: messageOf(error) }, "cannot close the mTLS connections to a deleted pod"),
     );
   }
 
@@ -123,7 +124,7 @@ export function createEnforcer(
     isInUse: () => inEffect.kind !== "none",
     report: () => {
       if (inEffect.kind === "none") return { steps: {}, targets: [] };
-      if (inEffect.kind === "unknown") return silentReport("Envoy has not got the pods of the node");
+      if (inEffect.kind === "unknown") return silentReport("Envoy has not yet received the list of this node's pods");
       return {
         steps: inEffect.steps,
         targets: targetsOf(inEffect),

@@ -1,9 +1,10 @@
-// The rules that let connections bypass an Envoy that is gone. That this process has stopped renewing the rules is not
-// proof enough, since it may only be stalled. So a connection to the capture port must also have been refused.
+// The rules that let connections bypass an Envoy that is down. Envoy counts as down only if this process has stopped
+// renewing the rules, and a connection to the capture port has been refused. The first alone is not enough, since the
+// process may only be stalled.
 //
-// Expiry alone would refuse connections for 5 minutes after a kill. A refusal alone might be provoked by a client, to
-// switch the guards off. `tproxy` could see whether Envoy listens, but needs another kernel module. The price is that
-// the first connection after a kill is always refused.
+// Waiting for the rules to expire would refuse connections for 5 minutes after a kill. Relying on a refusal alone would
+// let a client provoke one, to switch the guards off. `tproxy` could see whether Envoy listens, but needs another
+// kernel module. The price is that the first connection after a kill is always refused.
 import type { Capture } from "./captures.ts";
 import { addSet, elementOf, type Family, openTimeout, replaceElements, table } from "./nft.ts";
 

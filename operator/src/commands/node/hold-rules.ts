@@ -1,16 +1,16 @@
 // The rules that hold the connections of new pods. A pod can connect before the kubelet has reported its address. Until
-// Envoy knows its namespace, the kernel drops its SYN packets to ports with consumer routes, and TCP sends them again.
+// Envoy knows the pod's namespace, the kernel drops its SYN packets to ports with consumer routes, and TCP retransmits
+// them.
 //
 // A node learns only of its own pods, so that a new pod updates one node, and all nodes share the rest of their
-// configuration. Until then, the pod's SYN packets to ports with consumer routes are dropped, and TCP sends them again.
-// This can delay any new pod, which is why consumer routes need the administrator's permission. Holding only while such
-// a pod starts would be too late, since the node may hear of it afterwards. A chained CNI plugin would know in time,
-// but needs write access to the host, and no pod starts while it is broken.
+// configuration. The hold can delay any new pod, which is why consumer routes need the administrator's permission.
+// Holding only while a pod with consumer routes starts would be too late, since the node may hear of it afterwards. A
+// chained CNI plugin would know in time, but needs write access to the host, and no pod starts while it is broken.
 //
-// Envoy tells clients apart only by address. A pod that reuses one shows by its MAC address or interface, and is kept
-// away from Envoy even after the hold has expired: it goes directly to a port without filters, and stays held at one
-// with filters. Connections from before a capture are reset if the port has filters. Otherwise they may last 60 s,
-// since a lost request is worse than a late route.
+// Envoy distinguishes clients only by IP address. A pod that reuses an address is recognized by its MAC address or
+// interface, and is kept away from Envoy even after the hold has expired: it connects directly to a port without
+// filters, and stays held at a port with filters. Connections that were opened before a capture are reset if the port
+// has filters. Otherwise they may last 60 s, since a lost request is worse than a route that applies late.
 import type { Capture } from "./captures.ts";
 import { addDynamicSet, addSet, deleteElements, elementOf, type Family, replaceChain, replaceElements } from "./nft.ts";
 
@@ -51,7 +51,7 @@ export const holdObjects = (family: Family): readonly string[] => {
   ];
 };
 
-/** The sets of the known pods and their traits, and the chain that learns those. */
+/** The sets of the known pods and their traits, and the chain that records the traits. */
 export function traitObjects(family: Family): readonly string[] {
   const { suffix, type } = family;
   return [

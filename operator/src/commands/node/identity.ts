@@ -9,8 +9,8 @@ export type IdentityOptions = {
   /** The certificate that all nodes share, and the operator's name. Omitted if xDS comes from a Unix socket. */
   readonly identity?: Pick<AdsIdentity, "secretFolder" | "serverName">;
   /**
-   * The pod's token, which gets the node a certificate of its own. Without it, Envoy has only the one that all nodes
-   * share.
+   * The pod's token, with which the node gets its own certificate. Without it, Envoy has only the certificate that all
+   * nodes share.
    */
   readonly tokenFile?: string;
   /** The folder for this process's files and Envoy's admin socket. Only this user can access it. */

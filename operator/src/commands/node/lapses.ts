@@ -12,8 +12,8 @@ export type Lapses = {
   /** Call it when the node gives up the captures that fail open. */
   readonly onRelease: (reason: string) => void;
   /**
-   * For a while after captures have expired, a message that says so. Captures that were given up on purpose
-   * (`onRelease`) need none, because the cause of that already keeps the node unready.
+   * For a while after captures have expired, a message that says so. Captures that were released on purpose
+   * (`onRelease`) get no message, because their cause already keeps the node unready.
    */
   readonly problem: () => string | undefined;
   /** The metrics of lapses, in Prometheus' text format. */

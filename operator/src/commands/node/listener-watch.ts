@@ -35,7 +35,8 @@ export function watchListeners(
     const readCallers = async () => (await askTwice(admin, callersPath))?.body ?? "";
     const enforcement = listeners === undefined ? undefined : await readEnforcement(listeners, readCallers);
     if (watching.signal.aborted) return;
-    // The pods' identities arrive without changing a listener's counter, so the watch reads on until all are there.
+    // The pods' identities arrive without changing a listener's counter, so the watch keeps polling until all have
+    // arrived.
     const isComplete =
       enforcement !== undefined && (enforcement.kind !== "enforced" || enforcement.pending.length === 0);
     seen = isComplete ? counted : undefined;

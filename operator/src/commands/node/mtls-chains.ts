@@ -1,5 +1,5 @@
-// The rules for mTLS are in chains of their own, which are empty while no port is enrolled. They have no hooks: the
-// table's other chains jump to them. A release without mTLS rewrites those other chains, and so also ends these rules.
+// The rules for mTLS are in separate chains, which are empty while no port is enrolled. They have no hooks: the table's
+// other chains jump to them. A release without mTLS rewrites those other chains, which disables these rules.
 import { families, table } from "./nft.ts";
 
 export const mtlsChains = {

@@ -1,11 +1,12 @@
-// In an update, both pods run (`maxSurge`), and their Envoys share the capture port. If the old pod stopped first,
-// clients would wait for the drain and the image pull, and it could not tell an update from an uninstall. The health
-// port is the lock for writing captures, and a flag in nftables tells the old process that it has a successor. The pod
-// declares its ports only on its init container, or else the scheduler would not admit a second pod. With `Closed`,
-// captures expire after SIGTERM, so that an uninstall leaves none, but never after a kill.
+// Serves a node, and hands it over during a rolling update. Both pods run for a while (`maxSurge`), and their Envoys
+// share the capture port. If the old pod stopped first, clients would wait for the drain and the image pull, and the
+// pod could not tell an update from an uninstall. The health port is the lock for writing captures, and a flag in
+// nftables tells the old process that it has a successor. The pod declares its ports only on its init container, or
+// else the scheduler would not admit a second pod. With failureMode `Closed`, captures expire after SIGTERM, so that an
+// uninstall leaves none behind; after a kill they never expire.
 //
-// After a boot, the administrator's systemd unit holds the connections to all Services. A list of only those with
-// filters would need a `hostPath`, and would be missing on a new node and stale on an old one.
+// After a boot, the administrator's systemd unit holds the connections to all Services. A list of only the Services
+// with filters would need a `hostPath`, and would be missing on a new node and stale on an old one.
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -68,8 +69,9 @@ export async function serveNode(options: ServeOptions): Promise<string | undefin
   }
 
   async function startBeside(): Promise<void> {
-    // Without the flag `owner`, the old process is of a release that removes the rules when it ends, which would break
-    // the connections of a second Envoy. So our Envoy starts only afterwards, and new connections are held in between.
+    // Without the flag `owner`, the old process belongs to a release that removes the rules when it exits, which would
+    // break the connections of a second Envoy. So our Envoy starts only afterwards, and new connections are held in
+    // between.
     if (!(await flags.has("owner"))) {
       await applyRules(run, formatUpgradeHold(await listTable(run)));
       return await writeFile(startedFile, "");

@@ -76,8 +76,9 @@ const connectionKey = ({ source, sourcePort, destination, port, replyPort }: Tra
   `${source} ${sourcePort} ${destination} ${port} ${replyPort}`;
 
 /**
- * Resets connections that are older than their routes, since clients may keep them for days: those that bypass Envoy, and those in a filter
- * chain that is no longer theirs. It waits for a connection to be idle, so that hardly any request is cut off.
+ * Resets connections that were opened before their routes changed, since clients may keep them for days: those that
+ * bypass Envoy, and those in a filter chain that is no longer theirs. It waits for a connection to be idle, so that
+ * hardly any request is cut off.
  */
 export function createStaleConnections(run: RunProgram, envoyPort: number, logger: Logger): StaleConnections {
   let current: Paths = new Map();
@@ -120,7 +121,7 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
     }
     await resetConnections(run, due);
     for (const { source, destination, port } of due)
-      logger.info({ source, destination, port }, "reset a connection that is older than its routes");
+      logger.info({ source, destination, port }, "reset a connection that was opened before its routes changed");
     [observed, swept, isFailing] = [remaining, paths, false];
     return remaining.values().some(({ staleSinceMs }) => staleSinceMs !== undefined);
   }

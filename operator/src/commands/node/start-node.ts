@@ -46,7 +46,7 @@ export type Node = {
  */
 const maxTcpDrainMs = 5_000;
 
-/** Runs an Envoy for requests to Services, and captures their connections while it can take them. */
+/** Runs an Envoy for requests to Services, and captures their connections while that Envoy can accept them. */
 export async function startNode(options: NodeOptions): Promise<Node> {
   const { point, folder, logger, run } = options;
   const { identity, own } = await prepareIdentity(options);

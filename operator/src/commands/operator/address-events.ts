@@ -4,9 +4,9 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { regarding } from "./regarding.ts";
 
 /**
- * Gives a Gateway an event when it has addresses again and none is an earlier one, as after its Service was deleted. Its
- * status is then as green as before, while DNS may still send clients elsewhere. Returns the function to call with each
- * new placement.
+ * Records an event on a Gateway that gets addresses again, none of which it had before, as after its Service was
+ * deleted. Its status then looks as healthy as before, while DNS may still send clients to the old address. Returns the
+ * function to call with each new placement.
  */
 export function tellChangedAddresses(
   store: Reconciler["store"],

@@ -97,7 +97,7 @@ export function createAdmission(options: AdmissionOptions): Admission {
   });
   metrics.define({
     name: "gatewright_admission_registered",
-    help: "Whether API servers are told to ask the admission webhook.",
+    help: "Whether the admission webhook is registered with the API servers.",
     kind: "gauge",
     read: () => [{ value: registration.isRegistered() ? 1 : 0 }],
   });
@@ -141,7 +141,7 @@ function countReviews(metrics: Metrics) {
   const counts = new Map<string, { readonly kind: string; readonly outcome: ReviewOutcome; value: number }>();
   metrics.define({
     name: "gatewright_admission_reviews_total",
-    help: "Objects that API servers have asked about, by kind and outcome.",
+    help: "Admission reviews, by kind and outcome.",
     kind: "counter",
     labels: ["kind", "outcome"],
     read: () => [...counts.values()].map(({ kind, outcome, value }) => ({ labels: { kind, outcome }, value })),

@@ -1,7 +1,10 @@
 import type { ExtensionPlans } from "../../gatewayapi/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 
-/** Returns a function for the end of each round. It warns of changed TrafficExtensions that admission let through but that cannot run. */
+/**
+ * Returns a function to call after each round. It logs a warning for each changed TrafficExtension that passed
+ * admission but cannot run.
+ */
 export function logDiscardedExtensions(plans: ExtensionPlans, logger: Logger): () => void {
   const changed = plans.watch();
   return () => {

@@ -19,7 +19,7 @@ export type Candidacy = {
   readonly election: LeaderElection;
   /** The other operators of the cluster. Undefined for an operator that runs alone. */
   readonly others?: OtherOperators;
-  /** Tells them that this namespace has an operator. */
+  /** Tells the other operators that this namespace has an operator. */
   readonly announce?: () => Promise<void>;
 };
 

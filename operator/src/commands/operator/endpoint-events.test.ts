@@ -71,7 +71,7 @@ describe("createEndpointEvents()", () => {
     const { after } = open();
     assert.deepEqual(await after(60, route("one")), [warning("one")]);
     assert.deepEqual(await after(60, route("two")), [warning("two")]);
-    const recoveries = ["one", "two"].map((name) => `team-a/${name} Normal: no backend lacks endpoints any more`);
+    const recoveries = ["one", "two"].map((name) => `team-a/${name} Normal: all backends have ready endpoints again`);
     assert.deepEqual(await after(60, slice(true)), recoveries);
     assert.deepEqual(await after(60, slice(false)), [warning("one"), warning("two")]);
   });

@@ -36,7 +36,7 @@ export function createEndpointEvents({ reconciler, events, isLeader, clock }: En
   const [changedEndpoints, changedRules] = [ir.endpoints.watch(), translation.rules.watch()];
   /** The backends of the clusters without endpoints, by cluster. */
   const empty = new Map<string, string>();
-  /** The backends without endpoints of each route, as text for its event, by `routeKey`. */
+  /** For each route, by `routeKey`: its backends without endpoints, as the text of its event. */
   const lacks = new Map<string, { readonly backends: string; readonly isTold: boolean }>();
   let due = new Set<string>();
   let areAllDue = false;
@@ -75,7 +75,7 @@ export function createEndpointEvents({ reconciler, events, isLeader, clock }: En
     const before = lacks.get(route);
     if (backends === "") {
       lacks.delete(route);
-      if (before?.isTold) tell(route, "Normal", "EndpointsReady", "no backend lacks endpoints any more");
+      if (before?.isTold) tell(route, "Normal", "EndpointsReady", "all backends have ready endpoints again");
     } else if (before?.backends !== backends) {
       lacks.set(route, { backends, isTold: false });
       due.add(route);
@@ -137,7 +137,8 @@ function describeAll(route: string, view: RulesView, clusters: readonly string[]
 }
 
 /**
- * The clusters that the filters of other namespaces' Services call. The route's author has no right to learn of them.
+ * The clusters that are called by the filters of other namespaces' Services. They must stay hidden from the route's
+ * author.
  */
 function foreignServersOf({ rules }: RulesView, namespace: string): ReadonlySet<string> {
   const backends = rules

@@ -1,4 +1,4 @@
-// Each date at which traffic stops, for the alerts.
+// The metrics for the expiry of certificates, CAs and revocation lists, which the alerts use.
 import { X509Certificate } from "node:crypto";
 import { secretOfCertificate, type TlsCertificate } from "../../core/ir/index.ts";
 import { certificatesIn } from "../../core/lib/index.ts";
@@ -23,7 +23,7 @@ export const expiryMetrics = (tables: Tables, own: OwnAuthorities): readonly Met
   },
   {
     name: "gatewright_ca_expiry_timestamp_seconds",
-    help: "When a CA expires by which Envoys verify others, or with which the operator signs. Of the certificates with one subject, the last counts.",
+    help: "When a CA that Envoys trust, or that the operator signs with, expires. Of certificates with the same subject, the latest counts.",
     kind: "gauge",
     labels: ["object", "subject"],
     read: () => [...authorityEnds(tables), ...ownEnds(own)],
@@ -37,7 +37,7 @@ export const expiryMetrics = (tables: Tables, own: OwnAuthorities): readonly Met
   },
   {
     name: "gatewright_revocation_list_overdue_timestamp_seconds",
-    help: "When a revocation list of an object should have been replaced, so that statuses warn of it.",
+    help: "When a revocation list of an object becomes overdue, and statuses start to warn of it.",
     kind: "gauge",
     labels: ["object"],
     read: () => listTimes(tables, "warningMs"),

@@ -3,7 +3,7 @@ import { statusKey } from "../../gatewayapi/index.ts";
 import { fieldOf } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 
-/** Shows stored HTTPFilters that a new release, or a new allow-list, no longer accepts. */
+/** A metric of the stored HTTPFilters that a new release, or a new allow-list, no longer accepts. */
 export const rejectedFilters = ({ store, statuses }: Pick<Reconciler, "store" | "statuses">): MetricDefinition => ({
   name: "gatewright_httpfilters_rejected",
   help: "HTTPFilters whose condition Accepted is False.",

@@ -16,7 +16,10 @@ export type FirstClassOptions = {
   /** The operator's namespace. */
   readonly namespace: string;
   readonly reconciler: Pick<Reconciler, "store" | "translation" | "memory" | "read" | "onRound">;
-  /** Tells other operators whose namespace this is. Otherwise they reject the MeshConfig for being outside of their own. */
+  /**
+   * Tells other operators that this namespace belongs to an operator. Otherwise they reject the MeshConfig, because it
+   * is outside of their own namespace.
+   */
   readonly announce?: (() => Promise<void>) | undefined;
   readonly logger: Logger;
   readonly clock: Clock;
@@ -30,8 +33,8 @@ export type FirstClass = {
 
 /**
  * Creates the installation's GatewayClass unless it exists. Whenever the class of a new installation appears, it gets
- * the name of the latest defaults, and a reference to the MeshConfig `default`, which is empty unless it exists already.
- * Every replica does so before it is ready, so that the class is there when the rollout ends.
+ * the name of the latest defaults, and a reference to the MeshConfig `default`, which is created empty if it is
+ * missing. Every replica does this before it is ready, so that the class exists when the rollout ends.
  */
 export function createFirstClass(options: FirstClassOptions): FirstClass {
   const { api, gatewayClass, controllerName, namespace, reconciler, logger, clock } = options;
@@ -50,7 +53,10 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
       logger.error({ gatewayClass: name, err: error }, "failed to create the GatewayClass; this is a bug"),
   });
 
-  /** A missing class is not new if its settings are saved, as in a cluster that is being restored, or if it has served. */
+  /**
+   * A missing class is not new if its settings are saved, as in a cluster that is being restored, or if it has served
+   * Gateways before.
+   */
   const isNew = (name: string): boolean =>
     classes.get(name)
       ? views.get(name)?.isNew === true
@@ -68,7 +74,7 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
     const path = resourcePath({ ...kinds.MeshConfig, namespace });
     const outcome = await outcomeOf(api.request({ method: "POST", path, body }));
     if (outcome.kind === "done" || outcome.kind === "conflict") return "done";
-    const why = outcome.kind === "gone" ? "the cluster lacks its CRD" : outcome.message;
+    const why = outcome.kind === "gone" ? "the MeshConfig CRD is not installed" : outcome.message;
     logger.warn({ err: why }, "cannot create the first MeshConfig");
     return outcome.kind === "gone" || outcome.kind === "failed" || outcome.kind === "unavailable" ? "retry" : "none";
   }
@@ -88,12 +94,15 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
     if (existing)
       return patch(name, { metadata: { resourceVersion: existing.metadata.resourceVersion, ...named }, spec });
     const { apiVersion, kind } = kinds.GatewayClass;
-    // No description, since a user who applied another one would get a conflict.
+    // The class gets no description, since a user who applied a different one would get a field conflict.
     const body = { apiVersion, kind, metadata: { name, ...named }, spec: { controllerName, ...spec } };
     return api.request({ method: "POST", path: resourcePath(kinds.GatewayClass), body });
   }
 
-  /** Gives up the ownership of what was written, or a server-side apply of other values would get a conflict. */
+  /**
+   * Releases the field ownership of what we wrote. Otherwise a server-side apply of different values would get a
+   * conflict.
+   */
   async function disown(name: string, written: unknown, names: boolean, refers: boolean, tries = 5): Promise<void> {
     const { resourceVersion, managedFields: entries } = fieldsOf(fieldOf(written, "metadata"));
     const owned = [
@@ -110,7 +119,7 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
     const path = resourcePath({ ...kinds.GatewayClass, name });
     const read = kind === "conflict" && tries > 1 && (await outcomeOf(api.request({ method: "GET", path })));
     if (read && read.kind === "done") await disown(name, read.object, names, refers, tries - 1);
-    else logger.warn({ gatewayClass: name, err: kind }, "still owns the settings of the class");
+    else logger.warn({ gatewayClass: name, err: kind }, "cannot release the field ownership of the class's settings");
   }
 
   async function attempt(name: string): Promise<number | undefined> {
@@ -134,7 +143,10 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
     const outcome = await outcomeOf(write(name, existing, names, refers));
     if (outcome.kind === "done") {
       await disown(name, outcome.object, names, refers);
-      logger.info({ gatewayClass: name }, existing ? "gave the GatewayClass its settings" : "created the GatewayClass");
+      logger.info(
+        { gatewayClass: name },
+        existing ? "applied the initial settings to the GatewayClass" : "created the GatewayClass",
+      );
       return true;
     }
     // A conflict at the creation means that another replica was faster.

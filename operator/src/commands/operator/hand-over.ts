@@ -3,7 +3,10 @@ import type { Clock, Logger } from "../../core/lib/index.ts";
 
 export type HandOverOptions = {
   readonly freshness: Pick<Freshness, "view" | "onChange">;
-  /** Whether an Envoy that connects again can reach another replica whose view is current. It never rejects. */
+  /**
+   * Whether a reconnecting Envoy can reach another replica whose view of the cluster is current. The promise never
+   * rejects.
+   */
   readonly isPeerCurrent: () => Promise<boolean>;
   /** Called with the reason when this replica must turn its Envoys away, and with undefined when it takes them again. */
   readonly onChange: (reason: string | undefined) => void;
@@ -18,7 +21,7 @@ export type HandOver = {
 };
 
 const askAgainMs = 3_000;
-/** One question may miss the current replica by chance. */
+/** A single query may miss the up-to-date replica by chance. */
 const maxMisses = 2;
 
 /**
@@ -27,14 +30,14 @@ const maxMisses = 2;
  */
 export function createHandOver({ freshness, isPeerCurrent, onChange, clock, logger }: HandOverOptions): HandOver {
   let reason: string | undefined;
-  /** The present spell of a stale view. Answers that arrive after its end do not count. */
+  /** The current period with a stale view. Answers that arrive after it has ended are ignored. */
   let spell: { misses: number; cancel?: () => void } | undefined;
 
   function set(now: string | undefined): void {
     if ((now === undefined) === (reason === undefined)) return;
     reason = now;
     if (now === undefined) logger.info({}, "this replica serves Envoys again");
-    else logger.warn({ reason: now }, "handing the Envoys over to a replica that sees the changes of the cluster");
+    else logger.warn({ reason: now }, "handing the Envoys over to a replica whose view of the cluster is up to date");
     onChange(now);
   }
 

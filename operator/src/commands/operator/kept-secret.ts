@@ -1,8 +1,9 @@
 // Generates a Secret that all replicas share, and restores it when it is deleted.
 //
-// Every replica restores it, since one that started while no leader had done so would generate another value, and end
-// all sessions. The chart cannot generate it: Argo CD renders without `lookup` and would get a new value at each sync,
-// and rendered manifests would put it into Git. A Job would need its own account, and a hook for each deployment tool.
+// Every replica restores it, since a replica that started before the leader had restored it would generate another
+// value, and end all sessions. The chart cannot generate it: Argo CD renders without `lookup` and would get a new value
+// at each sync, and rendered manifests would put it into Git. A Job would need its own account, and a hook for each
+// deployment tool.
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../cluster/kubernetes/index.ts";
 import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { type Clock, fieldsOf, type Logger, Sensitive, textOf } from "../../core/lib/index.ts";
@@ -77,7 +78,7 @@ export type SecretKeeperOptions = {
 export type KeptSecret = GeneratedSecret & {
   /** What the operator has read at its start. */
   readonly initial?: SecretValue;
-  /** A Service in the operator's namespace, without which the Secret is not needed. */
+  /** A Service in the operator's namespace. The Secret is needed only while that Service exists. */
   readonly neededBy?: string;
   readonly onChange?: (value: Sensitive) => void;
 };
@@ -128,7 +129,7 @@ export function createSecretKeeper(options: SecretKeeperOptions, kept: KeptSecre
 
   function tellOfRestoring({ uid, resourceVersion }: SecretValue): void {
     const note = "The Secret was deleted, so its last content was restored";
-    logger.warn({ secret }, "the Secret was deleted, and has its last content again");
+    logger.warn({ secret }, "the Secret was deleted, and has been restored with its last content");
     events.tell(
       { apiVersion: "v1", kind: "Secret", key: secret, uid, resourceVersion },
       { type: "Warning", action: "RestoreSecret", reason: "SecretRestored", note },

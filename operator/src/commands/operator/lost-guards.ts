@@ -26,20 +26,23 @@ type Tables = Pick<Reconciler, "store"> & {
 
 type Kind = RuleAccess["kind"];
 
-/** How many rules of a route have each kind of access at one listener. Counts, unlike indexes, outlast a reordering. */
+/**
+ * How many rules of a route have each kind of access at one listener. Unlike indexes, counts survive a reordering of
+ * rules.
+ */
 type Counts = Readonly<Record<Kind, number>>;
 
-/** `counts` are from the last time that all was well. */
+/** `counts` are from the last time that the route had lost no guard. */
 type Memory = { readonly counts: Counts; readonly isLost: boolean };
 
-/** So many routes fit into one ConfigMap. */
+/** The number of routes that fit into one ConfigMap. */
 const maxSaved = 500;
 
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
 
 /**
- * Tells of routes that lose their last guard. No status can: it describes only the present, in which such a route looks
- * like one that was always open. So the losses are saved, for the next replica and for `doctor`.
+ * Reports routes that lose their last guard. A status cannot do that: it describes only the present, in which such a
+ * route looks like one that was always public. So the losses are saved, for the next replica and for `doctor`.
  */
 export function createLostGuards(
   { store, translation }: Tables,
@@ -50,7 +53,7 @@ export function createLostGuards(
   const changedRoutes = [rules.watch(), attachments.watch()];
   const changedParents = [guards?.listeners.watch(), guards?.extensions?.watch(), clientSettings?.watch()];
   const changedObjects = routeKinds.map((kind) => ({ kind, changes: store.objects[kind].watch() }));
-  /** Only of the routes that have had a guard, by `routeKey` and then by listener. */
+  /** The state of each route that has had a guard, by `routeKey` and then by listener. */
   const memories = new Map<string, ReadonlyMap<string, Memory>>();
   const lost = new Set<string>();
   /** The copy that was last read. Another replica may write it after this one has started. */
@@ -59,7 +62,7 @@ export function createLostGuards(
 
   function takeDue(): ReadonlySet<string> {
     const due = new Set(changedRoutes.flatMap((each) => [...each.take()]));
-    // A new label changes no other table.
+    // Adding a label changes no other table.
     for (const { kind, changes } of changedObjects)
       for (const key of changes.take()) if (memories.has(routeKey(kind, key))) due.add(routeKey(kind, key));
     const places = new Set(changedParents.flatMap((each) => [...(each?.take() ?? [])]));
@@ -75,8 +78,8 @@ export function createLostGuards(
     const after = new Map<string, Memory>();
     const losses = new Set<string>();
     const missesGuard = rules.get(route)?.missesGuard === true;
-    // A route that is declared public counts as open too while a guard names a rule that it lacks. That happens when an
-    // older CRD drops the names of rules.
+    // A route that is labelled public also counts as unprotected while a guard's `sectionName` matches none of its
+    // rules. That happens when an older CRD prunes the names of rules.
     const open: readonly Kind[] = missesGuard ? ["unguarded", "excepted", "declared"] : ["unguarded", "excepted"];
     for (const parent of attachments.get(route)?.parents ?? []) {
       const all = guards?.accessAt(route, parent) ?? [];
@@ -118,7 +121,7 @@ export function createLostGuards(
     if (object === undefined) return;
     const advice = missesGuard
       ? "A guard names a rule that the route lacks, as the route's status says"
-      : `If that is meant, give the route the label ${publicLabel}: "true"`;
+      : `If that is intended, give the route the label ${publicLabel}: "true"`;
     const note = `a rule has lost its last guard: ${losses}. ${advice}`;
     events.tell(regarding(key, object), { type: "Warning", action: "FindGuards", reason: "GuardLost", note });
   }
@@ -174,6 +177,6 @@ function remember(before: Memory | undefined, rules: readonly RuleAccess[], open
   if (before === undefined || counts.guarded >= before.counts.guarded) return { counts, isLost: false };
   const openIn = (all: Counts) => open.reduce((sum, kind) => sum + all[kind], 0);
   if (openIn(counts) > openIn(before.counts)) return { ...before, isLost: true };
-  // A rule that answers 500 because its guard is missing may forward again, without one.
+  // A rule that returns 500 because its guard is missing may start to forward requests again, without a guard.
   return { counts: counts["no-backend"] > before.counts["no-backend"] ? before.counts : counts, isLost: false };
 }

@@ -86,7 +86,7 @@ function sourceMetrics({ source }: MetricSources): readonly MetricDefinition[] {
   return [
     {
       name: "gatewright_source_current",
-      help: "Whether this replica sees the changes of the cluster.",
+      help: "Whether this replica's view of the cluster is up to date.",
       kind: "gauge",
       read: () => flag(source.isSynced() && source.freshness.view().kind === "current"),
     },
@@ -163,7 +163,7 @@ function adsMetrics({ ads }: MetricSources): readonly MetricDefinition[] {
 const writerMetrics = ({ election, statuses, events, applier }: MetricSources): readonly MetricDefinition[] => [
   {
     name: "gatewright_leader",
-    help: "Whether this replica is the leader, which writes.",
+    help: "Whether this replica is the leader, which writes to the cluster.",
     kind: "gauge",
     read: () => flag(election.isLeader()),
   },

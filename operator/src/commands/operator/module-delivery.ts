@@ -132,7 +132,7 @@ const withdrawalEntry = (withdrawal: object): SharedEntry => ({
   message: JSON.stringify(withdrawal),
 });
 
-/** The processor is in `message`, where earlier releases ignore it. They would take `content` for a version. */
+/** The CPU architecture is in `message`, where earlier releases ignore it. They would take `content` for a version. */
 const entryOf = ({ proxy, envoyVersion, architecture, failure }: EnvoyReport): SharedEntry => ({
   of: "proxy",
   key: proxy,

@@ -14,7 +14,7 @@ export const objectMetrics = (tables: Tables): readonly MetricDefinition[] => [
 
 const notServed = ({ statuses }: Tables): MetricDefinition => ({
   name: "gatewright_object_not_served",
-  help: "An object that is not in effect, wholly or in part, with the reason of its first such condition.",
+  help: "An object that is not in effect, wholly or in part, with the reason of its first failed condition.",
   kind: "gauge",
   labels: ["kind", "object", "reason"],
   read: () =>
@@ -60,7 +60,7 @@ function namespaceCosts({ translation }: Tables): readonly MetricDefinition[] {
     name,
     help,
     kind: "gauge",
-    // Prometheus gives the label `namespace` to the operator's own.
+    // Prometheus sets the label `namespace` to the operator's namespace, so we cannot use that label.
     labels: ["gateway", "route_namespace"],
     read: () =>
       [...(costs?.keys() ?? [])]

@@ -40,7 +40,10 @@ export type OperatorOptions = {
   readonly imageRegistry?: string;
   /** Labels for all objects that the operator creates. */
   readonly commonLabels?: Readonly<Record<string, string>>;
-  /** If false, the platform gives pods no user. Otherwise the operator infers that from its own user. */
+  /**
+   * If false, the platform assigns no user IDs to pods. Otherwise the operator infers from its own user ID whether it
+   * does.
+   */
   readonly assignedUsers?: boolean;
   /** The folder for downloaded modules. Default: one in the temporary folder. */
   readonly moduleCache?: string;

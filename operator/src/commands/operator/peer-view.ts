@@ -1,5 +1,5 @@
-// A replica that is cut off from the API server cannot learn from there how the others are. So it asks them itself, at
-// the address at which its Envoys would look for them.
+// A replica that is cut off from the API server cannot learn the state of other replicas from it. So it asks them
+// directly, at the address to which its Envoys would reconnect.
 import { connect } from "node:http2";
 import type { Identity } from "../../cluster/identity/index.ts";
 import { frameMessage } from "../../serve/ads/index.ts";

@@ -67,7 +67,7 @@ describe("the pod of a trial", () => {
     )();
 
   for (const [status, limitMs, end] of [
-    [{}, 90_000, /not started: no node has taken it/],
+    [{}, 90_000, /not started: it has not been scheduled to a node/],
     [envoy({ running: {} }), 20_000, /after 20 s/],
   ] as const)
     it(`has a limit of ${limitMs / 1000} s, however slowly the API server answers`, async () => {

@@ -34,7 +34,7 @@ export type PodTrialsOptions = Pick<TrialPod, "assignsUsers"> & {
   readonly identity: Pick<Identity, "proxySecretData">;
   /** The operator's own image, for the pods of trials. Undefined if the operator does not know it. */
   readonly operator: TrialPod["operator"] | undefined;
-  /** This replica's pod. What a trial leaves behind is deleted with it. */
+  /** This replica's pod. It owns the objects of trials, so that leftovers are deleted with it. */
   readonly owner: { readonly name: string; readonly uid: string } | undefined;
   readonly proxyImage?: string;
   readonly deploymentOf: (gateway: string) => ProxyDeployment | undefined;
@@ -177,7 +177,8 @@ async function awaitEnd(
   const createdMs = nowMs();
   let runsSinceMs: number | undefined;
   while (!signal.aborted) {
-    // The time is taken before the request: a late answer shows only that Envoy still ran when we asked.
+    // The time is taken before the request, because a late response proves only that Envoy was still running when we
+    // asked.
     const polledMs = nowMs();
     const status = statusIn(await get());
     const { running, terminated } = envoyIn(status);
@@ -209,8 +210,8 @@ function statusIn(answer: ApiResponse | undefined): PodStatus | undefined {
 }
 
 /**
- * Whether the container's end says something about the module. It does not if the container could not be started, or
- * was ended from outside.
+ * Whether the container's exit says something about the module. It does not if the container could not be started, or
+ * was killed from outside.
  */
 const isVerdict = ({ exitCode, reason }: ContainerStateTerminated): boolean =>
   ![128, 137, 143].includes(exitCode) || reason === "OOMKilled";
@@ -219,7 +220,9 @@ function obstacleOf({ conditions, initContainerStatuses = [], containerStatuses 
   const waiting = ({ state }: ContainerStatus) => state?.waiting?.message ?? [];
   const [first] = [...initContainerStatuses, ...containerStatuses].flatMap(waiting);
   if (initContainerStatuses[0]?.state?.running) return "it is downloading the module";
-  return first ?? conditions?.find(({ status }) => status === "False")?.message ?? "no node has taken it";
+  return (
+    first ?? conditions?.find(({ status }) => status === "False")?.message ?? "it has not been scheduled to a node"
+  );
 }
 
 const isPod = (value: unknown): value is Pod => fieldOf(value, "kind") === "Pod";

@@ -154,7 +154,10 @@ export function createProxies(options: ProxiesOptions): Proxies {
   };
 }
 
-/** Leaves out the patches of `heldKinds`. Their objects are not written, but must keep their names to be kept. */
+/**
+ * Leaves out the patches of `heldKinds`. Objects of these kinds are not written, but must keep their names, or they
+ * would be deleted.
+ */
 function withValidPatches(proxy: Proxy): Proxy {
   const patches = proxy.deployment.patches?.filter(({ kind }, _, all) => patchRefusal(all, kind) === undefined);
   return patches ? { ...proxy, deployment: { ...proxy.deployment, patches } } : proxy;
@@ -162,7 +165,7 @@ function withValidPatches(proxy: Proxy): Proxy {
 
 /**
  * The kinds of objects that have an invalid patch. They stay as the cluster has them, so nothing needs to be remembered
- * for a restart. The ConfigMap stays with its pods, while the Secret still gets new certificates.
+ * for a restart. If the pods are held, so is their ConfigMap, while the Secret still gets new certificates.
  */
 function heldKinds({ deployment }: Proxy, objects: readonly DesiredObject[]): ReadonlyMap<string, string> {
   return new Map(

@@ -18,8 +18,8 @@ export const versionAnnotation = "gatewright.dev/version";
 /** The maximum number of shared entries: about 200 kB. */
 const maxRejections = 200;
 /**
- * The longest text of an entry. It exceeds any name or message that a replica writes, but is below the size at which
- * the operator's watch drops the values of ConfigMaps.
+ * The maximum length of an entry's text. It exceeds any name or message that a replica writes, but is below the size at
+ * which the operator's watch drops the values of ConfigMaps.
  */
 const maxLength = 2_048;
 

@@ -21,9 +21,9 @@ export type SavedData = {
   readonly due: Map<string, Data | undefined>;
   /** The key of the ConfigMap with this id. */
   readonly keyOf: (id: string) => string;
-  /** Writes what is due, if this replica leads. */
+  /** Writes the pending data, if this replica is the leader. */
   readonly flush: () => void;
-  /** Writes the data although this replica does not lead. Says whether that has worked. */
+  /** Writes the data although this replica is not the leader. Resolves to whether that succeeded. */
   readonly offer: (id: string, data: Data) => Promise<boolean>;
   /** Returns the ids of the ConfigMaps that have changed. */
   readonly observe: (changes: readonly Change[]) => readonly string[];
@@ -33,8 +33,8 @@ export type SavedData = {
 const retryMs = 5_000;
 
 /**
- * Saves data in ConfigMaps, so that it outlasts all replicas. All replicas read them, and the leader writes what is
- * due, one at a time. Certificates go into Secrets, whose values are in Base64.
+ * Saves data in ConfigMaps, so that it outlasts all replicas. All replicas read them, and the leader writes the pending
+ * changes, one at a time. Certificates go into Secrets, whose values are in Base64.
  */
 export function createSavedData(
   what: "guards" | "certificates" | "keys" | "modules" | "settings" | "specs" | "losses",

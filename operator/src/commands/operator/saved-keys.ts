@@ -12,7 +12,7 @@ export type SavedKeys = ProviderMemory & {
 };
 
 /**
- * The time between two sweeps. Keys are deleted only if nothing wants them at two sweeps, so they outlast a
+ * The time between two sweeps. Keys are deleted only if they are unused in two sweeps in a row, so they survive a
  * reinstallation of their filter.
  */
 const sweepMs = 600_000;

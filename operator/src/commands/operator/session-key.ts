@@ -6,7 +6,7 @@ import { StartError } from "./options.ts";
 
 const keyBytes = 32;
 
-/** The key from which logins derive the keys of their sessions. All replicas share it. */
+/** The key from which OIDC filters derive their session keys. All replicas share it. */
 export const sessionKeySecret: GeneratedSecret = {
   name: "gatewright-session-key",
   entry: "key",

@@ -1,11 +1,11 @@
-// A start serves Envoys first. Translation begins once all kinds but routes and endpoints are listed; a Gateway or
-// guard that came later would make it translate each route again. This relies on its result not depending on the order
-// of arrival. Statuses wait until the replica is ready, and the election waits for them, so that no leader writes
-// incomplete ones. Only the leader loads cdk8s.
+// At startup, serving Envoys comes first. Translation begins once all kinds except routes and endpoints are listed,
+// since a Gateway or guard that arrived later would cause every route to be translated again. This relies on the result
+// not depending on the order of arrival. Statuses wait until the replica is ready, and the leader election waits for
+// statuses, so that no leader writes incomplete ones. Only the leader loads cdk8s.
 //
-// A V8 snapshot needs one CommonJS file for each build of Node, and Node 24 cannot take one with `node:tls`. A thread
-// for parsing spends as much on copying. A larger young generation, or a compile cache of all functions, each trade
-// about 10 MiB for 5 %.
+// Other ways to start faster do not pay. A V8 snapshot needs one CommonJS file for each build of Node, and Node 24
+// cannot take one with `node:tls`. A worker thread for parsing spends as much time on copying as it saves. A larger
+// young generation, or a compile cache of all functions, each cost about 10 MiB and save 5 % of the time.
 import type { KubernetesSource } from "../../cluster/source/kubernetes/index.ts";
 import { systemClock } from "../../core/lib/index.ts";
 import type { Metrics } from "../../core/telemetry/index.ts";

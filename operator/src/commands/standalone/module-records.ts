@@ -4,9 +4,9 @@ import { createFileMemory, fieldsOf, type Logger, parseJson } from "../../core/l
 import { type Delivery, readTrialRecord, type TrialRecord } from "../../serve/delivery/index.ts";
 
 /**
- * Keeps each extension's last good revisions and its withdrawal in a file, and restores those of the last run. Call it
- * before any module is wanted. Runs share their records if they have the same `identity`, such as their paths and
- * version of Envoy.
+ * Keeps each extension's last good revisions and any withdrawn revision in a file, and restores those of the last run.
+ * Call it before any module is wanted. Runs share their records if they have the same `identity`, such as their paths
+ * and version of Envoy.
  *
  * Call the result once the manifests are translated. It forgets the records that no extension has taken over, so that the
  * code of a deleted extension cannot come back under its name.
@@ -17,7 +17,7 @@ export function keepModuleRecords(
   identity: readonly string[],
   logger: Logger,
 ): () => void {
-  const warning = "a restart will forget the last good builds of modules";
+  const warning = "the last known good builds of modules cannot be saved, and will be lost at a restart";
   const memory = createFileMemory(join(cacheFolder, "module-records"), logger, warning);
   const id = hash("sha256", JSON.stringify(identity));
   let saved = memory.read(id) ?? "";
@@ -37,7 +37,7 @@ export function keepModuleRecords(
   };
 }
 
-/** The part of a record that outlasts a run. Edits do not, because each run counts the generations of objects anew. */
+/** The part of a record that survives a restart. Edits do not, because each run restarts the generations of objects. */
 const lasting = ({ served, withdrawal, verdicts = {} }: TrialRecord): TrialRecord => ({
   served,
   withdrawal: withdrawal && { ...withdrawal, edit: "" },

@@ -162,8 +162,8 @@ describe("placementOf()", () => {
       const words = [
         "there is no cluster",
         "it is not an address of this host",
-        "a Gateway has one address here",
-        "a Gateway has one address here",
+        "a Gateway can have only one address in standalone mode",
+        "a Gateway can have only one address in standalone mode",
       ];
       assert.deepEqual(why, words.slice(0, entries.length));
     }

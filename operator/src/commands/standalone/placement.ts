@@ -182,7 +182,9 @@ const whyUnusable = ({ requested }: Want, host: Host): UnusableAddresses =>
     requested.map((entry) => {
       const { type = "IPAddress", value = "" } = entry;
       const isForeign = type === "IPAddress" && value !== "" && !host.hasAddress(value);
-      const other = isForeign ? "it is not an address of this host" : "a Gateway has one address here";
+      const other = isForeign
+        ? "it is not an address of this host"
+        : "a Gateway can have only one address in standalone mode";
       return [requestKey(entry), problemOf(entry) ?? other];
     }),
   );

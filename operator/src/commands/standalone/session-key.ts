@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Logger, Sensitive } from "../../core/lib/index.ts";
 
 /**
- * Reads or creates the key from which logins derive the keys of their sessions. If it cannot be saved in its file,
+ * Reads or creates the key from which OIDC filters derive their session keys. If it cannot be saved in its file,
  * sessions end with the process.
  */
 export function findSessionKey(folder: string, logger: Logger): Sensitive {
@@ -20,7 +20,7 @@ export function findSessionKey(folder: string, logger: Logger): Sensitive {
     const stored = readFileSync(file, "utf8").trim();
     if (stored.length >= made.length) return new Sensitive(stored);
   } catch (error) {
-    logger.debug({ file, err: error }, "the key of sessions cannot be saved");
+    logger.debug({ file, err: error }, "the session key cannot be saved");
   }
   return new Sensitive(made);
 }

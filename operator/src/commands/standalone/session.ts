@@ -99,7 +99,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   if (!outbound.hasUsualAuthorities) files.set(caFile, outbound.authorities());
   await keeper.keep(async () => {
     if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
-    // Never written twice: that would change the code under an Envoy that runs it.
+    // The file is never overwritten, since that would change the code while an Envoy runs it.
     for (const [name, bytes] of files) if (!existsSync(join(folder, name))) writeFileSync(join(folder, name), bytes);
   });
   const cache = userCacheFolder(options.env ?? process.env);

@@ -125,7 +125,7 @@ const isClusterWide = (kind: string): boolean => /^(?:Cluster.+|Namespace|.+Clas
 const keyOf = ({ kind, name, namespace = "default" }: Wanted): string =>
   JSON.stringify([kind, isClusterWide(kind) ? "" : namespace, name]);
 
-/** A reference without a group means no namesake of a core kind, such as Knative's Service. */
+/** A reference without a group means the core kind, never a kind of the same name such as Knative's Service. */
 function isInGroup(found: string, { group, kind }: Wanted): boolean {
   const stated = group ?? (findKindInGroup("", kind) === undefined ? undefined : "");
   return stated === undefined || stated === found;

@@ -2,7 +2,7 @@
 // it gives the value that it is meant to stand for.
 import { type Fields, isFields, printable } from "../../core/lib/index.ts";
 
-/** A variable of the app, or a member of one. It is a class, so that no user's data can pass for it. */
+/** A variable of the app, or a member of one. It is a class, so that user data cannot be mistaken for it. */
 export class Variable {
   readonly name: string;
   readonly value: unknown;
@@ -135,7 +135,9 @@ function printScalar(code: Code): string {
   return typeof code === "string" ? quoted(code) : String(code);
 }
 
-/** Such text is printed as a list of quoted lines. In a template literal, a user's line could pass for code. */
+/**
+ * Such text is printed as a list of quoted lines. In a template literal, a user's line could be interpreted as code.
+ */
 const hasLines = (code: Code): code is string => typeof code === "string" && code.trimEnd().includes("\n");
 
 const quoted = (text: string): string => printable(JSON.stringify(text));

@@ -54,7 +54,7 @@ export function writeConstruct(manifest: Manifest, { chartOf, idIn, find }: Plac
   const { namespace: _, ...local } = fieldsOf(stated);
   const namespace = textOf(fieldsOf(stated)["namespace"]) || undefined;
   const linking = { namespace, find };
-  // A Namespace goes into its own chart, where it comes before its contents.
+  // A Namespace goes into the chart of that namespace, ahead of the objects in it.
   const chart = chartOf(
     kind === "Namespace" && own !== undefined && namespace === undefined ? textOf(local["name"]) : namespace,
   );

@@ -251,7 +251,7 @@ describe("convert()", () => {
     ["replicas: 2\n", /^1\.yaml:1 error/],
     [
       "apiVersion: batch/v1\nkind: Job\nmetadata:\n  generateName: a-\n",
-      /^1\.yaml:\d error metadata\.name: .*needs a name/,
+      /^1\.yaml:\d error metadata\.name: .*needs a metadata\.name/,
     ],
     ["apiVersion: a/b/c\nkind: Job\nmetadata: {name: a}\n", /^1\.yaml:1 error/],
   ] as const)
@@ -267,7 +267,7 @@ describe("convert()", () => {
         [gateway, text].map((each, index) => ({ name: `${index}.yaml`, bytes: Buffer.from(each), isFound: true })),
         0,
       );
-    assert.deepEqual(inFolder("replicas: 2\n").notes, ["1.yaml was skipped: it has no whole object"]);
+    assert.deepEqual(inFolder("replicas: 2\n").notes, ["1.yaml was skipped: it contains no complete object"]);
     const { text, result } = inFolder("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a\n");
     assert.equal(text, undefined);
     assert.partialDeepStrictEqual(result.findings, [{ file: "1.yaml", severity: "error", rule: "yaml" }]);
@@ -331,7 +331,7 @@ describe("the conversion of text that looks like a number", () => {
     const [read] = (await objectsOf(converted(Yaml.stringify(manifest)).text)) as { data: object }[];
     const misread = Object.entries(read?.data ?? {}).filter(([, value]) => typeof value !== "string");
     const { findings } = converted(manifest);
-    assert.match(findings[0] ?? "", /^0.yaml:1 warning data.k0: cdk8s writes this text without quotes/);
+    assert.match(findings[0] ?? "", /^0.yaml:1 warning data.k0: cdk8s writes this string without quotes/);
     assert.deepEqual(
       new Set(findings.map((finding) => /data\.(\w+)/.exec(finding)?.[1])),
       new Set(misread.map(([key]) => key)),

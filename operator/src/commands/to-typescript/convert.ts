@@ -22,7 +22,7 @@ export type Conversion = {
 
 type Read = CheckResult["objects"][number];
 
-/** The rules about the files themselves. After an error of these, an object may be missing. */
+/** The rules about the files themselves. After an error from one of these rules, an object may be missing. */
 const ofFiles: ReadonlySet<string> = new Set(["file", "yaml", "not-an-object", "not-rendered"]);
 
 const isError = ({ severity }: Finding): boolean => severity === "error";
@@ -66,7 +66,13 @@ export function convert(inputs: readonly Input[], nowMs: number): Conversion {
     ...objects
       .filter(({ name }) => name === "")
       .map((object) =>
-        findingAt(object, ["metadata", "name"], "error", "metadata", "an object of a cdk8s app needs a name, as text"),
+        findingAt(
+          object,
+          ["metadata", "name"],
+          "error",
+          "metadata",
+          "an object of a cdk8s app needs a metadata.name that is a string",
+        ),
       ),
   ];
   if (objects.length === 0 || ofReading.some(isError)) return stop(ofReading);
@@ -125,12 +131,14 @@ export function convert(inputs: readonly Input[], nowMs: number): Conversion {
       Object.keys({ ...fieldsOf(value["data"]), ...fieldsOf(value["stringData"]) }).length > 0,
   );
   const notes = [
-    ...(errors.length > 0 ? ["the manifests have errors, so the app acknowledges them, to let it synthesize"] : []),
+    ...(errors.length > 0
+      ? ["the manifests have errors, so the app acknowledges them; otherwise its synthesis would fail"]
+      : []),
     ...(sources.some(({ manifest }) => manifest.wasStored)
       ? ["the app leaves out what the cluster sets, such as status and uid"]
       : []),
-    ...(hasSecrets ? ["the app has the values of Secrets; take them out before you commit it"] : []),
-    ...skipped.map(({ name }) => `${name} was skipped: it has no whole object`),
+    ...(hasSecrets ? ["the app contains the values of Secrets; remove them before you commit it"] : []),
+    ...skipped.map(({ name }) => `${name} was skipped: it contains no complete object`),
   ];
   return { text, result: { ...checked, findings: arrange([...ofReading, ...errors, ...warnings]) }, notes };
 }
@@ -142,7 +150,7 @@ function asManifest(input: Input): readonly Input[] {
   return /\bapiVersion\b/.test(text) && /\bkind\b/.test(text) ? [{ name: input.name, bytes: input.bytes }] : [];
 }
 
-/** `check` allows for folders that are applied apart. In one app, every duplicate is an error. */
+/** `check` tolerates duplicates in folders that are applied separately. Within one app, every duplicate is an error. */
 const duplicatesIn = (objects: readonly Read[]): readonly Finding[] =>
   [
     ...Map.groupBy(objects, ({ group, kind, namespace, name }) =>

@@ -1,5 +1,5 @@
 // The shorter ways to write a spec: the factories, and the options of the constructs that have them. Each is only a
-// proposal, which is used if the constructs make the same object of it.
+// proposal, which is used if the constructs synthesize the same object from it.
 import * as gw from "@gatewright/constructs";
 import { deepEqual, type Fields, listOf, textOf } from "../../core/lib/index.ts";
 import { Call, type Code, evaluate, isLiteral, mapFields } from "./code.ts";

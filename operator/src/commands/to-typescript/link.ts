@@ -47,7 +47,10 @@ export function linkByShape(value: unknown, shape: Shape, linking: Linking): Cod
   return member instanceof Variable && gives(member, value, shape, linking) ? member : linked;
 }
 
-/** Gives the construct with as few other fields as make exactly this reference. If none do, it gives its name. */
+/**
+ * Links a reference to the construct, with the fewest extra fields that reproduce the reference exactly. If none do, it
+ * uses the construct's name.
+ */
 function linkReference(value: Fields, shape: ReferenceShape, linking: Linking): Code {
   const own = shape.struct === undefined ? value : linkByShape(value, shape.struct, linking);
   const target = find(value, shape.defaultKind, linking);
@@ -63,7 +66,9 @@ function linkReference(value: Fields, shape: ReferenceShape, linking: Linking): 
   return Object.keys(code).length === 1 ? target.variable : code;
 }
 
-/** The target's member `name`, unless that is another name: a Certificate stands for a Secret of any name. */
+/**
+ * The target's member `name`, unless the reference needs a different name: a Certificate's Secret can have any name.
+ */
 function nameOf(target: Target | undefined, name: unknown): Code {
   const member = target?.variable.at("name");
   return member !== undefined && member.value === name ? member : name;

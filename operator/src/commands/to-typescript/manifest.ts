@@ -95,7 +95,10 @@ function withQuantities(value: unknown, path: Path): unknown {
   return typeof value === "number" && quantityPath.test(path.join(".")) ? String(value) : value;
 }
 
-/** cdk8s drops a null, and mistakes these keys for parts of JavaScript's objects. Its labels and annotations are text. */
+/**
+ * Whether a value must be added by a JSON patch. cdk8s drops nulls, mistakes these keys for members of JavaScript
+ * objects, and accepts only strings as labels and annotations.
+ */
 function needsPatch(value: unknown, path: Path): boolean {
   if (Array.isArray(value)) return value.some((item) => needsPatch(item, []));
   if (!isFields(value)) return value === null;

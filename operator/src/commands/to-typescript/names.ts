@@ -59,10 +59,12 @@ function withKind(name: string, kind: string): readonly string[] {
   return own.length > 0 && hasKind ? own : [...own, ...ofKind];
 }
 
-/** The single words that are known to be no keyword, and none of the app's own names. */
+/** The single words that are known to be neither keywords nor names that the app itself uses. */
 const freeWords = /(gateway|route|service|secret|filter|extension|deployment|namespace|chart|certificate|policy|role)$/;
 
-/** The result begins with a small letter. It has a capital one too, unless it is a free word. */
+/**
+ * The result begins with a lower-case letter. It also contains an upper-case letter, unless it is one of `freeWords`.
+ */
 function identifier(words: readonly string[]): string {
   const [first = "", ...others] = words;
   const text = first + others.map(capitalized).join("");

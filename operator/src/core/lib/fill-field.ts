@@ -11,7 +11,7 @@ export function fillField(
 ): string | undefined {
   let here: unknown = root;
   for (const [index, step] of steps.entries()) {
-    if (typeof step === "string" && ["__proto__", "constructor", "prototype"].includes(step)) return "is no field";
+    if (typeof step === "string" && ["__proto__", "constructor", "prototype"].includes(step)) return "is not a field";
     if (typeof here !== "object" || here === null || Array.isArray(here) !== (typeof step === "number"))
       return `does not fit ${name}: ${steps.slice(0, index).join(".")} is something else`;
     if (typeof step === "number" && Array.isArray(here) && step > here.length) return "leaves entries out";
@@ -25,5 +25,5 @@ export function fillField(
     if (present === undefined) Reflect.set(here, step, next);
     here = next;
   }
-  return "is no field";
+  return "is not a field";
 }

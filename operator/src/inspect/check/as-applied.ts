@@ -14,14 +14,16 @@ type Applied = Pick<WrittenObject, "value" | "unsampled" | "variables" | "unknow
 
 const ciphertext = /^ENC\[AES256_GCM,/;
 
-/** What SOPS makes of a value or of a whole file, and the masks of flate, `argocd app manifests` and `flux build`. */
+/**
+ * Matches values and files that SOPS has encrypted, and values masked by flate, `argocd app manifests` or `flux build`.
+ */
 const hidden = /ENC\[AES256_GCM,|^\.\.PLACEHOLDER_|^\+{8,}$|^\*\*SOPS\*\*$/;
 
 /** Whether an entry is encrypted or masked, in plain text or in Base64. */
 const isHidden = (entry: unknown): boolean =>
   hidden.test(textOf(entry)) || hidden.test(Buffer.from(textOf(entry), "base64").toString());
 
-/** Outside of data, an encrypted value is a late one. */
+/** Outside of a Secret's or ConfigMap's data, an encrypted value is treated as a placeholder. */
 const withPlaceholders = (object: Fields): Fields =>
   JSON.parse(JSON.stringify(object), (_, each: unknown) =>
     ciphertext.test(textOf(each)) ? `\${ENCRYPTED_${hash("sha256", textOf(each)).slice(0, 8).toUpperCase()}}` : each,
@@ -49,7 +51,7 @@ export function asApplied(written: Fields, { values, samples }: LateValues): App
   };
 }
 
-/** Many charts leave it to their release to name the namespace. */
+/** Many charts omit the namespace, and rely on their Helm release to set it. */
 export function inNamespacesOfMakers<Each extends WrittenObject & Identity>(objects: readonly Each[]): readonly Each[] {
   const makers = objects.filter(targetNamespaceOf);
   if (makers.length === 0) return objects;

@@ -3,8 +3,8 @@ import { type Change, objectKey, type StoredKind } from "../../core/store/index.
 import { standInUid } from "../../gatewayapi/index.ts";
 
 /**
- * Placeholders for objects that the files lack, so that the rest can be checked: GatewayClasses, the mesh, and Gateways that
- * accept everything. Their absence is reported elsewhere, and they get no findings.
+ * Stand-ins for objects that the files lack, so that the rest can be checked: GatewayClasses, the mesh, and Gateways
+ * that accept everything. Their absence is reported elsewhere, and they get no findings.
  */
 export type Assumed = {
   readonly changes: readonly Change[];
@@ -35,7 +35,7 @@ export type AssumeOptions = {
   readonly controllerName: string;
   /** A GatewayClass of ours, for Gateways that are assumed. */
   readonly className: string;
-  /** Whether an object is in the files, in whatever form. */
+  /** Whether an object is in the files, valid or not. */
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
   /**
    * Whether the files lack the MeshConfig of our GatewayClass, so that the cluster may have a mesh that they do not

@@ -288,7 +288,7 @@ spec:
         messages(`rules: [{matches: [{path: {type: RegularExpression, value: "${value}"}}], ${backendRefs}}]`);
       assert.deepEqual(["/a/*", "api/.*", "/a/.*", ".*[.]css", "ab|/c"].flatMap(regex), [
         "literal-path: the prefix /a matches all paths below it",
-        "literal-path: it matches no path: the expression must match the whole path, which starts with /",
+        "literal-path: it matches no path: the regex must match the whole path, which starts with /",
       ]);
     });
 

@@ -128,7 +128,7 @@ function tellAdmission(
   const namespace = namespaceOf(key);
   if (!isByLabels || isComplete || isWritten("Namespace", namespace)) return reporter.tellProblem(kind, key, problem);
   const { reason, field = "spec", message } = problem;
-  const hint = `Namespace ${namespace} is not in the files, and its labels decide`;
+  const hint = `Namespace ${namespace} is not in the files, and the result depends on its labels`;
   const subject = { kind: "Namespace", key: namespace, trouble: "missing" } as const;
   reporter.tell({ kind, key, field, message, rule: ruleOfReason(reason), severity: "warning", hint, subject });
 }
@@ -139,7 +139,7 @@ function selectsSets({ objects }: Translated["store"], key: string): boolean {
   return needsLabels(objects.Gateway.get(`${namespace}/${name}`)?.spec.allowedListeners?.namespaces);
 }
 
-/** Whether it takes a namespace's labels to tell if it is selected. Its name is known without them. */
+/** Whether a namespace's labels are needed to tell if it is selected. A selector on its name works without them. */
 function needsLabels({ from, selector }: { readonly from?: string; readonly selector?: LabelSelector } = {}): boolean {
   const keys = [
     ...Object.keys(selector?.matchLabels ?? {}),

@@ -70,7 +70,7 @@ function redirectLoops(
         // A redirect to another name than this virtual host's is not reported, since DNS may send it to another server.
         return host === target && first?.name === route.name;
       });
-      const message = `on listener ${listener} of ${parent} the rule redirects requests to their own URL, without end`;
+      const message = `on listener ${listener} of ${parent} the rule redirects requests to their own URL, which is a redirect loop`;
       return loops
         ? [
             {

@@ -16,7 +16,7 @@ export function tellOpenDefaults({ classes, store }: Translated, reporter: Repor
       field: "spec.defaultScope",
       severity: "warning",
       rule: "open-default",
-      message: `GatewayClass ${gatewayClassName} lets any namespace have a default Gateway, which gets the same routes, and the keys of their filters, without the guards of this one`,
+      message: `GatewayClass ${gatewayClassName} lets any namespace create a default Gateway. That Gateway would serve the same routes, and get the keys of their filters, without this Gateway's guards`,
       hint: "list the namespaces in spec.defaultGateways.namespaces of the class's MeshConfig",
     });
   }

@@ -46,7 +46,7 @@ export type WrittenObject = {
   readonly unsampled?: Readonly<Record<string, unknown>>;
   /** The names of the placeholders in the spec as it is written, with or without values. */
   readonly variables?: readonly string[];
-  /** The entries of a Secret or ConfigMap whose data are encrypted or late. `value` lacks them. */
+  /** The entries of a Secret or ConfigMap whose data are encrypted or filled in later. `value` lacks them. */
   readonly unknownData?: Readonly<Record<string, unknown>>;
 };
 

@@ -13,8 +13,8 @@ const isMild = ({ reason, subject }: Problem): boolean =>
 /** Reports the problems of TrafficExtensions and EnvoyFilters. A script is checked even if it selects no Gateway in the files. */
 export function tellExtensions(translated: Translated, reporter: Reporter, isComplete: boolean): void {
   const { store, statuses, sitesSelectedBy } = translated;
-  // Without `targetRefs`, an object selects Gateways by namespace and labels. That it finds none is no problem if the
-  // files have no Gateway at all, and the cluster may have one.
+  // Without `targetRefs`, an object selects Gateways by namespace and labels. Selecting none is not a problem if the
+  // files have no Gateway at all and the cluster may have one.
   const isMoot = ({ reason, field }: Problem) =>
     reason === "TargetNotFound" && field === undefined && !isComplete && store.objects.Gateway.size() === 0;
   for (const kind of ["TrafficExtension", "EnvoyFilter"] as const)

@@ -19,7 +19,7 @@ export function tellUncopiedHeaders({ store: { objects } }: Translated, reporter
           severity: "warning",
           rule: "no-copied-headers",
           message:
-            "is missing, so the backend gets no header of the server's response; before Gateway API v1.7.1 it got all",
+            "is missing, so the backend gets no header from the auth server's response; before Gateway API v1.7.1 it got all of them",
           hint: "list the headers that the backend needs, or write [] for none",
         });
   }

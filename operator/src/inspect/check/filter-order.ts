@@ -24,7 +24,8 @@ export function tellFilterOrder(translated: Translated, { reporter, mayBeAsWritt
         const told = `${newInstallation} answers 500 for this rule: ${message}`;
         reporter.tell({ kind, key, field, message: told, severity: "warning", rule: "filter-order", hint: classHint });
       }
-      // The hint of a swap recommends AsWritten, which does not help a rule that it refuses.
+      // The hint for reordered filters recommends `ordering: AsWritten`, which is no help for a rule that this ordering
+      // rejects.
       const ruleOf = ({ field = "" }: { readonly field?: string | undefined }) => field.split("]")[0];
       for (const swap of swapsOf(view, settings).filter((each) => !refusals.map(ruleOf).includes(ruleOf(each))))
         reporter.tell({ kind, key, ...swap, severity: "warning", rule: "filter-order", hint: orderHint });
@@ -42,7 +43,10 @@ type Rendered = {
   readonly reporter: Reporter;
 };
 
-/** For files without a class: the listeners that a new installation refuses, and the swaps of the others. */
+/**
+ * For files without a GatewayClass: reports the listeners that a new installation would reject, and the reordered
+ * filters of the other listeners.
+ */
 export function tellListenerOrder({ changes, translated, translate, reporter }: Rendered): void {
   const hasList = changes.some(
     ({ kind, object }) =>

@@ -48,7 +48,7 @@ export function arrange(findings: readonly Finding[]): readonly Finding[] {
   return [...byText.values()].toSorted(compareFindings);
 }
 
-/** Whether a finding is a warning that its own object does not acknowledge, or an error. */
+/** Whether a finding is an error, or a warning that its object does not acknowledge. */
 export const isOpen = ({ severity, rule }: Finding, object: unknown): boolean =>
   severity === "error" || !acknowledgedBy(object).includes(rule);
 

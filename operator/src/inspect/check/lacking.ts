@@ -33,7 +33,10 @@ export function tellWithStandIns(
   const assumed = new Set(options.assumed);
   const standIns: Change[] = [];
   const told = new Set<string>();
-  /** The warnings about uses that skip a guard. They are those from before any grant was made up, which would permit more. */
+  /**
+   * The warnings about references that bypass a guard. They are collected before any ReferenceGrant is made up, since a
+   * grant would permit more.
+   */
   let skips: (() => void)[] = [];
   let hasMadeUpGrant = false;
   for (;;) {

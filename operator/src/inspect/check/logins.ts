@@ -1,4 +1,4 @@
-// Warns of logins that are valid, but that nobody can complete.
+// Warns of OIDC filters that are valid, but whose login nobody can complete.
 import {
   configurationTraits,
   filtersOfRoute,
@@ -54,7 +54,7 @@ export function tellLogins(translated: Translated, assumed: ReadonlySet<string>,
         key,
         "spec.oidc",
         `browsers keep its cookies only over HTTPS or on localhost, so no login finishes at ${listed([...plain].toSorted())}`,
-        "use it only on HTTPS listeners; if a proxy in front ends TLS, trust it in the MeshConfig's spec.clients",
+        "use it only on HTTPS listeners; if a proxy in front terminates TLS, trust it in the MeshConfig's spec.clients",
       );
     const tokens = new Set(hosts.flatMap((host) => tokenFiltersBeside(key, host, translated)));
     if (tokens.size > 0)
@@ -62,7 +62,7 @@ export function tellLogins(translated: Translated, assumed: ReadonlySet<string>,
         key,
         "spec.oidc",
         `its requests must also pass the jwt of HTTPFilter ${listed([...tokens].toSorted())}, but browsers have no token and API clients no session`,
-        "to let both in, replace the jwt by spec.oidc.bearerTokens; or use two rules, one of which matches the header Authorization",
+        "to admit both, replace the jwt with spec.oidc.bearerTokens; or use two rules, one of which matches the header Authorization",
       );
     const domain = HTTPFilter.get(key)?.spec.oidc?.cookieDomain;
     const outside = new Set(hosts.flatMap(({ host }) => (domain === undefined || mayShare(host, domain) ? [] : host)));

@@ -30,7 +30,7 @@ export function lostPolicies(
   assumed: ReadonlySet<string>,
 ): readonly Finding[] {
   const { gateways, store } = translated;
-  // A class that is only assumed may be the other implementation's.
+  // A GatewayClass that is only assumed may belong to the other implementation.
   const isOurs = (key: string) =>
     gateways.get(key) !== undefined &&
     !assumed.has(`GatewayClass ${store.objects.Gateway.get(key)?.spec.gatewayClassName}`);

@@ -18,7 +18,10 @@ type Contender = {
   readonly takesAnyCall: boolean;
 };
 
-/** Reports equal matches, which are ordered by route age, name and rule index. Translation finds other hidden rules. */
+/**
+ * Reports identical matches, whose precedence depends only on route age, name and rule index. Translation finds the
+ * other shadowed rules.
+ */
 export function tellMatches({ attachments, rules }: Translated, reporter: Reporter): void {
   const hosts = new Map<string, Contender[]>();
   const routes = [...attachments.keys()].toSorted(

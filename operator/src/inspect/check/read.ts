@@ -189,7 +189,7 @@ function createReader(
     const name = `${object.kind} ${key}`;
     if (written.has(name)) return;
     written.set(name, object);
-    // It exists, and a stand-in supplies its data.
+    // The object exists, and a stand-in supplies its data.
     if (object.unknownData !== undefined) return;
     const mayLackHash = read.length === 0 && object.kind === "TrafficExtension";
     const usable = mayLackHash ? readObjects(withAnyHash(value), path, served).objects : read;

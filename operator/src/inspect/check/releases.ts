@@ -7,7 +7,7 @@ type Manifest = Identity & { readonly value: Fields };
 
 const fluxGroups = ["helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io", "resourceset.fluxcd.controlplane.io"];
 
-/** What an object says about its maker, the most exact first. */
+/** The labels and annotations that name an object's generator, the most specific first. */
 function marksOn({ value: { metadata } }: Manifest): readonly string[] {
   const stated = { ...fieldsOf(fieldOf(metadata, "labels")), ...fieldsOf(fieldOf(metadata, "annotations")) };
   const text = (key: string) => textOf(stated[key]);
@@ -33,7 +33,7 @@ export const targetNamespaceOf = ({ kind, namespace, value: { spec } }: Manifest
   textOf(fieldOf(spec, "targetNamespace") ?? fieldOf(fieldOf(spec, "destination"), "namespace")) ||
   (kind === "HelmRelease" ? namespace : "");
 
-/** The marks that the output of this object has. */
+/** The labels and annotations that the output of this generator has. */
 function marksBy(maker: Manifest): readonly string[] {
   const { group, kind, namespace, name } = maker;
   const spec = fieldsOf(maker.value["spec"]);
@@ -54,7 +54,7 @@ function marksBy(maker: Manifest): readonly string[] {
       const [source, ...others] = listOf(spec["sources"] ?? [spec["source"]])
         .map(fieldsOf)
         .filter(({ chart, path }) => chart ?? path);
-      // The label of an instance does not tell which of several sources was rendered, and people write it by hand too.
+      // The instance label does not tell which of several sources was rendered, and people also write it by hand.
       if (source === undefined || others.length > 0) return tracked;
       const isPlain = ["chart", "helm", "kustomize", "plugin"].every((field) => source[field] === undefined);
       const release = textOf(fieldOf(source["helm"], "releaseName")) || name;
@@ -65,13 +65,16 @@ function marksBy(maker: Manifest): readonly string[] {
   }
 }
 
-/** A repository with several stages may have one name for applications with different destinations. */
+/** In a repository with several stages, applications with different destinations may have the same name. */
 function instanceOf({ namespace, name, value: { spec } }: Manifest): string {
   const destination = ["server", "name", "namespace"].map((field) => textOf(fieldAt(spec, "destination", field)));
   return [namespace, name, ...destination].join(" ");
 }
 
-/** Returns a function that finds the makers of an object among these. A mark that fits several names none. */
+/**
+ * Returns a function that finds an object's generators among these objects. A label or annotation that fits several
+ * generators identifies none.
+ */
 export function indexMakers<Each extends Manifest>(objects: readonly Each[]): (object: Manifest) => readonly Each[] {
   const marked = objects.flatMap((maker) => marksBy(maker).map((mark) => ({ mark, maker })));
   const byMark = Map.groupBy(marked, ({ mark }) => mark);

@@ -45,8 +45,9 @@ export type ReporterOptions = {
 
 export const orderHint =
   "write the filters in the order in which they run, or set extensionFilters.ordering: AsWritten in the MeshConfig of the GatewayClass, and add both to the files";
-const allowHint = "the MeshConfig of the GatewayClass may allow it, but the files do not contain that";
-const loginHint = "a cluster may have a login before it that the files lack; with --complete this is an error";
+const allowHint = "the MeshConfig of the GatewayClass may allow it, but that MeshConfig is not in the files";
+const loginHint =
+  "in the cluster, an authentication filter that is not in the files may run before it; with --complete this is an error";
 const missingHint = "a cluster may have it; with --complete this is an error";
 
 export function createReporter({ tally, written, isComplete, mayAllowMore, existing }: ReporterOptions): Reporter {
@@ -100,9 +101,9 @@ export function createReporter({ tally, written, isComplete, mayAllowMore, exist
   function tellUngranted(told: Omit<Told, "rule">, { kind, key }: Subject): void {
     const namespace = key.slice(0, key.indexOf("/"));
     const mayBeGranted = !isComplete && !namespaces.has(namespace);
-    // Whoever owns that object also owns its grants.
+    // The owner of that object also owns its ReferenceGrants.
     if (mayBeGranted && existing?.has(`${kind} ${key}`)) return;
-    const hint = `the ReferenceGrant belongs in namespace ${namespace}, and the files contain nothing of it`;
+    const hint = `the ReferenceGrant belongs in namespace ${namespace}, and the files contain no object of that namespace`;
     tell({ ...told, rule: "RefNotPermitted", ...(mayBeGranted && { severity: "warning", hint }) });
   }
 

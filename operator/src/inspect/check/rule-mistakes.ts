@@ -12,7 +12,7 @@ type Rule = {
   readonly filters?: readonly { readonly extensionRef?: { readonly name: string } }[];
 };
 
-/** Reports rules and exceptions that are valid, but do not do what their authors must have meant. */
+/** Reports rules and exceptions that are valid, but cannot do what their authors intended. */
 export function tellRuleMistakes(translated: Translated, { assumed, isComplete, reporter }: ConditionOptions): void {
   const { attachments, rules, store } = translated;
   for (const routeKey of attachments.keys()) {
@@ -49,7 +49,7 @@ export function tellRuleMistakes(translated: Translated, { assumed, isComplete, 
       reporter.tell({ kind: "HTTPFilter", key, severity: "warning", ...mistake });
 }
 
-/** Finds the exceptions of an HTTPFilter that match every request, or not those that they were meant for. */
+/** Finds the exceptions of an HTTPFilter that match every request, or miss the requests that they were meant for. */
 function exceptionMistakes(translated: Translated, key: string): readonly Mistake[] {
   const except = translated.store.objects.HTTPFilter.get(key)?.spec.except ?? [];
   return except.flatMap(({ path, hostnames, methods, clientCIDRs, routes }, index): readonly Mistake[] => {
@@ -82,7 +82,7 @@ function exceptionMistakes(translated: Translated, key: string): readonly Mistak
   });
 }
 
-/** The family of which these ranges together have every address. */
+/** The IP family whose whole address space these ranges cover together. */
 function wholeFamilyIn(cidrs: readonly string[]): string | undefined {
   const ranges = cidrs.map(parseIpRange).toSorted((left, right) => Number(left.first - right.first));
   const isWhole = (bits: 32 | 128) =>
@@ -93,7 +93,7 @@ function wholeFamilyIn(cidrs: readonly string[]): string | undefined {
   return isWhole(32) ? "IPv4" : isWhole(128) ? "IPv6" : undefined;
 }
 
-/** The hostnames of a filter's targets. They are known only if it targets nothing but routes that state theirs. */
+/** The hostnames of a filter's targets. They are known only if all targets are routes with explicit hostnames. */
 function hostsOfTargets({ store }: Translated, key: string): readonly string[] | undefined {
   const { targetRefs = [], targetSelectors = [] } = store.objects.HTTPFilter.get(key)?.spec ?? {};
   const namespace = namespaceOf(key);
@@ -170,7 +170,7 @@ function patternInPath(value: string): Misreading | undefined {
   const [, prefix] = /^([^*:(]*?)\/?\(?(?:\.?\*+|\.\+)\)?$/.exec(value) ?? [];
   const regex = value.replaceAll(/(?<=\/):[A-Za-z_]\w*/g, "[^/]+").replaceAll(/(?<!\.)\*+/g, ".*");
   return {
-    message: `${pattern} is no pattern here: the match takes only paths that have these very characters`,
+    message: `${pattern} is not a wildcard here: this type of match compares these characters literally`,
     hint:
       prefix === undefined
         ? `the regular expression ${regex} matches any text there`
@@ -180,7 +180,7 @@ function patternInPath(value: string): Misreading | undefined {
 
 function globInRegex(value: string): Misreading | undefined {
   if (/^\^?[a-z]{2}[^|]*$/i.test(value))
-    return { message: "it matches no path: the expression must match the whole path, which starts with /" };
+    return { message: "it matches no path: the regex must match the whole path, which starts with /" };
   if (!/^[\w/-]*\/\*$/.test(value)) return undefined;
   return {
     message: "/* matches only slashes in a regular expression",

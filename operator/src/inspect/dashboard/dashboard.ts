@@ -1,13 +1,13 @@
-// The operator serves the page, because only it knows what Envoys have accepted. It therefore sees the tokens of
-// viewers, unless they use `--as-viewer`. They come by a port forward, since the API server's proxy for Services
-// removes `Authorization`. Items are computed outside of the loop, once for all viewers and only while a page is open.
-// A browser gets the difference to what it has, so a slow one needs no queue.
+// The operator serves the page, because only it knows what Envoys have accepted. It therefore sees the viewers' tokens,
+// unless they use `--as-viewer`. Viewers connect by port forwarding, since the API server's Service proxy removes
+// `Authorization`. Items are computed outside of the reconcile loop, once for all viewers and only while a page is
+// open. A browser gets the difference from what it already has, so a slow browser needs no queue.
 //
-// Traffic is counted by Envoy's stats access logger: a `stat_prefix` would miss Envoy's own answers, and take memory
-// for idle routes. Envoys log only failed and slow requests to the operator, and use the xDS port, which needs no
-// further certificate. Logging all would make our load grow with the traffic, and switching the log on for a viewer
-// would drain listeners. The map is nested lists on a grid, which need no layout algorithm and work with screen
-// readers.
+// Traffic is counted by Envoy's stats access logger: a `stat_prefix` would miss Envoy's local replies, and take memory
+// for idle routes. Envoys log only failed and slow requests to the operator, on the xDS port, which needs no extra
+// certificate. Logging all requests would make our load grow with the traffic, and switching the log on for a viewer
+// would drain listeners. The map consists of nested lists on a grid, which need no layout algorithm and work with
+// screen readers.
 import { pipeline } from "node:stream/promises";
 import { answerQuestion } from "./explanation.ts";
 import { createExposure } from "./exposure.ts";
@@ -45,7 +45,7 @@ export async function createDashboard(options: DashboardOptions): Promise<Dashbo
     if (!url.pathname.startsWith("/api/")) throw new HttpError(404, "not found");
     const identify = () => authenticate(bearerToken(request.headers.authorization));
     const viewer = await identify();
-    if (viewer === undefined) throw new HttpError(401, "the cluster does not accept the token");
+    if (viewer === undefined) throw new HttpError(401, "the API server does not accept the token");
 
     switch (url.pathname) {
       case "/api/session":
@@ -63,7 +63,7 @@ export async function createDashboard(options: DashboardOptions): Promise<Dashbo
       case "/api/stream": {
         const own = [...streams.values()].filter((user) => user === viewer.user);
         if (streams.size >= maxStreams.all || own.length >= maxStreams.user)
-          throw new HttpError(429, "too many pages are open");
+          throw new HttpError(429, "too many dashboard pages are open");
         response.writeHead(200, { "content-type": "application/x-ndjson" });
         if (request.method === "HEAD") return void response.end();
         streams.set(response, viewer.user);

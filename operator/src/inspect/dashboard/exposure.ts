@@ -3,7 +3,7 @@ import { type Exposure, listServed, type Served, tabulate } from "../review/inde
 import type { ModelOptions } from "./model/model.ts";
 import type { MayRead, Viewer } from "./viewer.ts";
 
-/** The most lines that a page gets. */
+/** The maximum number of lines that a page gets. */
 const maxLines = 10_000;
 
 /** Returns a function that answers with the table of `gatewright exposure`. All viewers share one derivation. */
@@ -19,7 +19,7 @@ export function createExposure({
     if (inputs.filter((changes) => changes.take().size > 0).length > 0) isOutdated = true;
   });
 
-  // Like a section of the model, it takes at most a tenth of the operator's time.
+  // Like a section of the model, this computation takes at most a tenth of the operator's time.
   function current(): readonly Served[] {
     const startMs = performance.now();
     if (served !== undefined && (!isOutdated || startMs < restsUntilMs)) return served;
@@ -39,7 +39,7 @@ export function createExposure({
 /** Undefined if the viewer may not see the line's rule. Otherwise hides the names of other namespaces' objects. */
 export function redactServed(served: Served, mayRead: MayRead): Served | undefined {
   const { line, rule, named, backends } = served;
-  // A line without a rule may be about routes of any namespace, and so may the host of a fallback.
+  // A line without a rule may concern routes of any namespace. So may the host of a fallback rule.
   const namespace = namespaceOf(rule?.key ?? "");
   if (!mayRead(rule?.kind ?? "HTTPRoute", namespace) || (served.isFallback && !mayRead("HTTPRoute", "")))
     return undefined;

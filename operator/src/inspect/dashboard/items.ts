@@ -9,7 +9,7 @@ export type GatewayItem = {
   readonly id: string;
   readonly object: ObjectName;
   readonly addresses: readonly string[];
-  /** What the routes of each namespace cost an Envoy, and how many of them do not fit into its budget. */
+  /** The memory that each namespace's routes take in an Envoy, and how many routes exceed the namespace's budget. */
   readonly costs?: readonly {
     readonly namespace: string;
     readonly bytes: number;
@@ -65,7 +65,7 @@ export type Attachment = {
 export type FilterUse = {
   /** The filter's short name, such as `basicAuth`. Empty if the viewer may not see it. */
   readonly name: string;
-  /** What the filter is for. `guard` stands for the guards that are neither a login nor a limit. */
+  /** What the filter is for. `guard` stands for the guards that are neither authentication nor a limit. */
   readonly role: "login" | "guard" | "limit" | "other";
   /** The HTTPFilter or TrafficExtension, if it comes from one. */
   readonly object?: ObjectName;
@@ -79,8 +79,8 @@ export type Rule = {
   /** A request that fits one of its matches. */
   readonly sample?: { readonly method?: string; readonly path: string; readonly headers?: readonly string[] };
   /**
-   * The status with which Envoy answers, if the rule has no backend. For a rule with filters, this is the status that
-   * the request `sample` gets, and it is absent if that is not certain.
+   * The status that Envoy returns if the rule has no backend. For a rule with filters, it is the status for the request
+   * `sample`, and is absent if that is not certain.
    */
   readonly answers?: number;
   /** Where it redirects to, such as `https://{host}{path}`. The parts in braces are those of the request. */
@@ -174,7 +174,10 @@ export type Counts = {
 export type Traffic = Counts & {
   /** Requests a second, averaged over the last ten seconds. */
   readonly perSecond: number;
-  /** The counts of the last minute, or of less if no page was open before: we sample them only while one is open. */
+  /**
+   * The counts of the last minute. They cover less time if a page was opened only recently, since we sample only while
+   * a page is open.
+   */
   readonly recent?: Counts;
 };
 
@@ -191,8 +194,8 @@ export type RequestItem = {
   /** The Gateway; its names are empty if the viewer may not see it. */
   readonly object: ObjectName;
   /**
-   * The request's route, if it had one. The viewer's right to list that route then decides who sees the item, in place
-   * of `object`.
+   * The request's route, if it had one. The viewer's permission to list that route then decides who sees the item, in
+   * place of `object`.
    */
   readonly owner?: ObjectName;
   readonly time: string;

@@ -20,7 +20,10 @@ export async function serveOnLoopback(port: number, logger: Logger, handle: Hand
     checkedListener(["127.0.0.1", "localhost"], logger, async (request, response, url) => {
       const hasKey = timingSafeEqual(digest(bearerToken(request.headers.authorization)), digest(key));
       if (url.pathname.startsWith("/api") && !hasKey)
-        throw new HttpError(401, "The key is missing or outdated. Open the whole link that gatewright has printed.");
+        throw new HttpError(
+          401,
+          "The access key is missing or outdated. Open the whole link that gatewright has printed.",
+        );
       await handle(request, response, url);
     }),
   );

@@ -1,10 +1,10 @@
-// What a dump may show of a table's value.
+// Decides what a dump may show of a table's value.
 //
-// People paste dumps into bug reports, so only listed fields show their text. A list of what to hide would leak each
-// new field, and `Sensitive` cannot mark a token in a header's value. Messages quote users, and fields whose names
-// users choose are hidden whole. Keys are shown, so no table may have a secret in its keys. A value belongs to no
-// namespace, so its viewer must be allowed to list everything; the ports for health and metrics have no authentication,
-// and offer no dump.
+// People paste dumps into bug reports, so only the fields on an allow-list show their text. A deny-list would leak each
+// new field, and `Sensitive` cannot mark a token inside a header's value. Messages are hidden because they quote user
+// input, and so are fields whose names users choose. Keys are shown, so no table may have a secret in its keys. A value
+// belongs to no namespace, so its viewer must be allowed to list everything. The ports for health and metrics have no
+// authentication, and offer no dump.
 import { Sensitive } from "../../core/lib/index.ts";
 
 const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
@@ -40,7 +40,7 @@ export const shortened = (text: string): string =>
 export type ValueLimits = {
   /** The size of the JSON after which the rest is cut. */
   readonly maxLength: number;
-  /** Whether a text is the key of some table. Such a text is shown if it is in no field, as in an index. */
+  /** Whether a text is the key of some table. Such a text is shown if it is not inside a field, as in an index. */
   readonly isKey: (text: string) => boolean;
 };
 

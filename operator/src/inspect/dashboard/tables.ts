@@ -7,7 +7,7 @@ import { shortened, showValue } from "./table-values.ts";
 import type { Viewer } from "./viewer.ts";
 
 const maxKeys = 1_000;
-/** The most inputs, and the most readers, that the answer for one entry lists. */
+/** The maximum number of inputs, and of readers, that the response lists for one entry. */
 const maxRefs = 100;
 /** The lengths of JSON after which the entry's value, and the value of each input, is cut. */
 const maxLengths = { value: 256_000, input: 8_000 };
@@ -23,14 +23,14 @@ export async function answerTables(
   if (denied.length > 0)
     throw new HttpError(
       403,
-      `the tables need the right to list every kind in all namespaces, which ${viewer.user} lacks for ${denied.join(", ")}`,
+      `viewing the tables needs permission to list every kind in all namespaces, which ${viewer.user} lacks for ${denied.join(", ")}`,
     );
   const unknown = query.keys().find((name) => !["table", "key", "contains"].includes(name));
   if (unknown !== undefined)
     throw new HttpError(400, `unknown parameter ${shortened(unknown)}: use table, key or contains`);
   const [name, key, part] = [query.get("table"), query.get("key"), query.get("contains")];
   if (key !== null && (name === null || part !== null))
-    throw new HttpError(400, "the parameter key needs table, and does not go with contains");
+    throw new HttpError(400, "the parameter key needs the parameter table, and cannot be combined with contains");
   return read(() => {
     const tables = withUniqueNames(inspectTables());
     if (name === null) return listTables(tables, part ?? "");

@@ -72,7 +72,7 @@ export async function readServed(reader: Reader, controller: string): Promise<Se
   const classes = all.filter(({ spec }) => spec.controllerName === controller);
   const names = new Set(classes.map(({ metadata }) => metadata.name));
   const gateways = names.size === 0 ? [] : await reader.list<Gateway>(pathOf(kinds.Gateway));
-  // A Gateway that names a missing class stays with its former one.
+  // A Gateway that names a missing class keeps its previous class.
   const existing = new Set(all.map(({ metadata }) => metadata.name));
   const isServed = ({ spec: { gatewayClassName: name }, status }: Gateway) =>
     names.has(name) ||

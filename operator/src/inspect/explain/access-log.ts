@@ -33,7 +33,7 @@ export function parseLogLine(saved: string): Logged | undefined {
   return logged.method !== "" && logged.authority !== "" && logged.path.startsWith("/") ? logged : undefined;
 }
 
-/** Reads what a line has. That of a malformed request has a status, but no method or path. */
+/** Reads the fields that a line has. The line of a malformed request has a status, but no method or path. */
 export function readLogLine(saved: string): Logged {
   const line = saved.replace(prefix, "");
   const groups = textLine.exec(line)?.groups;

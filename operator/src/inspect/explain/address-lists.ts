@@ -20,7 +20,10 @@ function admits(list: AddressList, client: string | undefined): Maybe {
   return some([isIn(list.except), list.action === "allow" ? isIn(list.ranges) : not(isIn(list.ranges))]);
 }
 
-/** Adds what each address list makes of the client. The replay has decided; this names the HTTPFilters behind the decision. */
+/**
+ * Adds each address list's verdict on the client. The replay has already decided; this names the HTTPFilters behind the
+ * decision.
+ */
 export function tellAddressLists(
   context: Context,
   draft: Draft,

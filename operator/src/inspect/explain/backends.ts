@@ -115,8 +115,8 @@ function describeTls({ tls, name }: Cluster): string | undefined {
 }
 
 /**
- * The headers that get a credential in a request for this cluster, and those that are only removed, since the request
- * skips their credential. With standbys, they are those of the backend that takes the request.
+ * The headers that get a credential in a request for this cluster, and those that are only removed because an exception
+ * skips their credential. With standbys, these are the headers of the backend that takes the request.
  */
 export function credentialHeadersAt(context: Context, sent: Sent, name: string, request: Request) {
   const cluster = context.ir.clusters.get(name);
@@ -181,7 +181,7 @@ function tellTraffic(context: Context, draft: Draft, name: string): void {
     draft.steps.push({ label: "policy", text: `${title} is balanced by ${algorithm}${keys}${across}` });
   const causes = [
     (healthCheck ?? outliers) && "has no healthy endpoint",
-    limits && "is at the limits of its ServicePolicy",
+    limits && "has reached the limits of its ServicePolicy",
   ].filter(Boolean);
   if (causes.length > 0)
     addBranch(draft, { on: "server", status: 503, text: `503, if ${title} ${causes.join(" or ")}` });

@@ -97,7 +97,7 @@ function caseOf(item: unknown, place: string, defaults: QuestionOptions): Case |
   if (request === undefined) return wrong("request is missing");
   const question = parseQuestion(request, { ...defaults, ...stated, headers: [...(defaults.headers ?? []), ...lines] });
   if (question.kind === "request") return { kind: "case", place, questions: [question], expect: expected };
-  return wrong(question.kind === "invalid" ? question.message : "expected a request, not an object");
+  return wrong(question.kind === "invalid" ? question.message : "expected a request, not the name of an object");
 }
 
 export function caseOfLog(

@@ -1,4 +1,4 @@
-// The objects that an explained request meets, for programs.
+// The objects that an explained request passes, in a form for programs.
 import { backendOfCluster, isSameDestination } from "../../gatewayapi/index.ts";
 import { fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import { objectAt } from "../overview/index.ts";

@@ -6,7 +6,7 @@ import type { Event, Request } from "./replay/index.ts";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** An explanation while it is written. If the replay cannot go on, what it has found so far stays. */
+/** An explanation that is being built. If the replay cannot continue, the findings so far are kept. */
 export type Draft = Mutable<Omit<RequestExplanation, "steps" | "backends" | "branches" | "notes">> & {
   readonly steps: Step[];
   readonly backends: Backend[];

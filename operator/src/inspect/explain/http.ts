@@ -78,7 +78,10 @@ export function explainHttp(scene: HttpScene, arrival: Arrival): void {
   else draft.summary = "A route of another namespace takes the request.";
 }
 
-/** The replay reads the whole table, which Envoy is offered too. A part has the same routes for its hosts. */
+/**
+ * The replay reads the whole route table, which Envoy is offered too. A part of a split table has the same routes for
+ * its hosts.
+ */
 function tellPart({ context, draft, position, original }: HttpScene): void {
   const table = context.ir.routeTables.get(position.routeTable ?? "");
   if (table?.keyModuleFolder === undefined || table.staysWhole) return;
@@ -99,12 +102,12 @@ function tellOpenRoutes(
   for (const { route: other, mismatch } of new Map(routing.open.map((open) => [open.route.name, open])).values()) {
     const [origin, refusal] = [ruleOf(other)?.origin, refusalAt(other)];
     if (refusal) {
-      const text = `${refusal.status}, depending on a value that is set on the way: ${refusal.cause}`;
+      const text = `${refusal.status}, depending on a value that is set at request time: ${refusal.cause}`;
       addBranch(draft, { on: "header", text, status: refusal.status, route: other.name });
       continue;
     }
     const isShown = origin !== undefined && isVisible(context, refOf(origin));
-    const text = `${labelOf(other.name)}, depending on a value that is set on the way: ${mismatch.text}`;
+    const text = `${labelOf(other.name)}, depending on a value that is set at request time: ${mismatch.text}`;
     addBranch(
       draft,
       isShown
@@ -301,7 +304,7 @@ function tellLoop(
   if (!isSameUrl || (method !== "GET" && status < 307 && position.winner?.match.method !== undefined)) return;
   const where =
     position.listener && isVisible(context, holder) ? `listener ${position.listener.name}` : nameOf(context, holder);
-  const text = `redirects to itself without end, because the route is attached to ${where}; sectionName in parentRefs can limit it to another listener`;
+  const text = `redirects to itself in a loop, because the route is attached to ${where}; sectionName in parentRefs can limit it to another listener`;
   draft.steps.push({
     label: "problem",
     text,

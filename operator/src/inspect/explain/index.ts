@@ -20,7 +20,7 @@ export { explainLogged } from "./logged.ts";
 export { findReason } from "./reasons/index.ts";
 export { sendRequest } from "./send.ts";
 export { type Ask, type CaseResult, formatResult, runCase } from "./suite.ts";
-// The engine, for the folders that ask it about whole classes of requests.
+// The engine of `explain`, exported for the folders that analyze whole classes of requests.
 export { clusterTitle } from "./backends.ts";
 export { refOf, sentTo } from "./context.ts";
 export { refOfListener } from "./entry.ts";

@@ -3,8 +3,8 @@ import type { RequestExplanation, Step } from "./explanation.ts";
 import { findReason } from "./reasons/index.ts";
 
 /**
- * Explains a line of the access log: why the request has ended. `now` is what the configuration does with such a
- * request, and follows if it is known.
+ * Explains a line of the access log: why the request has ended. `now` is what the current configuration does with such
+ * a request; it is appended if it is known.
  */
 export function explainLogged(logged: Logged, now?: RequestExplanation): RequestExplanation {
   const { method, authority, path, status, details, route } = logged;
@@ -17,7 +17,7 @@ export function explainLogged(logged: Logged, now?: RequestExplanation): Request
   const request = `${method} ${authority}${path}`.trim() || "The request";
   const isKnown = reason !== undefined || details === "via_upstream" || status === "101";
   const cause = reason?.text ?? (isKnown ? "the backend has answered" : unknownCause(details));
-  const outcome = status === "0" ? "no response" : reason?.isCut ? `${status}, but its response was cut` : status;
+  const outcome = status === "0" ? "no response" : reason?.isCut ? `${status}, but its response was cut off` : status;
   const lines = { logged: factsOf(logged), field: reason?.field, cure: reason?.cure, now: now?.summary };
   const steps = Object.entries(lines).flatMap(([label, text]): Step[] => (text ? [{ label, text: plain(text) }] : []));
   return {
@@ -45,9 +45,12 @@ const plain = (markdown: string): string => markdown.replaceAll("`", "");
 const unknownCause = (details: string): string =>
   details === ""
     ? "the line does not say why; a JSON log needs the member response_code_details"
-    : "a filter or extension has ended it for a reason of its own";
+    : "a filter or extension has ended the request for a reason of its own";
 
-/** Whether the rule states the logged response. The configuration tells that only while it still gives that response. */
+/**
+ * Whether the rule itself configures the logged response. We can tell only if the current configuration still returns
+ * that response.
+ */
 const statedIn = (now: RequestExplanation | undefined, { route, status, details }: Logged) =>
   details === "direct_response" && now?.route === route && now.response?.status === Number(status)
     ? { isStated: now.steps.some(({ label, object }) => label === "answer" && object?.startsWith("HTTPFilter ")) }

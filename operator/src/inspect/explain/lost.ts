@@ -194,7 +194,7 @@ function losingRules(
         return {
           ...about,
           by: "header",
-          text: "beside an HTTPRoute it takes only gRPC calls",
+          text: "it shares its host with an HTTPRoute, and so takes only gRPC calls",
           distance: distances.condition,
         };
       if (winner && comparePrecedence(winner, own) <= 0) return { ...about, ...precededBy(context, winner, own) };
@@ -231,7 +231,7 @@ function precededBy(context: Context, winner: Candidate, loser: Candidate): Loss
     query: "the match with more query parameters wins",
     grpc: "a GRPCRoute precedes an HTTPRoute for gRPC calls",
     age: "the older route wins",
-    name: "of routes of the same age the first by namespace and name wins",
+    name: "among routes of the same age, the first by namespace and name wins",
     place: "the earlier rule wins",
   };
   return { by: by === "grpc" ? "header" : by, text: `matches too, but ${reasons[by]}`, distance: distances.preceded };
@@ -242,7 +242,7 @@ export function whyNoParent({ store }: Context, ref: Ref): string {
   const reasons = [];
   const wantsDefault = fieldOf(spec, "useDefaultGateways") === "All";
   if (!wantsDefault || listOf(fieldOf(spec, "parentRefs")).length > 0)
-    reasons.push("its parentRefs name nothing that exists and that Gatewright serves");
+    reasons.push("its parentRefs name no existing parent that Gatewright serves");
   if (wantsDefault) reasons.push("no Gateway has defaultScope: All where its class allows that");
   return reasons.join(", and ");
 }

@@ -23,7 +23,7 @@ export function routeKeyOf({ kind, key }: Ref): string {
 
 const misorders = new WeakMap<VirtualHost, ReturnType<typeof misordersAt>>();
 
-/** Each rule of a host asks for these. */
+/** Cached, because each rule of a host needs the same result. */
 function knownMisordersAt(host: VirtualHost): ReturnType<typeof misordersAt> {
   const found = misorders.get(host) ?? misordersAt(host);
   misorders.set(host, found);

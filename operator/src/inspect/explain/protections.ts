@@ -13,12 +13,12 @@ import type { Request } from "./replay/index.ts";
 export const refusalAt = (route: SentRoute | undefined) =>
   Object.entries(refusals).find(([name]) => name === route?.name)?.[1];
 
-/** Says why a rule gets a request that its match does not take. */
+/** Says why a rule gets a request that its match does not accept as written. */
 export function tellReading({ steps }: Draft, rule: Route, request: Request): void {
   const by = mismatchOf(rule, request)?.by;
   const spelling = matchesRegex(anyParameters, request.path)
     ? "matches without its parameters (;) and kept slashes, which a guarded or failing rule ignores"
-    : "matches in another case, as the backend may read it";
+    : "matches case-insensitively, as the backend may read the path";
   if (by === "path") steps.push({ label: "path", text: spelling });
   const [, lender] = rule.name.split(" like ");
   if (lender)
@@ -58,7 +58,7 @@ function ignored(entry: FilterException, filter: RequestFilter, request: Request
   const because = (cause: string) => [`ignores its exception, because ${cause}`];
   const rewritten = [...(entry.unless ?? []), ...(entry.detours ?? []).map(({ shown }) => shown)];
   if (rewritten.some((each) => takes(each.path)))
-    return because("the rule could take the request to something guarded");
+    return because("the rule could route the request to a guarded path or backend");
   const fails = ({ header, pattern, isNegated = false }: HeaderTest) =>
     matchesRegex(pattern, header === ":path" ? request.path : headerOf(request, header)) === isNegated;
   return Object.values(routes ? {} : provisosOf(entry, filter)).flatMap(({ cause, tests }) =>

@@ -45,7 +45,7 @@ export async function runCase(
     return { ...common, result: "unknown" };
   const unmet = expect.filter((expected) => !meets(chosen.now, expected));
   if (unmet.length === 0) return { ...common, result: changed ? "changed" : "ok" };
-  // Of all routes that lose, the reader wants to know about the expected one.
+  // Of all routes that do not get the request, the expected one matters most to the reader.
   const full = await ask(chosen.question, Infinity);
   const lost = full.lost.filter(({ route }) =>
     unmet.some((expected) => `${route}/`.startsWith(`${expected}/`) || expected.startsWith(`${route}/`)),

@@ -24,9 +24,9 @@ const dependencies: Readonly<Record<Dependency, string>> = {
   server: "a server's answer",
   filter: "a filter's decision",
   program: "a program",
-  header: "a value that is set on the way",
+  header: "a value that is set at request time",
   client: "the client",
-  gateway: "the Gateway that DNS leads to",
+  gateway: "the Gateway that DNS points to",
   assumption: "the assumptions below",
 };
 

@@ -44,7 +44,7 @@ export function explainUsage(
     });
   }
 
-  /** Why no traffic comes by way of this object or field; undefined if it does. */
+  /** Why no traffic flows through this object or field; undefined if traffic does. */
   function obstacleOf(ref: Ref, path: readonly Ref[]): string | undefined {
     if (objectAt(context.store, ref) === undefined) return "it does not exist";
     if (routeKeyOf(ref) !== "") return obstacleOfRoute(context, ref);

@@ -78,7 +78,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
     [
       "a route without a Gateway",
       [route("hostnames: [a.example.com]")],
-      ["a.yaml:1 HTTPRoute demo/app spec.parentRefs: it has no parent Gateway and no effect"],
+      ["a.yaml:1 HTTPRoute demo/app spec.parentRefs: it has no parent Gateway, so it has no effect"],
     ],
     [
       "parents of other kinds",

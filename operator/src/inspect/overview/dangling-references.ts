@@ -167,7 +167,7 @@ export function createDanglingReferences(
         ? []
         : [{ field: "spec.useDefaultGateways", message: "no Gateway has defaultScope: All, so it has no effect" }];
     if (parentRefs.length === 0)
-      return [{ field: "spec.parentRefs", message: "it has no parent Gateway and no effect" }];
+      return [{ field: "spec.parentRefs", message: "it has no parent Gateway, so it has no effect" }];
     return parentRefs.flatMap((ref, index) => danglingInParent(ref, `spec.parentRefs[${index}]`, namespaceOf(key)));
   }
 
@@ -256,7 +256,7 @@ export function createDanglingReferences(
     );
     return gateways.length > 0
       ? gateways.flat()
-      : [{ field: "spec.targetRefs", message: "it has no Gateway and no effect" }];
+      : [{ field: "spec.targetRefs", message: "it has no Gateway, so it has no effect" }];
   }
 
   /**

@@ -1,4 +1,4 @@
-// What becomes of the routes that another implementation's policy was meant to cover.
+// Finds out what happens to the routes that another implementation's policy was meant to protect.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { ForeignPolicy, PolicyTarget, Substitute } from "../../cluster/source/index.ts";
 import { type Fields, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
@@ -14,21 +14,27 @@ type Place = {
   readonly rule?: unknown;
 };
 
-/** A rule, with one of its listeners as a part of its parent and of its Gateway. A guard at any of these covers it. */
+/**
+ * A path to a rule: the rule, one of its listeners, that listener's parent, and its Gateway. A guard on any of these
+ * protects the rule.
+ */
 type Way = readonly Place[];
 
 /** Routes that a policy applies to. */
 type Reached = {
   readonly name: string;
-  /** The ways on which the policy has applied. */
+  /** The paths to rules (see `Way`) on which the policy used to apply. */
   readonly ways: readonly Way[];
-  /** Set if the policy targets another Gateway of the route. Nothing tells which of the ways replace that Gateway. */
+  /**
+   * Set if the policy targets another Gateway of the route. We cannot tell which of `ways` replace that Gateway, so a
+   * guard on any of them is enough.
+   */
   readonly isAnyEnough?: boolean;
 };
 
 export type Loss = {
   readonly message: string;
-  /** Whether a guard has no substitute on a Gateway that `isOurs`, or on a route that the files lack. */
+  /** Whether a guard has no replacement on a Gateway that `isOurs`, or on a route that the files lack. */
   readonly isGuardLost: boolean;
 };
 
@@ -81,11 +87,14 @@ const importedFrom = ({ kind, key }: ForeignPolicy, { metadata }: Pick<HTTPFilte
 const filtersIn = ({ objects: { HTTPFilter: filters } }: Store): readonly HTTPFilter[] =>
   [...filters.keys()].flatMap((key) => filters.get(key) ?? []);
 
-/** Of Envoy Gateway's policies of one kind, only the oldest applies to a target. Removes the targets that it has lost. */
+/**
+ * Of Envoy Gateway's policies of one kind, only the oldest applies to a target. Removes the targets for which an older
+ * policy takes precedence.
+ */
 export function withoutLostTargets(policy: ForeignPolicy, all: readonly ForeignPolicy[], store: Store): ForeignPolicy {
   const { kind: ownKind, key: ownKey = "", createdAt } = policy;
   const isImported = (each: ForeignPolicy) => filtersIn(store).some((filter) => importedFrom(each, filter));
-  // Without ages, `import` has asked the user which one is older.
+  // If the policies have no creation timestamps, `import` has asked the user which one is older.
   const isOlder = (other: ForeignPolicy) =>
     createdAt && other.createdAt
       ? `${other.createdAt} ${other.key}` < `${createdAt} ${ownKey}`
@@ -169,7 +178,10 @@ function reachedBy(
   return [...new Map(reached.map((each) => [each.name, each])).values()];
 }
 
-/** The routes of a target that reaches none in the files. Charts write many routes. */
+/**
+ * Describes the routes of a target that has none in the files. They may exist all the same, since many routes come from
+ * charts.
+ */
 function beyondFiles(target: PolicyTarget, store: Store): readonly Reached[] {
   const { kind, namespace = "", name, selector } = target;
   if (!isStoredKind(kind)) return [];
@@ -212,7 +224,7 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
 
   function appliesAt({ metadata: { name, namespace = "" }, spec }: HTTPFilter, place: Place): boolean {
     if (namespace !== namespaceOf(place.key)) return false;
-    // Nothing tells the labels of a route that the files lack.
+    // We cannot know the labels of a route that the files lack.
     const isSelected = (selector: Fields) =>
       specAt(place) === undefined
         ? selector["kind"] === place.kind

@@ -149,8 +149,8 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
   // Policies and backends have conditions for each Gateway that they reach.
   const ofAncestors = recordsIn(status["ancestors"] ?? status["parents"]).flatMap(conditionsOf);
   const problems = [...conditionsOf(status), ...ofAncestors].filter(isProblem).map((condition) => problemAt(condition));
-  // Without other problems, the messages of true conditions only say which Envoys are not ready yet, or have the warnings
-  // that `rowOf` adds.
+  // If there are no other problems, the messages of true conditions only say which Envoys are not ready yet, or repeat
+  // the warnings that `rowOf` adds.
   const remarks = desired.problems?.every(({ reason }) => isWarningRule(reason))
     ? []
     : remarksIn(ofAncestors, problemAt);

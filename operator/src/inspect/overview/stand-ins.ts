@@ -31,7 +31,7 @@ const privateKey = (): string =>
 /** The content of each stand-in depends on its name, so that `diff` sees a reference to another one as a change. */
 const markOf = (name: string): string => hash("sha256", name).slice(0, 8);
 
-/** The certificate with a mark in place of its name. Nothing verifies its signature. */
+/** The stand-in certificate, with a marker in place of its name. Nothing verifies its signature. */
 function certificateFor({ key }: Ref): string {
   const [begin, ...lines] = certificate.trimEnd().split("\n");
   const marked = btoa(atob(lines.slice(0, -1).join("")).replaceAll("stand-in", markOf(key)));

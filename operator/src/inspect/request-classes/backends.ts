@@ -53,7 +53,7 @@ function describe(configuration: Configuration, cluster: Cluster): Backend {
 export const certificateOf = ({ ir }: Configuration, { tls }: Cluster): string | undefined =>
   ir.secrets.get(tls?.clientCertificate ?? "")?.certificateChain;
 
-/** The exceptions of a credential divide the requests of a rule, and do not make its backend another one. */
+/** A credential's exceptions split the requests of a rule into classes, but the backend is the same for all of them. */
 const withoutExceptions = (endpoints: Cluster["endpoints"]): unknown =>
   endpoints.kind === "failover"
     ? endpoints.members.map(({ credentials, ...member }) => [

@@ -1,5 +1,6 @@
-// A handling describes one request, and leaves out names. But the name of a limit's count decides which requests are
-// counted together. So a count may get another name, but only for all of its requests, and not that of another count.
+// A `Handling` describes a single request, and leaves out names. But the name of a rate limit's counter decides which
+// requests are counted together. So renaming a counter has no effect only if all its requests get the new name, and no
+// other counter has that name.
 import { filtersOfHost } from "../../core/ir/index.ts";
 import { describeFilter, type Filter } from "./filters.ts";
 import { type Handling, setting } from "./handling.ts";
@@ -13,7 +14,7 @@ export const limitsOf = ({ shares }: Handling): readonly Filter[] =>
 const nameAt = ({ gateway, port }: Site, { count }: Filter): string =>
   JSON.stringify([count?.name, count?.isLocal && [gateway, port]]);
 
-/** The names on both sides, for each limit that the requests pass with the same settings. */
+/** The counters' names in both versions, for each limit that the requests pass with the same settings. */
 function namesOf({ site, handlings }: Compared): readonly Pair<string>[] {
   const [before, after] = handlings.map((handling) => Map.groupBy(limitsOf(handling), ({ id }) => id));
   return [...(before ?? [])].flatMap(([id, limits]) => {
@@ -29,7 +30,10 @@ function namesOf({ site, handlings }: Compared): readonly Pair<string>[] {
   });
 }
 
-/** The classes whose requests are now counted with others than before. `unchanged` are the sites without classes. */
+/**
+ * The classes whose requests now share a counter with different requests than before. `unchanged` are the sites without
+ * classes.
+ */
 export function recounted(classes: readonly Compared[], unchanged: readonly Location[]): ReadonlySet<Compared> {
   const renamed = classes.filter((each) => namesOf(each).some(([from, to]) => from !== to));
   if (renamed.length === 0) return new Set();
@@ -46,6 +50,6 @@ export function recounted(classes: readonly Compared[], unchanged: readonly Loca
 
 export function withOtherCount(handling: Handling): Handling {
   const aspect = limitsOf(handling).some(({ isGuard }) => isGuard) ? "guards" : "filters";
-  const own = setting(`${handling.aspects[aspect].text}, counted with other requests than before`);
+  const own = setting(`${handling.aspects[aspect].text}, whose counter is now shared with different requests`);
   return { ...handling, aspects: { ...handling.aspects, [aspect]: own }, id: handling.id + own.id };
 }

@@ -1,5 +1,5 @@
-// Derives the classes of requests. A class is the requests that one route takes in the earlier configuration and one in
-// the later, and that meet the same exceptions there.
+// Derives the classes of requests. A class is a set of requests that share one route in the old configuration, one
+// route in the new configuration, and the same exceptions in each.
 import { useKey, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
@@ -23,7 +23,7 @@ export type RequestClass = Location & {
   readonly when: Condition;
   /** The set in the user's own terms. It may have more requests than `when`. */
   readonly shown: Condition;
-  /** The part of `when` that has the sample. */
+  /** The part of `when` that contains the sample request. */
   readonly core: Condition;
   readonly sample: Sample;
   readonly space: Space;
@@ -52,7 +52,7 @@ export type Derivation = {
   readonly searches: number;
 };
 
-/** The most sets of requests that are searched for one host. */
+/** The maximum number of sets of requests that are searched for one host. */
 export const maxSearches = 100_000;
 
 /** The classes of requests that the two configurations handle differently. `renamed` is as for `portsOf`. */
@@ -177,7 +177,7 @@ function createDivision(location: Location) {
     const handlings = mapPair(outcomes, ({ handling }) => handling);
     const differing = handlings[0].id === handlings[1].id ? always : affected(handlings);
     const when = all([...own.map((each) => each.when), differing, ...rivals.map((rival) => not(rival.when))]);
-    // All that one of our own routes refuses is one class, whichever rules took these requests otherwise.
+    // All requests that one of our generated routes refuses form one class, whichever rules would otherwise take them.
     const refusing = routes.findIndex((route, side) => outcomes[side] && isRefusal(route, outcomes[side]));
     const key = JSON.stringify(
       refusing === -1
@@ -199,7 +199,7 @@ function createDivision(location: Location) {
       if (sample === undefined) return;
       const isUnusual =
         usual === undefined ||
-        // A policy denies its paths in any case, although only one is shown.
+        // A policy denies its paths case-insensitively, although only one spelling is shown.
         (/[A-Z]/.test(String(usual.get("path"))) && !holds(shown, usual)) ||
         location.site.serverName !== undefined ||
         routes.some(({ isAdded }) => isAdded) ||

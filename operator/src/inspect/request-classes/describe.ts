@@ -40,8 +40,8 @@ function mayHold(condition: Condition, space: Space | undefined): boolean {
 }
 
 /**
- * Whether a class has no request as its author has written it. It then has only the odd spellings of a path, for which a
- * filter's exception does not hold.
+ * Whether a class lacks the path as its author wrote it. It then has only unusual spellings of that path, to which a
+ * filter's exception does not apply.
  */
 export const hasOnlyOddPaths = ({ shown, space, handlings }: RequestClass): boolean =>
   handlings[1].shares.some(({ filters }) => filters.some(({ cases }) => cases.length > 1)) && !mayHold(shown, space);
@@ -99,7 +99,8 @@ function listExceptions(
   const listed: Condition[] = [];
   // Envoy tries the narrow routes first, so the wide ones are at the end.
   const isNew = (part: Condition) => !known.has(keyOf(part)) && keyOf(part) !== keyOf(everyPath);
-  // A class of unusual paths has the match of a rule that takes the usual ones. That rule is no exception.
+  // A class of unusual paths has the same match as the rule that takes the usual paths. That rule is not listed as an
+  // exception.
   const widestFirst = unwanted.filter((each) => operandsOf("all", each).some(isNew)).toReversed();
   for (const [index, each] of widestFirst.entries()) {
     if (!mayHold(all([wanted, each, ...listed.map(not)]), space)) continue;

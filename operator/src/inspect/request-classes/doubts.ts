@@ -10,8 +10,8 @@ const ownHeaders = /^header (host$|x-forwarded-|x-envoy-|x-request-id$)/;
 const known = new WeakMap<RequestClass["siblings"], string | undefined>();
 
 /**
- * Classes describe requests as routes see them. This says why that may not be how clients send them, if something
- * changes requests before they are routed.
+ * Classes describe requests as routes see them. If something changes requests before routing, this says why clients may
+ * send them differently.
  */
 export function whyRerouted(of: RequestClass): string | undefined {
   if (!known.has(of.siblings)) known.set(of.siblings, findCause(of));

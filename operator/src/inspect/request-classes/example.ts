@@ -75,11 +75,14 @@ export function formatExample(of: RequestClass, sample = of.sample): Example {
 
 export type Choice = {
   readonly sample: Sample;
-  /** Whether the replay has seen another backend, path, header or response for it. Undefined if it cannot say. */
+  /**
+   * Whether the replay gave the two versions a different backend, path, header or response for this request. Undefined
+   * if it cannot tell.
+   */
   readonly differs: boolean | undefined;
 };
 
-/** Two rewrites may agree on the shortest path of a class alone. */
+/** Two different rewrites may happen to agree on the shortest path of a class, so longer paths are tried too. */
 const longerPaths = [".*[^/]/x", ".+/"].map((pattern) => test("path", "regex", pattern));
 
 /** Finds a request of the class that shows the difference. */

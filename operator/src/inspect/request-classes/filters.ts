@@ -22,7 +22,10 @@ export type Filter = Effects & {
   readonly isGuard: boolean;
   /** The server from which it takes error pages. */
   readonly pages?: Backend;
-  /** Set for a limit. Requests with the same name share a count, which counts.ts compares. */
+  /**
+   * Set for a rate limit: the name of its counter. Requests with the same name share a counter; counts.ts compares
+   * that.
+   */
   readonly count?: { readonly name: string; readonly isLocal: boolean };
 };
 

@@ -1,4 +1,4 @@
-// A guard decides by what the filters before it have left of a request. So an edit can open a guard without touching it.
+// A guard sees a request as the filters before it have left it. So an edit can disable a guard without touching it.
 import { filtersOnWay, type RequestFilter } from "../../core/ir/index.ts";
 import { headersOf, traitsOf } from "../../filters/index.ts";
 import type { RequestClass } from "./derive.ts";
@@ -40,7 +40,10 @@ function isReordered({ handlings }: RequestClass): boolean {
 
 export const reordered = "the filters run in another order, which may or may not matter";
 
-/** Says if filters swap, or if one runs before a guard on only one side and may change what that guard decides by. */
+/**
+ * Reports filters that change their order, and a filter that runs before a guard in only one version and may change
+ * that guard's input.
+ */
 export function changedInputs(of: RequestClass): readonly string[] {
   const { handlings, entrances } = of;
   const ways = mapPair(handlings, waysOf);
@@ -61,7 +64,7 @@ export function changedInputs(of: RequestClass): readonly string[] {
               !isGuard && !others.some((other) => ahead(other, guard).some((each) => each.id === id)),
           )
           .filter((filter) => mayInfluence(filterOf(filter), filterOf(guard)))
-          .map(({ name }) => `${name} runs before ${guard.name}, and may change what that decides by`);
+          .map(({ name }) => `${name} runs before ${guard.name}, and may change the input of that guard`);
       }),
     ),
   );

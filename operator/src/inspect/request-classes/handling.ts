@@ -64,7 +64,7 @@ export type Handling = {
 
 export const accessOf = ({ filters }: Share): Access => verdictOn(filters).access;
 
-/** What the guards of a share rest on. */
+/** The assumptions on which the guards of a share depend. */
 export const conditionsOf = ({ filters }: Share): readonly string[] =>
   verdictOn(filters).doubted.flatMap(({ effect, premises }) =>
     effect === "guards" ? premises.map(({ text }) => text) : [],
@@ -76,7 +76,7 @@ export const isProgram = ({ effect, premises = [] }: Applied): boolean =>
 
 export const guardsOf = ({ filters }: Share): readonly Applied[] => filters.filter(({ isGuard }) => isGuard);
 
-const remarks: Partial<Record<Effect, string>> = { restricts: ", which lets strangers pass" };
+const remarks: Partial<Record<Effect, string>> = { restricts: ", which lets unauthenticated clients pass" };
 
 const settingOf = ({ name, id, effect }: Applied): Setting => setting(name + (remarks[effect] ?? ""), id);
 

@@ -1,14 +1,14 @@
 // Divides all requests into classes that a configuration handles alike.
 //
-// A missed request would read as "no change" or "guarded", so we search and never sample: one request for each rule
-// would miss those that rules share. A class is a condition, and a search finds a request in it, proves it empty, or
-// runs out of its budget and cannot say. Matches come from Envoy's resources, which have the routes that we add.
-// Handling comes from the IR, because names and slots change without an effect. Addresses form no classes, since a
-// reader wants to see "guarded".
+// A missed request would be reported as "no change" or "guarded", so we search exhaustively and never sample: one
+// sample for each rule would miss the requests that several rules match. A class is a condition. A search finds a
+// request that meets it, proves that none does, or runs out of its budget and reports "cannot say". Matches come from
+// Envoy's resources, which include the routes that we add. Handling comes from the IR, because Envoy's names and slots
+// can change without any effect. Client addresses do not form classes, since a reader just wants to see "guarded".
 //
-// Unknown is the default: a new login cannot be judged until access/effects.ts knows it, nor a new member of the IR
-// until outcomes.ts or remainder.ts does. test/review/differential.long.property.test.ts checks both directions on a real
-// Envoy.
+// Anything new counts as unknown: a new authentication filter until access/effects.ts knows it, and a new member of the
+// IR until outcomes.ts or remainder.ts does. test/review/differential.long.property.test.ts checks both directions on a
+// real Envoy.
 export { partsOf } from "./backends.ts";
 export { always, type Condition, holds, type Sample, testsIn } from "./condition.ts";
 export type { Configuration } from "./configuration.ts";

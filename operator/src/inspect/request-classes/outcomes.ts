@@ -63,7 +63,7 @@ export type Outcome = Described & {
   /** Set for CORS preflights that Envoy answers. */
   readonly isPreflight?: boolean;
   readonly isUnusual?: boolean;
-  /** An origin for each that the rule's CORS allows. */
+  /** One sample origin for each entry that the rule's CORS allows. */
   readonly origins?: readonly string[];
 };
 
@@ -113,7 +113,7 @@ function program(
 ): Filter {
   const { store } = entrance.configuration;
   const ref = refOf(extension.origin);
-  // The spec stands for the code, since modules are not fetched.
+  // The spec is compared in place of the code, since modules are not fetched.
   const spec = { ...store.objects.TrafficExtension.get(ref.key)?.spec, targetRefs: undefined, except: undefined };
   const isDeclared = isDeclaredGuard(store.objects.TrafficExtension.get(ref.key));
   const gate = guardingGate(extension.origin, standIn?.except);
@@ -154,7 +154,7 @@ const answer = (status: number, text = String(status), id = String(status)) => (
 
 const toBackend = (backend: Backend) => ({ backend, end: setting(backend.name, backend.id) });
 
-/** Envoy answers by itself, after the listener's filters. */
+/** Envoy responds by itself, after the listener's filters. */
 export const ownAnswer = (entrance: Entrance, status: number): readonly Plan[] => [
   {
     weight: 1,
@@ -366,7 +366,7 @@ const apply = (plans: readonly Plan[], effects: ReadonlyMap<Filter, Judgement>):
     const applied = plan.filters
       .map((filter) => ({ ...filter, ...(effects.get(filter) ?? filter.cases[0] ?? { effect: "unknown" as const }) }))
       .filter(({ effect }) => effect !== "skipped")
-      // Who has passed a guard also passes its copy.
+      // A request that has passed a guard also passes a copy of that guard.
       .filter(
         ({ id, effect }, index, passed) => effect !== "guards" || passed.findIndex((each) => each.id === id) === index,
       );

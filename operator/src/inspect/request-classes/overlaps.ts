@@ -11,7 +11,7 @@ export type RouteIndex = {
   readonly hasEarlier: (key: string, position: number) => boolean;
 };
 
-/** The first exact value that a route asks for besides its path. */
+/** The first exact value, other than its path, that a route matches. */
 const markOf = (route: Route | undefined): Test | undefined =>
   route &&
   operandsOf("all", route.when).find(

@@ -10,7 +10,7 @@ const exactlyOne = ([left, right]: Pair<Condition>): Condition =>
 const admitted = ({ filters, refusedBy }: Share): Condition =>
   refusedBy ? never : all(filters.flatMap(({ admits }) => admits?.when ?? []));
 
-/** The requests that show a difference best: those that only one side admits, and then those that both admit. */
+/** The requests that best show a difference: those that only one version admits, and then those that both admit. */
 export function revealing(handlings: Pair<Handling>): readonly Condition[] {
   const both = mapPair(handlings, ({ shares }) => any(shares.map(admitted)));
   return both.every((each) => each === always) ? [always] : [exactlyOne(both), all(both), always];
@@ -18,7 +18,10 @@ export function revealing(handlings: Pair<Handling>): readonly Condition[] {
 
 const isDecided = ({ admits }: Applied): boolean => admits?.isExact === true;
 
-/** The requests that the policies before each other filter admit, and then those that all policies admit. */
+/**
+ * For each filter that is not a policy, the requests that the policies before it admit; and last, the requests that all
+ * policies admit.
+ */
 function checkpoints(share: Share): readonly Condition[] {
   const upTo = (end: number) =>
     all(
@@ -32,8 +35,8 @@ function checkpoints(share: Share): readonly Condition[] {
 }
 
 /**
- * The requests that fare differently. It leaves out those that policies refuse on both sides, and those that pass on both
- * if nothing but policies differs. It matters whether a policy refuses a request before or after another filter.
+ * The requests whose outcome differs. It leaves out those that policies refuse in both versions, and, if only policies
+ * differ, those that pass in both. It matters whether a policy refuses a request before or after another filter.
  */
 export function affected(handlings: Pair<Handling>): Condition {
   const [before, after] = mapPair(handlings, ({ shares }) => (shares.length === 1 ? shares[0] : undefined));

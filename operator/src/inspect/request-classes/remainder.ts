@@ -1,5 +1,6 @@
-// Handlings describe the members of a rule that we know. Envoy's resources are built from nothing but the IR, so all other
-// members are compared as they are. A member that is added later thus counts as a difference until it is listed here.
+// A `Handling` describes the members of a rule that we know. Envoy's resources are built only from the IR, so all other
+// members of the IR are compared verbatim. A member that is added later thus counts as a difference until it is listed
+// here.
 import type { Route, VirtualHost } from "../../core/ir/index.ts";
 import { fieldsOf, isFields } from "../../core/lib/index.ts";
 import { fingerprint } from "./fingerprint.ts";

@@ -34,7 +34,7 @@ export type Route = Described & {
   readonly name: string;
   /** Equal for routes with the same match. */
   readonly key: string;
-  /** What all of its paths start with in lower case, once they have lost their parameters and got a slash at the end. */
+  /** The common prefix of the route's paths: in lower case, without `;` parameters, and with a trailing slash. */
   readonly start: string;
   /** Set for a route that we add for unusual requests. `shown` is then the match of its rule, if it has one. */
   readonly isAdded: boolean;
@@ -71,7 +71,8 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
       const outcomes = outcomesOf(undefined, ownAnswer(before, status), when, space);
       return [{ ...common, shown: everyPath, isAdded: status === 400 || status === 403, outcomes }];
     }
-    // A copy for upgrades, sessions or origins stands before its rule's route, and adds nothing to what the rule says.
+    // A copy of a route for upgrades, sessions or CORS origins precedes the rule's own route, and behaves as the rule
+    // says.
     for (let next = index + 1; sent[next]?.route.name === name && own.length === 1; next++)
       if (sent[next]?.parts.every((part) => parts.includes(part))) return [];
     const stated = conditionOfRule(rule.match);
@@ -136,7 +137,8 @@ function sentRoutes({ configuration, chain, host }: Entrance, tables: DecodedTab
   tables.set(stated, table);
   const own = readVirtualHost(sent, table, host.host);
   if (own === undefined) throw new CannotSay("a host that is not sent to Envoy");
-  // Routes that match by metadata, or by filter state other than the marks of exceptions, hold a request only for a while.
+  // Routes that match by metadata, or by filter state other than the marks of exceptions, are temporary: the request is
+  // routed again afterwards.
   const routes = own.routes.filter(
     ({ match }) =>
       !isForUploads(match) &&

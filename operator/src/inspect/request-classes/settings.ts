@@ -41,7 +41,10 @@ export const locationSettings = ({ scheme, host, port }: RedirectAction): readon
     value === undefined ? [] : setting(`${part} becomes ${value}`),
   );
 
-/** Reports go into pull requests and logs, which more people read than the manifests. */
+/**
+ * Whether a value may be a credential. Reports go into pull requests and logs, which have more readers than the
+ * manifests.
+ */
 const mayBeCredential = /auth|cookie|credential|key|passw|secret|token/i;
 
 /** `isSecret` leaves all values out of the text. */

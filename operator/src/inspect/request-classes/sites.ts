@@ -47,8 +47,8 @@ export const mapPair = <T, R>([before, after]: Pair<T>, map: (item: T, index: 0 
 export type Location = { readonly site: Site; readonly entrances: Pair<Entrance> };
 
 /**
- * The listeners of each port in both configurations. `renamed` has the later key of a Gateway by its earlier one.
- * Without `before`, each listener is paired with none.
+ * Pairs the listeners of each port in both configurations. `renamed` maps a Gateway's old key to its new key. Without
+ * `before`, no listener has a counterpart.
  */
 export function portsOf(
   before: Configuration | undefined,

@@ -1,4 +1,4 @@
-// The list of what may be open: docs/reference/commands/exposure.md#what-may-be-open
+// The allow-list of URLs that need no guard: docs/reference/commands/exposure.md#what-may-be-open
 import { fieldsOf, isFields, listOf, textOf } from "../../core/lib/index.ts";
 import type { Line } from "./results.ts";
 
@@ -28,7 +28,7 @@ function problemOf(entry: unknown): string | undefined {
   for (const [name, value] of Object.entries(entry)) {
     const accepts = fields.get(name);
     if (accepts === undefined) return `has the unknown field ${name}; known are ${[...fields.keys()].join(", ")}`;
-    if (!accepts(value)) return `needs ${accepts === isText ? "a text" : "a list of texts"} as ${name}`;
+    if (!accepts(value)) return `needs ${accepts === isText ? "a string" : "a list of strings"} as ${name}`;
   }
   return /^(https?|tcp|tls|udp):\/\/[^/\s]/.test(textOf(entry["url"]))
     ? undefined
@@ -71,7 +71,7 @@ export function allows({ url: stated, gateway, pathType, when = [], backends }: 
   );
 }
 
-/** Whether a line's expression may match paths outside of the pattern, although its text starts with it. */
+/** Whether a line's regex may match paths outside of the pattern, although the regex's text starts with the pattern. */
 const mayLeave = ({ pathType, url }: Line, pattern: string): boolean =>
   pathType === "RegularExpression" &&
   !/^\w+:\/\/[^/]*\/\*$/.test(pattern) &&

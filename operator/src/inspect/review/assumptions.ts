@@ -1,5 +1,6 @@
-// Files seldom hold all of a cluster's objects. What all versions refer to but lack is made up, the same for each
-// version. So an object that only one version has is a difference, and one that none has is not.
+// Files seldom hold all of a cluster's objects. An object that is referred to, but that no version has, gets the same
+// stand-in in each version. So an object that only one version has is a difference, and an object that no version has
+// is not.
 import type { Change } from "../../core/store/index.ts";
 import { assume } from "../check/index.ts";
 import {
@@ -20,7 +21,7 @@ export type AssumeOptions = {
   readonly mayLack: (kind: string, namespace: string) => boolean;
   /** The objects that some version has, valid or not, each as `kind key`. */
   readonly written: ReadonlySet<string>;
-  /** Those of them whose data are encrypted or late, and so are made up too. */
+  /** Those of `written` whose data are encrypted or filled in later, and so get stand-ins too. */
   readonly withUnknownData: ReadonlySet<string>;
 };
 
@@ -57,8 +58,8 @@ export function assumeMissing(changes: readonly Change[], options: AssumeOptions
 }
 
 /**
- * The labels with which listeners select namespaces. Of a listener in both versions only the earlier counts, so that a
- * new selector is a difference.
+ * The labels with which listeners select namespaces. For a listener that both versions have, only the old selector
+ * counts, so that a new selector shows as a difference.
  */
 function selectedLabels(changes: readonly Change[]): Readonly<Record<string, string>> {
   const selecting = changes.flatMap((change) => {

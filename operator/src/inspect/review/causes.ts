@@ -84,7 +84,10 @@ export function createCauseFinder(versions: Pair<Version>, changed: readonly Ref
     return field === undefined ? [] : [placeOf(after, { ...ref, field })];
   }
 
-  /** If a rule has kept its matches and yet lost or gained requests, the edit of its route's hostnames or parents. */
+  /**
+   * The edit of a route's hostnames or parents, if a rule has lost or gained requests although its matches are
+   * unchanged.
+   */
   function causeOfReach(ref: Ref, side: 0 | 1): Change["causes"] {
     const specs = versions.map((version) => fieldsOf(fieldOf(objectIn(version, ref), "spec")));
     const matchesOf = (at: number) => listOf(specs[at]?.["rules"]).map((rule) => fieldOf(rule, "matches"));
@@ -103,7 +106,7 @@ export function createCauseFinder(versions: Pair<Version>, changed: readonly Ref
         ...[backend ?? [], refusedBy ?? []].flat(),
       ]);
     const shared = new Set(usedBy(other).map(({ id }) => id));
-    // If the requests go to another backend, it is not the backend that has changed.
+    // If the requests now go to a different backend, the cause is not an edit of a backend.
     const namesOf = (handling: Handling | undefined) =>
       handling?.shares.flatMap(({ backend }) => backend?.name ?? []) ?? [];
     const replaced = namesOf(other).length > 0 ? namesOf(own).filter((name) => !namesOf(other).includes(name)) : [];

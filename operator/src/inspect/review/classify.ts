@@ -116,7 +116,7 @@ export function createClassifier(before: Configuration): (of: RequestClass) => V
   };
 }
 
-/** Whether requests get through to a backend or a fixed response, and lack a kind of guard that they had to pass. */
+/** Whether requests reach a backend or a direct response without a kind of guard that they had to pass before. */
 function losesGuard(before: Handling, after: Handling): boolean {
   const kindOf = ({ type, effect }: Applied) => `${type} ${effect === "guards"}`;
   const keeps = (later: Share, earlier: Share) => {
@@ -147,7 +147,10 @@ function changesNamespace([before, after]: Pair<Handling>): boolean {
   );
 }
 
-/** A policy of a Gateway or Service judges the client's path. So a new rewrite may lead to a path that it refuses. */
+/**
+ * A policy of a Gateway or Service checks the path that the client sent. So a new rewrite may produce a path that the
+ * policy would refuse.
+ */
 function policiesBeforeRewrite({
   entrances: [, entrance],
   handlings: [earlier, later],
@@ -168,7 +171,7 @@ function policiesBeforeRewrite({
     .filter(({ admits }) => admits && testsIn(admits.when).some(({ on }) => on === "path"))
     .map(({ name }) => name);
   return distinct(names).map(
-    (name) => `${name} judges the path before the rewrite, which may lead to a path that it refuses`,
+    (name) => `${name} checks the path before the rewrite, and the rewrite may produce a path that it would refuse`,
   );
 }
 

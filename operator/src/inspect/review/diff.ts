@@ -102,7 +102,7 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
   };
 }
 
-/** If both sides read alike, the remarks name the settings that differ. */
+/** If the descriptions of both versions are identical, the remarks name the settings that differ. */
 function withEdits(change: Change, versions: Pair<Version>): Change {
   if (!change.differences.some(({ before, after }) => after === withOtherSettings(before))) return change;
   const edits = change.causes.flatMap(({ object = "" }) => {
@@ -121,7 +121,7 @@ function inTurns(sorted: readonly Judged[], rankOf: (each: Judged) => number): r
     .map(({ each }) => each);
 }
 
-/** New requests come last, although their status changes too. */
+/** Newly served requests rank last, although their status changes too. */
 const rankOfKinds = ([first = "filters", ...others]: readonly ChangeKind[]): number =>
   changeKinds.indexOf(first === "status" && others.includes("added") ? "added" : first);
 
@@ -146,8 +146,8 @@ function describe({ of, kinds, differences, remarks }: Judged): Omit<Change, "ca
 }
 
 /**
- * Most edits also change requests that hardly anyone sends, such as those for `/admin;x` beside `/admin`, or those that
- * a new listener answers 404. Such a class is minor if usual requests beside it change in a way at least as alarming.
+ * Most edits also change requests that hardly anyone sends, such as those for `/admin;x` next to `/admin`, or those
+ * that get 404 from a new listener. Such a class is minor if related usual requests change at least as seriously.
  */
 function createMinorTest(all: readonly Judged[]): (each: Judged) => boolean {
   const isUnrouted = ({ of }: Judged) => of.handlings.every(({ rule, shares }) => !rule && !shares[0]?.backend);
@@ -162,7 +162,7 @@ function createMinorTest(all: readonly Judged[]): (each: Judged) => boolean {
       .filter((each) => !isUnusual(each))
       .flatMap((each) => scopesOf(each).flatMap((scope) => ["", ...each.kinds].map((kind) => `${scope} ${kind}`))),
   );
-  // Without a route, a listener still has one class that stands for all its others.
+  // Even without a route, a listener has one class, which represents all its requests.
   const plain = new Set(all.filter(({ of }) => of.kind === "class" && !of.isUnusual).map((each) => scopesOf(each)[0]));
   return (each) => {
     const scope = scopesOf(each)[each.of.site.serverName !== undefined || isUnrouted(each) ? 0 : 1];
@@ -172,7 +172,10 @@ function createMinorTest(all: readonly Judged[]): (each: Judged) => boolean {
   };
 }
 
-/** Whether a filter answers the path itself, as a login does its callback, and no other namespace loses or gets it. */
+/**
+ * Whether a filter handles the path itself, as an OIDC filter does its callback, and the path does not move between
+ * namespaces.
+ */
 const isPathOfFilter = ({ handlings }: RequestClass): boolean =>
   handlings.some(({ rule }) => rule?.ref.kind === "HTTPFilter") &&
   distinct(handlings.flatMap(({ rule }) => (rule ? namespaceOf(rule.ref.key) : []))).length < 2;

@@ -29,7 +29,7 @@ const maxLength = 100;
 
 function format({ field, values }: Edit): string {
   const texts = values.map((value) => (value === undefined ? "none" : JSON.stringify(value)));
-  // Numbers and booleans are no passwords. Neither is the value of a path match.
+  // Numbers, booleans and the value of a path match are never passwords.
   const isPlain = values.every((value) => typeof value !== "string" && typeof value !== "object");
   const names = [field, ...(texts.join().match(/"\w+":/g) ?? [])].join(" ").replaceAll(/path[. "]+:?\s*"?value/g, "");
   if (!isPlain && (mayBeSecret.test(names) || texts.some(hasCredential))) return `${field} differs`;

@@ -24,7 +24,7 @@ export type Served = {
   /** Equal for the lines of one host on one port. */
   readonly site: string;
   readonly rule: Ref | undefined;
-  /** Set if the rule is for a wider hostname, and takes what the rules of this host leave. */
+  /** Set if the rule is for a less specific hostname, and takes the requests that no rule of this host matches. */
   readonly isFallback: boolean;
   /** `pods` is equal for Services that select the same port of the same pods. */
   readonly backends: readonly (Ref & { readonly pods?: string | undefined })[];
@@ -74,7 +74,7 @@ export function listServed(configuration: Configuration): readonly Served[] {
     of.kind === "class" && (of.isUnusual || hasOnlyOddPaths(of)) ? "unusual" : "usual",
   );
   const served = usual.flatMap(servedBy);
-  // Unusual requests get a line only where they alone get through.
+  // Unusual requests get their own line only if they reach a backend and the usual ones do not.
   const wayOf = ({ site, line }: Served) => `${site} ${line.rule} ${line.access}`;
   const ways = new Set(served.map(wayOf));
   const leaks = unusual.flatMap(servedBy).filter((each) => isUnguarded(each) && !ways.has(wayOf(each)));
@@ -139,8 +139,8 @@ export function exposure(version: Version, maxLines: number, listed?: readonly A
   const vague = servedGateways > 1 ? (listed ?? []).filter(({ gateway }) => gateway === undefined) : [];
   const allowed = isStrict ? listed?.filter((entry) => !vague.includes(entry)) : listed;
   const ofVague = isStrict ? "so they allow nothing" : "so a route may move to a public one unnoticed";
-  // Of ours, a route that only a MeshConfig may let through can be open, and so is a gap. If nothing is served, so are
-  // our Gateways that are not accepted, or the empty table would pass.
+  // A route of ours that only a MeshConfig could admit may be unprotected, so it counts as a gap. If nothing is served,
+  // our Gateways that are not accepted count as gaps too; otherwise an empty table would pass the check.
   const isRefused = ({ kind, key }: Ref) => servesNothing && kind === "Gateway" && gateways.get(key) !== undefined;
   const { ours = [], foreign = [] } = Object.groupBy(routes, (ref) =>
     isDetached(version, ref) && !isRefused(ref) ? "foreign" : "ours",

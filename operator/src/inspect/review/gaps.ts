@@ -1,4 +1,5 @@
-// What the input has, but the classes of requests do not show. Without these, silence would read as "no change".
+// Finds the parts of the input whose effect the classes of requests do not show. If these gaps were not reported, an
+// empty report would be read as "no change".
 import { hash } from "node:crypto";
 import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind } from "../../core/store/index.ts";
@@ -51,7 +52,10 @@ function gapsFor(findings: readonly Finding[]): readonly Gap[] {
   return [...new Map(gaps.toReversed().map((gap) => [gap.object ?? gap.place, gap])).values()].toReversed();
 }
 
-/** The templates, unreadable files and contradicting copies. Unlike an invalid object, they may reach the cluster. */
+/**
+ * The templates, unreadable files and conflicting duplicates. Unlike an invalid object, they may still reach the
+ * cluster.
+ */
 export const unsettledParts = (version: Version): readonly Gap[] =>
   gapsFor(omissionsIn(version).filter(({ rule }) => /^(not-rendered|duplicate-object|yaml|file)$/.test(rule)));
 
@@ -145,7 +149,7 @@ export function notesOnEdits([before, after]: Pair<Version>, changed: readonly R
   ];
 }
 
-/** Why this version does not serve an object, or lacks what the object applies to. Undefined if neither is so. */
+/** Why this version does not serve an object, or lacks the object's target. Undefined if neither is the case. */
 function whyDetached({ configuration, isComplete, changes }: Version, ref: Ref): string | undefined {
   const { attachments, gateways, store } = configuration;
   const parents = attachments.get(routeKeyOf(ref))?.parents ?? [];
@@ -204,7 +208,7 @@ export function usersOf({ objects }: Version, changed: readonly Ref[]): readonly
   );
 }
 
-/** The kinds that decide nothing about which requests are served, and how. */
+/** The kinds that affect neither which requests are served, nor how. */
 const dispensable = new Set(["ConfigMap", "EndpointSlice", "Pod", "Secret", "XTelemetryPolicy", "ClusterTrustBundle"]);
 
 export function forbiddenKinds({ cluster }: Version): readonly Gap[] {
@@ -212,7 +216,10 @@ export function forbiddenKinds({ cluster }: Version): readonly Gap[] {
   return kinds.length === 0 ? [] : [{ text: `you may not read every ${kinds.join(", ")} of the cluster` }];
 }
 
-/** `kubectl apply --namespace` or a GitOps tool may put an object without a namespace in place of one of its name. */
+/**
+ * `kubectl apply --namespace` or a GitOps tool may apply an object without a namespace over an existing object of the
+ * same name.
+ */
 export function objectsWithoutNamespace(version: Version): readonly Gap[] {
   const { cluster, manifests } = version;
   const stored = Map.groupBy(cluster?.changes ?? [], ({ kind, key }) => `${kind} ${key.split("/")[1]}`);
@@ -226,7 +233,7 @@ export function objectsWithoutNamespace(version: Version): readonly Gap[] {
   });
 }
 
-/** What the answer takes for granted. */
+/** Notes on the assumptions behind the result. */
 export function notesOn(version: Version, other?: Version): readonly string[] {
   const { assumed, manifests } = version;
   const names = [...assumed].filter((name) => !name.startsWith("ReferenceGrant ")).toSorted();
@@ -255,11 +262,11 @@ export function notesOn(version: Version, other?: Version): readonly string[] {
     ),
     ...note(
       names.filter(hasUnknownData),
-      (list) => `Encrypted, late or invalid, and assumed to have valid data: ${list}.`,
+      (list) => `Encrypted, filled in later or invalid, and assumed to have valid data: ${list}.`,
     ),
     ...(manifests?.foreignPolicies || other?.manifests?.foreignPolicies
       ? [
-          "Policies of other implementations have no effect in Gatewright, and so none here; gatewright check lists them.",
+          "Policies of other implementations have no effect in Gatewright, so this report ignores them; gatewright check lists them.",
         ]
       : []),
   ];

@@ -9,8 +9,9 @@ import { generatorsIn } from "./unseen/index.ts";
 import type { Version } from "./versions.ts";
 
 /**
- * Returns a function that adds to a verdict. Requests that no rule takes reach nothing, so they cannot lose a guard. But
- * they do if routes are missing: if a generator is not rendered, accepted or not, or if their Gateway has no route at all.
+ * Returns a function that extends a verdict. Requests that match no rule reach no backend, so normally they cannot lose
+ * a guard. But they can if the input lacks routes: if a generator is not rendered (even an accepted one), or if their
+ * Gateway has no route at all.
  */
 export function createListenerJudge(versions: Pair<Version>): (verdict: Verdict, of: RequestClass) => Verdict {
   const [, after] = versions;

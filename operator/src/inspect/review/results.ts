@@ -28,15 +28,15 @@ export type Treatment = {
   /** The backends with their weights, or what Envoy answers instead. */
   readonly answer: string;
   readonly access: Access;
-  /** The guards that keep strangers out. */
+  /** The guards that keep unauthenticated clients out. */
   readonly guards: readonly string[];
-  /** The guards that let strangers pass, such as rate limits, or that may do so, such as scripts. */
+  /** The guards that let unauthenticated clients pass, such as rate limits, or that may do so, such as scripts. */
   readonly otherGuards: readonly string[];
   /** Set if the guards rest on something that Envoy cannot verify, such as "only your proxies can reach the port". */
   readonly conditions?: readonly string[];
-  /** Set if the requests are open in spite of guards: why these let strangers pass. */
+  /** Set if the requests are open in spite of guards: why these guards let unauthenticated clients pass. */
   readonly reasons?: readonly string[];
-  /** The servers of error pages, which strangers get too. Each in the form `Service demo/pages:80`. */
+  /** The servers of error pages, which unauthenticated clients get too. Each in the form `Service demo/pages:80`. */
   readonly errorPages?: readonly string[];
 };
 
@@ -52,7 +52,7 @@ export type Place = {
 /** Something in the input whose effect on requests is not known. */
 export type Gap = Place & {
   readonly text: string;
-  /** The name by which a user can accept that it was not seen. Absent if it cannot be accepted. */
+  /** The name by which a user can acknowledge this gap. Absent if it cannot be acknowledged. */
   readonly name?: string;
 };
 
@@ -117,13 +117,13 @@ export type Exposure = {
   readonly v: 1;
   readonly kind: "exposure";
   readonly lines: readonly Line[];
-  /** The backends that are reached both with and without a guard, with the URLs of each way. */
+  /** The backends that are reached both with and without a guard, with the URLs for each case. */
   readonly partlyGuarded: readonly {
     readonly backend: string;
     readonly guarded: readonly string[];
     readonly unguarded: readonly string[];
   }[];
-  /** The hosts of which several namespaces serve a part on one port. */
+  /** The hosts that are shared by routes of several namespaces on one port. */
   readonly sharedHosts: readonly { readonly host: string; readonly namespaces: readonly string[] }[];
   /** With a list of what may be open: the lines that are not guarded, and not listed. */
   readonly notAllowed?: readonly (Line & Place)[];

@@ -29,7 +29,7 @@ function samplesFor(sources: readonly Source[], options: ReviewOptions): Values 
   );
   const sampleFor = (forms: Forms, name: string) => {
     const sample = sampleOf(forms, name, 1 + names.indexOf(name)) ?? "";
-    // A list of what may be open names hosts, so their samples must not depend on the other placeholders.
+    // The allow-list names hosts, so a host's sample must not depend on the other placeholders.
     const isNamed = typeof sample === "string" && /^[A-Z][A-Z\d_]{0,40}[A-Z\d]$/.test(name);
     return isNamed ? sample.replace(/(?<=late-)\d+/, name.toLowerCase().replaceAll("_", "-")) : sample;
   };

@@ -38,11 +38,13 @@ export function accessOfShare(share: Share): Access {
 const weakestFirst: readonly Access[] = ["open", "cannot-say", "guarded"];
 
 const leniencies: Readonly<Record<string, string>> = {
-  rbac: "the policies admit strangers",
+  rbac: "the policies admit unauthenticated clients",
   jwt: "the token is optional",
 };
 
-/** Like premises, these texts name no object. A limit needs no reason, since nobody takes it for authentication. */
+/**
+ * Like premises, these texts name no object. A rate limit needs no reason, since nobody mistakes it for authentication.
+ */
 function whyStrangersPass({ effect, premises = [], type }: Applied): readonly string[] {
   if (effect !== "restricts") return [];
   const failed = premises.flatMap(({ isFalse, warning }) => (isFalse && warning ? warning.message : []));

@@ -1,5 +1,6 @@
-// "No request changes" needs a proof. The classes of requests explain the differences between rules. Every other
-// difference is a gap, unless it is listed here as one without effect on requests. So a new setting cannot be missed.
+// "No request changes" needs a proof. The classes of requests explain the differences between rules. Any other
+// difference is reported as a gap, unless it is listed here as having no effect on requests. So a new setting cannot be
+// missed.
 import { gatewayOf, isReceivedTable } from "../../core/ir/index.ts";
 import { deepEqual, type Fields, fieldOf, type Table } from "../../core/lib/index.ts";
 import { isBackendKind } from "../../core/store/index.ts";
@@ -17,7 +18,7 @@ const explained = {
   deployment:
     "kind replicas autoscaling rollingUpdate disruption resources concurrency splitRouteTables drainSeconds minReadySeconds logLevel scheduling service",
   listener: "proxy name port bind filterChains udp accessLog clients captures extensions awaits",
-  // The classes have the defaults, as the timeouts and retries of their rules.
+  // The classes of requests already reflect the route defaults, in the timeouts and retries of their rules.
   clients: "ignoresPathCase routeDefaults",
   chain: "name serverNames tls passthrough http tcp",
   tls: "certificates clients parameters",
@@ -74,7 +75,7 @@ function differencesAt(port: Pair<Entrance>): readonly string[] {
   return [...namesThatDiffer(mapPair(port, settingsOfPort)), ...ofChains].map((name) => name.replace(/Ms$/, ""));
 }
 
-/** A text with the edits of the objects that may be behind it. */
+/** Extends a text with the edits of the objects that may have caused it. */
 const withEdits = (text: string, versions: Pair<Version>, refs: readonly Ref[]): string =>
   [text, ...refs.slice(0, 2).flatMap((ref) => describeEdits(versions, ref))].join("; ");
 
@@ -127,14 +128,20 @@ function ofMtls([before, after]: Pair<Version>, changed: readonly Ref[]): readon
 
 const isOfClass = ({ kind }: Ref): boolean => ["MeshConfig", "GatewayClass", "XMesh"].includes(kind);
 
-/** What translation orders beside Envoy's resources. `diff` fetches nothing, so it cannot see what these lead to. */
+/**
+ * What translation asks the operator to fetch, in addition to Envoy's resources. `diff` fetches nothing, so it cannot
+ * see the effect of these.
+ */
 const orders: Readonly<Record<string, (configuration: Configuration) => Table<unknown> | undefined>> = {
   "how modules are fetched and admitted": ({ extensionPlans }) => extensionPlans,
   "how the keys of providers are fetched": ({ providerOrders }) => providerOrders,
   "which GeoIP databases are fetched": ({ databaseOrders }) => databaseOrders,
 };
 
-/** The settings of classes that do not reach Envoy. The classes show the edits of the filters and extensions themselves. */
+/**
+ * The settings of GatewayClasses that do not reach Envoy. Edits of the filters and extensions themselves show in the
+ * classes of requests.
+ */
 function ofClasses(versions: Pair<Version>, changed: readonly Ref[]): readonly Gap[] {
   const causes = changed.filter((ref) => isOfClass(ref) || ref.kind === "Secret" || ref.kind === "ConfigMap");
   const edited = new Set(changed.filter((ref) => !causes.includes(ref)).map(({ key }) => key));
@@ -155,7 +162,10 @@ function ofClasses(versions: Pair<Version>, changed: readonly Ref[]): readonly G
   return differing.length === 0 ? [] : [{ ...placeOf(versions[1], first), text: withEdits(text, versions, causes) }];
 }
 
-/** The stand-ins of these kinds differ by their names, so a reference to another one changes a class or a port. */
+/**
+ * The stand-ins of these kinds depend on their names, so a reference to a different one changes a class of requests or
+ * a port.
+ */
 const isToldApart = (kind: string): boolean =>
   isBackendKind(kind) || /^(Secret|ConfigMap|ClusterTrustBundle|HTTPFilter|Gateway|ListenerSet)$/.test(kind);
 
@@ -172,7 +182,7 @@ function ofAssumed(versions: Pair<Version>, changed: readonly Ref[]): readonly G
     if (objects.includes(undefined) || unknown.length === 0) return [];
     return {
       ...placeOf(versions[1], ref),
-      text: `only one side refers to ${unknown.join(" or ")}, which the input lacks`,
+      text: `only one version refers to ${unknown.join(" or ")}, which the input lacks`,
     };
   });
 }

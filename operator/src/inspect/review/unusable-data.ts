@@ -1,5 +1,5 @@
-// Renderers mask the data of Secrets, and other tools fill them in later. A listener or a guard that such data break
-// would hide its routes from a review, so the review treats these data as encrypted ones.
+// Renderers mask the data of Secrets, and other tools fill them in later. Masked data would make a listener or a guard
+// invalid, and so hide its routes from a review. The review therefore treats such data as encrypted.
 import { fieldsOf, remembering } from "../../core/lib/index.ts";
 import { type Ref, referencesOf } from "../overview/index.ts";
 import { nameOf } from "./assumptions.ts";
@@ -33,7 +33,10 @@ function unusableIn(version: Version): readonly string[] {
   );
 }
 
-/** The Secrets and ConfigMaps of the files that no version can use. If one can, the other's data are a real change. */
+/**
+ * The Secrets and ConfigMaps whose data are unusable in every version. If one version can use them, the other's data
+ * are a real change.
+ */
 function unusableData(versions: readonly Version[]): ReadonlySet<string> {
   const sides = versions.map((version) => ({ version, unusable: new Set(unusableIn(version)) }));
   const names = new Set(sides.flatMap(({ unusable }) => [...unusable]));

@@ -22,7 +22,7 @@ export type ReviewOptions = LateValues & {
   readonly rootNamespace: string;
   /** If true, files are taken to be all that the cluster has. */
   readonly isComplete: boolean;
-  /** The names of what may stay unseen. */
+  /** The names of the gaps that the user has acknowledged. */
   readonly accepted?: readonly string[] | undefined;
 };
 
@@ -145,7 +145,7 @@ export function requireGateways(versions: readonly Version[]): void {
     throw new ReviewError("no route has a Gateway as parent; for routes of the mesh, add the XMesh that enables it");
   throw new ReviewError(
     kinds.has("Gateway")
-      ? "no Gateway has a GatewayClass of Gatewright; --controller-name takes another controller's Gateways as ours"
+      ? "no Gateway has a GatewayClass of Gatewright; to review another controller's Gateways, pass --controller-name"
       : "found no Gateway and no route; if a tool generates them, pass its output",
   );
 }

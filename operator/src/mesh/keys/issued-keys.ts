@@ -38,10 +38,13 @@ type Options = { readonly logger: Logger; readonly clock: Clock; readonly now?: 
 export const lifetimeMs = 24 * 3_600_000;
 const renewalMs = 8 * 3_600_000;
 
-/** The key of one SPIFFE ID. `resource` is undefined until it is first issued, and `term` while it waits to be issued. */
+/**
+ * The key of one SPIFFE ID. `resource` is undefined until the key is first issued, and `term` is undefined while the
+ * key waits to be issued.
+ */
 type Key = { readonly id: string; resource?: Resource; term?: Term | undefined };
 
-/** The term of a key that could not be issued, so that the next tick tries again. */
+/** An expired term, for a key that could not be issued, so that the next tick tries again. */
 const overdue: Term = { fromMs: 0, untilMs: 0 };
 
 type Holder = SecretsClient & { readonly keys: Map<string, Key> };
@@ -103,7 +106,7 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: Options): Is
     }
   }
 
-  // The ticks end with the process, which they do not keep alive.
+  // The tick timer does not keep the process alive, so it need not be stopped.
   onEachTick(clock, () => {
     const nowMs = now();
     for (const holder of holders)

@@ -78,7 +78,10 @@ export function createRootsBundle(options: RootsBundleOptions): RootsBundle {
 
   function update(): void {
     work = work.then(write).catch((error: unknown) => {
-      logger.warn({ bundle: name, err: messageOf(error) }, "the roots of the mesh cannot be published; trying again");
+      logger.warn(
+        { bundle: name, err: messageOf(error) },
+        "the root certificates of the mesh cannot be published; trying again",
+      );
       cancelRetry?.();
       cancelRetry = clock.after(retryMs, update);
     });

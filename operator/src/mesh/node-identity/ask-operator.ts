@@ -13,7 +13,7 @@ export type SharedFiles = { readonly authorities: string; readonly certificate: 
 
 export type Reply =
   | { readonly kind: "issued"; readonly certificate: string }
-  /** The operator is of a release in which all nodes share one certificate. */
+  /** The operator belongs to a release in which all nodes share one certificate. */
   | { readonly kind: "earlier operator" }
   | { readonly kind: "refused" | "unreachable"; readonly message: string };
 

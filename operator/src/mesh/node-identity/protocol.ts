@@ -1,13 +1,15 @@
 // How a node gets a certificate that names it.
 //
-// With one certificate for all, a node could claim to be another and get its pods and keys. A kubelet gets tokens only
-// for its own pods, so we exchange a token, and read its Pod, since the claims do not say that it is the mesh's. The
-// shared certificate still keeps strangers from causing TokenReviews, and serves pods of earlier releases. A stream
-// that is no longer permitted loses its whole connection, since only a new one presents a new certificate.
+// With one certificate for all nodes, a node could pose as another and get that node's pods and keys. A kubelet gets
+// tokens only for its own pods, so we exchange such a token for a certificate. We also read the token's Pod, since its
+// claims do not say that it belongs to the mesh. The shared certificate still keeps unauthenticated clients from
+// causing TokenReviews, and serves pods of earlier releases. When a stream is no longer authorized, we close its whole
+// connection, since only a new connection presents a new certificate.
 //
-// Pod Certificates need Kubernetes 1.37, and signing requests need access to the API server. With the token on each
-// stream, no node could reconnect while that is down; now certificates outlast 16 hours of it. An own ServiceAccount
-// adds nothing, since whoever creates pods there can use it, and would lose the default one's pull secrets.
+// The alternatives fall short. Pod Certificates need Kubernetes 1.37, and certificate signing requests need access to
+// the API server. With a token on each stream, no node could reconnect while the API server is down; our certificates
+// survive 16 hours of that. A dedicated ServiceAccount adds nothing, since whoever can create pods in the namespace can
+// use it, and it would lack the default account's pull secrets.
 import { fieldsOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 
 /** A gRPC method on the port of xDS. The request is a `CertificateRequest` in JSON, and the response a certificate in PEM. */

@@ -10,7 +10,7 @@ export const notInstalled: MeshNodes = {
 };
 
 /**
- * The least time between two counts of nodes. The count is in the status of every route of the mesh, so each new one
+ * The minimum time between two counts of nodes. The count is in the status of every route of the mesh, so each change
  * costs many writes.
  */
 const pauseMs = 10_000;

@@ -25,7 +25,7 @@ export type Field = { readonly type: number; readonly size: number; readonly sta
 const maxDepth = 32;
 
 export const invalidDatabase = (why: string): ModuleFault =>
-  new ModuleFault("InvalidModule", `it is no valid MaxMind database: ${why}`);
+  new ModuleFault("InvalidModule", `it is not a valid MaxMind database: ${why}`);
 
 /** Reads one section of a file, and throws a `ModuleFault` at whatever is malformed. Its work is linear in the size of the section. */
 export class Decoder {
@@ -116,7 +116,7 @@ export class Decoder {
     if (type === types.map || type === types.array) {
       let at = start;
       for (let index = 0; index < size; index++) {
-        if (type === types.map && this.fieldAt(at).type !== types.text) throw invalidDatabase("a key is no text");
+        if (type === types.map && this.fieldAt(at).type !== types.text) throw invalidDatabase("a key is not a string");
         if (type === types.map) at = this.#endOf(at, depth + 1);
         at = this.#endOf(at, depth + 1);
       }

@@ -59,7 +59,7 @@ describe("createDatabaseStore()", () => {
       const { sha256 } = await outcome(source);
       await store.close();
       [store, body] = [open(), database.subarray(0, 100)];
-      const failure = "it is no valid MaxMind database: it has no metadata at its end";
+      const failure = "it is not a valid MaxMind database: it has no metadata at its end";
       assert.deepEqual(await outcome(source, (state) => state.failure !== undefined), { sha256, failure });
       assert.deepEqual(await outcome("no Secret"), { sha256, failure: "no Secret" });
       assert.deepEqual(await served(), database);
@@ -82,7 +82,7 @@ describe("createDatabaseStore()", () => {
     };
     const downloads = () => methods.filter((each) => each === "GET").length;
     try {
-      assert.match((await afterThreeChecks()).failure ?? "", /no valid MaxMind database/);
+      assert.match((await afterThreeChecks()).failure ?? "", /not a valid MaxMind database/);
       assert.equal(downloads(), 1);
       [body, etag] = [database, '"2"'];
       assert.equal((await afterThreeChecks()).failure, undefined);

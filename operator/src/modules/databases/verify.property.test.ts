@@ -26,7 +26,11 @@ describe("verifyDatabase()", () => {
     ["a file without its end", good.subarray(0, -5), /beyond its section/],
     ["a file without its start", good.subarray(600), /shorter than its metadata says/],
     ["a tree with a hole", Buffer.from(good).fill(0, 60, 120), /node 10 leads nowhere/],
-    ["a database of another kind", asnDatabase({ "192.0.2.0/24": 1 }), /no country database: none of its records/],
+    [
+      "a database of another kind",
+      asnDatabase({ "192.0.2.0/24": 1 }),
+      /not a database of the kind country: none of its records/,
+    ],
     ["a code that is no header", beside({ country: { iso_code: "\r\n" } }), /wrong country.iso_code/],
     ["a record that contains itself", beside({ again: pointerTo(second) }), /nested more than 32 deep/],
     ["a pointer out of the file", beside({ country: pointerTo(2_000) }), /beyond its section/],

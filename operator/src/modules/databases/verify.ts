@@ -74,7 +74,10 @@ export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<
     hasResult ||= result !== undefined;
   }
   if (!hasResult)
-    throw new ModuleFault("InvalidModule", `it is no ${kind} database: none of its records has ${path.join(".")}`);
+    throw new ModuleFault(
+      "InvalidModule",
+      `it is not a database of the kind ${kind}: none of its records has ${path.join(".")}`,
+    );
 }
 
 /**

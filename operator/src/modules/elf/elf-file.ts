@@ -30,7 +30,7 @@ const maxNamesBytes = 64 * 1024 * 1024;
 const segment = { load: 1, dynamic: 2 } as const;
 const tags = { needed: 1, hash: 4, strings: 5, symbols: 6, stringsSize: 10, gnuHash: 0x6ffffef5 } as const;
 
-const invalid = (why: string) => new ModuleFault("InvalidModule", `it is no shared library for Linux: ${why}`);
+const invalid = (why: string) => new ModuleFault("InvalidModule", `it is not a shared library for Linux: ${why}`);
 
 /** Reads the headers and the dynamic symbols, as the dynamic linker would. */
 export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary> {
@@ -45,7 +45,7 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
   }
 
   const header = await read(0, headerBytes, "its header");
-  if (header.toString("latin1", 0, 4) !== "\x7fELF") throw invalid("it is no ELF file");
+  if (header.toString("latin1", 0, 4) !== "\x7fELF") throw invalid("it is not an ELF file");
   if (header[4] !== 2 || header[5] !== 1) throw invalid("it is not for a 64-bit little-endian processor");
   if (header.readUInt16LE(16) !== 3) throw invalid("it is a program or an object file");
   const machine = header.readUInt16LE(18);

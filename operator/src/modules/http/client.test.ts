@@ -109,7 +109,7 @@ describe("createHttpClient()", () => {
     const { client } = network({});
     await assert.rejects(
       client.get(new URL("https://me:pass@registry.example/"), { signal }),
-      forbidden(/belong into a Secret/),
+      forbidden(/belong in a Secret/),
     );
     await assert.rejects(client.get(new URL("ftp://registry.example/"), { signal }), forbidden(/ftp:/));
   });

@@ -125,7 +125,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
         if (redirects === maxRedirects || get.form !== undefined)
           throw new ModuleFault("FetchFailed", `${start.host} redirects too often`);
         if (!URL.canParse(location, url.href))
-          throw new ModuleFault("FetchFailed", `${url.host} redirects to something that is no URL`);
+          throw new ModuleFault("FetchFailed", `${url.host} redirects to an invalid URL`);
         url = new URL(location, url);
       }
     },
@@ -136,7 +136,7 @@ function validateUrl(url: URL, content: string): void {
   if (url.protocol !== "https:" && url.protocol !== "http:")
     throw new ModuleFault("Forbidden", `${content} do not come from ${url.protocol} URLs`);
   if (url.username !== "" || url.password !== "")
-    throw new ModuleFault("Forbidden", `${url.host}: credentials belong into a Secret, not into the URL`);
+    throw new ModuleFault("Forbidden", `${url.host}: credentials belong in a Secret, not in the URL`);
 }
 
 const through =

@@ -40,7 +40,7 @@ function parseJson(text: string): unknown {
     return JSON.parse(text);
   } catch {
     // The parser's error is not passed on, because it would quote the credentials.
-    throw unreadable("it is no JSON");
+    throw unreadable("it is not JSON");
   }
 }
 
@@ -76,7 +76,7 @@ const isPrefix = (path: string, repository: string): boolean =>
   path === "" || path === repository || repository.startsWith(`${path}/`);
 
 function credentialsOf(entry: unknown): Credentials | undefined {
-  if (!isFields(entry)) throw unreadable("an entry of auths is no object");
+  if (!isFields(entry)) throw unreadable("an entry of auths is not an object");
   const field = (name: string): string | undefined => textOf(memberOf(entry, name)) || undefined;
   const registryToken = field("registrytoken");
   if (registryToken !== undefined) return { kind: "registry token", token: new Sensitive(registryToken) };

@@ -23,7 +23,7 @@ export async function readDockerAuths(env: NodeJS.ProcessEnv): Promise<Sensitive
 /** The credentials that Docker would use: those of the registry's helper or of the default one, else those in the file. */
 export async function findDockerLogin(image: ImageReference, env: NodeJS.ProcessEnv): Promise<Credentials | undefined> {
   const config = await readConfig(env);
-  if (!isFields(config)) throw new ModuleFault("Unauthorized", `${fileOf(env)} is no JSON object`);
+  if (!isFields(config)) throw new ModuleFault("Unauthorized", `${fileOf(env)} is not a JSON object`);
   const server = image.registry === "registry-1.docker.io" ? "https://index.docker.io/v1/" : image.registry;
   const helper = textOf(fieldOf(config["credHelpers"], server) ?? config["credsStore"]);
   const stored = helper === "" ? undefined : await askHelper(`docker-credential-${helper}`, server, env);

@@ -53,7 +53,7 @@ export async function readConfig(
   const what = `the configuration of ${name}`;
   const bytes = await repository.blob(config, (response) => readBody(response, maxConfigBytes, what));
   if (digestOf(bytes) !== config.digest)
-    throw new ModuleFault("ChecksumMismatch", `${what} has not the digest that its manifest states`);
+    throw new ModuleFault("ChecksumMismatch", `${what} does not have the digest that its manifest states`);
   const parsed = parseJson(bytes, name);
   const labels = Object.entries(fieldsOf(fieldOf(fieldOf(parsed, "config"), "Labels")));
   return {

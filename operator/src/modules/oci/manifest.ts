@@ -29,7 +29,7 @@ export function parseManifest(bytes: Buffer, name: string): Manifest {
   if (Array.isArray(manifests) && layers === undefined)
     return { kind: "index", annotations, manifests: manifests.map((entry) => entryOf(entry, name)) };
   if (!Array.isArray(layers) || manifests !== undefined)
-    throw new ModuleFault("InvalidModule", `${name} is no image: its manifest has no layers`);
+    throw new ModuleFault("InvalidModule", `${name} is not an image: its manifest has no layers`);
   return {
     kind: "image",
     annotations,
@@ -45,7 +45,7 @@ export function parseJson(bytes: Buffer, name: string): Fields {
   } catch {
     // The parser's error is dropped, because it would quote the response.
   }
-  throw new ModuleFault("InvalidModule", `${name} is no image: the registry sends something else than a manifest`);
+  throw new ModuleFault("InvalidModule", `${name} is not an image: the registry sends something other than a manifest`);
 }
 
 function entryOf(entry: unknown, name: string): IndexEntry {

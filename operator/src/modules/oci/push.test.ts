@@ -105,7 +105,7 @@ describe("pushImage", function () {
     for (const [config, message] of [
       [{}, /asks for credentials, and there are none/],
       [wrong, /does not allow it \(HTTP 401\)/],
-      ["{", /config\.json is no JSON object/],
+      ["{", /config\.json is not a JSON object/],
       [{ credsStore: "absent" }, /docker-credential-absent, which fails: it is not in PATH/],
       [{ credsStore: "locked" }, /the keychain is locked/],
     ] as const)

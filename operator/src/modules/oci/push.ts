@@ -119,7 +119,7 @@ export async function pushImage(target: string, image: LocalImage, options: Push
     const manifests = [...others, { ...describe(manifestType, body), artifactType, annotations }];
     await putManifest(referrersTag(subject.digest), indexType, toManifest(indexType, { manifests }));
     if (await isFound()) return;
-    const message = `${name}: the registry has taken the signature, but does not return it; the tag was not set`;
+    const message = `${name}: the registry has accepted the signature, but does not return it; the tag was not set`;
     throw new ModuleFault("SignatureMissing", message);
   }
 

@@ -25,7 +25,7 @@ export function signaturePolicyProblems(policy: SignaturePolicy): readonly Polic
  * https://github.com/sigstore/protobuf-specs/blob/v0.5.0/protos/sigstore_trustroot.proto
  */
 function rootProblem(root: unknown): string | undefined {
-  if (!isFields(root)) return "is no JSON object, such as the output of cosign trusted-root create";
+  if (!isFields(root)) return "is not a JSON object, such as the output of cosign trusted-root create";
   const { certificateAuthorities, timestampAuthorities, tlogs, ctlogs } = root;
   if (listOf(certificateAuthorities).length === 0) return "has no certificateAuthorities";
   if (listOf(tlogs).length + listOf(timestampAuthorities).length === 0)

@@ -9,7 +9,7 @@ const maxmem = 256 * 1024 * 1024;
 
 /** Reads a key of `cosign generate-key-pair`, or any private key in PEM. Returns the key, or what is wrong with it. */
 export function parsePrivateKey(pem: string, password: Sensitive): KeyObject | string {
-  if (!/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(pem)) return "is no private key in PEM";
+  if (!/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(pem)) return "is not a private key in PEM";
   const [, sealed] = cosignKey.exec(pem) ?? [];
   try {
     const key =
@@ -18,7 +18,7 @@ export function parsePrivateKey(pem: string, password: Sensitive): KeyObject | s
         : createPrivateKey({ key: unseal(sealed, password), format: "der", type: "pkcs8" });
     return keyProblem(key) ?? key;
   } catch {
-    return pem.includes("ENCRYPTED") ? "does not open with the password in COSIGN_PASSWORD" : "is a damaged key";
+    return pem.includes("ENCRYPTED") ? "cannot be decrypted with the password in COSIGN_PASSWORD" : "is a damaged key";
   }
 }
 

@@ -38,7 +38,7 @@ export function parsePublicKey(pem: string): KeyObject | string {
   const labels = [...pem.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----/g)].map(([, label = ""]) => label);
   if (labels.some((label) => label.includes("PRIVATE"))) return "is a private key; give its public key";
   if (labels.length > 1) return "has several PEM blocks; give each key an entry of its own";
-  if (!labels[0]?.endsWith("PUBLIC KEY")) return "is no public key in PEM, such as the content of cosign.pub";
+  if (!labels[0]?.endsWith("PUBLIC KEY")) return "is not a public key in PEM, such as the content of cosign.pub";
   try {
     // YAML may have indented or folded the lines.
     const key = createPublicKey(pem.replaceAll(/\s*(-----[A-Z ]+-----)\s*/g, "\n$1\n").replaceAll(/^[ \t]+/gm, ""));

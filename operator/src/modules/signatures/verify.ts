@@ -71,7 +71,7 @@ export function judge(signature: Found, digests: readonly string[], policy: Sign
   if (key !== undefined) return keySigner(key);
   if (bundle.verificationMaterial.content.$case === "publicKey")
     return "a signature was not made for this content by one of publicKeys";
-  if (policy.identities === undefined) return "a signature is keyless, and there are no identities";
+  if (policy.identities === undefined) return "a signature is keyless, and the policy lists no identities";
   try {
     const signer = certifiedSigner(signature, policy);
     if (accepts(policy, signer)) return signer;
@@ -80,7 +80,7 @@ export function judge(signature: Found, digests: readonly string[], policy: Sign
     return `a signature is by ${quoted(signer.subject, 250)} of the issuer ${quoted(signer.issuer, 100)}${caller}, who is not in identities`;
   } catch (error) {
     const root = policy.trustRoot === undefined ? "Sigstore's public trust root" : "trustRoot";
-    return `a keyless signature does not hold under ${root}: ${quoted(messageOf(error), 150)}`;
+    return `a keyless signature cannot be verified with ${root}: ${quoted(messageOf(error), 150)}`;
   }
 }
 

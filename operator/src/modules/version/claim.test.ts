@@ -28,7 +28,7 @@ describe("The Envoy versions that a module supports", () => {
 
   it("must be versions", () => {
     for (const text of ["", "1", "latest", "1.x", "99999.1", "1.40.2.1"])
-      assert.match(claimProblem(builtFor(text), envoy140) ?? "", /is no version of Envoy/, text);
+      assert.match(claimProblem(builtFor(text), envoy140) ?? "", /is not an Envoy version/, text);
     assert.match(claimProblem(undefined, envoy140) ?? "", /nothing says which Envoy/);
   });
 
@@ -44,7 +44,7 @@ describe("The Envoy versions that a module supports", () => {
       claimProblem(supports(undefined, "1.39.5"), envoy140),
       "the module requires Envoy 1.39 or older, but the proxy runs 1.40",
     );
-    assert.match(claimProblem(supports("soon", "1.41"), envoy140) ?? "", /"soon" is no version/);
+    assert.match(claimProblem(supports("soon", "1.41"), envoy140) ?? "", /"soon" is not an Envoy version/);
     assert.equal(supports(undefined, undefined), undefined);
   });
 

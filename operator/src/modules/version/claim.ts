@@ -75,7 +75,7 @@ export function claimProblem(claim: VersionClaim | undefined, running: EnvoyVers
   if (claim === undefined)
     return `nothing says which Envoy the module was built for, and ${proxy}: set ${versionAnnotation} on its image or extension`;
   if (claim.kind === "unreadable")
-    return `"${claim.text.slice(0, 50)}" is no version of Envoy, as 1.40 is one, and ${proxy}`;
+    return `"${claim.text.slice(0, 50)}" is not an Envoy version such as 1.40, and ${proxy}`;
   const { oldest, newest } = claim;
   const isTooOld = oldest !== undefined && compareVersions(running, oldest) < 0;
   const isTooNew = newest !== undefined && compareVersions(running, newest) > 0;

@@ -69,7 +69,8 @@ describe("review()", () => {
     });
     const object = meshConfig({ proxy: { replicas: 3, service: { type: "NodePort" } } });
     const warnings = ["requireGuards", "telemetry.accessLog", "proxy.service.annotations"].map(
-      (field) => `spec.${field}: this update removes the setting; if you meant to add others, repeat it beside them`,
+      (field) =>
+        `spec.${field}: this update removes the setting; if you only meant to add other settings, include this one too`,
     );
     assert.deepEqual(ask(reviewOf(object, oldObject))?.answer, allowed({ warnings }));
   });

@@ -97,7 +97,7 @@ const leavesSpec = (object: Fields, oldObject: unknown): boolean =>
 function removals({ spec = {} }: Fields, oldObject: unknown): readonly FieldMessage[] {
   const before = fieldOf(oldObject, "spec");
   if (isDeep(before)) return [];
-  const message = "this update removes the setting; if you meant to add others, repeat it beside them";
+  const message = "this update removes the setting; if you only meant to add other settings, include this one too";
   // A setting that goes as a whole gets one warning.
   const tops = removedFields(before, spec).map((path) => {
     const depth = path.findIndex((_, at) => fieldAt(spec, ...path.slice(0, at + 1)) === undefined);

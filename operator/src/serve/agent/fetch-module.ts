@@ -22,7 +22,7 @@ export async function fetchModule(options: FetchModuleOptions): Promise<void> {
       const { status, body } = await getFromMirror(access, trialPath(sha256), signal);
       const bytes = await buffer(body);
       if (status !== 200) throw new Error(`the operator answers ${status}`);
-      if (hash("sha256", bytes) !== sha256) throw new Error("the operator has sent another file");
+      if (hash("sha256", bytes) !== sha256) throw new Error("the operator has sent a different file than requested");
       return await writeFile(output, bytes);
     } catch (error) {
       if (signal.aborted) throw last ?? error;

@@ -51,7 +51,7 @@ export async function tryBuilds(
     };
     const trial = path
       ? tryModule(candidate, signal, onWait)
-      : Promise.reject(new Error("its file has left the cache"));
+      : Promise.reject(new Error("its file is no longer in the cache"));
     const outcome = await verdictOf(trial, candidate);
     onWait("");
     const verdict = architecture === usualArchitecture(wanted) ? outcome : naming(architecture, outcome);

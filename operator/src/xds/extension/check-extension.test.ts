@@ -470,7 +470,7 @@ describe("checkExtension()", () => {
           {
             reason: "NotSupported",
             path: "typedConfig.mutations.request_mutations[0].remove_on_match.key_matcher.prefix",
-            message: "takes te, trailer, transfer-encoding, which may not be removed",
+            message: "takes te, trailer, transfer-encoding, which must not be removed",
           },
         ]);
       });

@@ -28,7 +28,7 @@ export const ignoredFields: readonly MessageCheck[] = [
     if (onHeaderMissing?.regexValueRewrite !== undefined)
       report(
         ["on_header_missing", "regex_value_rewrite"],
-        "is ignored: there is no value of a header to rewrite",
+        "is ignored: there is no header value to rewrite",
         "NotSupported",
       );
   }),
@@ -37,7 +37,7 @@ export const ignoredFields: readonly MessageCheck[] = [
     if (isEveryone && isIP(addressPrefix) !== 0 && !/^[0.:]+$/.test(addressPrefix))
       report(
         ["address_prefix"],
-        "is ignored where prefixLen is 0, as it is unless given: every address is meant",
+        "is ignored because prefixLen is 0, its default, which matches every address",
         "NotSupported",
       );
   }),
@@ -48,7 +48,7 @@ export const ignoredFields: readonly MessageCheck[] = [
   }),
 ];
 
-const ignoredBeside = (other: string): string => `is ignored beside ${other}; say it with one of them`;
+const ignoredBeside = (other: string): string => `is ignored when ${other} is set; use only one of them`;
 
 const { HUNDRED, TEN_THOUSAND, MILLION } = FractionalPercent_DenominatorType;
 const wholes: ReadonlyMap<FractionalPercent_DenominatorType, number> = new Map([

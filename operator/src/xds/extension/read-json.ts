@@ -96,7 +96,7 @@ function readItem(field: DescField, value: unknown, place: Place, findings: Find
   if (message?.typeName === AnySchema.typeName) readAny(value, place, findings);
   else if (message !== undefined && !hasOwnForm(message)) readMessage(message, value, place, findings);
   else {
-    const problem = isJson(value) ? leafProblem(field, value) : "is no JSON value";
+    const problem = isJson(value) ? leafProblem(field, value) : "is not a JSON value";
     if (problem !== undefined) findings.push({ reason: "InvalidValue", place, message: problem });
   }
 }
@@ -127,7 +127,7 @@ export function readType(
     return invalid("MissingField", `is missing: it names the type, as ${typeUrl({ typeName: "…" })}`);
   if (typeof url !== "string") return invalid("InvalidValue", "must be a string");
   const desc = protoRegistry().getMessage(typeNameOf(url));
-  if (desc === undefined) return invalid("UnknownType", `${url} is no type of Envoy's API`);
+  if (desc === undefined) return invalid("UnknownType", `${url} is not a type of Envoy's API`);
   if (url !== typeUrl(desc)) return invalid("UnknownType", `must be written as ${typeUrl(desc)}`);
   return { kind: "type", desc };
 }
@@ -145,5 +145,5 @@ function unknownField(desc: DescMessage, key: string): string {
   const plain = (name: string) => name.replaceAll(/[^a-z0-9]/gi, "").toLowerCase();
   const meant = desc.fields.find(({ name }) => plain(name) === plain(key));
   const hint = meant === undefined ? "" : `; did you mean ${meant.jsonName}?`;
-  return `is no field of ${desc.typeName}${hint}`;
+  return `is not a field of ${desc.typeName}${hint}`;
 }

@@ -40,8 +40,8 @@ function substitutionProblem(text: string, groups: number): string | undefined {
   for (const [escape, after = ""] of text.matchAll(/\\(.?)/gs)) {
     if (after === "\\") continue;
     if (!/[0-9]/.test(after))
-      return `has ${escape}; a backslash stands before the number of a group, or before another backslash`;
-    if (Number(after) > groups) return `names group ${after}, and the expression has ${groups}`;
+      return `has ${escape}; a backslash must be followed by the number of a group, or by another backslash`;
+    if (Number(after) > groups) return `names group ${after}, but the regex has ${groups}`;
   }
   return undefined;
 }

@@ -32,7 +32,7 @@ import {
   type Report,
 } from "../../filters/index.ts";
 
-const caseOfRegex = "has no effect on safeRegex; write (?i) into the expression";
+const caseOfRegex = "has no effect on safeRegex; put (?i) at the start of the regex";
 
 /** The longest duration, in seconds, that fits into 64 bits as nanoseconds. */
 const maxSeconds = 9_223_372_035n;

@@ -14,7 +14,7 @@ export function withCurrentFields(
   const former: FormerField[] = [];
   function renamed(holder: unknown, at: Path): unknown {
     const session = fieldOf(holder, "sessionPersistence");
-    // No release has both forms, so a mix stays unknown.
+    // No release has both the old and the new names, so an object that mixes them keeps its unknown fields.
     if (!isFields(session) || "cookie" in session || "header" in session) return holder;
     const { sessionName: name, cookieConfig, ...others } = session;
     const carrier = others["type"] === "Header" ? "header" : "cookie";

@@ -34,7 +34,7 @@ type Standing = { readonly object: ReadObject; readonly place: Place; readonly c
 
 const isValid = ({ isInvalid }: Entry): boolean => !isInvalid;
 
-/** Whoever empties a bundle means to end the trust in its CAs, and GEP-5075 forbids using earlier ones. */
+/** Whoever empties a bundle intends to stop trusting its CAs, and GEP-5075 forbids falling back to earlier ones. */
 const isTrust = (name: string): boolean => name.startsWith("ClusterTrustBundle ");
 
 export function createCatalog(): Catalog {

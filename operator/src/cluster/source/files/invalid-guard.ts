@@ -1,7 +1,8 @@
-// An invalid guard is kept, because leaving it out would let in the requests that it is meant to refuse.
+// An invalid guard is kept, because leaving it out would admit the requests that it is meant to refuse.
 //
-// A last valid version still wins, and a syntax error closes nothing. Otherwise each half-written edit would be an
-// outage. At the start there is no such version, so standalone mode does not start with a guard that it cannot read.
+// Its last valid version still takes precedence, and a syntax error makes nothing fail closed. Otherwise each
+// half-written edit would cause an outage. At startup there is no last valid version, so standalone mode does not start
+// with a guard that it cannot read.
 import { kinds } from "@gatewright/crd-types";
 import { applyDefaults } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields, listOf, nearestName, textOf } from "../../../core/lib/index.ts";
@@ -28,7 +29,9 @@ const guardKinds: Readonly<Partial<Record<StoredKind, { readonly needsTargets: b
 
 export const mayGuard = (kind: string): boolean => Object.hasOwn(guardKinds, kind);
 
-/** Whether a document from which nothing could be read seems to be a guard with targets, even if either is misspelled. */
+/**
+ * Whether an unreadable document looks like a guard with targets, even if its kind or its target field is misspelled.
+ */
 export function seemsToGuard(text: string): boolean {
   const content = text.replaceAll(/#.*/g, "");
   const [, kind = ""] = /^kind: *["']?(\w+)/m.exec(content) ?? /\bkind["']?: *["']?(\w+)/.exec(content) ?? [];

@@ -38,5 +38,5 @@ export function memoryProblem(changes: readonly Change[]): string | undefined {
   const { heap_size_limit: limit } = getHeapStatistics();
   if (needed < limit * usableShare) return undefined;
   const advice = `NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / usableShare / MiB / 1024) * 1024}`;
-  return `${changes.length} objects take about ${Math.ceil(needed / MiB)} MiB of memory to translate, too much for the ${Math.floor(limit / MiB)} MiB of this process: give fewer at once, or more memory with ${advice}`;
+  return `${changes.length} objects take about ${Math.ceil(needed / MiB)} MiB of memory to translate, too much for the ${Math.floor(limit / MiB)} MiB of this process: pass fewer objects at once, or raise the memory limit with ${advice}`;
 }

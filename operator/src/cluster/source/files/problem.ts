@@ -13,7 +13,7 @@ export type SourceProblem = {
   /** `spec.rules[0].matches`. */
   readonly field?: string;
   readonly message: string;
-  /** Set if the document seems to be a guard, whose targets cannot be read and so cannot be closed. */
+  /** Set if the document looks like a guard whose targets cannot be read, so that we cannot make them fail closed. */
   readonly hidesGuard?: true;
   /** Set if the object is a policy of another implementation. */
   readonly policy?: ForeignPolicy;

@@ -1,12 +1,15 @@
-// What takes the place of other implementations' guards and settings.
+// Gatewright's replacements for the guards and settings of other implementations.
 import { fieldOf, listOf } from "../../../core/lib/index.ts";
 
 export type Substitute = {
-  /** Names it in a message. */
+  /** The replacement's name in messages. */
   readonly text: string;
   /** For a guard: the typed forms, Envoy's filters, or other settings that can take its place. */
   readonly forms?: readonly string[];
-  /** For a setting: the fields or kinds that show a substitute on a rule's way. Nothing tells whether it does the same. */
+  /**
+   * For a setting: the fields or kinds whose presence on a rule, its filters or its backends indicates a replacement.
+   * We cannot tell whether it behaves the same.
+   */
   readonly signs?: readonly string[];
 };
 

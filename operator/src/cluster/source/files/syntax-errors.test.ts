@@ -125,10 +125,7 @@ const mistakes: Readonly<Record<string, readonly [text: string, said: string]>> 
   ],
   "a template": ["a: {{ .Values.x }}\n", "1:1 this is a template, not YAML: render it first (as `helm template` does)"],
   "a merge conflict": ["<<<<<<< HEAD\na: 1\n=======\na: 2\n>>>>>>> b\n", "1:1 a merge conflict was left in the file"],
-  "an unknown escape": [
-    'a: "\\d+"\n',
-    "1:6 a backslash in double quotes must be doubled, or the quotes be single ones",
-  ],
+  "an unknown escape": ['a: "\\d+"\n', "1:6 a backslash in double quotes must be doubled; or use single quotes"],
   "a missing comma": [
     '{"apiVersion": "v1",\n "kind": "Service"\n "metadata": {}}\n',
     "3:2 a comma is missing before this",

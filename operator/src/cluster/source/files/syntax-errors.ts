@@ -289,7 +289,7 @@ const translations: readonly (readonly [RegExp, string])[] = [
     "this is not a valid tag; text that begins with ! must be in quotes",
   ],
   [/^null byte/, "a control character, which YAML does not allow"],
-  [/^unknown escape sequence/, "a backslash in double quotes must be doubled, or the quotes be single ones"],
+  [/^unknown escape sequence/, "a backslash in double quotes must be doubled; or use single quotes"],
   [/^expected valid JSON character|non-printable characters/, "a control character, which YAML does not allow"],
   [/^end of the stream or a document separator/, "this line does not continue anything above it"],
   [/^missed comma between flow collection entries/, "a comma is missing before this"],

@@ -1,8 +1,8 @@
 // Each kind has a watch of its own, so the changes of different kinds arrive in any order, and a watch may be late,
 // silent or broken. A route must still never be served without a guard that was stored before it.
 //
-// To apply all changes in the order of their resourceVersions, we would have to wait for a bookmark of every kind, which
-// takes seconds. So only the changes that can open a route wait, and only for the kinds that matter to them.
+// To apply all changes in the order of their resourceVersions, we would have to wait for a bookmark of every kind,
+// which takes seconds. So only the changes that can expose a route wait, and only for the kinds that matter to them.
 import { isOlder } from "../../kubernetes/index.ts";
 import { type Clock, createBackoff, pause } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
@@ -26,11 +26,11 @@ export type Held = { readonly change: Change; readonly before: Stored | undefine
 
 export type ChangeOrderOptions = {
   /**
-   * Makes sure that all changes on which these depend have been given to `take`. Resolves with the reason if it cannot.
-   * `needsServices` says whether Services are among them; it may change meanwhile.
+   * Makes sure that all changes on which these depend have been passed to `take`. Resolves with the reason if it
+   * cannot. `needsServices` says whether Services are among those changes; it may change meanwhile.
    */
   readonly confirm: (risk: Risk, held: readonly Held[], needsServices: () => boolean) => Promise<string | undefined>;
-  /** Replaces changes that take a guard away, before they are confirmed. Resolves with the reason if it cannot decide. */
+  /** Replaces changes that remove a guard, before they are confirmed. Resolves with the reason if it cannot decide. */
   readonly revise: (held: readonly Held[]) => Promise<ReadonlyMap<Held, Change> | string>;
   readonly onChanges: (changes: readonly Change[]) => void;
   /** Gets what `confirm` or `onChanges` has thrown. */
@@ -40,9 +40,11 @@ export type ChangeOrderOptions = {
 };
 
 export type ChangeOrder = {
-  /** Passes the changes on, at once or when it is safe. `isSingle` says that none stands for several writes. */
+  /**
+   * Passes the changes on, at once or when it is safe. `isSingle` says that each change stands for exactly one write.
+   */
   readonly take: (changes: readonly Change[], isSingle?: boolean) => void;
-  /** The newest objects of a kind that is ordered, by key, whether they wait or not. */
+  /** The newest objects of an ordered kind, by key, including those that are held back. */
   readonly latest: (kind: StoredKind) => ReadonlyMap<string, Stored>;
   /** Call it when all kinds are listed. Until then nothing is served, so routes need not wait. */
   readonly begin: () => void;
@@ -66,7 +68,7 @@ type Entry = {
   readonly version: string | undefined;
   /** The version at which the change began. Undefined if it may include earlier writes. */
   readonly since: string | undefined;
-  /** Set once a risk is confirmed: all changes on which it depends have a serial up to this one. */
+  /** Set once a risky change is confirmed: all changes on which it depends have a serial number up to this one. */
   horizon?: number;
   /** How many rounds have ended since it was confirmed. */
   rounds: number;
@@ -75,8 +77,8 @@ type Entry = {
 };
 
 /**
- * A deletion that only closes waits behind earlier changes, so that a route which is replaced or moved to another
- * backend loses no request. But it must take effect even if those are stuck.
+ * A deletion that only stops traffic waits behind earlier changes, so that a route which is replaced or moved to
+ * another backend loses no request. But after this time it takes effect even if those changes are stuck.
  */
 const deletionWaitMs = 5_000;
 /** An object that is edited faster than we can confirm its versions is passed on after this many rounds. */
@@ -85,8 +87,9 @@ const maxRounds = 5;
 const endpointKinds: ReadonlySet<StoredKind> = new Set(["EndpointSlice", "Pod"]);
 
 /**
- * Holds a change back while it could open a route: a route until its guards are known, and the loss of a guard until the
- * routes are known. The two wait in rounds of their own, since the second can take longer. All other changes pass.
+ * Holds a change back while it could expose a route: a route waits until its guards are known, and the removal of a
+ * guard waits until the routes are known. The two wait in separate rounds, since the second can take longer. All other
+ * changes pass at once.
  */
 export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   const { onChanges, clock, random } = options;
@@ -95,7 +98,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   /** The names of the labels that guards have selected. They stay, since a deleted guard may still be in force. */
   const selectedLabels = new Set<string>();
   const isSelected = (label: string) => selectedLabels.has(label);
-  /** While a change waits, the guards that it will be served with are not all known. */
+  /** While a change is held back, we do not yet know all the guards that it will be served with. */
   const mayBeSelected = (label: string) => queue.length > 0 || isSelected(label);
   const rounds = new Map<Risk, Round>();
   const closing = new AbortController();
@@ -125,7 +128,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
     if (selectsServices(object)) serviceSelectors.add(name);
     for (const label of selectedLabelsOf(object)) selectedLabels.add(label);
     const last = lastOf.get(name);
-    // Between the versions that two lists show, a route may have been closed while its guards were replaced.
+    // Between the versions that two lists show, a route may have been disabled while its guards were replaced.
     if (isSameInEffect(before, object) || (isSingle && hasSameReach(before, object, mayBeSelected))) {
       if (last !== undefined) last.change = change;
       return last !== undefined;
@@ -159,7 +162,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   }
 
   async function confirm(risk: Risk, entries: readonly Entry[]): Promise<string | undefined> {
-    // Revise first: if that finds a namespace gone, the confirmation then finds its routes gone.
+    // Revise first: if that finds a namespace deleted, the confirmation then sees that its routes are deleted too.
     const revised = risk === "uncovers" ? await options.revise(entries) : undefined;
     if (typeof revised === "string") return revised;
     for (const entry of entries) {
@@ -265,7 +268,8 @@ function findWaiting(queue: readonly Entry[]): ReadonlySet<Entry> {
     };
     for (const entry of queue) {
       const { name, serial, risk, horizon = 0, isOverdue } = entry;
-      // A version that was replaced while it waited may have had a guard that came and went unseen.
+      // A version that was replaced while it was held back may have had a guard that was created and deleted without
+      // our seeing it.
       const isReplaced = (firstOf.get(name) ?? Infinity) <= Math.max(serial, impatient.has(name) ? 0 : horizon);
       const isBehind =
         risk === undefined

@@ -1,5 +1,5 @@
-// An operator that starts cannot keep guards that vanished before it saw them. So it closes what they may have guarded,
-// in the way in which a field that we cannot read closes its object.
+// A starting operator cannot keep guards that vanished before it saw them. So it makes whatever they may have guarded
+// fail closed, in the same way as an object with a field that we cannot read.
 import type { ApiServer } from "../../kubernetes/index.ts";
 import { fieldOf, fieldsOf, listOf, type Logger, namespaceOf, textOf } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
@@ -18,7 +18,7 @@ export type ClosedAtStartOptions = {
 export type ClosedAtStart = {
   /** Call it when all kinds are read. Resolves with the reason if it cannot decide now. */
   readonly decide: () => Promise<string | undefined>;
-  /** Returns a change that arrives as it is, or closed. */
+  /** Returns an arriving change unchanged, or marked to fail closed. */
   readonly mark: (change: Change) => Change;
   /** Call it with the changes that were applied. */
   readonly observe: (changes: readonly Change[]) => void;
@@ -27,7 +27,10 @@ export type ClosedAtStart = {
 const targetKinds: readonly StoredKind[] = [...routeKinds, ...parentKinds];
 
 const ofNamespace = "the namespace was being deleted when the operator started, so its guards may be gone";
-/** 0.5.0 knows a closed object only by these words, which upgrades and rollbacks therefore need. */
+/**
+ * Release 0.5.0 recognizes an object that fails closed only by these words, so upgrades and rollbacks need them
+ * unchanged.
+ */
 const ofDefinition = "the HTTPFilters that targeted this object were deleted with their CRD";
 
 const guardsDeleted = "GuardsDeleted";
@@ -38,7 +41,7 @@ const closing = (field: string, message: string, reason = "UnsupportedValue") =>
 
 export function createClosedAtStart({ api, order, isEnding, isServed, logger }: ClosedAtStartOptions): ClosedAtStart {
   const namespaces = new Set<string>();
-  /** The objects whose filters went with their CRD, by kind and key, as they arrived. */
+  /** The objects whose filters were deleted with their CRD, by kind and key, as they arrived. */
   const orphans = new Map<string, Change>();
 
   function mark(change: Change): Change {
@@ -66,7 +69,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
       isWanted(object, key) ? withFields({ kind, key, object: undefined }, object, {}) : [],
     );
 
-  /** The objects whose status tells of filters, although none targets them. */
+  /** The objects whose status mentions filters, although no filter targets them. */
   function findSuspects(): readonly Change[] {
     const targets = new Set([...order.latest("HTTPFilter").values()].flatMap(targetsOf));
     return targetKinds
@@ -81,7 +84,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
     const isOrphan = ({ object }: Change) =>
       conditionsOf(object).some(
         (each) =>
-          // Another operator has closed the object, and that has replaced the condition about its filters.
+          // Another operator has made the object fail closed, which has replaced the condition about its filters.
           (isClosing(each) && each["observedGeneration"] === object?.metadata.generation) ||
           (isAffected(each) && (lifetime?.isEnding || lifetime?.isGoneSince(textOf(each["lastTransitionTime"])))),
       );
@@ -93,7 +96,8 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
       changesOf(kind, (_, key) => isEnding(namespaceOf(key))),
     );
     for (const { key } of ofEnding) namespaces.add(namespaceOf(key));
-    if (namespaces.size > 0) logger.info({ namespaces: [...namespaces] }, "closing namespaces that are being deleted");
+    if (namespaces.size > 0)
+      logger.info({ namespaces: [...namespaces] }, "the routes of namespaces that are being deleted now fail closed");
     order.take([...orphans.values(), ...ofEnding].map(mark));
     return undefined;
   }

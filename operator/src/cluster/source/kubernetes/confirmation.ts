@@ -45,7 +45,10 @@ const firstKinds = guardingKinds.filter((kind) => kind !== "EnvoyFilter");
 
 const customKinds = [...orderedKinds].filter(isCustom);
 
-/** The HTTPFilter to which an operator writes in place of listing many others. It has no targets. */
+/**
+ * The marker HTTPFilter. The operator writes to it to learn that its watch has caught up, instead of listing all
+ * HTTPFilters. It has no targets.
+ */
 export const filterMarkerIn = (namespace: string): Marker => ({
   apiVersion: `${kinds.HTTPFilter.group}/${kinds.HTTPFilter.version}`,
   kind: "HTTPFilter",
@@ -63,11 +66,12 @@ export const filterMarkerIn = (namespace: string): Marker => ({
 type Wanted = (kind: StoredKind) => CatchUpOptions;
 
 /**
- * Lets the watches catch up on which held changes depend. The routes come last: if a route still exists after we have
+ * Makes the watches catch up that held-back changes depend on. Routes come last: if a route still exists after we have
  * seen no guard for it, then it really had none.
  *
- * This takes a request for each kind, even for one without objects: its first guard may be the one that we have missed,
- * and the API server cannot list several kinds at once. Against a mock, HTTP/2 saved only a sixth of their CPU.
+ * This takes one request for each kind, even for a kind without objects: its first guard may be the one that we have
+ * missed, and the API server cannot list several kinds at once. Against a mock, HTTP/2 saved only a sixth of the CPU of
+ * these requests.
  */
 export function createConfirmation({ api, watchOf, dataRead, onDoubt }: ConfirmationOptions): Confirmation {
   async function catchUp(kind: StoredKind, wanted: CatchUpOptions): Promise<string | undefined> {
@@ -95,7 +99,7 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
   const newestIn = (some: readonly StoredKind[]) => newestOf(some.map((kind) => watchOf(kind)?.state().newestVersion));
 
   async function step(some: readonly StoredKind[], wanted: Wanted): Promise<string | undefined> {
-    // A list that is late must not count. It has to be as new as the changes, and as the lists of the earlier steps.
+    // An outdated list must not count. It has to be as new as the changes, and as the lists of the earlier steps.
     const [ofCustom, ofAll] = [newestIn(customKinds), newestIn([...orderedKinds])];
     const floorOf = (kind: StoredKind) => ({
       notBefore: isCustom(kind) ? ofCustom : undefined,

@@ -4,7 +4,7 @@ import type { StoredKind } from "../../../core/store/index.ts";
 import type { Round } from "./change-order.ts";
 import { parentKinds, policyKinds } from "./protection.ts";
 
-/** Whether a replica sees the changes of the cluster. */
+/** Whether a replica's view of the cluster is up to date. */
 export type View =
   | { readonly kind: "current" }
   /** `sinceMs` counts from 1970. `reason` is a clause, such as "HTTPFilter cannot be read: 403 Forbidden". */
@@ -13,8 +13,8 @@ export type View =
 export type Freshness = {
   readonly view: () => View;
   /**
-   * Whether the view is current, and nothing is on the way to making it stale. In an outage for all replicas, they turn
-   * stale one after another, and the last must not take the Envoys of the first.
+   * Whether the view is current, and no problem is about to make it stale. In an outage that hits all replicas, they
+   * turn stale one after another, and the last one must not take over the Envoys of the first.
    */
   readonly isUntroubled: () => boolean;
   /** Calls the listener when the view has turned stale or current. */
@@ -31,14 +31,17 @@ export type FreshnessOptions = {
 };
 
 const beatMs = 5_000;
-/** A trouble makes the view stale if it lasts for this many beats. A restart of the API server often takes less. */
+/**
+ * A problem makes the view stale if it lasts for this many beats (periodic checks). A restart of the API server often
+ * takes less.
+ */
 const graceBeats = 2;
 
 const beatingKinds: readonly StoredKind[] = ["GatewayClass", ...policyKinds, ...parentKinds];
 
 /**
- * Judges the view at each beat. A watch that is cut off looks like one without changes, so each beat also lets one small
- * kind catch up.
+ * Checks the view at regular intervals, called beats. A watch that is cut off looks like one without changes, so each
+ * beat also makes one small kind catch up.
  */
 export function createFreshness(
   options: FreshnessOptions,
@@ -103,7 +106,7 @@ export function createFreshness(
     const sinceMs = before.kind === "stale" ? before.sinceMs : Date.now() - graceBeats * beatMs;
     view = reason === undefined ? { kind: "current" } : { kind: "stale", sinceMs, reason };
     if (view.kind === before.kind) return;
-    if (reason === undefined) logger.info({}, "this replica sees the changes of the cluster again");
+    if (reason === undefined) logger.info({}, "this replica's view of the cluster is up to date again");
     else logger.warn({ reason }, "this replica may miss changes of the cluster");
     for (const listener of listeners) listener();
   }
@@ -113,7 +116,9 @@ export function createFreshness(
     cancel = clock.after(beatMs, () => {
       beat++;
       judge();
-      checkOneKind().catch((error: unknown) => logger.error({ err: error }, "failed to check the view; this is a bug"));
+      checkOneKind().catch((error: unknown) =>
+        logger.error({ err: error }, "failed to check whether the view of the cluster is up to date; this is a bug"),
+      );
       schedule();
     });
   }
@@ -121,7 +126,7 @@ export function createFreshness(
   return {
     view: () => view,
     isUntroubled: () => {
-      // A check or a round that has just begun is no trouble yet.
+      // A check or a round that has just begun is not a problem yet.
       const isFresh = (key: unknown) =>
         key === check
           ? check?.beat === beat && check.failure === undefined

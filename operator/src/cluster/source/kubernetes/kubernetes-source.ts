@@ -47,7 +47,7 @@ export type KubernetesSourceOptions = {
   /** The namespace in which the source may write to an HTTPFilter of its own. By default, it only reads. */
   readonly markerNamespace?: string;
   readonly logger: Logger;
-  /** Gets the changes in an order in which no route is without a guard that the cluster has for it. */
+  /** Gets the changes in an order that never leaves a route without a guard that it has in the cluster. */
   readonly onChanges: (changes: readonly Change[]) => void;
   /** Gets the changes as they arrive, before any of them waits. */
   readonly onArrival?: (changes: readonly Change[]) => void;
@@ -84,7 +84,7 @@ export type KubernetesSource = {
   readonly state: () => ReadonlyMap<StoredKind, KindState>;
   /** Whether the view is current. It is judged from the moment that the source is synced. */
   readonly freshness: Freshness;
-  /** For the guards that have vanished with their CRD, or have lost fields to it. */
+  /** Keeps the guards that have vanished with their CRD, or whose fields their CRD has pruned. */
   readonly guards: Pick<VanishedGuards, "keep" | "discard"> & Partial<Pick<PrunedFields, "keepSpec">>;
   readonly close: () => void;
 };
@@ -133,7 +133,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const closed = createClosedAtStart({ api: options.api, order, isEnding: vanished.isEnding, isServed, logger });
   const freshness = createFreshness({
     watches: () => new Map([...readings].map(([kind, { watch }]) => [kind, watch])),
-    // One namespace that takes our rights away must not make the view of all others stale.
+    // One namespace that revokes our permissions must not make the view of all others stale.
     isDispensable: (kind) => dispensable.has(kind) || (gate !== undefined && storedKinds[kind].namespaced),
     rounds: order.rounds,
     logger,

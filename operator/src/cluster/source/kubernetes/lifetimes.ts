@@ -3,10 +3,10 @@ import { apiFailure, type ApiServer, ApiUnreachableError, isSuccess, resourcePat
 import { fieldOf, textOf } from "../../../core/lib/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
 
-/** What the API server says of a namespace or CRD. Without the right to read it, we take it as unchanged. */
+/** What the API server says about a namespace or CRD. If we may not read it, we assume that it is unchanged. */
 export type Lifetime = {
   readonly isEnding: boolean;
-  /** Whether the one that existed at this time is gone, even if another of its name has followed. */
+  /** Whether the object that existed at this time is gone, even if another of the same name has been created since. */
   readonly isGoneSince: (time: string | undefined) => boolean;
 };
 

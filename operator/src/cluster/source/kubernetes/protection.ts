@@ -1,4 +1,4 @@
-// Says which changes can open a route if they are applied before an earlier change of another kind.
+// Says which changes can expose a route if they are applied before an earlier change of another kind.
 import type { Scope } from "../../kubernetes/index.ts";
 import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
@@ -7,7 +7,10 @@ export type Stored = NonNullable<Change["object"]>;
 
 export const guardKinds: readonly StoredKind[] = ["HTTPFilter", "TrafficExtension"];
 
-/** The kinds that protect routes which do not refer to them. A route that refers to a missing object is closed anyway. */
+/**
+ * The kinds that protect routes which do not refer to them. A route that refers to a missing object fails closed
+ * anyway.
+ */
 export const policyKinds: readonly StoredKind[] = [...guardKinds, "EnvoyFilter", "BackendTLSPolicy", "MeshConfig"];
 
 /** Their listeners have guards, and their labels select guards. */
@@ -15,7 +18,7 @@ export const parentKinds: readonly StoredKind[] = ["Gateway", "ListenerSet"];
 
 export const routeKinds: readonly StoredKind[] = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
 
-/** They let stored routes take effect: a listener admits routes by the labels of their namespace. */
+/** These kinds can make stored routes take effect: a listener admits routes by the labels of their namespace. */
 export const admittingKinds: readonly StoredKind[] = ["Namespace", "ReferenceGrant"];
 
 /** The labels of Services matter only while a guard selects by them. */
@@ -32,7 +35,7 @@ export const isCustom = (kind: StoredKind): boolean => kind !== "Service" && kin
 
 /**
  * `opens`: the change may let new requests through, so the guards that were stored before it must be known. `uncovers`:
- * it may take a guard from a route, so the routes that were deleted before it must be known as well.
+ * the change may remove a guard from a route, so the routes that were deleted before it must be known as well.
  */
 export type Risk = "opens" | "uncovers";
 
@@ -56,7 +59,7 @@ export function riskOf(
 
 const specOf = (object: Stored | undefined) => fieldsOf(fieldOf(object, "spec"));
 
-/** Whether two versions are the same to guards and routes, as after a write of the status. */
+/** Whether two versions have the same effect on guards and routes, as after a status update. */
 export const isSameInEffect = (before: Stored | undefined, after: Stored | undefined): boolean =>
   before !== undefined &&
   after !== undefined &&

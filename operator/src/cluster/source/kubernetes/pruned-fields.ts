@@ -1,5 +1,5 @@
-// When a CRD is replaced by one that lacks a field, the API server prunes that field from the stored objects. Nobody has
-// then asked for a route to be open, so an object that can guard requests keeps its former spec until it is edited.
+// When a CRD is replaced by one that lacks a field, the API server prunes that field from the stored objects. Nobody
+// meant to expose a route by that, so an object that can guard requests keeps its previous spec until it is edited.
 import {
   type ApiServer,
   ApiUnreachableError,
@@ -21,7 +21,7 @@ import { readClusterObject } from "./read-object.ts";
 
 export type PrunedFieldsOptions = {
   readonly api: ApiServer;
-  /** Takes a change that has passed already. */
+  /** Receives a change that has already been through `pass`. */
   readonly deliver: (change: Change) => void;
 };
 
@@ -35,7 +35,7 @@ export type PrunedFields = {
 };
 
 export function createPrunedFields({ api, deliver }: PrunedFieldsOptions): PrunedFields {
-  /** Each object as the cluster has it, and as it is in force. */
+  /** Each object, both as it is stored in the cluster and as it is in force. */
   const known = new Map(guardingKinds.map((kind) => [kind, new Map<string, { read?: Change; whole: Stored }>()]));
 
   function pass(read: Change, saved?: Stored): Change {
@@ -82,7 +82,7 @@ export function createPrunedFields({ api, deliver }: PrunedFieldsOptions): Prune
 
 function withFormerSpec(change: Change, before: Stored | undefined): Change {
   const { object } = change;
-  // A field that we cannot read may be a default of the former CRD, which nobody has asked for.
+  // A field that we cannot read may be a default of the previous CRD, which no user has set.
   if (object === undefined || before === undefined || unreadFieldsOf(before).length > 0) return change;
   const pruned = findPrunedFields(before, object);
   if (pruned.length === 0) return change;

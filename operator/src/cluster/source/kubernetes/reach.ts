@@ -1,10 +1,10 @@
-// Says which edits let no request reach anything new, so that they need not wait for guards.
+// Recognizes the edits that let no request reach anything new, and so need not wait for guards.
 import { deepEqual, fieldOf, fieldsOf, listOf, parseDurationMs, textOf } from "../../../core/lib/index.ts";
 import { type LabelTest, parentKinds, routeKinds, type Stored } from "./protection.ts";
 
 const comparedKinds: ReadonlySet<string> = new Set([...routeKinds, ...parentKinds, "Service"]);
 
-/** These labels can open a route without any selector, as `gatewright.dev/public` does. */
+/** These labels can expose a route even if no selector uses them, as `gatewright.dev/public` does. */
 const meaningfulLabel = /^(gatewright\.dev|acme\.cert-manager\.io)\//;
 
 /** The API's limit for the weight of a backend. */
@@ -12,7 +12,7 @@ const maxWeight = 1_000_000;
 
 /**
  * Whether two versions differ only in positive weights, valid timeouts, and labels that no guard selects. Every other
- * field counts: even an edit of headers can give a backend's secret to strangers.
+ * field counts: even an edit of headers can give a backend's secret to unauthenticated clients.
  */
 export const hasSameReach = (before: Stored | undefined, after: Stored | undefined, isSelected: LabelTest): boolean =>
   before !== undefined &&
@@ -26,7 +26,7 @@ function reachOf(object: Stored, isSelected: LabelTest): unknown {
   const spec = fieldsOf(fieldOf(object, "spec"));
   const rules = listOf(spec["rules"]).map((rule) => {
     const { timeouts, backendRefs, ...rest } = fieldsOf(rule);
-    // An invalid value closes its rule, so its repair opens it.
+    // An invalid value makes its rule fail closed, so correcting it lets requests through again.
     return [rest, areValid(timeouts) || timeouts, listOf(backendRefs).map(withoutShare)];
   });
   return { ...object, metadata: [uid, Object.fromEntries(counted)], status: undefined, spec: { ...spec, rules } };

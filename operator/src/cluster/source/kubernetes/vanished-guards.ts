@@ -1,5 +1,5 @@
-// Kubernetes deletes the objects of a namespace or a CRD for us, in any order. Nobody has then asked for a route to be
-// open, so a guard that vanishes in this way stays in force.
+// Kubernetes deletes the objects of a deleted namespace or CRD in any order. Nobody meant to expose a route by that, so
+// a guard that vanishes in this way stays in force.
 import type { ApiServer } from "../../kubernetes/index.ts";
 import { type Clock, type Logger, namespaceOf } from "../../../core/lib/index.ts";
 import { type Change, type KeptCause, keptCauseOf, type StoredKind } from "../../../core/store/index.ts";
@@ -21,7 +21,10 @@ export type VanishedGuardsOptions = {
 };
 
 export type VanishedGuards = {
-  /** Finds the guards that must stay although they are deleted. A text says why that cannot be decided now. */
+  /**
+   * Finds the guards that must stay in force although they are deleted. A string result says why that cannot be decided
+   * now.
+   */
   readonly revise: (held: readonly Held[]) => Promise<ReadonlyMap<Held, Change> | string>;
   /** Call it with the changes that were applied. */
   readonly observe: (changes: readonly Change[]) => void;
@@ -29,7 +32,7 @@ export type VanishedGuards = {
   readonly isEnding: (namespace: string) => boolean;
   /** Puts a guard in force that another replica has kept after its CRD was deleted, unless the cluster has it again. */
   readonly keep: (change: Change) => "kept" | "exists";
-  /** Ends a guard that is kept since its CRD was deleted. */
+  /** Stops enforcing a guard that has been kept since its CRD was deleted. */
   readonly discard: (kind: StoredKind, key: string) => void;
   readonly close: () => void;
 };
@@ -76,7 +79,7 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
     return revised;
   }
 
-  /** Offers the deletions again whose namespace is no longer being deleted, as far as its watch knows. */
+  /** Retries the deferred deletions whose namespace is no longer being deleted, as far as its watch knows. */
   function recheck(): void {
     const due = [...deferred].filter(([, { key }]) => !ending.has(namespaceOf(key)));
     for (const [name] of due) deferred.delete(name);

@@ -15,7 +15,7 @@ const maxEntries = 32;
 
 /**
  * The filters that allow or deny clients. In nginx a redirect runs before the address lists, so for a rule that
- * redirects, `hasAddresses` is false and the lists are left out.
+ * redirects, `hasAddresses` is false and the address lists are left out.
  */
 export function accessFilters(
   scope: Scope,

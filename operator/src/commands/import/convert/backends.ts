@@ -12,7 +12,7 @@ import { about, block, type Conversion, formatSeconds, type Scope } from "./scop
 /** A reference to a Service, with the number of its port, which a route needs. */
 export function backendRef(scope: Scope, backend: Backend, kind = "HTTPRoute") {
   const { name, port } = backend;
-  const why = `the input has no Service ${keyOf(backend)} with the port "${port}": add it, or state the number`;
+  const why = `the input has no Service ${keyOf(backend)} with the port "${port}": add the Service, or give the port's number`;
   const number =
     typeof port === "number"
       ? port
@@ -93,7 +93,9 @@ export function addBackendPolicies(scope: Scope, backend: Backend): void {
   if (protocol === "FCGI")
     block(scope, "backend-protocol", "Envoy does not support FastCGI: put a web server into the pod", {});
   if (protocol === "AUTO_HTTP")
-    block(scope, "backend-protocol", "a port of a Service has one protocol: state HTTP or HTTPS", { open: "use HTTP" });
+    block(scope, "backend-protocol", "a port of a Service can have only one protocol: choose HTTP or HTTPS", {
+      open: "use HTTP",
+    });
   if (protocol === "HTTPS" || protocol === "GRPCS") addTls(scope, backend);
   if (scope.closed.has(scope.location)) return;
   if (protocol.startsWith("GRPC")) addPolicy(scope, backend, { protocol: "HTTP2" });
@@ -134,7 +136,7 @@ function addTls(scope: Scope, backend: Backend): void {
   if (stated !== undefined)
     scope.notes.confirm(
       about(scope, "proxy-ssl-secret"),
-      "its client certificate is not sent: a Gateway has one for all backends, in spec.tls.backend",
+      "the client certificate is not sent: a Gateway has a single certificate for all backends, in spec.tls.backend",
     );
   if (stated === undefined || get("proxy-ssl-verify") !== "on")
     askUnverified(
@@ -149,7 +151,7 @@ function addTls(scope: Scope, backend: Backend): void {
     block(
       scope,
       "proxy-ssl-verify",
-      "a BackendTLSPolicy needs proxy-ssl-name, and the Secret in the namespace of the Service",
+      "to get a BackendTLSPolicy, set proxy-ssl-name and put the Secret into the namespace of the Service",
       {},
     );
 }
@@ -170,7 +172,7 @@ function addBalancing(scope: Scope, backend: Backend): void {
   const { get } = scope.location.settings;
   const stated = get("upstream-hash-by");
   const keys = [...(stated ?? "").matchAll(/\$\{?(\w+)/g)].map(([, variable = ""]) => hashKey(variable));
-  // nginx chooses between a Service and its canary at random. Saying so spares the rule a warning.
+  // nginx chooses between a Service and its canary at random. Setting that explicitly avoids a warning on the rule.
   const hasCanary = () => [...scope.servers.values()].some(({ locations }) => locations.some(({ canary }) => canary));
   if (keys.length > 0 && keys.every((key) => key !== undefined))
     addPolicy(scope, backend, {

@@ -9,8 +9,8 @@ const keyedVariables =
   /\$\{?(?:scheme|host|http_host|proxy_host|server_name|request_method|request_uri|uri|is_args|args|query_string)\b/g;
 
 /**
- * Whether a statement limits what nginx caches, or who shares a cached response. Our `cache` filter would not observe
- * that limit.
+ * Whether a statement limits what nginx caches, or who shares a cached response. Our `cache` filter would ignore that
+ * limit.
  */
 function restricts(statement: Statement): boolean {
   if (statement.kind === "unknown") return /proxy_(?:no_)?cache/.test(statement.text);
@@ -59,11 +59,11 @@ export function cache(scope: Scope): Filter | undefined {
   if (statements.some(restricts)) {
     notes.confirm(
       subject,
-      "proxy_cache is left out, because snippets limit it, extend its key, or change the headers that it goes by: let the Service send Cache-Control and Vary, and add an HTTPFilter with cache",
+      "proxy_cache is left out, because snippets restrict caching, extend the cache key, or change the headers that control caching: make the Service send Cache-Control and Vary, and add an HTTPFilter with cache",
     );
     return undefined;
   }
-  // A location inherits the times of its server only if it has none.
+  // A location inherits its server's cache times only if it sets none itself.
   const times = named("proxy_cache_valid", named("proxy_cache_valid", own).length > 0 ? own : statements);
   const time =
     times.find(({ args }) => args.length === 1 || args.includes("200")) ??
@@ -72,7 +72,7 @@ export function cache(scope: Scope): Filter | undefined {
   notes.add(
     subject,
     "differs",
-    `proxy_cache becomes cache, in memory and without stale responses; requests with credentials or cookies share only public responses${seconds ? ", and the time for 200 is also for 301 and 404" : ""}`,
+    `proxy_cache becomes cache, in memory and without stale responses; requests with credentials or cookies share only public responses${seconds ? ", and the cache time for 200 also applies to 301 and 404" : ""}`,
   );
   const hasLogin = (get("auth-type") ?? get("auth-url")) !== undefined;
   return {

@@ -1,6 +1,9 @@
 import type { Filter } from "./scope.ts";
 
-/** The purposes of HTTPFilters, in the order in which the imported class runs them. `access` is an `rbac`. */
+/**
+ * The purposes of HTTPFilters, in the order in which the imported class runs them. The filter for `access` is an
+ * `rbac`.
+ */
 const purposes = ["errors", "geoip", "auth", "rate", "access", "blocked", "login", "body", "not-found", "headers"];
 
 function rankOf(filter: Filter): number {
@@ -9,6 +12,9 @@ function rankOf(filter: Filter): number {
   return "type" in filter && filter.type === "CORS" ? -1 : purposes.length;
 }
 
-/** Lists the filters of a rule as they run, so that they do the same in a class with `ordering: AsWritten`. */
+/**
+ * Sorts the filters of a rule into the order in which they run, so that they behave the same in a class with `ordering:
+ * AsWritten`.
+ */
 export const inRunningOrder = (filters: readonly Filter[]): readonly Filter[] =>
   filters.toSorted((left, right) => rankOf(left) - rankOf(right));

@@ -19,7 +19,7 @@ export function addGatewayClass(conversion: Conversion): string {
   const service = loadBalancerOf(conversion);
   const slashes = notes.ask(
     { topic: "escaped-slashes", difference: "escaped-slashes" },
-    "nginx passes %2F in paths on, which GitLab and npm registries need; Gatewright answers with a redirect to the path with /",
+    "nginx passes %2F in paths on, which GitLab and npm registries need; Gatewright redirects to the path with %2F decoded to /",
     {
       redirect: "redirect",
       keep: "pass it on; /api%2Fx then matches the rule for /api only if that has guards",
@@ -32,7 +32,7 @@ export function addGatewayClass(conversion: Conversion): string {
   const spec: MeshConfigSpec = {
     clients: { ...clientsOf(controller), ...sessionCookiesOf(conversion) },
     extensionFilters: {
-      // The order of nginx.
+      // The order in which nginx runs the equivalent directives.
       order: ["local_ratelimit", "rbac", "basic_auth"].map(envoyFilter),
       ...(needs.has("fault") && { allowed: [...defaultExtensionFilters, envoyFilter("fault")] }),
     },
@@ -82,7 +82,7 @@ function sessionCookiesOf({ servers }: Conversion): ClientPolicy {
   return (sameSite ?? secure) ? { sessionCookies: { ...(secure && { secure }), ...(sameSite && { sameSite }) } } : {};
 }
 
-/** By default, ingress-nginx has a cache of sessions, and no tickets. */
+/** The settings for TLS session resumption. By default, ingress-nginx has a session cache, and no session tickets. */
 const resumptionOf = (controller: Controller): ClientPolicy["tls"] =>
   parseFlag(controller.config.get("ssl-session-cache")) === false && !isOn(controller, "ssl-session-tickets")
     ? { sessionResumption: "Disabled" }
@@ -125,8 +125,8 @@ const unproved = {
     "an upload without Content-Length reaches the Service chunked, which some PHP and WSGI servers read as empty; nginx adds the length",
   upgrades:
     "upgrades other than WebSocket, SPDY and those of Tailscale and Docker get 403 until you add them to clients.upgrades; nginx passes all on",
-  methods: "TRACE is passed on; nginx answers 405",
-  "unencoded-url": "a URL with characters beyond ASCII that are not percent-encoded gets 400; nginx passes it on",
+  methods: "TRACE is passed on; nginx returns 405",
+  "unencoded-url": "a URL with non-ASCII characters that are not percent-encoded gets 400; nginx passes it on",
   "forwarding-headers":
     "Services get no X-Original-Forwarded-For or -Host, but X-Envoy-External-Address; X-Request-ID is a UUID, and the names of headers that the Gateway sets are in lower case",
   "own-answers":
@@ -141,7 +141,7 @@ function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolea
       `Services get paths with ${keepsSlashes ? "" : "// and "}.. resolved, and with ~ for %7E and the like; nginx passes them on as they came. /Admin must pass the guards of /admin`,
     ],
     ["refused-connection", "if all pods refuse connections, clients get 503, not 502"],
-    ["large-headers", "a request header above 8 KB is passed on; nginx answers 400"],
+    ["large-headers", "a request header above 8 KB is passed on; nginx returns 400"],
   ] as const;
   for (const [topic, message] of always) notes.add({ topic, difference: topic }, "differs", message);
   for (const [topic, message] of Object.entries(unproved)) notes.add({ topic }, "differs", message);
@@ -149,7 +149,7 @@ function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolea
     notes.add(
       { topic: "configmap" },
       "differs",
-      "the controller's ConfigMap is not in the input, so its defaults are assumed; it may have guards for all hosts",
+      "the controller's ConfigMap is not in the input, so its defaults are assumed; the real ConfigMap may have guards for all hosts",
     );
   const ranges = trustedRanges(controller);
   if (isOn(controller, "use-forwarded-headers"))

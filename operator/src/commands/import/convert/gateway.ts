@@ -126,10 +126,14 @@ function defaultCertificate({ controller, notes }: Conversion, { tls, host, memb
   const stated = qualified(controller.flags.get("default-ssl-certificate") ?? "", "");
   if (isReference(stated)) return stated;
   const topic = "default-certificate";
-  const answer = notes.ask({ topic }, "nginx serves hosts without a certificate on port 443 too, with one of its own", {
-    "NAMESPACE/NAME": "use this Secret for them",
-    none: "serve them by HTTP only",
-  });
+  const answer = notes.ask(
+    { topic },
+    "nginx serves hosts without a certificate on port 443 too, with its default certificate",
+    {
+      "NAMESPACE/NAME": "use this Secret for them",
+      none: "serve them by HTTP only",
+    },
+  );
   if (answer !== undefined && answer !== "none") return qualified(answer, "");
   notes.add({ topic, difference: topic }, "differs", "hosts without a certificate are not served by HTTPS");
   if (
@@ -138,7 +142,7 @@ function defaultCertificate({ controller, notes }: Conversion, { tls, host, memb
   )
     notes.confirm(
       { source: (tls?.settings ?? members[0]).ingress, topic: "tls", hosts: [host] },
-      "the host needs HTTPS but names no Secret: decide default-certificate",
+      "the host needs HTTPS but names no Secret: answer the question default-certificate",
     );
   return undefined;
 }
@@ -156,7 +160,7 @@ function compression({ controller, options, output, notes }: Conversion): Pick<L
       notes.add(
         { source: configMap, topic },
         "differs",
-        "the standard channel has no filters of listeners, so responses are not compressed",
+        "the standard channel has no listener filters, so responses are not compressed",
       );
       return [];
     }

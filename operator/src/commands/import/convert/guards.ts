@@ -1,4 +1,5 @@
-// Converts logins, and finds guards that cannot be imported. A location with such a guard is closed: it answers 403.
+// Converts authentication settings, and finds guards that cannot be imported. A location with such a guard fails
+// closed: it returns 403.
 import { normalizeHtpasswd } from "../../../core/lib/index.ts";
 import { dataOf, keyOf } from "../input/objects.ts";
 import { isOn, trustedRanges } from "../nginx/controller.ts";
@@ -60,7 +61,7 @@ function checkClientCertificates(scope: Scope): void {
     block(
       scope,
       "auth-tls-match-cn",
-      "subjects of client certificates cannot be matched: use a CA only for these clients",
+      "subjects of client certificates cannot be matched: use a CA that signs only these clients",
     );
   const authority = clientAuthority(server);
   if (authority === undefined || owner === undefined) return;
@@ -69,12 +70,12 @@ function checkClientCertificates(scope: Scope): void {
   notes.add(
     about(scope, "auth-tls-secret", "client-certificate"),
     "differs",
-    "a missing or bad certificate fails the handshake, where nginx answers 400",
+    "a missing or bad certificate fails the handshake, where nginx returns 400",
   );
   if (authority.mode !== "on")
     notes.confirm(
       about(scope, "auth-tls-verify-client"),
-      "certificates are optional, but one of another CA fails; ssl-client-verify is always NONE, so check ssl-client-subject-dn",
+      "client certificates are optional, but one from another CA fails the handshake; ssl-client-verify is always NONE, so check ssl-client-subject-dn",
     );
 }
 
@@ -99,7 +100,7 @@ function basicAuth(scope: Scope): readonly Filter[] {
   const secret = qualified(get("auth-secret") ?? "", ingress.namespace);
   if (type !== "basic") block(scope, "auth-type", `Envoy supports basic authentication, not ${type}`);
   else if (!mayRead(scope, ingress.namespace, secret))
-    block(scope, "auth-secret", "it must name a Secret that the controller may read");
+    block(scope, "auth-secret", "the annotation must name a Secret that the controller may read");
   else {
     const users = usableUsers(scope, secret);
     const from = users && scope.output.refer({ kind: "HTTPFilter", namespace: ingress.namespace }, "Secret", users);
@@ -179,20 +180,22 @@ function forwardAuth(scope: Scope): readonly Filter[] {
     notes.add(
       about(scope, "auth-signin", "sign-in-encoding"),
       "differs",
-      "the way back in the query is always percent-encoded",
+      "the return URL in the query is always percent-encoded",
     );
   else if (signInURL !== "")
     block(scope, "auth-signin", "only the method, scheme, host and URI of the request can be variables in it");
   notes.add(
     about(scope, "auth-url", "guard-order"),
     "differs",
-    "clients get the server's own 3xx, 401 and 403 with their bodies, and 503, not 500, if it fails; it is asked before address lists are checked",
+    "clients get the auth server's own 3xx, 401 and 403 with their bodies. If the server fails, they get 503, not 500. The server is called before IP address lists are checked",
   );
   const method = (["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"] as const).find(
     (each) => each === get("auth-method"),
   );
   if (method !== get("auth-method"))
-    block(scope, "auth-method", `the server cannot be asked with ${get("auth-method")}`, { accept: "ask it with GET" });
+    block(scope, "auth-method", `the auth server cannot be called with the method ${get("auth-method")}`, {
+      accept: "ask it with GET",
+    });
   const responseHeaders = identityHeaders(settings);
   const spec = {
     backendRef: backendRef(scope, target.backend, "HTTPFilter"),
@@ -206,7 +209,7 @@ function forwardAuth(scope: Scope): readonly Filter[] {
   return [{ purpose: "auth", spec: { forwardAuth: spec } }];
 }
 
-/** forwardAuth sets these itself. */
+/** The headers that forwardAuth sets itself. */
 const usualServerHeader = /^x-(?:original-(?:url|method)|forwarded-(?:host|uri|method|for|proto))$/;
 
 function serverHeaders(scope: Scope): { name: string; value: string }[] {
@@ -218,7 +221,7 @@ function serverHeaders(scope: Scope): { name: string; value: string }[] {
   function set(topic: string, name: string, value: string): void {
     if (usualServerHeader.test(name) && value.includes("$")) return;
     if (withPlaceholders(value).includes("$"))
-      block(scope, topic, `the header ${name} for the server cannot have the value ${value}`);
+      block(scope, topic, `the header ${name} for the auth server cannot have the value ${value}`);
     else headers.set(name, withPlaceholders(value));
   }
   set("auth-request-redirect", "x-auth-request-redirect", get("auth-request-redirect") ?? "$request_uri");

@@ -11,7 +11,7 @@ import { about, type Filter, type Scope } from "./scope.ts";
 
 /**
  * How a request arrives: `scheme` is what the client used, and `listener` what reaches the Gateway. They differ behind
- * a load balancer that ends TLS.
+ * a load balancer that terminates TLS.
  */
 export type Arrival = { readonly scheme: Scheme; readonly listener: Scheme };
 

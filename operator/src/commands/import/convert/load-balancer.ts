@@ -1,11 +1,12 @@
-// The Gateway gets a new load balancer, and hosts that were private must not become public with it. So it takes over
-// what keeps the controller's Service private. Other annotations may name an address or a DNS record that is in use.
+// The Gateway gets a new load balancer, which must not expose hosts that were private. So its Service copies the
+// settings that keep the controller's Service private. Other annotations are not copied, since they may name an address
+// or a DNS record that is still in use.
 import type { ProxyService } from "@gatewright/crd-types/config/v1";
 import { listOf, textOf } from "../../../core/lib/index.ts";
 import { dig, textsOf } from "../input/objects.ts";
 import type { Conversion } from "./scope.ts";
 
-/** The clouds' annotations for an internal load balancer, and for the clients that one admits. */
+/** The cloud providers' annotations that make a load balancer internal, or restrict its clients. */
 const restricting =
   /[-/](internal(-subnet|-load-balancer)?|(load-?balancer|lb)-(scheme|type|address-type|private|source-ranges)|ip-type|disable-public-network|allowed-(ip-ranges|service-tags))$/;
 
@@ -22,7 +23,7 @@ export function loadBalancerOf({ notes, controller: { service } }: Conversion): 
   const type = (["ClusterIP", "NodePort"] as const).find((each) => each === (dig(spec, "type") ?? "ClusterIP"));
   const topic = { source: service, topic: "load-balancer" };
   const doubts = [
-    type && `the Gateway gets a new Service of type ${type}, to which you must lead clients`,
+    type && `the Gateway gets a new Service of type ${type}, so point your DNS records or clients to it`,
     lost &&
       `these annotations of the controller's Service are not imported, so the Gateway may be public: ${lost.map(([name]) => name).join(", ")}`,
   ].filter((doubt) => doubt !== undefined);

@@ -20,7 +20,7 @@ const regex = (value: string, start: string): Match => ({
 /** Whether the path has only one spelling after Envoy has normalized it. */
 const isPlain = (path: string): boolean => /^[\w/.~-]+$/.test(path) && !/\/\/|\/\.\.?(?:\/|$)/.test(path);
 
-/** A regular expression for a literal path. nginx compares the decoded path, but Envoy the encoded one. */
+/** A regex for a literal path. nginx compares the decoded path, but Envoy compares the encoded one. */
 const literal = (path: string): string =>
   path.replaceAll(/[^\w/~-]/gu, (char) => {
     const encoded = Buffer.from(char).toString("hex").toUpperCase().replaceAll(/../g, "%$&");
@@ -94,7 +94,7 @@ function tidyMatch(scope: Scope): Match | undefined {
   notes.add(
     about(scope, "rules", "tidy"),
     "differs",
-    `--tidy: ${path} matches only ${start}${type === "Exact" ? "" : " and paths below it"}, and not ${start.toUpperCase()} or ${start.replace(/\/$/, "")}s${server.isRegex ? "; paths.case: Insensitive in the MeshConfig matches any case" : ""}`,
+    `--tidy: ${path} matches only ${start}${type === "Exact" ? "" : " and paths below it"}, and not ${start.toUpperCase()} or ${start.replace(/\/$/, "")}s${server.isRegex ? "; paths.case: Insensitive in the MeshConfig makes matching case-insensitive" : ""}`,
   );
   return type === "Exact" ? exact(start) : prefix(start);
 }

@@ -88,7 +88,7 @@ export function convertRedirect(
   const change = isVerbatim ? unchanged : pathChange(ofPath, match);
   const statusCode = ([301, 302, 303, 307, 308] as const).find((status) => status === rewrite.status);
   if (whole === undefined || change === undefined || statusCode === undefined) {
-    block(scope, topic, `a RequestRedirect cannot answer ${rewrite.status} with ${rewrite.target}`);
+    block(scope, topic, `a RequestRedirect cannot return ${rewrite.status} with ${rewrite.target}`);
     return undefined;
   }
   if (/\$(?:\d|uri)/.test(target)) noteEncoding(scope, topic);

@@ -1,4 +1,5 @@
-// Distributes the rules of a host over routes: one for each Ingress and listener, and more where one is full.
+// Distributes the rules of a host over routes: one route for each Ingress and listener, and more if a route reaches the
+// API's limits.
 import type { HTTPRouteMatch, HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { keyOf } from "../input/objects.ts";
 import { isOn } from "../nginx/controller.ts";
@@ -31,8 +32,8 @@ export function addRoutes(conversion: Conversion, server: Server, parents: Paren
       (rules): Placed => ({ ...rules, listener, isOffloaded: scheme !== listener }),
     );
   const all = [
-    // The HTTPS rules are converted even if the host has no certificate yet, and so no HTTPS listener: the report then
-    // already has their notes.
+    // The HTTPS rules are converted even if the host has no certificate yet, and therefore no HTTPS listener, so that
+    // the report already includes their notes.
     ...(passes ? [] : arriving("https", "https")),
     ...(isOn(controller, "use-forwarded-headers") && !passes ? arriving("https", "http") : []),
     ...arriving("http", "http"),

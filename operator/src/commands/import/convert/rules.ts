@@ -1,4 +1,5 @@
-// Builds the rules of a host for one `Arrival`: plain HTTP, HTTPS, or HTTPS that a load balancer in front has ended.
+// Builds the rules of a host for one `Arrival`: plain HTTP, HTTPS, or HTTPS that a load balancer in front has
+// terminated.
 import type { HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
 import { isOn, redirectStatusOf } from "../nginx/controller.ts";
 import { anyHost, type Backend } from "../nginx/ingress.ts";
@@ -32,14 +33,14 @@ export function rulesOf(conversion: Conversion, server: Server, arrival: Arrival
   return ordered.map((entry) => ({ ...entry, actions: actionsOf(entry, arrival) }));
 }
 
-/** The rewrites and redirects that can apply, up to the first one that always does. */
+/** The rewrites and redirects that can apply to a location, up to the first unconditional one. */
 function rewritesAt(scope: Scope, { scheme }: Arrival): readonly StatedRewrite[] {
   const { server, location, controller, notes } = scope;
   const all = ofKind(statementsAt(server, location), "rewrite").filter(({ when, topic }) => {
     if (when?.variable === "scheme" && server.tls === undefined && !isOn(controller, "use-forwarded-headers"))
       notes.confirm(
         about(scope, topic),
-        "it redirects by scheme: behind a load balancer that ends TLS, set clients.trustedProxies or it loops",
+        "the redirect depends on the scheme: behind a load balancer that terminates TLS, set clients.trustedProxies to avoid a redirect loop",
       );
     if (when?.variable === "host" && server.host.includes("*"))
       notes.confirm(about(scope, topic, "left-out"), "a redirect for some hosts of a wildcard is not imported");
@@ -155,7 +156,7 @@ function httpsRedirect({ notes, controller }: Scope): Action {
   notes.add(
     { topic: "ssl-redirect", difference: "https-redirect" },
     "differs",
-    "the redirect to HTTPS keeps a trailing slash, which nginx drops, and comes before other answers",
+    "the redirect to HTTPS keeps a trailing slash, which nginx drops, and takes precedence over other responses",
   );
   return {
     filters: [
@@ -170,7 +171,10 @@ export const widerHosts = (host: string): readonly string[] =>
     .map((_, index, labels) => [anyHost, ...labels.slice(index + 1)].join("."))
     .filter((wider) => wider !== host);
 
-/** Answers 404. Without this rule, requests would go on to the rules of wider hostnames, which they do not do in nginx. */
+/**
+ * A rule that returns 404. Without it, unmatched requests would fall through to the rules of wildcard hostnames, which
+ * does not happen in nginx.
+ */
 function notFound({ server, servers, needs }: Scope, guards: readonly Filter[]): readonly Action[] {
   if (guards.length === 0 && !widerHosts(server.host).some((host) => servers.has(host))) return [];
   needs.add("fault");
@@ -190,9 +194,16 @@ function forward(
   [rewrite, second]: readonly StatedRewrite[],
 ): readonly Action[] {
   if (rewrite && second)
-    block(scope, rewrite.topic, "a rule can have one rewrite: give each its own path", { open: "use only the first" });
+    block(scope, rewrite.topic, "a rule can have only one rewrite: give each rewrite its own path", {
+      open: "use only the first",
+    });
   if (rewrite && scope.server.statements.includes(rewrite))
-    block(scope, rewrite.topic, "nginx selects the location after this rewrite, and Envoy before", {});
+    block(
+      scope,
+      rewrite.topic,
+      "nginx selects the location after this rewrite, but Envoy selects the route before it",
+      {},
+    );
   const { path, filters: rewriting } = rewrite ? convertRewrite(scope, rewrite, match) : unchanged;
   const host = upstreamHost(scope);
   // URLRewrite takes no port, so a host with one is set by `headerFilters` instead.

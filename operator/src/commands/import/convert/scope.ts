@@ -21,7 +21,7 @@ export type Conversion = Site & {
   readonly output: Output;
   /** What the GatewayClass must allow or have. */
   readonly needs: Set<"fault" | "unverified TLS" | DatabaseKind>;
-  /** Locations that answer 403, because something that they need cannot be imported. */
+  /** Locations that return 403, because something that they need cannot be imported. */
   readonly closed: Set<Location>;
   /** The routes of the Ingresses that switch the access log off. */
   readonly unlogged: LoggedRoute[];
@@ -53,7 +53,7 @@ export function about(
 
 /**
  * Reports a setting that cannot be imported. If the user has decided on one of `choices`, returns it. Otherwise it
- * closes the location, which then answers 403.
+ * closes the location, which then returns 403.
  */
 export function block(
   scope: Scope,

@@ -42,13 +42,13 @@ function rateLimit(scope: Scope): Filter | undefined {
   notes.add(
     about(scope, topic),
     "differs",
-    "each rule counts by itself; nginx counts all paths of an Ingress together",
+    "each rule has its own counter; nginx counts all paths of an Ingress together",
   );
   const exempt = parseList(get("limit-allowlist") ?? get("limit-whitelist")).flatMap(
     (range) => parseRange(range) ?? [],
   );
   const status = parseCount(controller.config.get("limit-req-status-code")) ?? 503;
-  // nginx counts each IPv6 address by itself.
+  // nginx has a separate counter for each IPv6 address.
   const perClient = { ...(exempt.length > 0 && { exempt }), ipv6PrefixLength: 128 };
   return {
     purpose: "rate",
@@ -80,10 +80,10 @@ export function corsFilters(scope: Scope): readonly Filter[] {
   notes.add(
     subject,
     "differs",
-    `Envoy answers preflights with 200 instead of 204, passes other OPTIONS requests on, and names the origin instead of *${isForAll ? "; credentials are off, because browsers reject them with the origin *" : ""}`,
+    `Envoy answers preflights with 200 instead of 204, passes other OPTIONS requests on, and returns the request's origin instead of *${isForAll ? "; credentials are off, because browsers reject them with the origin *" : ""}`,
   );
   if (allowOrigins.some((origin) => origin.includes("*.")))
-    notes.add(subject, "differs", "* in an origin matches any number of labels, in nginx one");
+    notes.add(subject, "differs", "* in an origin matches any number of DNS labels; in nginx it matches only one");
   const cors = {
     allowOrigins,
     allowMethods,
@@ -123,7 +123,7 @@ function errorPages(scope: Scope): Filter | undefined {
   if (pages === undefined) {
     notes.confirm(
       about(scope, "custom-http-errors"),
-      "there is no default backend for the pages, so clients get the errors of the Service",
+      "there is no default backend to serve the error pages, so clients get the errors of the Service",
     );
     return undefined;
   }
@@ -151,7 +151,7 @@ function session(scope: Scope): Pick<RuleBody, "sessionPersistence"> {
   if (options.channel === "standard") {
     notes.confirm(
       about(scope, "affinity", "no-session"),
-      "the standard channel has no sessions, so the requests of a client go to any pod",
+      "the standard channel has no session persistence, so the requests of a client go to any pod",
     );
     return {};
   }

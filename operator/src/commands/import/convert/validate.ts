@@ -1,5 +1,5 @@
-// Annotations can have values that the Gateway API does not allow. An API server would then reject the whole route, and its requests
-// would reach other routes of the host, past their guards.
+// Annotations can have values that the Gateway API does not allow. An API server would then reject the whole route, and
+// its requests would reach other routes of the host, and bypass this route's guards.
 import { readObjects } from "../../../cluster/source/index.ts";
 import { manifest } from "./output.ts";
 import type { PathRules } from "./rules.ts";

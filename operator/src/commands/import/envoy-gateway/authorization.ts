@@ -1,5 +1,5 @@
-// In `authorization`, the first rule that matches a request decides. `rbac` has no order, so each of its policies
-// excludes the earlier rules that decide otherwise.
+// In `authorization`, the first rule that matches a request decides. The policies of `rbac` have no order, so each
+// policy excludes the requests of earlier rules with the opposite action.
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { type Conversion, type Filter, filterOf, opaque } from "./conversion.ts";
 import { type Field, unlessEmpty } from "./field.ts";
@@ -15,7 +15,7 @@ const join =
   (operator: string) =>
   (ids: readonly object[]): readonly object[] =>
     ids.length > 1 ? [{ [operator]: { ids } }] : ids;
-/** These return no principal for an empty list, and otherwise one. */
+/** These functions return no principal for an empty list, and otherwise one principal. */
 const [anyOf, allOf] = [join("orIds"), join("andIds")];
 const noneOf = (ids: readonly object[]) => anyOf(ids).map((notId) => ({ notId }));
 const never = { notId: { any: true } };
@@ -34,7 +34,7 @@ function hasPath(field: Field): readonly object[] {
   const prefix = value.replace(/\/$/, "");
   const matchers =
     type === "Exact" ? [{ exact: value }] : [{ prefix: `${prefix}/` }, ...(prefix ? [{ exact: prefix }] : [])];
-  // Envoy Gateway matches an expression against the path with its query.
+  // Envoy Gateway matches a regex against the path with its query.
   const ids =
     type === "RegularExpression"
       ? [{ header: { name: ":path", stringMatch: { safeRegex: { regex: value } } } }]
@@ -61,7 +61,7 @@ function hasClaims({ verdicts }: Conversion, field: Field, features: Features): 
   if (namesakes.length !== 1 || (issuer === "" && providers.length > 1))
     verdicts.refuse(
       field.at("provider"),
-      "it must name a provider of jwt with an issuer of its own, in a policy of the input",
+      "it must name a jwt provider that has a unique issuer, and that a policy in the input defines",
     );
   return [
     ...(providers.length > 1 ? [hasClaim(["iss"], text(issuer))] : []),
@@ -78,7 +78,7 @@ function hasClaims({ verdicts }: Conversion, field: Field, features: Features): 
   ];
 }
 
-/** Envoy Gateway runs extensions before `authorization` and rate limits. Here they run later. */
+/** Envoy Gateway runs extensions before `authorization` and rate limits. Gatewright runs them afterwards. */
 export function checkExtensions({ all, verdicts }: Conversion, headers: Field): void {
   if (headers.items.length > 0 && all("EnvoyExtensionPolicy").length > 0)
     verdicts.refuse(headers, "it runs before extensions, so it sees what the client has sent", {
@@ -100,7 +100,7 @@ function conditionsOf(conversion: Conversion, rule: Field, features: Features): 
 
 const maxPrincipals = 32;
 
-/** The clients of a rule that has either ranges or places, as principals of the typed form. */
+/** The clients of a rule that has either CIDR ranges or geolocations, as principals of the typed `rbac`. */
 function principalsOf({ needs }: Conversion, rule: Field): readonly object[] {
   const countries = placesOf(rule).flatMap((place) => place.at("country").text?.toUpperCase() ?? []);
   const asns = placesOf(rule).flatMap((place) => place.at("asn").value ?? []);
@@ -113,7 +113,7 @@ function principalsOf({ needs }: Conversion, rule: Field): readonly object[] {
   ];
 }
 
-/** The typed form, which also works for TCP, TLS and UDP. */
+/** Converts the rules to the typed `rbac`, which also works for TCP, TLS and UDP. */
 function addressLists(
   conversion: Conversion,
   field: Field,
@@ -142,7 +142,10 @@ function addressLists(
   return [...denials, filterOf(field, "allow", { rbac })];
 }
 
-/** Whether the typed form can state a rule. Its exceptions have only ranges, so no denial may follow an allowed place. */
+/**
+ * Whether the typed `rbac` can express a rule. Its exceptions take only CIDR ranges, so no deny rule may follow an
+ * allowed geolocation.
+ */
 function isAddressList(rule: Field, conditions: readonly object[], later: readonly Field[]): boolean {
   const places = placesOf(rule);
   if (places.length === 0) return rangesOf(rule).length > 0 && conditions.length === 1;
@@ -159,10 +162,11 @@ export function authorization(conversion: Conversion, field: Field, features: Fe
   for (const rule of rules.filter((each) => placesOf(each).length > 0))
     conversion.verdicts.refuse(
       rule.at("principal.clientIPGeoLocations"),
-      "each rule must have only ranges, or only places with a country or an asn, and no denial may follow an allowed place",
+      "each rule must have only CIDR ranges, or only geolocations with a country or an asn, and no deny rule may follow an allowed geolocation",
       { ignore: "convert the rest without this field" },
     );
-  // A rule without a condition that is converted lets nobody in, or refuses everybody.
+  // If none of a rule's conditions can be converted, the rule fails closed: an allow rule admits nobody, and a deny
+  // rule refuses everybody.
   const matches = rules.map(
     (rule, index) => allOf(conditions[index] ?? [])[0] ?? (allows(rule) ? never : { any: true }),
   );
@@ -181,7 +185,8 @@ export function authorization(conversion: Conversion, field: Field, features: Fe
   ];
   const rbac = { rules: { action: "ALLOW", policies: Object.fromEntries(policies) } };
   const filter = filterOf(field, "authorization", opaque("rbac", "RBACPerRoute", { rbac }));
-  // Behind other logins, the same rules see other headers. So a route with such a login needs a filter of its own.
+  // After a different authentication filter, the same rules see different headers. So a route with its own
+  // authentication needs its own copy of this filter.
   const earlier = logins.map(features).filter((login) => overlap(setBy(login), readBy(field)));
   return [{ ...filter, key: filter.key + JSON.stringify(earlier.map(({ value }) => value)) }];
 }

@@ -200,7 +200,10 @@ export function serverIn(conversion: Conversion, field: Field): Fields | undefin
   return undefined;
 }
 
-/** Whether a policy may change a Service for all its users: it is of the Service's team, or of a Gateway that this team uses. */
+/**
+ * Whether a policy may change a Service for all its users. It may if it belongs to the Service's team, or to a Gateway
+ * that this team uses.
+ */
 function mayConfigure(
   { notes }: Conversion,
   routes: readonly Route[],
@@ -222,11 +225,18 @@ function mayConfigure(
 function toClusterIp({ verdicts }: Conversion, chain: readonly SourceObject[], spec: Fields): Fields {
   const { loadBalancing: _balancing, healthCheck: _check, outlierDetection: _outliers, ...rest } = spec;
   for (const field of chain.map(specOf).flatMap((each) => [each.at("loadBalancer"), each.at("healthCheck")]))
-    if (field.isSet) verdicts.refuse(field, "Envoy sees no pods of a Service with routingType: Service");
+    if (field.isSet)
+      verdicts.refuse(
+        field,
+        "with routingType: Service, Envoy connects to the cluster IP and does not see single pods",
+      );
   return { ...rest, routeTo: "ClusterIP" };
 }
 
-/** Gives the Services of routes the settings of their BackendTrafficPolicies. A Service has one for all its routes. */
+/**
+ * Gives the Services of routes the settings of their BackendTrafficPolicies. A Service has a single ServicePolicy for
+ * all its routes.
+ */
 export function addServicePolicies(
   conversion: Conversion,
   routes: readonly Route[],
@@ -273,7 +283,10 @@ export function addServicePolicies(
       "the Services of the routes in the input get a ServicePolicy: import again when you add a route",
     );
     for (const { route } of all.filter((use) => !deepEqual(use.spec, spec))) {
-      notes.confirm(subject, `Service ${key} gets these settings for all its routes, although some had others`);
+      notes.confirm(
+        subject,
+        `Service ${key} gets these settings for all its routes, although some routes had different settings`,
+      );
       notes.add(
         { source: route.source, topic: "service-settings" },
         "differs",

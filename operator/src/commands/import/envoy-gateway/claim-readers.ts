@@ -27,7 +27,10 @@ export function noteClaimHeader(conversion: Conversion, header: Field): void {
     );
 }
 
-/** Closes the targets of a script or processor that reads the claims. It would find none, and a guard would open. */
+/**
+ * Makes the targets of a script or processor fail closed if it reads JWT claims. It would no longer find them, and if
+ * it is a guard, it might admit everybody.
+ */
 export function checkClaimReader(conversion: Conversion, field: Field, texts: readonly (string | undefined)[]): void {
   const names = [...providerNames(conversion)];
   const isMoved = names.length === 0 || names.some((name) => name !== claimsKey);

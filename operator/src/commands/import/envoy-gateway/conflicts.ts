@@ -8,7 +8,7 @@ import { importedClass } from "./gateway-class.ts";
 import type { Placing } from "./placement.ts";
 import type { Route } from "./topology.ts";
 
-/** Blocks each route that would answer 500 with the filters that it gets. */
+/** Blocks each route that would return 500 with the filters that it gets. */
 export function noteConflicts(placing: Placing, files: ReadonlyMap<string, string>): void {
   const { routes, options, notes, all } = placing;
   const attached = ({ source, parentRefs }: Route) => {

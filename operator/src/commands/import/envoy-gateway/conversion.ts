@@ -16,7 +16,7 @@ export type EnvoyGatewayOptions = {
   readonly rootNamespace: string;
   /** The GatewayClass to import. If undefined, all of Envoy Gateway are. */
   readonly className: string | undefined;
-  /** The channel of the Gateway API's CRDs in the cluster. Only the experimental one has sessions. */
+  /** The channel of the Gateway API's CRDs in the cluster. Only the experimental channel has session persistence. */
   readonly channel: Channel;
   /** Whether Gateways keep their names, and so replace those of Envoy Gateway. */
   readonly isInPlace: boolean;
@@ -59,13 +59,13 @@ export const closedPurpose = "closed";
 export const closedFilter = (field: Field): Filter =>
   filterOf(field, closedPurpose, { rbac: { action: "DENY", policies: [{ name: "not-imported" }] } });
 
-/** The opaque form of a filter, with the message of this name in the filter's package. */
+/** An HTTPFilter in the opaque form, whose configuration is the named protobuf message of the filter's package. */
 export const opaque = (name: string, message: string, config: object) => ({
   filter: `envoy.filters.http.${name}`,
   typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${message}`, ...config },
 });
 
-/** A duration as Envoy's JSON has it. An invalid one stays, and fails the validation of its filter. */
+/** Formats a duration for Envoy's JSON. An invalid duration is left as it is, so that its filter fails validation. */
 export function inSeconds({ text }: Field): string | undefined {
   const ms = parseDurationMs(text ?? "");
   return ms === undefined ? text : `${ms / 1000}s`;
@@ -76,7 +76,7 @@ export const newName = ({ options }: Conversion, name: string): string =>
 
 export const describe = (source: SourceObject): string => `${source.kind} ${keyOf(source)}`;
 
-/** The file for what an object becomes. */
+/** The output file for the objects that a source object is converted to. */
 export const fileFor = (source: SourceObject, namespace = source.namespace): string =>
   `${namespace}/${source.kind.toLowerCase()}-${nameOf(source.name)}.yaml`;
 
@@ -125,7 +125,7 @@ export function secretIn(conversion: Conversion, field: Field): Reference {
   return { name, namespace };
 }
 
-/** The entry of a ConfigMap that Envoy Gateway reads: the usual one, or else the first. */
+/** The entry of a ConfigMap that Envoy Gateway reads: the one with the conventional key, or else the first. */
 export function entryIn({ lookup }: Conversion, valueRef: Field, usualKey: string) {
   const reference = { name: valueRef.at("name").text ?? "", namespace: valueRef.owner.namespace };
   const map = lookup("ConfigMap", keyOf(reference));
@@ -161,7 +161,7 @@ export function rejectionOf(object: Manifest) {
   return problem && { path: field.split(/[.[]/), message: `${field}: ${problem.message}` };
 }
 
-/** Removes the settings of a spec that Gatewright would reject, and tells `onRemoval` of each. */
+/** Removes the settings of a spec that Gatewright would reject, and calls `onRemoval` for each. */
 export function withoutRejected(kind: string, stated: Fields, onRemoval: (path: string, why: string) => void): Fields {
   let spec = compact(stated);
   for (;;) {
@@ -173,7 +173,7 @@ export function withoutRejected(kind: string, stated: Fields, onRemoval: (path: 
   }
 }
 
-/** Removes the last field on a path that exists. Returns undefined if the first is missing. */
+/** Removes the deepest field of a path that exists. Returns undefined if even the first field is missing. */
 function without(fields: Fields, [name = "", ...rest]: readonly string[]): Fields | undefined {
   if (!Object.hasOwn(fields, name)) return undefined;
   const { [name]: _, ...others } = fields;

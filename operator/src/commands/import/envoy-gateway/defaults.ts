@@ -1,5 +1,5 @@
-// The API server gives Envoy Gateway's objects the defaults of their CRDs. A default of a route's policy wins the merge
-// against a value that the Gateway's policy states, so objects from files must have these defaults too.
+// The API server applies the CRDs' defaults to Envoy Gateway's objects. In a merge, a default in a route's policy
+// overrides an explicit value in the Gateway's policy. So objects from files must get these defaults too.
 import { type Fields, fieldsOf, isFields } from "../../../core/lib/index.ts";
 import type { SourceObject } from "../input/objects.ts";
 
@@ -10,7 +10,7 @@ const [secret, service] = [
 
 /**
  * By kind and by the path of an object: the defaults of its fields in Envoy Gateway 1.10. The items of lists are not
- * merged field by field, so their defaults stand where they are converted.
+ * merged field by field, so their defaults are applied by the code that converts them.
  */
 const defaults: Readonly<Record<string, Readonly<Record<string, Fields>>>> = {
   SecurityPolicy: {

@@ -12,7 +12,7 @@ export type Region = {
   readonly type: string;
   readonly path: string;
   readonly method: string | undefined;
-  /** Whether the match has no condition that an exception lacks. */
+  /** Whether an exception can express all conditions of the match. */
   readonly isPlain: boolean;
   /** Set if the whole route skips a filter: the name of the route that the new Gateway serves. */
   readonly routeName?: string;
@@ -62,7 +62,7 @@ export function exceptionsFor(regions: readonly Region[]): readonly Fields[] {
 /** The API's limit for the routes of one entry. */
 const maxRoutes = 64;
 
-/** Whether a region may have all requests to the hosts of a wildcard. An expression may match any path. */
+/** Whether a region may have all requests to the hosts of a wildcard. A regex may match any path. */
 export const isEverything = ({ hostnames, type, path }: Region): boolean =>
   hostnames.some((host) => host.startsWith("*")) &&
   (type === "RegularExpression" || (type === "PathPrefix" && path === "/"));
@@ -78,7 +78,7 @@ export const canBeExcepted = (region: Region): boolean =>
 
 const trimmed = (path: string): string => path.replace(/\/$/, "");
 
-/** Whether `other` may get a request that the exception for `excepted` matches. In doubt, it may. */
+/** Whether `other` may get a request that the exception for `excepted` matches. True if we cannot tell. */
 export function takesFrom(other: Region, excepted: Region): boolean {
   if (excepted.routeName !== undefined) return other.rule.source === excepted.rule.source;
   const hosts = other.hostnames.flatMap((host) => excepted.hostnames.map((each) => [host, each] as const));

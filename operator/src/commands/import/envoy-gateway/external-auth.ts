@@ -5,11 +5,12 @@ import { type Field, unlessEmpty } from "./field.ts";
 import { isStrategic } from "./policies.ts";
 
 /**
- * Envoy takes the `context_extensions` of a check only from a route's configuration under the name of the filter's entry
- * in the chain, and a slot needs that place for itself. So the server can get these values only as metadata of the call.
+ * Envoy reads `context_extensions` only from the per-route configuration under the name of the filter's entry in the
+ * chain, and our slots already use that place. So the auth server can get these values only as metadata of the gRPC
+ * call.
  */
 function contextOf({ verdicts }: Conversion, field: Field) {
-  const why = "the server gets no context_extensions, and may decide by them";
+  const why = "the auth server gets no context_extensions, although its decision may depend on them";
   const choices = {
     metadata: "send each as metadata of the gRPC call; the server must read them there",
     ignore: "convert the rest without this field",

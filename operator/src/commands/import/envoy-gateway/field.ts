@@ -3,7 +3,7 @@ import { type Fields, fieldOf, isFields, listOf } from "../../../core/lib/index.
 import type { SourceObject } from "../input/objects.ts";
 import type { Subject } from "../report/notes.ts";
 
-/** A value in an object that nothing has validated, with its place. Reading a field that is missing never fails. */
+/** A value in an unvalidated object, with its position. Reading a missing field never fails. */
 export class Field {
   readonly source: SourceObject;
   /** The path below `spec`. */
@@ -30,7 +30,10 @@ export class Field {
     return new Field(this.source, [...this.path, name], fieldOf(this.value, name), layers);
   }
 
-  /** The object that states the value. A reference is resolved in its namespace, also if a route's policy inherits it. */
+  /**
+   * The object that sets the value. A reference is resolved in that object's namespace, even if a route's policy
+   * inherits it.
+   */
   get owner(): SourceObject {
     return this.layers.at(-1)?.source ?? this.source;
   }
@@ -43,7 +46,10 @@ export class Field {
     });
   }
 
-  /** The items of a list that a strategic merge joins by a key. Each belongs to the last policy that has its key. */
+  /**
+   * The items of a list that a strategic merge joins by a key. Each item is attributed to the last policy that has its
+   * key.
+   */
   itemsBy(key: string): readonly Field[] {
     const all = this.layers.length > 0 ? this.layers.flatMap(({ items }) => items) : this.items;
     return [...new Map(all.map((item) => [item.at(key).text, item])).values()];

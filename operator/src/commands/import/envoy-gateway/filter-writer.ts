@@ -21,7 +21,9 @@ const maxTargets = 16;
 
 type Reference = { readonly kind: string; readonly name: string; readonly namespace: string };
 
-/** The references of a spec, and the spec without the namespace of those that stay in `namespace`. */
+/**
+ * Returns the references of a spec, and a copy of the spec in which references within `namespace` omit their namespace.
+ */
 function localized(spec: Fields, namespace: string) {
   const references: Reference[] = [];
   const visit = (value: unknown, name: string): unknown => {
@@ -61,7 +63,7 @@ export function writeFilter(conversion: Conversion, filter: Filter, namespace: s
   const except = unlessEmpty([fieldOf(own.spec, "except") ?? [], placement["except"] ?? []].flat());
   const spec = compact({ ...placement, ...own.spec, except });
   const metadata = metadataFor(source, nameOf(source.name, purpose), namespace);
-  // Leaving a guard out would open its targets.
+  // Omitting a guard would leave its targets unprotected.
   const rejection = rejectionOf(manifest("HTTPFilter", metadata, spec));
   if (rejection !== undefined) throw new ImportError(`${describe(source)} cannot be imported: ${rejection.message}`);
   for (const to of own.references)

@@ -50,7 +50,7 @@ export function addGatewayClass(conversion: Conversion): void {
   };
   if (filters.length > 0)
     notes.add({ topic: "class" }, "same", `the class ${importedClass} allows the filters ${filters.join(", ")}`);
-  // Any team's policy can need these rights, but only the owner of the class may give them.
+  // Any team's policy may need these permissions, but only the owner of the class may grant them.
   const rights = [
     ...(luaNamespaces ?? []).map((name) => [`lua/${name}`, `Lua in the namespace ${name}`]),
     ...(wasmNamespaces ?? []).map((name) => [`wasm/${name}`, `wasm in the namespace ${name}`]),

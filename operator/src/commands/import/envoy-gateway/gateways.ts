@@ -1,4 +1,5 @@
-// Each Gateway gets a successor with a MeshConfig of its own, from its EnvoyProxy and its policies.
+// Each Gateway is converted to a new Gateway with its own MeshConfig, which is built from its EnvoyProxy and its
+// policies.
 import { deepEqual, type Fields, fieldOf, fieldsOf } from "../../../core/lib/index.ts";
 import { configGroup, manifest } from "../convert/output.ts";
 import { dig, keyOf, type SourceObject } from "../input/objects.ts";
@@ -22,7 +23,7 @@ const defaults = {
 };
 const tlsDefaults = { clients: { tls: { sessionResumption: "Disabled" } } };
 
-/** Beside the old load balancer, the new one must take neither its name in DNS nor its address. */
+/** While the old load balancer exists, the new one must not claim its DNS name or its address. */
 function withoutClaims({ notes, options }: Placing, source: SourceObject, annotations: unknown): unknown {
   if (options.isInPlace || annotations === undefined) return annotations;
   const { claims = [], others = [] } = Object.groupBy(Object.entries(fieldsOf(annotations)), ([name]) =>
@@ -63,7 +64,10 @@ function proxySettingsOf(placing: Placing, gateway: SourceObject, proxies: reado
 /** The settings that decide which address is the client's. */
 const addressSettings = ["trustedProxies", "proxyProtocol"];
 
-/** A Gateway has one set of these settings, where each listener could have its own ClientTrafficPolicy. */
+/**
+ * Gatewright has one set of these settings for a whole Gateway, whereas in Envoy Gateway each listener can have its own
+ * ClientTrafficPolicy.
+ */
 function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly Listener[], policies: Policies): Fields {
   const settingsOf = (policy: SourceObject | undefined): Fields => {
     if (policy === undefined) return {};
@@ -102,9 +106,13 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
       if (policy === undefined || dig(settingsOf(policy), "clients", name) === undefined) return [];
       const field = specOf(policy).at(name === "trustedProxies" ? "clientIPDetection" : "proxyProtocol");
       return [
-        verdicts.refuse(field, "it applies to only some listeners, but a Gateway has one such setting", {
-          all: "apply it to all listeners",
-        }),
+        verdicts.refuse(
+          field,
+          "it applies to only some listeners, but Gatewright has this setting only for a whole Gateway",
+          {
+            all: "apply it to all listeners",
+          },
+        ),
       ];
     });
     if (!answers.includes("all")) delete clients[name];
@@ -115,7 +123,7 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
     const subject = { source, topic: "connections" };
     const message =
       "its settings of connections and paths apply to all listeners of the Gateway; the first listener's take precedence";
-    // The team of a ListenerSet has been asked above.
+    // For a ListenerSet, the user was already asked above.
     if (source.namespace === listeners[0]?.gateway.namespace) notes.confirm(subject, message);
     else notes.add(subject, "differs", message);
   }
@@ -167,7 +175,7 @@ export function addGateway(
     notes.add(
       spec.at("addresses").subject,
       "differs",
-      "the old Gateway has these addresses, so the new one gets others",
+      "the old Gateway still uses these addresses, so the new Gateway gets different ones",
     );
   const successor = {
     ...fieldsOf(spec.value),

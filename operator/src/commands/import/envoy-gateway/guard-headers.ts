@@ -46,7 +46,7 @@ const sets: Names = {
   jwt: (field) => textsAt(field, "providers.claimToHeaders.header"),
 };
 
-/** The features that set headers. */
+/** The authentication features that set request headers. */
 export const logins = Object.keys(sets);
 
 const namesIn = (table: Names) => (field: Field) =>

@@ -1,5 +1,5 @@
-// Envoy Gateway runs Envoy's commands, such as `%REQ(host)%`, in the values of a route's header modifiers. Gatewright's
-// modifiers send values as text, so such a modifier of a rule becomes an HTTPFilter with `headerMutation`.
+// Envoy Gateway runs Envoy's command operators, such as `%REQ(host)%`, in the values of a route's header modifiers.
+// Gatewright's modifiers send values as text, so such a modifier of a rule becomes an HTTPFilter with `headerMutation`.
 import { manifest } from "../convert/output.ts";
 import { noteClaimHeader, withOurClaimsKey } from "./claim-readers.ts";
 import { type Conversion, type Filter, filterOf, rejectionOf } from "./conversion.ts";
@@ -27,7 +27,7 @@ export function mutationFor(filter: Field): Filter | undefined {
   return rejectionOf(manifest("HTTPFilter", { name: "imported" }, mutation.spec)) === undefined ? mutation : undefined;
 }
 
-/** Asks about the headers whose commands stay text, or can give another value. */
+/** Asks the user about headers whose command operators become literal text, or may give a different value. */
 export function noteHeaderCommands(conversion: Conversion, rules: readonly Field[]): void {
   const filters = rules
     .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
@@ -38,6 +38,6 @@ export function noteHeaderCommands(conversion: Conversion, rules: readonly Field
       else
         conversion.notes.confirm(
           header.at("value").subject,
-          `the header ${header.at("name").text} gets this value as text: write a headerMutation if it needs Envoy's commands`,
+          `the header ${header.at("name").text} gets this value as literal text: write a headerMutation if it needs Envoy's command operators`,
         );
 }

@@ -1,6 +1,6 @@
-// Envoy Gateway has one chain, in which guards see the headers that earlier filters have changed. Here the filters of a
-// Gateway run before those of a route, and header_mutation runs after guards. Where a guard would get the client's own
-// value instead, the requests get 403 until the user decides.
+// Envoy Gateway has one filter chain, in which guards see the headers that earlier filters have changed. In Gatewright,
+// the filters of a Gateway run before those of a route, and header_mutation runs after guards. If a guard would
+// therefore see the client's own value, the requests get 403 until the user decides.
 import { keyOf, type SourceObject } from "../input/objects.ts";
 import { denial } from "../report/notes.ts";
 import { closedFilter, describe } from "./conversion.ts";
@@ -12,7 +12,9 @@ import { type Listener, routeKinds } from "./topology.ts";
 
 const idOf = (source: SourceObject) => `${source.kind}/${keyOf(source)}`;
 
-/** The objects that use a header before `early` has changed it. `guards` are the kinds of policies with guards. */
+/**
+ * The objects that read a header before `early` has changed it. `guards` are the kinds of policies that have guards.
+ */
 function earlierUsers({ routes }: Placing, early: Field, listeners: readonly Listener[], guards: readonly Policies[]) {
   // These are left out, so the guards of routes miss them too.
   const isPartial = ["mutations", "removeOnMatch"].some((name) => early.at(name).isSet);
@@ -32,7 +34,9 @@ function earlierUsers({ routes }: Placing, early: Field, listeners: readonly Lis
   return [...new Set([...using, ...matching].map(({ source }) => source))];
 }
 
-/** Closes the listeners on which a guard or a route's match would miss the changes of `earlyRequestHeaders`. */
+/**
+ * Makes a listener fail closed if a guard or a route's match on it would not see the changes of `earlyRequestHeaders`.
+ */
 export function checkEarlyHeaders(placing: Placing, client: Policies, guards: readonly Policies[]): void {
   const served = placing.listeners.filter(({ isHttp }) => isHttp);
   for (const ofGateway of Map.groupBy(served, ({ gateway }) => gateway).values())
@@ -51,7 +55,9 @@ export function checkEarlyHeaders(placing: Placing, client: Policies, guards: re
     }
 }
 
-/** Refuses a route's login if it sets a header that a guard of the Gateway has read by then. */
+/**
+ * Refuses to convert a route's authentication if it sets a header that a guard of the Gateway, which runs first, reads.
+ */
 export function checkRouteLogins(placing: Placing, security: Policies, others: readonly Policies[]): void {
   const { routes, listeners, lookup, verdicts } = placing;
   const check = (policy: SourceObject | undefined, earlier: readonly Field[]) => {

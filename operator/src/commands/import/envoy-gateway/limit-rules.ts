@@ -9,9 +9,10 @@ export const rulesIn = (field: Field, scope: "local" | "global"): readonly Field
   field.at("type").text === (scope === "local" ? "Global" : "Local") ? [] : field.at(`${scope}.rules`).items;
 
 /**
- * What is left of each policy's `rateLimit` after Envoy Gateway's merge. A strategic merge keeps the rules of both, and a
- * JSON merge keeps the parent's only if the route has none. But the local rule without selectors is always the route's,
- * also if that has none, and it counts only the requests that match no rule of either policy.
+ * What is left of each policy's `rateLimit` after Envoy Gateway's merge. A strategic merge keeps the rules of both
+ * policies. A JSON merge keeps the parent's rules only if the route's policy has none. The local rule without selectors
+ * is an exception: it always comes from the route's policy, so it is dropped if that policy has none. It counts only
+ * the requests that match no rule of either policy.
  */
 export function mergeRateLimits(chain: readonly SourceObject[], isStrategic: boolean): readonly Field[] {
   const stated = chain.map((policy) => specOf(policy).member("rateLimit")).filter(({ isSet }) => isSet);

@@ -5,7 +5,10 @@ import type { SourceObject } from "../input/objects.ts";
 import { type Conversion, describe } from "./conversion.ts";
 import { type Field, merged, nested, specOf } from "./field.ts";
 
-/** The fields of a MeshConfig, by the field of Envoy's connection manager or route and its value. A removed one has Envoy's default. */
+/**
+ * Maps a field of Envoy's connection manager or route, and its value, to the equivalent fields of a MeshConfig. A field
+ * that a patch removes counts as having Envoy's default.
+ */
 const patchSettings: readonly (readonly [RegExp, string, string | true])[] = [
   [/^path_?with_?escaped_?slashes_?action=(KEEP_UNCHANGED|remove)$/i, "paths.escapedSlashes", "KeepUnchanged"],
   [/^path_?with_?escaped_?slashes_?action=UNESCAPE_AND_REDIRECT$/i, "paths.escapedSlashes", "UnescapeAndRedirect"],
@@ -35,7 +38,10 @@ export const patchPoliciesOf = ({ all }: Conversion, gateway: SourceObject): rea
       : target.at("name").text === gateway.name && policy.namespace === gateway.namespace;
   });
 
-/** The settings that the patches of a policy become. Of the other patches, one that may be a guard closes the Gateway. */
+/**
+ * Converts the patches of a policy to settings. If a patch cannot be converted and may be a guard, the Gateway fails
+ * closed.
+ */
 export function convertPatches({ verdicts, notes }: Conversion, policy: SourceObject, gateway: SourceObject): Fields {
   const patches = specOf(policy).at("jsonPatches");
   const settings = patches.items.map(settingOf).filter((each) => each !== undefined);

@@ -1,11 +1,13 @@
-// In Envoy Gateway, the most specific policy replaces the others. Our filters add up, so a filter gets exceptions for
-// the routes and rules whose policy replaces it.
+// In Envoy Gateway, the most specific policy replaces the others. Our filters add up instead, so a filter gets
+// exceptions for the routes and rules whose own policy replaces it.
 //
-// An excepted route could take more paths later, and a later route could take an excepted rule's paths. So a guard gets
-// exceptions only with the user's consent. Attaching the Gateway's filters to each route would leave later routes open.
-// Selectors cannot leave out a route by name, miss new namespaces, and apply at all parents. A field that switches a
-// Gateway's filter off would let any route remove its guards. The import writes a second Gateway, because each parent
-// has one controller, on which tools such as external-dns rely.
+// An excepted route could get more paths later, and a new route could take over an excepted rule's paths. So a guard
+// gets exceptions only with the user's consent. The alternatives are worse. Attaching the Gateway's filters to each
+// route would leave new routes unprotected. Selectors cannot exclude a route by name, miss new namespaces, and apply at
+// all parents. A field that switches a Gateway's filter off would let any route remove its guards.
+//
+// The import writes a second Gateway, because each parent has exactly one controller, and tools such as external-dns
+// rely on that.
 import { keyOf, type SourceObject } from "../input/objects.ts";
 import type { Notes } from "../report/notes.ts";
 import {
@@ -46,7 +48,7 @@ export type Placing = Conversion & Topology & { readonly writer: FilterWriter };
 /** A filter with the requests that skip it. */
 type Placed = { readonly filter: Filter; readonly excepted: Region[] };
 
-/** An HTTPFilter has room for 32, and an address list may need one itself. */
+/** An HTTPFilter can have 32 exceptions, and an address list may need one of them itself. */
 const maxExceptions = 31;
 
 const has = (filters: readonly Filter[], { key }: Filter): boolean => filters.some((each) => each.key === key);
@@ -70,7 +72,7 @@ function fitting({ notes }: Placing, filters: readonly Filter[], kind: string, l
     if ("rbac" in spec) return filter;
     notes.confirm(
       field.subject,
-      "TCP, TLS and UDP refuse all clients, since it has rules that need a request: give them a list of addresses",
+      "TCP, TLS and UDP refuse all clients, since the policy has rules that need an HTTP request: give these listeners a list of IP ranges",
     );
     return closedFilter(field);
   });
@@ -99,8 +101,8 @@ export function attachToListeners(
 }
 
 /**
- * An exception also holds after later edits of routes, so the user must agree before a guard gets
- * one. An earlier answer must not let another namespace, or a rule for all requests, remove the guard.
+ * An exception stays in effect when routes are edited later, so the user must agree before a guard gets one. A saved
+ * answer must not allow another namespace, or a catch-all rule, to skip the guard.
  */
 function maySkip(notes: Notes, { field }: Filter, policy: SourceObject, regions: readonly Region[] = []): boolean {
   if (!isGuard(field)) return true;
@@ -150,7 +152,7 @@ function exempt(
   }
 }
 
-/** The filters that all requests of a rule pass. */
+/** The filters that every request of a rule is certain to pass. */
 const sureOf = (placed: readonly Placed[], regions: readonly Region[]): readonly Filter[] =>
   placed.flatMap(({ filter, excepted }) =>
     excepted.some((each) => regions.some((region) => takesFrom(region, each))) ? [] : filter,
@@ -191,7 +193,10 @@ function placeSelectors(placing: Placing, policies: Policies): ReadonlyMap<Sourc
   return selected;
 }
 
-/** Attaches to a route and its rules what they should have, and do not get from their listeners or by selectors. */
+/**
+ * Attaches to a route and its rules the filters that they need and do not already get from their listeners or from
+ * selectors.
+ */
 function placeAtRoute(
   placing: Placing,
   policies: Policies,
@@ -239,7 +244,9 @@ function placeAtRoute(
   for (const { filter, excepted } of placed) placing.writer.attach(filter, target, exceptionsFor(excepted));
 }
 
-/** Attaches the filters of the policies whose targets the input lacks. Nothing tells what these replace. */
+/**
+ * Attaches the filters of the policies whose targets are not in the input. We cannot tell which policies these replace.
+ */
 function placeAtMissing(placing: Placing, policies: Policies): void {
   const { lookup, notes, writer } = placing;
   const isRoute = ({ kind }: Target) => routeKinds.includes(kind);
@@ -288,7 +295,8 @@ function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Lis
         const [own, placed = []] = [chain.at(-1), above.get(listener)];
         if (own === undefined || own === policies.above(listener)) continue;
         const wanted = policies.filtersOf(chain);
-        // If the listener refuses the route, an exception would open the route that gets these requests instead.
+        // If the listener does not admit the route, another route gets these requests, and an exception would leave
+        // that route unprotected.
         const isGuardReplaced = placed.some(({ filter }) => isGuard(filter.field) && !has(wanted, filter));
         if (isGuardReplaced && mayRefuse(placing, listener, route)) {
           placing.notes.confirm(
@@ -316,7 +324,7 @@ function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Lis
         )
           placing.notes.confirm(
             { source: own, topic: "cors" },
-            "preflights must pass the guards of the Gateway first, and the refusals of these lack its Access-Control-* headers",
+            "CORS preflights must pass the guards of the Gateway first, and a refusal by those guards lacks this policy's Access-Control-* headers",
           );
       }
   return above;
@@ -343,7 +351,7 @@ export function placeFilters(placing: Placing, policies: Policies): void {
   }
   const selected = placeSelectors(placing, policies);
   for (const route of routes) {
-    // A copy beside its route has no labels.
+    // A copy that exists alongside its original route has no labels.
     const byLabels = route.name === route.source.name ? selected.get(route.source) : undefined;
     placeAtRoute(placing, policies, route, above, byLabels ?? []);
   }

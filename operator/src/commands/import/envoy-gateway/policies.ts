@@ -26,11 +26,11 @@ export type Converters = Readonly<
 
 export type Policies = {
   readonly all: readonly SourceObject[];
-  /** Each target with the policy that has won it. */
+  /** Each target, with the policy that takes precedence for it. */
   readonly winners: readonly (readonly [Target, SourceObject])[];
   /** The policy that targets exactly this object or section. */
   readonly of: (target: Target) => SourceObject | undefined;
-  /** The policy of the routes on a listener that have none of their own. */
+  /** The policy that applies to those routes of a listener that have no policy of their own. */
   readonly above: (listener: Listener | undefined) => SourceObject | undefined;
   /** The policies that apply to a rule on a listener. The last one takes precedence. */
   readonly chain: (route: Route, rule: Field | undefined, listener: Listener | undefined) => readonly SourceObject[];
@@ -96,7 +96,7 @@ function findWinners(conversion: Conversion, all: readonly SourceObject[]) {
       if (older === policy) continue;
       notes.add({ source: policy, topic: "targetRefs" }, "not served", `${describe(older)} has ${idOf(target)}`);
       if (ageOf(older) !== "" && ageOf(policy) !== "") continue;
-      const why = `${describe(policy)} targets ${idOf(target)} too; the older one applies, and the input lacks their ages`;
+      const why = `${describe(policy)} targets ${idOf(target)} too; the older one applies, but the input lacks their creation timestamps`;
       const field = specOf(older).at("targetRefs");
       const choices = { older: "this one is older" };
       const features = Object.keys(fieldsOf(specOf(policy).value)).map((name) => specOf(policy).member(name));
@@ -112,7 +112,7 @@ export const isStrategic = (policy: SourceObject): boolean => specOf(policy).at(
 /** A strategic merge joins these lists by the `type` of their items. Any other list replaces that of the parent. */
 const joinedLists = new Set(["compression", "compressor", "httpUpgrade"]);
 
-/** The features of a policy after its merge. Each belongs to the last policy that has it. */
+/** The features of a policy after its merge. Each is attributed to the last policy that has it. */
 export function featuresOf(chain: readonly SourceObject[], last: SourceObject): Features {
   return (name) => {
     const stated = chain.map((policy) => specOf(policy).member(name)).filter(({ isSet }) => isSet);
@@ -124,7 +124,10 @@ export function featuresOf(chain: readonly SourceObject[], last: SourceObject): 
   };
 }
 
-/** Converts the features of an object. If one is closed, only address lists stay beside the filter that closes it. */
+/**
+ * Converts the features of an object. If one of them fails closed, only the filter that returns 403 and the address
+ * lists remain.
+ */
 export function convertFeatures(
   conversion: Conversion,
   chain: readonly SourceObject[],

@@ -1,4 +1,5 @@
-// Finds the EnvoyProxies of a Gateway. One may keep the load balancer private, so none is passed over in silence.
+// Finds the EnvoyProxies of a Gateway. An EnvoyProxy may keep the load balancer private, so none is skipped without a
+// note.
 import { dataOf, keyOf, type SourceObject } from "../input/objects.ts";
 import { type Conversion, describe } from "./conversion.ts";
 import { type Field, specOf } from "./field.ts";

@@ -1,4 +1,5 @@
-// The rules of `rateLimit`. Those for all requests, or for each client, get a typed form, and the others Envoy's descriptors.
+// Converts the rules of `rateLimit`. A rule for all requests, or for each client, becomes a typed limit. Other rules
+// become Envoy's rate limit descriptors.
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { defaultRateLimitService } from "../../../gatewayapi/index.ts";
 import { checkExtensions, cidrRange } from "./authorization.ts";
@@ -33,8 +34,8 @@ const targetsOnlyRoutes = ({ source }: Field): boolean =>
     .every((target) => routeKinds.includes(target.at("kind").text ?? ""));
 
 /**
- * Whether a rule needs the route in its descriptor. Envoy Gateway counts for each route, unless a global rule is `shared`.
- * Our filters do so only if they are local and attached to routes.
+ * Whether a rule needs the route in its descriptor. Envoy Gateway has a counter for each route, unless a global rule is
+ * `shared`. Our filters do so only if they are local and attached to routes.
  */
 const needsRoute = (rule: Field): boolean =>
   rule.path.includes("local") ? !targetsOnlyRoutes(rule) : !rule.at("shared").isTrue;
@@ -67,7 +68,7 @@ function pathMatcher(path: Field): object {
   };
 }
 
-/** The methods of a rule are alternatives that share one count, so they become one match. */
+/** The methods of a rule are alternatives that share one counter, so they become one match. */
 function methodMatch(methods: readonly Field[]) {
   const namesOf = (isInverted: boolean) =>
     new Set(
@@ -88,7 +89,9 @@ function methodMatch(methods: readonly Field[]) {
 /** An action that every request matches. It is the only kind of action in which Envoy runs commands by default. */
 const routeName = { descriptorValue: "%ROUTE_NAME%", addressMatcher: { ranges: ["0.0.0.0/0", "::/0"].map(cidrRange) } };
 
-/** The actions of a rule, each with its entry in the descriptor. An entry without a value has a count for each value. */
+/**
+ * The actions of a rule, each with its entry in the descriptor. An entry without a value gets a counter for each value.
+ */
 function descriptorOf(rule: Field) {
   const [id, value, methods] = [`rule${rule.path.at(-1)}-0`, "match", selected(rule, "methods")];
   const matcher = (match: Field) => {
@@ -164,7 +167,7 @@ function localLimits({ notes }: Conversion, field: Field): readonly Filter[] {
   if (usual && needsRoute(usual))
     notes.confirm(
       usual.at("limit.requests").subject,
-      "the rule without selectors has one count for all routes, where each had its own",
+      "the rule without selectors has one counter for all routes; in Envoy Gateway, each route had its own",
     );
   const descriptors = rules.flatMap((rule) => (rule === usual ? [] : { rule, ...descriptorOf(rule) }));
   const config = {
@@ -196,7 +199,7 @@ function globalLimits(conversion: Conversion, field: Field): readonly Filter[] {
   for (const rule of own.length > 0 ? shared : [])
     conversion.notes.confirm(
       rule.at("shared").subject,
-      "shared rules and the others also count the requests that the other kind refuses",
+      "a request that a shared rule refuses still counts for the unshared rules, and vice versa",
     );
   const groups = Map.groupBy(rulesIn(field, "global"), (rule) => (isShadow(rule) ? rule : "enforced"));
   return [...groups.values()].flatMap(([rule, ...others]) =>
@@ -252,7 +255,7 @@ export function rateLimit(conversion: Conversion, field: Field): readonly Filter
     conversion.notes.add(
       rule.at("clientSelectors").subject,
       "differs",
-      "its methods share one count; with such a rule, Envoy Gateway 1.10 answers 404 for the whole listener",
+      "the rule's methods share one counter; with such a rule, Envoy Gateway 1.10 returns 404 for the whole listener",
     );
   return [...localLimits(conversion, field), ...globalLimits(conversion, field)];
 }

@@ -57,7 +57,7 @@ function credentialInjection(conversion: Conversion, field: Field) {
 
 const converters: Converters = { directResponse, urlRewrite, credentialInjection };
 
-/** Converts a rule. What cannot be converted closes it. */
+/** Converts a rule. If a part cannot be converted, the rule fails closed. */
 function convertRule(conversion: Conversion, rule: Field): Fields {
   const { lookup, notes, output, verdicts } = conversion;
   const { source } = rule;
@@ -149,7 +149,10 @@ const renamed = (conversion: Conversion, ref: Field): Fields => ({
   name: newName(conversion, ref.at("name").text ?? ""),
 });
 
-/** The metadata of an object that takes the place of `source`. Beside it, tools could act on its labels and annotations. */
+/**
+ * The metadata of an object that replaces `source`. While both exist, tools could act twice on the same labels and
+ * annotations.
+ */
 export function metadataInPlaceOf({ options }: Conversion, source: SourceObject, name: string) {
   const own = metadataFor(source, name);
   if (!options.isInPlace) return own;

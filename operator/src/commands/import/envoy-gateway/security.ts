@@ -65,7 +65,8 @@ function apiKeyAuth(conversion: Conversion, field: Field) {
   const [forwardClientHeader, hides] = [field.at("forwardClientIDHeader").text, field.at("sanitize").isTrue];
   const [keysFrom] = secrets;
   const [first] = keySources;
-  // The typed form removes the key only if it names the client. The opaque form can do either, but needs the Secret.
+  // The typed form removes the API key from the request only if it also names the client in a header. The opaque form
+  // can do either by itself, but needs the Secret.
   const isExact = hides === (forwardClientHeader !== undefined);
   const prefersTyped = keysFrom !== undefined && (isExact || lookup("Secret", keyOf(keysFrom)) === undefined);
   if (prefersTyped && secrets.length === 1 && keySources.length === 1 && first !== undefined && "header" in first) {
@@ -76,7 +77,8 @@ function apiKeyAuth(conversion: Conversion, field: Field) {
       );
     return [filterOf(field, "api-keys", { apiKeyAuth: { keysFrom, header: first.header, forwardClientHeader } })];
   }
-  // The opaque form names each entry, and its values stay in the Secrets. Of entries with one name, the first counts.
+  // The opaque form names each entry, and the values stay in the Secrets. If several entries have the same name, the
+  // first is used.
   const entries = secrets.flatMap((secret) => {
     const known = lookup("Secret", keyOf(secret));
     if (known === undefined)
@@ -120,12 +122,15 @@ function keysOf(conversion: Conversion, provider: Field) {
   const jwks = local.at("inline").text ?? "";
   const name = nameOf(source.name, "keys", String(provider.path.at(-1)));
   if (/"(k|d)"\s*:/.test(jwks))
-    conversion.verdicts.refuse(local.at("inline"), "it has a secret key, and jwt takes only public keys");
+    conversion.verdicts.refuse(local.at("inline"), "it has a symmetric key, and jwt accepts only public keys");
   else addObject(conversion, source, { ...manifest("ConfigMap", metadataFor(source, name)), data: { jwks } });
   return { keysFrom: { kind: "ConfigMap", name, namespace: source.namespace, key: "jwks" } };
 }
 
-/** Only Envoy's own form takes tokens of any issuer. It fetches no keys, and a stored answer that names the issuer stands. */
+/**
+ * Only the opaque form accepts tokens of any issuer. But it cannot fetch keys, and is not used if a saved answer
+ * already names the issuer.
+ */
 const needsOpaqueForm = ({ notes }: Conversion, providers: readonly Field[]): boolean =>
   providers.some((each) => !each.at("issuer").text && !notes.isAnswered(each.at("issuer").subject)) &&
   providers.every((each) => !each.at("remoteJWKS").isSet);
@@ -211,7 +216,7 @@ function tokensOf({ verdicts, notes }: Conversion, field: Field, tokens: Field) 
   if (providers.length === 0 || providers.some((each) => (each.at("issuer").text ?? issuer) !== issuer))
     verdicts.refuse(
       field.at("provider.issuer"),
-      "beside oidc, jwt must have the same issuer: give each a rule of its own",
+      "together with oidc, jwt must have the same issuer: otherwise put them on separate rules",
     );
   else if (passes.isTrue && audiences.length === 0)
     verdicts.refuse(passes, "bearerTokens needs the audiences of the tokens", { ignore: "only browsers can log in" });
@@ -258,5 +263,5 @@ function oidc(conversion: Conversion, field: Field, features: Features) {
   return [filterOf(field, "oidc", { oidc: spec })];
 }
 
-/** `jwt` looks at what has become of `oidc`, so it comes later. */
+/** `jwt` depends on how `oidc` was converted, so it comes after `oidc`. */
 export const securityConverters: Converters = { cors, csrf, extAuth, apiKeyAuth, basicAuth, oidc, jwt, authorization };

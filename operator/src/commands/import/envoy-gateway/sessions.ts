@@ -1,4 +1,5 @@
-// With a `ttl`, Envoy Gateway sets the cookie that it hashes. Our hashes set no cookie, so the Service also gets a session.
+// With a `ttl`, Envoy Gateway sets the cookie that it hashes. Our hash policies set no cookie, so the Service also gets
+// session persistence.
 import { parseDurationMs } from "../../../core/lib/index.ts";
 import { manifest, nameOf } from "../convert/output.ts";
 import { addObject, type Conversion, metadataFor } from "./conversion.ts";

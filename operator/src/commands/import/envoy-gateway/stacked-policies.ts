@@ -1,4 +1,5 @@
-// Envoy Gateway gives a request one list of filters. Here it passes those of its Gateway, and then those of its route.
+// In Envoy Gateway, a request passes one merged list of filters. In Gatewright, it passes the filters of its Gateway,
+// and then those of its route.
 import { describe, type Filter } from "./conversion.ts";
 import type { Placing } from "./placement.ts";
 import type { Policies } from "./policies.ts";
@@ -25,7 +26,7 @@ const isGlobalLimit = ({ purpose }: Filter): boolean => purpose.startsWith("glob
 const without = (filters: readonly Filter[], others: readonly Filter[]): readonly Filter[] =>
   filters.filter(({ key }) => !others.some((other) => other.key === key));
 
-/** The headers in which a login names the user to the backend. */
+/** The headers in which an authentication filter passes the user's identity to the backend. */
 const headersOf = ({ field }: Filter): readonly string[] => [
   ...["forwardUsernameHeader", "forwardClientIDHeader"].flatMap((name) => field.at(name).text ?? []),
   ...field.at("http.headersToBackend").texts,
@@ -35,7 +36,7 @@ const headersOf = ({ field }: Filter): readonly string[] => [
     .flatMap((copy) => copy.at("header").text ?? []),
 ];
 
-/** Notes what differs for the routes that have a policy below one of their Gateway. */
+/** Notes what differs for routes that have their own policy, and whose Gateway has one too. */
 export function noteStackedPolicies({ routes, notes }: Placing, kinds: readonly Policies[]): void {
   for (const route of routes)
     for (const listener of route.listeners.filter(({ isHttp }) => isHttp))
@@ -57,7 +58,7 @@ export function noteStackedPolicies({ routes, notes }: Placing, kinds: readonly 
               notes.add(
                 { source, topic: "order" },
                 "differs",
-                `${field.feature} runs after ${early.field.feature} of ${describe(early.field.source)}, not before it, so a request that both refuse gets the other answer`,
+                `${field.feature} runs after ${early.field.feature} of ${describe(early.field.source)}, not before it, so a request that both refuse gets the other filter's response`,
               );
           if ([parts.flatMap(({ first }) => first), later].every((filters) => filters.some(isGlobalLimit)))
             notes.add(
@@ -69,7 +70,7 @@ export function noteStackedPolicies({ routes, notes }: Placing, kinds: readonly 
             notes.add(
               { source, topic: "skipped-login" },
               "differs",
-              `the backend never gets a client's own ${header}, since the login of the Gateway removes it also where it is skipped`,
+              `the backend never gets a client's own ${header}, since the Gateway's authentication filter removes that header even on routes that skip the filter`,
             );
         }
       }

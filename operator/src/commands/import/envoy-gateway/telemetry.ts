@@ -31,7 +31,7 @@ function layoutOf(log: Field | undefined): Fields {
   return { json: members.length === 0 ? defaultLog : Object.fromEntries(members) };
 }
 
-/** Whether a setting logs nothing but statuses from 400. */
+/** Whether a setting logs only statuses of 400 and above. */
 const logsOnlyErrors = (log: Field): boolean =>
   log.at("matches").items.length > 0 &&
   log.at("matches").items.every(({ text = "" }) => /^response\.code *(>=?|==) *[45]\d\d$/.test(text.trim()));
@@ -43,7 +43,7 @@ function serviceIn(conversion: Conversion, field: Field): Service | string {
     const [name = "", namespace = "", domain] = (field.at("host").text ?? "").split(".");
     return domain === "svc"
       ? { name, namespace, port: field.at("port").value ?? 4317 }
-      : "its host is no Service: name the collector in backendRefs";
+      : "its host is not a Service: name the collector in backendRefs";
   }
   if (isOfEnvoyGateway(ref)) return resolveBackend(conversion, ref);
   const namespace = ref.at("namespace").text ?? ref.owner.namespace;
@@ -107,7 +107,7 @@ function tracing(conversion: Conversion, gateway: SourceObject, field: Field): F
       provider,
       serviceName: stated.at("serviceName").text ?? `${gateway.name}.${gateway.namespace}`,
       samplingRate: field.at("samplingFraction").value ?? { numerator: field.at("samplingRate").value ?? 100 },
-      // Envoy Gateway follows the caller's decision.
+      // Envoy Gateway follows the caller's sampling decision.
       parentBasedSampling: { mode: "Enabled" },
       attributes: unlessEmpty(attributesOf(conversion, field)),
     }

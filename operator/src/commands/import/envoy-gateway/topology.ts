@@ -25,7 +25,10 @@ export type Route = {
   readonly parentRefs: readonly Field[];
   readonly listeners: readonly Listener[];
   readonly rules: readonly Field[];
-  /** Whether it names an object of Envoy Gateway, or has Envoy's commands in a header. The new Gateway then serves a copy. */
+  /**
+   * Whether the route names an object of Envoy Gateway, or has Envoy's command operators in a header. The new Gateway
+   * then serves a copy of the route.
+   */
   readonly isCopied: boolean;
   /** The name of the route that the new Gateway serves. */
   readonly name: string;
@@ -58,7 +61,10 @@ export const selects = (selector: Field, labels: unknown): boolean =>
 
 export const labelsOf = (source: SourceObject | undefined): unknown => dig(source?.value, "metadata", "labels");
 
-/** Whether a field with `from` and `selector` chooses a namespace. Without the Namespace, a selector may choose it. */
+/**
+ * Whether a field with `from` and `selector` selects a namespace. If the Namespace is not in the input, any selector
+ * counts as a match.
+ */
 export function choosesNamespace({ lookup }: Conversion, field: Field, name: string): boolean {
   const from = field.at("from").text ?? "Same";
   if (from !== "Selector") return from === "All" || (from === "Same" && name === field.source.namespace);

@@ -5,7 +5,7 @@ import { blockedChoices, type Choices, type Notes } from "../report/notes.ts";
 import { catalogs, settingsOf } from "./catalog/index.ts";
 import { type Field, specOf } from "./field.ts";
 
-/** What becomes of a feature that is not converted. The targets of a `closed` one answer 403. */
+/** What happens to a feature that is not converted. With `closed`, its targets return 403. */
 export type Outcome = "closed" | "left out";
 
 export type Verdicts = ReturnType<typeof createVerdicts>;
@@ -20,8 +20,8 @@ export function createVerdicts(notes: Notes) {
   const judge = (source: SourceObject) => catalogs.get(source.kind)?.judge(specOf(source)) ?? [];
 
   /**
-   * Refuses the feature of a field: a guard closes its targets, and anything else is left out. If the user has picked
-   * one of `choices`, the feature is not refused, and this returns the answer.
+   * Refuses to convert the feature of a field: the targets of a guard fail closed, and any other feature is left out.
+   * If the user has picked one of `choices`, the feature is not refused, and this returns the answer.
    */
   function refuse(field: Field, why: string, choices: Choices = {}): string | undefined {
     const closes = isGuard(field);
@@ -35,7 +35,10 @@ export function createVerdicts(notes: Notes) {
     return undefined;
   }
 
-  /** The refused features of an object. The first call counts the object as used, and refuses what the catalog does. */
+  /**
+   * The refused features of an object. The first call marks the object as used, and applies the catalog's `refused`
+   * verdicts.
+   */
   function outcomesOf(source: SourceObject): Map<string, Outcome> {
     const known = outcomes.get(source);
     if (known !== undefined) return known;

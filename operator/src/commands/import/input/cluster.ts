@@ -91,7 +91,8 @@ function createGetter(api: Requester) {
     seen.add(path);
     const response = await api.request({ method: "GET", path });
     if (isSuccess(response)) return [sourceObject(fieldsOf(response.body), kind)];
-    // A missing or forbidden Secret does not stop the import: the report names it, and the rules that need it answer 403.
+    // A missing or forbidden Secret does not stop the import: the report names it, and the rules that need it return
+    // 403.
     if (response.status === 404 || (kind === "Secret" && response.status === 403)) return [];
     throw new ImportError(`cannot read ${kind} ${namespace}/${name}: ${apiFailure(response)}`);
   };

@@ -102,7 +102,7 @@ export function parseInputs(inputs: readonly Input[]): Sources {
 }
 
 /**
- * Whether an object only has the name of a kind that we read. Knative and OpenShift have kinds of their own that are
+ * Whether an object's kind merely has the same name as one that we read. Knative and OpenShift have their own kinds
  * called Service or Ingress.
  */
 const isNamesake = ({ apiVersion, kind }: Fields): boolean =>

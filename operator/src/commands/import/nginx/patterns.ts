@@ -61,7 +61,7 @@ export function wholeMatch(pattern: string): string {
   return `${flags}${body.startsWith("^") ? body.slice(1) : `.*?${body}`}${end}`;
 }
 
-/** Text with which every matching path begins, apart from its case. */
+/** The text with which every matching path begins, ignoring case. */
 export function literalStart(pattern: string): string {
   if (hasAlternatives(pattern)) return "/";
   const ungrouped = pattern.replace(/\(([\w/-]+)\)(?![?*{])/, "$1");

@@ -24,7 +24,7 @@ export type Server = {
   readonly members: readonly [Settings, ...Settings[]];
   /** The server's locations, with the longest path first. */
   readonly locations: readonly Location[];
-  /** Whether the paths of the host are regular expressions. If one is, all are. */
+  /** Whether the paths of the host are regexes. If one path is a regex, ingress-nginx treats all as regexes. */
   readonly isRegex: boolean;
   /** The Ingress that gives the host TLS, and its Secret. Without a Secret, the host has the default certificate. */
   readonly tls: { readonly settings: Settings; readonly secret: Reference | undefined } | undefined;
@@ -78,7 +78,7 @@ export function buildSite(served: readonly Settings[], controller: Controller, n
         notes.add(
           { source, topic, hosts: [server.host] },
           "not served",
-          `${other.host}: Ingress ${keyOf(owner.members[0].ingress)} has this name, and takes precedence`,
+          `${other.host}: Ingress ${keyOf(owner.members[0].ingress)} has this hostname, and takes precedence`,
         );
     }
   for (const [host, server] of servers)
@@ -97,7 +97,7 @@ function pathsOf(settings: Settings, host: string, notes: Notes): readonly Ingre
     usesRegex({ ...path, settings }) ||
     notes.ask(
       { topic: "implementation-specific", hosts: [host] },
-      "a path such as /img of type ImplementationSpecific also takes /imgs, unless you decide otherwise",
+      "a path such as /img of type ImplementationSpecific also matches /imgs, unless you decide otherwise",
       {
         prefix: "treat it as Prefix, as the last release of the controller does",
         "string-prefix": "keep it, as a plain location of nginx does",
@@ -130,7 +130,7 @@ function mergePaths(
       if (backend === undefined) lose("the controller supports only Services as backends");
       else if (!settings.isOn("canary")) {
         if (winner === undefined) locations.set(key, { ...path, backend, settings });
-        else lose(`Ingress ${keyOf(winner.settings.ingress)} has it too, and takes precedence`);
+        else lose(`Ingress ${keyOf(winner.settings.ingress)} has the same path, and takes precedence`);
       } else if (winner === undefined) lose("a canary needs another Ingress with the same host and path");
       else if (winner.canary) lose(`Ingress ${keyOf(winner.canary.settings.ingress)} is its canary already`);
       else locations.set(key, { ...winner, canary: { settings, backend } });

@@ -124,7 +124,7 @@ function addressList(topic: string, get: Setting, allows: boolean): readonly Sta
  * ingress-nginx refuses all requests in that case.
  */
 function emptyAddressLists(own: Settings["own"]): readonly Statement[] {
-  const advice = "the list is empty, so nginx answers 503; fill it or remove the annotation";
+  const advice = "the list is empty, so nginx returns 503; fill it or remove the annotation";
   return ["denylist-source-range", ...(own.get("whitelist-source-range") ? [] : ["allowlist-source-range"])]
     .filter((topic) => own.get(topic) === "")
     .map((topic) => ({ kind: "unknown", topic, text: topic, mayGuard: true, advice }));
@@ -153,12 +153,12 @@ function headerMap(
 
 function customHeaders(name: string | undefined, { namespace }: Ingress, controller: Controller): readonly Statement[] {
   const allowed = parseList(controller.config.get("global-allowed-response-headers")?.toLowerCase());
-  const advice = "nginx answers 503, because global-allowed-response-headers lacks this header";
+  const advice = "nginx returns 503, because global-allowed-response-headers lacks this header";
   return headerMap("custom-headers", "response", name && keyOf(qualified(name, namespace)), controller).map((each) => {
     if (each.kind !== "header") return each;
     if (!allowed.includes(each.name))
       return { kind: "unknown", topic: each.topic, text: each.name, mayGuard: true, advice };
-    // The controller escapes the variables of these values, by this variable of its own.
+    // The controller escapes variables in these values by means of this variable, which it defines itself.
     return { ...each, value: each.value.replaceAll("$", "${literal_dollar}") };
   });
 }

@@ -26,7 +26,7 @@ export type Rewrite = {
   readonly target: string;
   readonly keepsQuery: boolean;
   readonly status?: number;
-  /** Set for a status of 2xx, which answers with a text instead of a redirect. */
+  /** Set for a status of 2xx, which returns a body instead of a redirect. */
   readonly content?: { readonly body: string; readonly contentType: string };
   readonly when?: Condition;
 };
@@ -201,7 +201,7 @@ const typesByExtension = new Map([
   ["xml", "text/xml"],
 ]);
 
-/** Reads directives that do nothing but answer 2xx with a fixed text. Returns undefined for any others. */
+/** Reads directives that do nothing but return 2xx with a fixed body. Returns undefined for any others. */
 function answerOf(directives: readonly Directive[], path = ""): Rewrite | undefined {
   const [last, second] = directives.filter(({ name }) => name === "return");
   const [code, body = ""] = last?.args ?? [];
@@ -229,7 +229,7 @@ export function rewriteOf(pattern: string, target: string, flag = "break"): Rewr
 
 function rewritten([pattern = "", target = "", flag = "last"]: readonly string[]): Meanings {
   const rewrite = rewriteOf(pattern, target, flag);
-  // A rewrite that is no redirect is supported only with `break`: after `last`, nginx selects a location again.
+  // A rewrite that is not a redirect is supported only with `break`: after `last`, nginx selects a location again.
   return re2Groups(pattern) !== undefined && (rewrite.status !== undefined || flag === "break") ? [rewrite] : undefined;
 }
 

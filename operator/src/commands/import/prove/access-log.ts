@@ -77,8 +77,8 @@ export function createReplay(site: Site, servers: readonly Server[]): (entry: Lo
 }
 
 /**
- * Chooses the probe for a logged request that nginx answered itself. The log has neither the scheme nor the login, so
- * this takes the variant of the probe for which `predict` gives the logged status.
+ * Chooses the probe for a logged request that nginx answered itself. The log has neither the scheme nor the
+ * credentials, so this takes the variant of the probe for which `predict` gives the logged status.
  */
 function ownAnswer(site: Site, logged: LoggedCase): LoggedCase | string {
   const { probe, expected } = logged;

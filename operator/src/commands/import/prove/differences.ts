@@ -82,7 +82,10 @@ const tests: Readonly<Record<Difference, Test>> = {
     got["status"] !== "500" && (note.source?.kind !== "Ingress" || note.source === location?.settings.ingress),
 };
 
-/** Whether the request has met a guard that nginx has only for its path in lower case. */
+/**
+ * Whether a guard has refused the request although nginx applies that guard only to the lower-case spelling of its
+ * path.
+ */
 function meetsGuardInOtherCase({
   probe: { path },
   server,
@@ -96,7 +99,7 @@ function meetsGuardInOtherCase({
 
 const encodesMore = (before: string, after: string): boolean => after.split("%").length > before.split("%").length;
 
-/** The difference that one of the notes names, and that explains the observation. */
+/** The reported difference that explains the observation. */
 export function explain(seen: Observation, notes: readonly Note[]): Difference | undefined {
   const [before, after] = [String(seen.expected[seen.aspect] ?? ""), seen.got[seen.aspect] ?? ""];
   return notes.find((note) => note.difference !== undefined && tests[note.difference]({ ...seen, before, after, note }))

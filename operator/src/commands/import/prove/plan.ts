@@ -49,7 +49,7 @@ export async function planProof(
       host,
       rule: location ? `${host} ${location.path} (Ingress ${keyOf(location.settings.ingress)})` : host,
       probe: pastCache(probe, prediction),
-      // A closed rule must answer 403. The model cannot predict that, because it does not know the guard that could not
+      // A closed rule must return 403. The model cannot predict that, because it does not know the guard that could not
       // be imported.
       expected: isClosed ? { status: "403", service: "" } : prediction.expected,
       explain: (got, aspect) => {

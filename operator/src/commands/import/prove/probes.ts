@@ -18,7 +18,7 @@ const maxBurstPerSecond = 50;
 const ownAddress = (index: number): string => `198.18.${(index >> 8) & 255}.${index & 255}`;
 const firstOf = (range: string): string => range.replace(/\/.*/, "");
 
-/** The headers of a load balancer that has ended TLS. */
+/** The headers of a load balancer that has terminated TLS. */
 const offloaded = { "x-forwarded-proto": "https", "x-forwarded-port": "443" };
 
 /** A request that passes the guards of its location. */
@@ -49,7 +49,7 @@ export function admittedProbe({ controller }: Site, server: Server, location: Lo
 }
 
 /**
- * Keeps rate limits from affecting other probes: each probe gets its own address, and the probes that need a certain
+ * Keeps rate limits from affecting other probes: each probe gets its own address, and the probes that need a specific
  * address stay within the burst.
  */
 export function withinLimits<T extends { readonly probe: Probe }>(site: Site, testCases: readonly T[]): readonly T[] {

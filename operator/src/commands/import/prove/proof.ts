@@ -59,7 +59,7 @@ export type Proof = {
 /** The client address that probes claim by default. Nothing connects to it. */
 export const usualAddress = "192.0.2.1";
 
-/** The only login that the proof's stand-ins for Secrets and authentication servers accept. */
+/** The only credentials that the proof's fake Secrets and authentication servers accept. */
 export const login = {
   user: "probe",
   password: "probe",

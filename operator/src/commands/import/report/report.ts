@@ -4,7 +4,10 @@ import type { Proof } from "../prove/proof.ts";
 import { type Note, verdicts } from "./notes.ts";
 
 export type HostState = "ready" | "decide" | "blocked";
-/** `differs` is set if nothing is left to decide, but a field differs, or an answer has left something out. The report does not count it as ready. */
+/**
+ * `differs` is set if no question is open, but a field behaves differently or an answer has left something out. The
+ * report does not count such an object as ready.
+ */
 export type ObjectState = { readonly object: string; readonly state: HostState; readonly differs?: true };
 
 export type Entry = Omit<Note, "source" | "hosts" | "path"> &
@@ -70,13 +73,16 @@ export function hostStates(
     .map((host) => ({ host, state: blocked.has(host) ? "blocked" : undecided.has(host) ? "decide" : "ready" }));
 }
 
-/** The answers that keep what an object did in Envoy Gateway. With any other, it does less or more. */
+/** The answers that preserve an object's behaviour in Envoy Gateway. Any other answer changes it. */
 const faithful = new Set(["except", "grant", "older", "apply"]);
 
 const differs = ({ verdict, answer }: Entry): boolean =>
   verdict === "differs" || (answer !== undefined && !faithful.has(answer));
 
-/** The state of each object that has notes. An answer does not make an object ready that stays closed or differs. */
+/**
+ * The state of each object that has notes. An object that still fails closed or behaves differently is not ready, even
+ * if its questions are answered.
+ */
 export function objectStates(notes: readonly Entry[]): NonNullable<Report["objects"]> {
   const asHosts = notes.map((note) => ({ ...note, hosts: note.object === undefined ? [] : [note.object] }));
   const objects = asHosts.flatMap(({ hosts, verdict }) => (verdict === "not served" ? [] : hosts));

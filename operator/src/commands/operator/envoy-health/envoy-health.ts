@@ -17,11 +17,14 @@ export type EnvoyHealthOptions = Omit<RollCallOptions, "envoys" | "onRound"> & {
   readonly nodes: () => readonly Omit<ExpectedEnvoy, "proxy">[];
   /** Gets the state of a configuration's Envoys with their faults, whenever either changes. */
   readonly report: (proxy: string, state: ProxyState | undefined) => void;
-  /** The faults that the stored status of a configuration's owner has. */
+  /** The faults in the stored status of a configuration's owner. */
   readonly storedFaults: (proxy: string) => EnvoyFaults;
 };
 
-/** Adds to the state of each configuration's Envoys which of them are behind, and why new ones do not start. */
+/**
+ * Extends the state of each configuration's Envoys: which of them have an outdated configuration, and why new ones do
+ * not start.
+ */
 export type EnvoyHealth = Pick<RollCall, "start" | "behind" | "close"> & {
   /** Sets whether a configuration's Envoys serve. Undefined removes the configuration. */
   readonly setState: (proxy: string, state: ProxyState | undefined) => void;
@@ -57,7 +60,10 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
     },
   });
 
-  /** What this replica cannot know yet stays as it is stored, so that a restart neither ends a fault nor starts one. */
+  /**
+   * A fault that this replica cannot verify yet keeps its stored value, so that a restart neither clears a fault nor
+   * raises one.
+   */
   function faultsOf(proxy: string, { envoys, watchRollout }: Entry): EnvoyFaults {
     const obstacles = [...envoys.obstacles, ...envoys.pods.flatMap(({ obstacle }) => obstacle ?? [])];
     const rollout = watchRollout(obstacles, now().getTime());

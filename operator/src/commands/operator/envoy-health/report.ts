@@ -4,19 +4,21 @@ import type { Attendee } from "../../../serve/ads/index.ts";
 
 /** What a replica tells the others about its Envoys. Each Envoy appears by its `envoyId`. */
 export type Report = {
-  /** Differs in each report, so that the others can tell a replica that has fallen silent. */
+  /** A heartbeat. It differs in each report, so that other replicas notice when this one stops reporting. */
   readonly beat: string;
   /** Whether the replica's view of the API server is out of date. */
   readonly isStale: boolean;
-  /** The Envoys that have answered what the replica has sent. */
+  /** The Envoys that have acknowledged or rejected everything that the replica has sent. */
   readonly current: ReadonlySet<string>;
-  /** The Envoys that have not, each with the seconds for which the replica has waited. */
+  /** The Envoys that have not answered yet, each with the seconds for which the replica has waited. */
   readonly waiting: ReadonlyMap<string, number>;
   /** The Envoys that the replica refuses, each with its version. */
   readonly tooOld: ReadonlyMap<string, string>;
-  /** The Envoys of any replica that this one takes to be behind, each with the time since then in Unix seconds. */
+  /** The Envoys of any replica that this one considers outdated, each with the Unix time since which it is outdated. */
   readonly behind: ReadonlyMap<string, number>;
-  /** Like `behind`, for Envoys that are not reported yet. So replicas agree on the time before a status names it. */
+  /**
+   * Like `behind`, for Envoys that no status reports yet. It lets replicas agree on the time before a status shows it.
+   */
   readonly suspected: ReadonlyMap<string, number>;
 };
 
@@ -26,8 +28,8 @@ const patienceMs = 10_000;
 const maxBehind = 500;
 
 /**
- * A short name for an Envoy. It includes the configuration, which the Envoy's certificate proves, so that no Envoy can
- * answer for one of another Gateway.
+ * A short ID for an Envoy. It includes the key of the configuration, which the Envoy's certificate proves, so that no
+ * Envoy can pose as an Envoy of another Gateway.
  */
 export const envoyId = ({ proxy, nodeId }: Pick<Attendee, "proxy" | "nodeId">): string =>
   hash("sha256", `${proxy} ${nodeId}`, "base64url").slice(0, 12);
@@ -54,7 +56,7 @@ export const formatReport = ({ beat, isStale, current, waiting, tooOld, behind, 
     suspected: Object.fromEntries(suspected.entries().take(maxBehind)),
   });
 
-/** Returns undefined for a text that is no report. It leaves out entries that it does not understand. */
+/** Returns undefined if the text is not a report. Skips entries that it does not understand. */
 export function parseReport(text: string): Report | undefined {
   const value = parseJson(text);
   const beat = fieldOf(value, "beat");

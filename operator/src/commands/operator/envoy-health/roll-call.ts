@@ -10,9 +10,9 @@ export type ExpectedEnvoy = { readonly proxy: string; readonly nodeId: string; r
 export type RollCallOptions = {
   /** The name of this replica. */
   readonly replica: string;
-  /** Rejects while the API server is out of reach. */
+  /** Rejects while the API server is unreachable. */
   readonly exchange: ExchangeReports;
-  /** The Envoys of this replica. */
+  /** The Envoys that are connected to this replica. */
   readonly attendees: () => readonly Attendee[];
   /** Whether this replica's view of the API server is current. */
   readonly isViewCurrent: () => boolean;
@@ -49,11 +49,14 @@ export type RollCall = {
 };
 
 /**
- * The time between rounds. All waiting is counted in rounds that have reached the API server, so an outage of that
- * server, during which no replica can report, blames no Envoy.
+ * The time between rounds. Waiting is counted only in rounds that have reached the API server. No replica can report
+ * during an outage of the API server, so no Envoy is marked as outdated because of one.
  */
 const roundMs = 5_000;
-/** An Envoy is reported once it has been behind in more rounds than this. Moving to another replica takes three. */
+/**
+ * An Envoy is reported once it has been outdated for more rounds than this. Moving to another replica takes three
+ * rounds.
+ */
 const graceRounds = 4;
 /** A replica whose report is unchanged for this many rounds has ended, or cannot reach the API server. */
 const silentRounds = 3;
@@ -70,7 +73,10 @@ type Finding = Cause & { readonly forSeconds: number };
 
 type Suspect = ExpectedEnvoy & {
   readonly cause: Cause;
-  /** The cause in the last round. It replaces `cause` if it is found again, so that a status does not alternate. */
+  /**
+   * The cause in the last round. It replaces `cause` only if the next round finds it too, so that the status does not
+   * flap.
+   */
   readonly latest: Cause;
   readonly sinceSeconds: number;
   readonly rounds: number;
@@ -106,7 +112,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     const own = ownReport();
     const texts = await options.exchange(formatReport(own)).catch((error: unknown) => {
       if (!isFailing && !isClosed)
-        logger.warn({ failure: messageOf(error) }, "cannot compare Envoys with other replicas; retrying");
+        logger.warn({ failure: messageOf(error) }, "cannot exchange the state of Envoys with other replicas; retrying");
       return undefined;
     });
     if (isClosed) return;
@@ -139,14 +145,14 @@ export function createRollCall(options: RollCallOptions): RollCall {
     const nowSeconds = Math.floor(now().getTime() / 1000);
     const serving = [...(options.replicas?.() ?? [])];
     const knowsAll = serving.every((name) => heard.has(name));
-    // The last report of a replica that has ended stays for as long as its pod does, but explains nothing any more.
+    // The last report of a terminated replica stays for as long as its pod exists, but no longer explains anything.
     const telling = [...heard].filter(([name, each]) => isLive(each) || serving.length === 0 || serving.includes(name));
     const live = [...heard.values()].filter(isLive);
     const next = new Map<string, Suspect>();
     for (const envoy of options.envoys()) {
       const id = envoyId(envoy);
       const found = findingOn(id, telling);
-      // An Envoy that is too old never becomes ready. Other Envoys get no requests until they are.
+      // An Envoy whose version is too old never becomes ready. Other Envoys get no requests until they are ready.
       if (found === undefined || (!envoy.isReady && found.reason !== "EnvoyTooOld")) continue;
       const before = suspects.get(id);
       if (found.reason === "Disconnected" && !knowsAll && before?.cause.reason !== "Disconnected") continue;

@@ -8,7 +8,7 @@ export type RolloutState =
   | { readonly kind: "undecided" }
   | { readonly kind: "stuck"; readonly fault: EnvoyFault };
 
-/** Returns a function that tells, for one Gateway, whether its obstacles have lasted for longer than is usual. */
+/** Returns a function that tells whether the obstacles to one Gateway's rollout have lasted longer than usual. */
 export function createRolloutWatch(): (obstacles: readonly Obstacle[], nowMs: number) => RolloutState {
   /** When we first saw each obstacle for which Kubernetes records no time, by its message. */
   let seenMs: ReadonlyMap<string, number> = new Map();

@@ -1,4 +1,5 @@
-// The form in which the cluster has a copy of each entry of the memory. Releases read each other's copies.
+// The format of the saved copies of the memory, which holds the last known good inputs. Each release must read the
+// copies that other releases write.
 import { hash } from "node:crypto";
 import { isDefaultsName } from "@gatewright/crd-types/internal";
 import { isRawObject } from "../../../cluster/kubernetes/index.ts";
@@ -33,8 +34,8 @@ export function placeOf(name: KeptName): { readonly topic: Topic; readonly id: s
 }
 
 /**
- * The entry with the key, the `uid` and the last usable revision of a Secret. Like the other two, its name is one of
- * those that the operator keeps when it reads a Secret to which nothing refers.
+ * The name of the entry with the key, the `uid` and the last known good revision of a Secret. Like the other two names,
+ * it is one that the operator keeps even when it reads a Secret that nothing refers to.
  */
 const originEntry = "secret.key";
 
@@ -51,7 +52,7 @@ export function formatCopy(kept: Kept): Data | undefined {
   }
   if ("change" in kept) {
     const { object } = kept.change;
-    // With a fixed version, a write of the status causes none of the copy.
+    // The version is fixed, so that a status update does not cause the copy to be written again.
     const metadata = { ...object?.metadata, resourceVersion: "1" };
     return splitText(JSON.stringify({ ...object, metadata, status: undefined }));
   }
@@ -102,7 +103,10 @@ function parseSettings({ owner, name, namespace, spec, ...version }: ReturnType<
   return kind === "GatewayClass" || kind === "XMesh" ? { kind, ...common, ...named } : undefined;
 }
 
-/** Releases up to 0.5.0 saved nothing of Gateways. But the Service of one shows that it was served, and by which class. */
+/**
+ * Releases up to 0.5.0 saved nothing about Gateways. But a Gateway's Service shows that it was served, and by which
+ * class.
+ */
 export function gatewayOfService({ object }: Change): Kept | undefined {
   if (object?.kind !== "Service" || object.metadata.labels?.[ownLabels.managedBy] !== "gatewright") return undefined;
   const { namespace = "", labels, ownerReferences } = object.metadata;

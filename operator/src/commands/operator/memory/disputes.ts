@@ -21,8 +21,9 @@ export type Disputes = {
 const patienceMs = 5_000;
 
 /**
- * Settles the entries in which a replica that does not lead differs from the copies. A new leader lacks what was lost
- * before its start, and any replica can miss the last usable version. So whoever has the later version passes it on.
+ * Resolves conflicts between the last known good entries of a non-leader replica and the saved copies. A new leader
+ * lacks whatever was lost before it started, and any replica can miss the last good version. So the replica with the
+ * later version passes it on.
  */
 export function createDisputes({ memory, shelves, isLeader, clock }: DisputesOptions): Disputes {
   const disputed = new Map<string, KeptName>();
@@ -53,7 +54,7 @@ export function createDisputes({ memory, shelves, isLeader, clock }: DisputesOpt
     const [data, copy] = [own && formatCopy(own), saved && parseCopy(topic, saved)];
     // We cannot tell whether the leader never saved a guard or an administrator deleted its copy, so we save it.
     if (own && data && (copy === undefined || supersedes(own, copy))) return await offer(id, data);
-    // The source decides whether a guard or spec is kept, and has got its copy.
+    // The source decides whether to keep a guard or spec, and it has already received the saved copy.
     if (copy && (own ? supersedes(copy, own) : !("change" in copy))) memory?.restore(copy);
     return true;
   }

@@ -24,9 +24,9 @@ export type KeptReferences = {
 };
 
 /**
- * Gives a class its `parametersRef` and the name of its defaults back when these are removed, as any tool does that
- * applies the class without them. The settings stay in effect meanwhile. Only the reference to a MeshConfig without
- * settings can be removed, and only the name `none`.
+ * Restores a class's `parametersRef` and the name of its defaults when they are removed, as happens when a tool applies
+ * the class without them. The settings stay in effect meanwhile. A reference can be removed only if its MeshConfig has
+ * no settings, and the name only if it is `none`.
  */
 export function createKeptReferences(options: KeptReferencesOptions): KeptReferences {
   const { api, reconciler, events, isLeader, logger, clock } = options;

@@ -26,8 +26,8 @@ export type SavedMemory = {
 };
 
 /**
- * Lets the memory outlast all replicas, so that one that has just started serves what an old one serves. The leader
- * keeps a copy of each entry in the cluster, and each replica reads the copies before its first round.
+ * Saves the last known good inputs in the cluster, so that a replica that has just started serves the same as an old
+ * one. The leader keeps a copy of each entry, and each replica reads the copies before its first round.
  */
 export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
   const { reconciler, guards, events, isLeader, logger } = options;
@@ -42,7 +42,7 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
   };
   const all = Object.values(shelves);
   const disputes = createDisputes({ ...options, memory, shelves });
-  /** The entries whose guards are in force although the cluster has lost them. */
+  /** The entries whose guards stay in force although they no longer exist in the cluster. */
   const keptGuards = new Set<string>();
   let hasStarted = false;
 
@@ -56,7 +56,7 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
     const { stored, due, names, keyOf } = shelves[topic];
     const kept = memory?.get(memoryKey(name));
     const data = kept && formatCopy(kept);
-    // Only the leader takes what is due, so others must not collect needless deletions.
+    // Only the leader works off pending writes, so other replicas must not accumulate needless deletions.
     if (data !== undefined || stored.has(id) || isLeader()) due.set(id, data);
     else due.delete(id);
     disputes.note(name, data, stored.get(id));
@@ -78,7 +78,7 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
   function read({ topic, stored, due, names }: ReturnType<typeof open>, id: string): void {
     const [data, known] = [stored.get(id), names.get(id)];
     const copy = data && parseCopy(topic, data);
-    // A write that is still due is from before this change. The next round compares a restored entry with its copy.
+    // A write that is still pending predates this change. The next round compares a restored entry with its copy.
     due.delete(id);
     if (copy !== undefined) {
       const { kind, key } = copy;
@@ -87,7 +87,7 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
       if (copy.kind === "Guard" && known === undefined) guards().keep(copy.change);
       if (copy.kind === "Spec") guards().keepSpec?.(copy.change);
     } else if (known?.kind === "Guard" && data === undefined) {
-      // Deleting its copy is how an administrator ends a kept guard.
+      // An administrator removes a retained guard by deleting its saved copy.
       const [kind = "", key = ""] = known.key.split(" ");
       if (isStoredKind(kind)) guards().discard(kind, key);
     } else if (known !== undefined && hasStarted) save(known);
@@ -109,7 +109,7 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
     update: flush,
     metric: {
       name: "gatewright_kept_guards",
-      help: "Guards that stay in force although a CRD has taken them, or some of their fields.",
+      help: "Guards that stay in force although their CRD was deleted, or has pruned some of their fields.",
       kind: "gauge",
       read: () => [{ value: keptGuards.size }],
     },

@@ -5,7 +5,7 @@ import type { OperatorOptions } from "../options.ts";
 import type { Replica } from "./replica.ts";
 import type { Writers } from "./writers.ts";
 
-/** The parts that create the installation's class, and restore the references of classes. */
+/** The parts that create the installation's GatewayClass, and restore removed `parametersRef`s of classes. */
 export type Classes = {
   readonly firstClass: FirstClass;
   readonly references: KeptReferences;

@@ -15,7 +15,10 @@ import { createSavedMemory, type SavedMemory } from "../memory/saved-memory.ts";
 import type { Replica } from "./replica.ts";
 import type { Writers } from "./writers.ts";
 
-/** The parts that read the cluster: its objects, which optional kinds it serves, and what follows if we miss changes. */
+/**
+ * The parts that read the cluster: they watch its objects, discover its optional kinds, and react when our view becomes
+ * stale.
+ */
 export type Input = {
   readonly availability: Availability;
   readonly source: KubernetesSource;
@@ -69,7 +72,7 @@ export function createInput(
       onChanges(changes);
       savedMemory.observe(changes);
     },
-    // The webhook must not refuse a filter because the deletion of its predecessor still waits.
+    // The webhook must not reject a filter just because the deletion of its predecessor is still held back.
     onArrival: replica.admission.observe,
     dataRefsOf: (change) => [...dataRefsOf(change), ...authorityDataOf(change)],
     onNearlySynced: reconciler.prepare,

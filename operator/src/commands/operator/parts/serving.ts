@@ -4,7 +4,7 @@ import type { OperatorOptions } from "../options.ts";
 import type { Assembly } from "./assembly.ts";
 
 export type Serving = {
-  /** Resolves once the replica serves and stands for election, or was stopped before that. */
+  /** Resolves once the replica serves Envoys and has joined the leader election, or was stopped before that. */
   readonly started: Promise<void>;
   /** Resolves once no port is being opened. */
   readonly opened: () => Promise<unknown>;

@@ -8,7 +8,10 @@ import { createSavedData, type SavedData } from "../saved-data.ts";
 import type { Later } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
-/** What replicas tell each other through ConfigMaps: their Envoys' rejections, the ends of trials, and lost guards. */
+/**
+ * What replicas tell each other through ConfigMaps: their Envoys' rejections, the results of module trials, and lost
+ * guards.
+ */
 export type SharedState = {
   readonly refusals: RejectionSharing;
   readonly records: ModuleRecords;

@@ -23,8 +23,8 @@ export function createWorkloads(options: OperatorOptions, replica: Replica, { ap
   const { api, namespace, namespaces, adsName, clusterDomain, discovery, identity, election } = replica;
   const { ads, modules, nodeAuthorizer, reconciler } = replica;
   const adsHost = absoluteName(adsName, clusterDomain);
-  // By default, the operator's pod sets no `runAsUser`. So if it runs in a cluster as another user than its image's, the
-  // platform assigns a user to each pod, as OpenShift does.
+  // By default, the operator's pod sets no `runAsUser`. So if it runs in a cluster as a different user than its image
+  // specifies, the platform assigns a user to each pod, as OpenShift does.
   const assignsUsers =
     options.assignedUsers !== false && clusterDomain !== undefined && process.getuid?.() !== imageUser;
   const {

@@ -9,7 +9,7 @@ import type { Authenticate, Viewer } from "../viewer.ts";
 import { audience } from "./contract.ts";
 
 const keptMs = 60_000;
-/** The most TokenReviews that may be pending, since anyone who reaches the port can cause one. */
+/** The maximum number of pending TokenReviews. It needs a limit, since anyone who reaches the port can cause one. */
 const maxPendingReviews = 16;
 const maxViewers = 1_000;
 

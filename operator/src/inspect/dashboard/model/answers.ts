@@ -4,7 +4,8 @@ import { filtersOfRule, type Route, virtualHostKey } from "../../../core/ir/inde
 import type { Rule } from "../items.ts";
 
 /**
- * The most calls of `explain` in one computation of the routes, which keeps it fast. Rules beyond that show no status.
+ * The maximum number of `explain` calls in one computation of the routes, which keeps it fast. Further rules show no
+ * status.
  */
 const maxExplained = 200;
 

@@ -1,5 +1,5 @@
-// Finds the backends whose connections fail. An endpoint can be ready and still refuse connections. Only Envoy's
-// counters of its clusters show that.
+// Finds the backends whose connections fail. An endpoint can be ready and still refuse connections, which shows only in
+// Envoy's cluster counters.
 import type { BackendItem } from "../items.ts";
 
 type Failing = NonNullable<BackendItem["failing"]>;

@@ -24,7 +24,7 @@ export type ReportOptions = {
   readonly clients: () => readonly AdsClient[];
   /** Sends a GET request for `path` to an Envoy. Resolves to the body, or to undefined if that fails. */
   readonly scrape: (client: AdsClient, path: string) => Promise<string | undefined>;
-  /** How many responses of each rule were cut. */
+  /** For each rule, how many responses were cut off. */
   readonly cuts?: ReadonlyMap<string, number> | undefined;
 };
 

@@ -15,7 +15,7 @@ import { backendId, nameOf } from "./names.ts";
 import { faultOf, ruleOf } from "./traffic.ts";
 
 const maxRequests = 200;
-/** Envoys name the rules, so their number needs a limit. */
+/** The names of rules come from Envoys, so we limit how many we keep. */
 const maxCutRules = 10_000;
 
 export type RecentRequests = {
@@ -24,7 +24,7 @@ export type RecentRequests = {
    */
   readonly add: (line: string | Readonly<Record<string, string>>) => void;
   readonly items: () => readonly RequestItem[];
-  /** How many responses of each rule were cut. Envoy's counters by status take them for successes. */
+  /** For each rule, how many responses were cut off. Envoy's status counters count them as successes. */
   readonly cuts?: ReadonlyMap<string, number>;
 };
 
@@ -87,7 +87,7 @@ function readLine(fields: Readonly<Record<string, unknown>>) {
   };
 }
 
-/** Whether a response has failed although neither its status nor that of gRPC says so. */
+/** Whether a response has failed although its HTTP status and gRPC status both look fine. */
 const isCut = (line: Line): boolean =>
   faultOf(line.status, line.grpcStatus) === undefined && findReason(line)?.isCut === true;
 

@@ -27,7 +27,10 @@ export const addTraffic = (left: Traffic, right: Traffic): Traffic => ({
  */
 const serverFault = /^(UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS)$/;
 
-/** Who is to blame for a response, if it is a failure. A gRPC call that fails has the HTTP status 200. */
+/**
+ * Whether a failed response is the client's or the server's error. A gRPC call that fails still has the HTTP status
+ * 200.
+ */
 export function faultOf(status: number, grpcStatus = ""): "client" | "server" | undefined {
   if (status >= 400) return status >= 500 ? "server" : "client";
   if (["", "-", "OK"].includes(grpcStatus)) return undefined;
@@ -68,11 +71,11 @@ export function parseCounters(text: string, gateway: string): CountTable {
   return table;
 }
 
-/** The counts of cut responses, as if a further Envoy had counted them as errors. */
+/** The counts of responses that were cut off, in the form of an extra Envoy that has counted them as errors. */
 export const countsOfCuts = (cuts: ReadonlyMap<string, number> = new Map()): CountTable =>
   new Map(Array.from(cuts, ([id, serverErrors]) => [id, { ...noCounts, serverErrors }]));
 
-/** The count of cut responses outlasts the Envoys that have counted their requests. */
+/** The count of cut-off responses can outlive the Envoys that counted those requests, so it is capped. */
 const capped = (counts: Counts): Counts => ({
   ...counts,
   serverErrors: Math.min(counts.serverErrors, counts.requests),

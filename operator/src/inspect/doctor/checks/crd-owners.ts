@@ -34,7 +34,9 @@ export const checkCrdOwners: Check = async (cluster) => {
       : [unlessInstalled(`the platform manages the CRDs of the Gateway API: ${managed}`, leaveThem)]),
     ...owned("EnvoyFilter and TrafficExtension", istio, "extension-crds.yaml"),
   ];
-  return results.length > 0 ? results : [ok("nobody has installed the CRDs that Gatewright shares")];
+  return results.length > 0
+    ? results
+    : [ok("the CRDs that Gatewright shares with other projects are not installed yet")];
 };
 
 const ownersOf = (crds: readonly CrdMetadata[]): string =>
@@ -52,7 +54,7 @@ function writersOf({ annotations, managedFields = [] }: CrdMetadata): readonly s
  */
 async function platformsClaim({ reader }: ClusterFacts, shared: readonly CrdMetadata[]): Promise<string | undefined> {
   if (shared.some(({ labels }) => labels?.["addonmanager.kubernetes.io/mode"] === "Reconcile"))
-    return "its add-on manager undoes changes";
+    return "the platform's add-on manager reverts changes to them";
   // Without these rights the dry run would fail anyway, and the check of the installer's rights reports them.
   if ((await reader.lacking(rightsTo(["create", "patch"], [crdKind]))).length > 0) return undefined;
   const rejection = shared.some(({ name }) => name === gateways)

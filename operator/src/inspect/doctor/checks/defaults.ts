@@ -4,7 +4,7 @@ import { settingsOf } from "../class-settings.ts";
 import type { Check } from "../cluster-facts.ts";
 import { ok } from "../result.ts";
 
-/** Says what the latest defaults would change for an older class. It is no fault to do without them. */
+/** Says what the latest defaults would change for an older class. Keeping older defaults is not an error. */
 export const checkDefaults: Check = async (cluster) => {
   const { classes = [] } = (await cluster.served()) ?? {};
   const older = classes.filter(({ metadata }) => metadata.annotations?.[defaultsAnnotation] !== latestDefaults);

@@ -25,7 +25,7 @@ export const checkEnvoys: Check = async ({ served, installedMesh, reader }) => {
 };
 
 const remedies: Readonly<Record<string, string>> = {
-  Disconnected: "see whether a NetworkPolicy or a firewall keeps the pod from the operator's Service",
+  Disconnected: "see whether a NetworkPolicy or a firewall blocks the pod from reaching the operator's Service",
   NotAcknowledged: "read the Envoy's log, and see whether it has enough CPU and can reach the operator",
   ReplicaStale: "read that replica's log, and see whether it can reach the API server",
   EnvoyTooOld: `remove proxy.image or meshEnvoyImage, or set it to an image of Envoy ${oldestEnvoy} or newer`,

@@ -163,7 +163,7 @@ describe("the doctor's checks of what a green status can hide", () => {
       const lists = { gatewayclasses, gateways: [gatewayOf("web", [accepted])], services, pods };
       return diagnose(lists, { checks: ["gateway-services"] });
     };
-    const fine = ["ok no Gateway's Service misses its Envoys"];
+    const fine = ["ok every Gateway's Service selects its Envoys"];
     assert.deepEqual(await says(labels, [pod]), fine);
     assert.deepEqual(await says(labels, []), fine);
     assert.deepEqual(await says({ ...labels, team: "edge" }, [pod, stranger]), [

@@ -7,7 +7,10 @@ import type { Check } from "../cluster-facts.ts";
 import { pathOf } from "../reader.ts";
 import { error, orOk, type Result } from "../result.ts";
 
-/** Finds the guards that are lost, or in force without an object. Only what the operator has saved shows these. */
+/**
+ * Finds routes that have lost their guards, and guards that stay in force although their object is gone. Only the
+ * operator's saved state shows these.
+ */
 export const checkGuards: Check = async ({ reader, served, namespace }) => {
   const { controller } = (await served()) ?? {};
   if (controller === undefined) return [];
@@ -16,7 +19,7 @@ export const checkGuards: Check = async ({ reader, served, namespace }) => {
   const saved = all.filter(
     ({ metadata }) => metadata.annotations?.[controllerAnnotation] === controller && !metadata.ownerReferences,
   );
-  return orOk(saved.flatMap(resultsOf), "no route has lost its last guard, and no CRD has taken one");
+  return orOk(saved.flatMap(resultsOf), "no route has lost its last guard, and no guard was deleted with its CRD");
 };
 
 function resultsOf({ metadata: copy, data = {} }: ConfigMap): readonly Result[] {
@@ -34,7 +37,7 @@ function resultsOf({ metadata: copy, data = {} }: ConfigMap): readonly Result[] 
       );
   const { namespace, name } = fieldsOf(saved["metadata"]);
   const title = `${textOf(saved["kind"])} ${textOf(namespace)}/${textOf(name)}`;
-  const ending = `create it again, or end it: kubectl -n ${copy.namespace} delete configmap ${copy.name}`;
+  const ending = `create it again, or delete the operator's saved copy: kubectl -n ${copy.namespace} delete configmap ${copy.name}`;
   if (topic === "guards") return [error(`${title} was deleted with its CRD, and stays in force`, ending)];
   const pruned = prunedFieldsOf(saved);
   return pruned.length === 0 ? [] : [error(`${title}: ${describePruned(pruned)}`, prunedAdvice)];

@@ -44,7 +44,7 @@ export const checkInstallerRights: Check = async ({ reader, namespace, mesh, ins
   return (await reader.lacking(rightsTo(["escalate", "bind"], of(rbac, "clusterroles")))).length > 0
     ? [
         warning(
-          "you may not escalate and bind clusterroles, so you need each right that the operator gets",
+          "you may not escalate and bind clusterroles, so you need every permission that the operator gets",
           `if you lack one, ${advice}`,
         ),
       ]

@@ -101,14 +101,14 @@ describe("doctor: logins", () => {
     assert.match(await examine({ fetch: {} }), /^error .*an address of this machine/);
     assert.match(
       await examine({ fetch: {}, filter: { status: { conditions: accepted } } }),
-      /^unknown .*cannot be tried from here/,
+      /^unknown .*cannot be tested from here/,
     );
   });
 
   it("reads another namespace's Secret only for a filter that the operator has accepted", async () => {
     const oidc = { clientSecretFrom: { name: "client", namespace: "b" } };
     const outdated = { status: { conditions: [{ ...accepted[0], observedGeneration: 0 }] } };
-    for (const filter of [{}, outdated]) assert.match(await examine({ oidc, filter }), /^error .*was not tried/);
+    for (const filter of [{}, outdated]) assert.match(await examine({ oidc, filter }), /^error .*was not tested/);
     assert.ok(!read.includes("b"));
     assert.match(await examine({ oidc, filter: { status: { conditions: accepted } } }), /^ok /);
   });

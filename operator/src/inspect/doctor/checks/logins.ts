@@ -12,7 +12,7 @@ import { type Login, tryProvider } from "../logins/try-provider.ts";
 import { pathOf, type Reader, UnreadableError } from "../reader.ts";
 import { error, type Result, warning } from "../result.ts";
 
-/** How many hosts of a login are tried. Each costs the provider a request or two. */
+/** How many hosts of an OIDC filter are tested. Each costs the provider a request or two. */
 const maxHosts = 10;
 const loginsAtOnce = 8;
 
@@ -84,7 +84,7 @@ async function tryLogin(
   if ([clientIDFrom, clientSecretFrom].some((ref) => (ref?.namespace ?? own) !== own) && !isAccepted)
     return [
       error(
-        `it is not accepted, and was not tried: ${accepted?.message ?? "it has no status"}`,
+        `it is not accepted, and was not tested: ${accepted?.message ?? "it has no status"}`,
         `kubectl -n ${own} describe httpfilter ${filter.metadata.name}`,
       ),
     ];
@@ -114,7 +114,7 @@ async function tryLogin(
       backendRef !== undefined || (isAccepted && (failure instanceof ModuleFault || failure instanceof DOMException));
     const message = messageOf(failure);
     return isOutOfReach
-      ? [{ verdict: "unknown", message: `its provider cannot be tried from here: ${message}` }]
+      ? [{ verdict: "unknown", message: `its provider cannot be tested from here: ${message}` }]
       : [error(message, "correct issuer or keysURL, or give the provider's CA in caFrom")];
   });
 }

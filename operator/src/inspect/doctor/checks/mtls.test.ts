@@ -37,7 +37,7 @@ describe("the doctor's check of mTLS", () => {
     const open = policy("tax", { plaintext: "Allow" }, "True", "Programmed");
     assert.deepEqual(await diagnose(policy("cart", {}, "False", "NotEnforced"), open), [
       "error ServicePolicy shop/cart is not enforced: why",
-      "warning ServicePolicy shop/tax allows plaintext, which passes neither callers nor filters",
+      "warning ServicePolicy shop/tax allows plaintext connections, which bypass both mtls.callers and the filters",
     ]);
   });
 

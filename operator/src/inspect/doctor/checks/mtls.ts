@@ -36,8 +36,8 @@ function resultsOf(policy: ServicePolicy): readonly Result[] {
   return spec.mtls?.plaintext === "Allow"
     ? [
         warning(
-          `${title} allows plaintext, which passes neither callers nor filters`,
-          "remove plaintext: Allow once all clients have moved",
+          `${title} allows plaintext connections, which bypass both mtls.callers and the filters`,
+          "remove plaintext: Allow once all clients use mTLS",
         ),
       ]
     : [];

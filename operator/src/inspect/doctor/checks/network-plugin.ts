@@ -63,7 +63,7 @@ export const checkNetworkPlugin: Check = async ({ reader, mesh, installedMesh })
   );
   const installed = await installedMesh();
   if (installed?.nodes.length && installed.nodes.every(({ state }) => state === "passed"))
-    return [ok("the capture test passes, so the network plugin leaves Services to the mesh")];
+    return [ok("the capture test passes, so the network plugin lets the mesh capture connections to Services")];
   for (const { name, agent, translates, remedy } of plugins) {
     const found = agents.find(({ metadata }) => metadata?.name === agent || metadata?.labels?.["k8s-app"] === agent);
     if (found === undefined || (await translates?.(reader, found)) === false) continue;

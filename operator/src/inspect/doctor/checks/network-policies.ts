@@ -11,7 +11,10 @@ type NetworkPolicy = {
 export const networkPoliciesIn = (reader: Reader, namespace?: string): Promise<readonly NetworkPolicy[]> =>
   reader.list(pathOf({ group: "networking.k8s.io", version: "v1", plural: "networkpolicies" }, namespace));
 
-/** A captured connection ends at the client's node, and Envoy's connection to the backend begins there. */
+/**
+ * Checks the effect of the mesh on NetworkPolicies. A captured connection ends at the client's node, and Envoy's
+ * connection to the backend begins there.
+ */
 export const checkNetworkPolicies: Check = async ({ reader, namespace, mesh, installedMesh }) => {
   const installed = await installedMesh();
   if (!mesh && installed === undefined) return [];

@@ -22,10 +22,12 @@ export const checkOperator: Check = async (cluster) => {
   return [(ready === 0 ? error : warning)(rejection === undefined ? count : `${count}: ${rejection}`, advice)];
 };
 
-/** An operator renews its Lease every few seconds. The rest of this time allows for clocks that differ. */
+/**
+ * The age at which the Lease counts as stale. An operator renews it every few seconds; the rest allows for clock skew.
+ */
 const leaseAgeMs = 60_000;
 
-/** Only the leader writes statuses. Without one, as when etcd is full, they keep what they last said. */
+/** Only the leader writes statuses. Without a leader, as when etcd is full, statuses keep their last content. */
 export const checkLeader: Check = async ({ reader, installation, namespace, nowMs }) => {
   if (!(await installation())?.deployment.status?.readyReplicas) return [];
   const lease = await reader.get<Lease>(pathOf(kinds.Lease, namespace, "gatewright"));

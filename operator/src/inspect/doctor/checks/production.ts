@@ -14,7 +14,7 @@ import { networkPoliciesIn } from "./network-policies.ts";
 const prometheusRule = { group: "monitoring.coreos.com", version: "v1", plural: "prometheusrules" };
 const ours = { query: { labelSelector: "app.kubernetes.io/managed-by=gatewright" } };
 
-/** A test cluster rightly lacks all of this, so the check runs only if the user asks for it. */
+/** A test cluster does not need any of this, so the check runs only if the user asks for it. */
 export const checkProduction: Check = async (cluster) => {
   if (cluster.isProduction !== true) return [];
   const [installation, served] = [await cluster.installation(), await cluster.served()];
@@ -71,7 +71,7 @@ async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, c
     problems.push(
       warning(
         `${title} has node ports, at which its loadBalancerSourceRanges do not apply`,
-        "keep strangers from the nodes by a firewall, or set spec.proxy.service.allocateLoadBalancerNodePorts: false in its MeshConfig",
+        "restrict access to the nodes with a firewall, or set spec.proxy.service.allocateLoadBalancerNodePorts: false in its MeshConfig",
       ),
     );
 
@@ -83,7 +83,7 @@ async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, c
   if (escapedSlashes === "UnescapeAndRedirect")
     problems.push(
       warning(
-        `${title} redirects paths with %2F or %5C, so a client may repeat a write at another resource`,
+        `${title} redirects paths with %2F or %5C, so a client may repeat a write request on a different resource`,
         "set spec.paths.escapedSlashes to KeepUnchanged or Reject in the MeshConfig",
       ),
     );
@@ -119,7 +119,7 @@ async function openEgress({ metadata, spec }: Gateway, ofClass: GatewayClass | u
   ];
 }
 
-/** The GitOps tool that manages a Gateway, unless it is told to keep it. */
+/** The GitOps tool that manages a Gateway and may prune it. Undefined if the tool is told to keep the Gateway. */
 function prunerOf({ metadata: { labels = {}, annotations = {} } }: Gateway) {
   if ("argocd.argoproj.io/tracking-id" in annotations && !(annotations[argoSyncOptions] ?? "").includes("Prune=false"))
     return { tool: "Argo CD", remedy: `${argoSyncOptions}: Prune=false,Delete=false` };

@@ -5,7 +5,10 @@ import type { Check } from "../cluster-facts.ts";
 import { pathOf } from "../reader.ts";
 import { warning } from "../result.ts";
 
-/** From this many hostnames on, Envoy needs several times as long to rebuild a table as the operator to send the change. */
+/**
+ * With at least this many hostnames, Envoy takes several times as long to rebuild a route table as the operator takes
+ * to send the change.
+ */
 const manyHosts = 1_000;
 
 /** Suggests split route tables for listeners with many hostnames. Many routes of one hostname would stay in one part. */

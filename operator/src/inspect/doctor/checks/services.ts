@@ -26,7 +26,10 @@ const ofEnvoys = {
   query: { labelSelector: `${ownLabels.managedBy}=gatewright,${ownLabels.component}=proxy` },
 };
 
-/** The operator leaves additions to its objects, and one more label in a selector cuts off all requests. */
+/**
+ * The operator does not revert fields that others add to its objects, and one extra label in a selector cuts off all
+ * requests.
+ */
 export const checkGatewayServices: Check = async ({ reader, served }) => {
   const gateways = new Set((await served())?.gateways.map(keyOf));
   if (gateways.size === 0) return [];
@@ -49,5 +52,5 @@ export const checkGatewayServices: Check = async ({ reader, served }) => {
           "correct the selector with kubectl edit, and any admission policy that has changed it",
         );
   });
-  return orOk(problems, "no Gateway's Service misses its Envoys");
+  return orOk(problems, "every Gateway's Service selects its Envoys");
 };

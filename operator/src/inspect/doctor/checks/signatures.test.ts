@@ -36,7 +36,7 @@ describe("the doctor's check of signatures", () => {
   it("names unusable keys and refused modules", async () => {
     const refused = [extension("bare", "SignatureMissing"), extension("forged", "SignatureInvalid")];
     assert.deepEqual(await diagnose({ signatures: { publicKeys: [pem, "cosign.pub"] } }, refused), [
-      "error MeshConfig system/mesh: spec.modules.signatures.publicKeys[1]: is no public key in PEM, such as the content of cosign.pub",
+      "error MeshConfig system/mesh: spec.modules.signatures.publicKeys[1]: is not a public key in PEM, such as the content of cosign.pub",
       "error TrafficExtension shop/bare: its words",
       "error TrafficExtension shop/forged: its words",
     ]);

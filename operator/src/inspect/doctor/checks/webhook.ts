@@ -24,7 +24,12 @@ export const checkWebhook: Check = async ({ reader, namespace, installation }) =
   const isRegistered = (await reader.get(pathOf(configurations, undefined, name))) !== undefined;
   if ((await installation()) === undefined)
     return isRegistered
-      ? [warning("the webhook is left without its operator", `kubectl delete validatingwebhookconfiguration ${name}`)]
+      ? [
+          warning(
+            "the webhook is still registered, but its operator is not installed",
+            `kubectl delete validatingwebhookconfiguration ${name}`,
+          ),
+        ]
       : [];
   if (!isRegistered) return [ok("it is not installed, so only statuses report invalid objects")];
   const rejection = await reader.dryRun("POST", pathOf(kinds.HTTPFilter, namespace), invalidFilter);
@@ -41,7 +46,7 @@ export const checkWebhook: Check = async ({ reader, namespace, installation }) =
     error(
       `no HTTPFilter or MeshConfig can be stored: ${rejection.slice(rejection.indexOf("failed calling"))}`,
       rejection.includes("x509:")
-        ? "see the check authorities, and compare the clocks of the operator and the API server"
+        ? "see the result of the check named authorities, and compare the clocks of the operator and the API server"
         : "if the operator is ready, let API servers reach port 9443 of its pods in firewalls and NetworkPolicies, or install with webhook=false",
     ),
   ];

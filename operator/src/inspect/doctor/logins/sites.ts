@@ -1,4 +1,4 @@
-// Finds the listeners and hosts at which a login is used, from the statuses of routes.
+// Finds the listeners and hosts at which an OIDC filter is used, from the statuses of routes.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Gateway, HTTPRoute, ListenerSet, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { keyOf, objectKey } from "../../../core/store/index.ts";
@@ -9,7 +9,7 @@ export type Routing = {
   readonly parents: readonly (Gateway | ListenerSet)[];
 };
 
-/** A listener and a host at which browsers meet a login. */
+/** A listener and a host at which browsers reach an OIDC filter. */
 export type Site = {
   readonly gateway: string;
   readonly host: string;

@@ -1,12 +1,12 @@
 // Tests an OIDC provider with the requests that a login sends, but without a user.
 //
-// A made-up code tests the secret, and `prompt=none` tests the redirect URI. Few such clients may use
-// `client_credentials`, which would also issue a real token. The operator does not try logins, since each start would
-// leave failures that could get the client blocked. Nor does a pod, since `doctor` changes nothing; so it cannot try a
-// provider inside the cluster.
+// A made-up authorization code tests the client secret, and `prompt=none` tests the redirect URI. We do not use
+// `client_credentials`: few such clients may use that grant, and it would issue a real token. The operator does not run
+// this test, since each start would cause failures that could get the client blocked. Nor does a pod run it, since
+// `doctor` changes nothing in the cluster; so providers inside the cluster cannot be tested.
 //
-// A tenant chooses the URLs, and an administrator runs this. So it calls only what the operator may, shows only error
-// codes, and reads another namespace's Secret only for an accepted filter.
+// A tenant chooses the URLs, but an administrator runs this command. So it calls only URLs that the operator may call,
+// shows only error codes, and reads another namespace's Secret only for an accepted filter.
 import { hash, randomUUID } from "node:crypto";
 import type { OIDC } from "@gatewright/crd-types/config/v1";
 import { fieldOf, parseJson, Sensitive, textOf } from "../../../core/lib/index.ts";
@@ -17,7 +17,7 @@ import { clientFor, fetchProvider } from "../../../providers/index.ts";
 import { error, ok, type Result } from "../result.ts";
 
 export type Login = {
-  /** The login, with the client ID also if a Secret has it. */
+  /** The OIDC settings. The client ID is filled in even if it comes from a Secret. */
   readonly oidc: OIDC & { readonly clientID: string };
   /** The client secret; undefined for a public client. */
   readonly secret: Sensitive | undefined;
@@ -59,8 +59,10 @@ export async function tryProvider(login: Login): Promise<readonly Result[]> {
   const parts = [
     "its provider has keys, and does not reject the client",
     ...(known.length > 0 ? [`it knows ${listed(known)}`] : []),
-    ...(unsure.length > 0 ? [`it does not say whether it knows ${listed(unsure)}`] : []),
-    ...(answers.length === 0 ? ["no redirect URI was tried, since no route gives it a host without a wildcard"] : []),
+    ...(unsure.length > 0 ? [`the provider's responses do not show whether it knows ${listed(unsure)}`] : []),
+    ...(answers.length === 0
+      ? ["no redirect URI was tested, since none of the filter's routes has a hostname without a wildcard"]
+      : []),
   ];
   return [ok(parts.join("; "))];
 }
@@ -109,8 +111,8 @@ async function tryClient(
     return error(`the provider rejects the client ${oidc.clientID}: ${code || "HTTP 401"}`, adviceFor(login, isBasic));
   return code === ""
     ? error(
-        `${endpoint} answers HTTP ${response.status} without an OAuth error to a made-up code`,
-        "see whether it is the token endpoint, and whether a firewall answers in its place",
+        `${endpoint} answers HTTP ${response.status} without an OAuth error, when it gets a made-up authorization code`,
+        "see whether it is the token endpoint, and whether a firewall responds in its place",
       )
     : undefined;
 }
@@ -164,7 +166,7 @@ async function tryRedirect(client: HttpClient, endpoint: string, oidc: Login["oi
   const target = URL.parse(headers.location ?? "", url.href) ?? url;
   if (target.origin + target.pathname === uri) {
     const code = codeOf(target.searchParams.get("error") ?? "");
-    // An error such as `login_required` is the normal answer to a login without a user.
+    // An error such as `login_required` is the normal response to a login without a user.
     if (code === "" || code.endsWith("_required")) return { uri, isKnown: true };
     const advice = "compare scopes with those of the client, and allow it the authorization code flow";
     return { uri, isKnown: true, problem: error(`the provider refuses to start a login: ${code}`, advice) };

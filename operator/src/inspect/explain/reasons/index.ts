@@ -8,7 +8,7 @@ import type { Ending, Reason } from "./reason.ts";
 
 export const reasons = { ...ofRoutes, ...ofFilters, ...ofBackends, ...ofClients };
 
-/** Envoy's other response flags, and why each is no reason. */
+/** Envoy's other response flags, each with an explanation of why the catalogue has no reason for it. */
 export const otherFlags: Readonly<Record<string, string>> = {
   DI: "the filter `fault` has delayed the request, but not ended it",
   DT: "the connection has reached `clients.maxConnectionAge` or `clients.tcpMaxConnectionAge`, which ends no HTTP request",

@@ -14,7 +14,7 @@ export const ofBackends = {
   "backend-tls": {
     text: "the TLS handshake with the backend has failed",
     field: "`validation` of the BackendTLSPolicy",
-    cure: "Check that the port speaks TLS, and that its certificate fits the policy's `hostname` and CAs.",
+    cure: "Check that the port serves TLS, and that its certificate matches the policy's `hostname` and CAs.",
     page: "tls.md#tls-to-backends",
     symptom: "503 `upstream connect error`",
     details: ["TLS_error"],
@@ -38,9 +38,9 @@ export const ofBackends = {
     flags: ["UO"],
   },
   "load-shed": {
-    text: "the backend misses its goal, so some of its requests are shed",
+    text: "the backend misses its load shedding goal, so some of its requests are rejected",
     field: "`loadShedding` of the ServicePolicy",
-    cure: "Add pods, or lower the goal.",
+    cure: "Add pods, or relax the goal.",
     page: "service-policy.md#load-shedding",
     symptom: "503",
     details: ["denied_by_admission_control"],

@@ -1,6 +1,6 @@
 import type { Reasons } from "./reason.ts";
 
-/** The reasons that lie with the client's connection, or with Envoy itself. */
+/** The reasons that come from the client's connection, or from Envoy itself. */
 export const ofClients = {
   "client-left": {
     text: "the client left before the response ended",

@@ -3,7 +3,7 @@ import type { Reasons } from "./reason.ts";
 /** The reasons for which a filter ends a request. */
 export const ofFilters = {
   "unreadable-address": {
-    text: "a trusted proxy has sent no readable address of the client",
+    text: "a trusted proxy has sent no valid client IP address",
     field: "`clients.trustedProxies`",
     cure: "Let the proxy send an IP address in its header.",
     page: "connections.md#behind-a-load-balancer-or-a-cdn",
@@ -158,7 +158,7 @@ export const ofFilters = {
     when: ({ status }) => status >= 500,
   },
   "answered-by-filter": {
-    text: "a filter answers by itself",
+    text: "a filter responds without calling the backend",
     field: "`lua`, `forwardAuth`, `cache`, `CORS` or the filter `health_check`",
     cure: "Ask `gatewright explain` which filters the request passes.",
     symptom: "the status that the filter or its server chooses",

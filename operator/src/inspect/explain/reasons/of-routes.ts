@@ -1,6 +1,6 @@
 import type { Ending, Reasons } from "./reason.ts";
 
-/** Whether the response has this status although no user has asked for it. */
+/** Whether Gatewright itself produced this status, and no user's configuration asked for it. */
 const isOurs =
   (expected: number) =>
   ({ status, isStated }: Ending) =>
@@ -11,14 +11,14 @@ export const ofRoutes = {
   "no-rule": {
     text: "no rule matches the request",
     field: "`hostnames`, `matches` and `parentRefs` of the route",
-    cure: "Ask `gatewright explain` why each route loses.",
+    cure: "Ask `gatewright explain` why no route matches.",
     symptom: "404",
     details: ["route_not_found", "direct_response", "cluster_not_found"],
     when: ({ route, details }) => route === "none" || details === "route_not_found",
     flags: ["NR"],
   },
   misdirected: {
-    text: "the connection was opened for another listener",
+    text: "the connection's SNI belongs to another listener than the request's host",
     field: "`hostname` of the listener",
     cure: "Browsers retry by themselves. Let other clients send the same name as SNI and as `Host`.",
     page: "tls.md",
@@ -37,7 +37,7 @@ export const ofRoutes = {
   "method-override": {
     text: "a header such as `X-HTTP-Method-Override` names a method whose guards cannot check the request",
     field: "`allowedHeaders` of `ExternalAuth`, or the methods in an `rbac` or `jwt` filter",
-    cure: "Send the real method, or let the authorization server judge the header.",
+    cure: "Send the real method, or pass the header to the authorization server.",
     page: "protections.md",
     symptom: "400",
     details: ["direct_response"],
@@ -61,7 +61,7 @@ export const ofRoutes = {
     when: (ending) => isOurs(500)(ending) || (ending.isStated === false && [200, 503].includes(ending.status)),
   },
   "invalid-backend": {
-    text: "the request fell to a backend that is missing or invalid",
+    text: "the request was assigned to a backend that is missing or invalid",
     field: "`backendRefs` of the rule",
     cure: "Correct what the route's condition `ResolvedRefs` names.",
     symptom: "500 for a share of the requests",
@@ -69,7 +69,7 @@ export const ofRoutes = {
     flags: ["NC"],
   },
   "answered-by-rule": {
-    text: "the rule answers by itself",
+    text: "the rule returns a direct response",
     field: "`RequestRedirect` or `directResponse`",
     cure: "If a backend should answer, remove that filter.",
     page: "filters/directResponse.md",

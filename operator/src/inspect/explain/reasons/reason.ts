@@ -25,11 +25,11 @@ export type Reason = {
   readonly symptom: string;
   /** Envoy's details contain one of these. */
   readonly details: readonly string[];
-  /** Tells the reason from later ones with the same details. */
+  /** Distinguishes this reason from later ones with the same details. */
   readonly when?: (ending: Ending) => boolean;
   /** Envoy's response flags. They decide only if the details do not. */
   readonly flags?: readonly string[];
-  /** Set if it can also end a response that has begun. */
+  /** Set if the reason can also cut off a response that has begun. */
   readonly cuts?: true;
 };
 

@@ -52,7 +52,7 @@ export type ChainRun = {
   readonly isSecret: (filter: Any) => boolean;
   /** Whether the route forwards the request. The CORS filter ignores routes that redirect or respond. */
   readonly isForwarded: boolean;
-  /** The flags by which the route tells the listener's filters of their exceptions. */
+  /** The flags by which the route tells the listener's filters that a request matches their exceptions. */
   readonly flags?: JsonObject | undefined;
   /** Selects the route again, which changes `levels` and `isForwarded`. */
   readonly reselect?: () => void;
@@ -83,7 +83,7 @@ const ambiguities = new Map<string, Event>([
   [escapedDotsFilter, { label: "path", text: "has a dot segment beside an escaped slash, which backends may resolve" }],
   [
     methodCaseFilter,
-    { label: "arrival", text: "the method has lower-case letters, which backends may read as capitals" },
+    { label: "arrival", text: "the method has lower-case letters, which backends may treat as upper case" },
   ],
 ]);
 
@@ -110,7 +110,7 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
         run.events.push(ambiguity);
         return response;
       }
-      // A script that only supports another filter has nothing to say.
+      // A script that only supports another filter gets no step in the explanation.
       if (text === undefined) continue;
       run.events.push(
         { label: "filter", text: `${name}: ${text}`, filter, name: instance },

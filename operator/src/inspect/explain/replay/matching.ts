@@ -17,7 +17,7 @@ type Run = {
   readonly flags?: JsonObject | undefined;
 };
 
-/** The action that a matcher selects. A client whose address is not known is taken for one that no exception lists. */
+/** The action that a matcher selects. If the client's address is unknown, we assume that no exception lists it. */
 export const actionOf = (matcher: Matcher | undefined, { request, events }: Run): Any | undefined =>
   selectAction(
     matcher,
@@ -38,7 +38,10 @@ const openException: Event = {
   text: "the next filter is skipped, if its except lists the client's address (see --from)",
 };
 
-/** Runs a filter that decides on an exception, sets a mark, turns the switch of a listener, or selects the route by the marks. */
+/**
+ * Runs one of our marker filters: it evaluates an exception, sets a mark, sets a listener's switch, or selects the
+ * route again based on the marks.
+ */
 export function runMarking(name: string, filter: Any, run: Run): void {
   const { filterState } = run.request;
   const isDecision = holds(RBACSchema, filter);

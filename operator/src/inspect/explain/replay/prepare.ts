@@ -76,7 +76,7 @@ export function prepareRequest(
   if (client === "unreadable") {
     events.push({
       label: "arrival",
-      text: "the request has no address where the trusted proxies must name the client",
+      text: "the request has no client address in the header where the trusted proxies must put it",
     });
     return { status: 403, details: "rbac_access_denied_matched_policy" };
   }
@@ -151,7 +151,7 @@ const mergeSlashes = (path: string): string => (/^\/\/+$/.test(path) ? "//" : pa
 function normalize(path: string): string {
   if (/%[\da-f]?%/i.test(path)) throw new CannotSay("a path with nested percent signs");
   const parts = path
-    // Dot segments lose their parameters, unless the dots are encoded.
+    // Dot segments lose their `;` parameters, unless the dots are percent-encoded.
     .replaceAll(/(?<=\/\.\.?);[^/]*/g, "")
     .replaceAll(/%[0-7][\da-f]/gi, (code) =>
       /[\w.~-]/.test(decodeURIComponent(code)) ? decodeURIComponent(code) : code,

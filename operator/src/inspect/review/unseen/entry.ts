@@ -24,7 +24,7 @@ export function entryFor(written: Written, text: string, name = titleOf(written)
   return { object: titleOf(written), place: lineText ? `${document.file}:${line}` : document.file, text, name };
 }
 
-/** How often and how patiently a tool runs does not change its output. */
+/** A tool's intervals and timeouts do not change its output. */
 export const essenceOf = ({ value, unknownData }: Written): readonly (Fields | undefined)[] => [
   omit(value, "metadata status spec"),
   omit(value["spec"], "interval refreshInterval retryInterval timeout dependsOn"),

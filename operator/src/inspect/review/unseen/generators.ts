@@ -25,7 +25,10 @@ const generators = new Map(
   }),
 );
 
-/** The groups that name our objects, but generate none that lasts. cert-manager's routes serve only its challenges. */
+/**
+ * The API groups whose objects refer to ours, but generate no lasting ones. cert-manager's routes serve only its ACME
+ * challenges.
+ */
 const isPassive = (group: string): boolean => /^[^.]*$|(^|\.)((x-)?k8s|cert-manager)\.io$/.test(group);
 
 const ofRoute = /\b(parentRefs?|gatewayRefs)"?:/;
@@ -65,7 +68,7 @@ function indexInputs(objects: readonly Written[]): (generator: Written) => reado
       .flat()
       .map(fieldsOf)
       .flatMap((ref) => {
-        // Kustomize may still give either of them a namespace.
+        // Kustomize may still give the generator or its source a namespace.
         const wanted = textOf(ref["namespace"]) || namespace;
         const isThere = (each: Written) =>
           wanted === "" || each.namespace === wanted || !fieldOf(each.value["metadata"], "namespace");
@@ -100,7 +103,7 @@ export const unrenderedIn = (version: Version): readonly Gap[] =>
     entryFor(each, "it may generate routes or guards, and its output is not in the input"),
   );
 
-/** The sources that no generator of the input uses. One in the cluster may. */
+/** The sources that no generator in the input uses. A generator in the cluster may use them. */
 function looseSources(version: Version): readonly Written[] {
   const { all, inputsOf } = generatorsIn(version);
   const used = new Set(all.flatMap(inputsOf));
@@ -141,7 +144,8 @@ export function editedGenerators(versions: Pair<Version>): readonly Gap[] {
   const text = "it differs, and may generate routes or guards: compare the rendered manifests";
   const edited = differing(versions, (version) => generatorsIn(version).unrendered, withInputs).map((each): Gap => {
     const { name = "", ...gap } = entryFor(each, text);
-    // Whoever accepted the generator did not know these routes. A cluster's side has no generators to compare.
+    // The user who acknowledged the generator could not know these routes. A version that is read from a cluster has no
+    // generators to compare.
     return versions[0].cluster || deepEqual(routesIn(versions[0], name), routesIn(versions[1], name))
       ? { ...gap, name }
       : { ...gap, text: "the routes in its values differ: compare the rendered manifests" };

@@ -32,7 +32,7 @@ function withoutAccepted(all: readonly Gap[], { accepted }: Version): Unseen {
   return { gaps, notes: noteOn("Not seen, but accepted", namesOf(taken)) };
 }
 
-/** The notes that say how to settle these gaps. `values` and `accept` are the caller's names for those options. */
+/** The notes that say how to resolve these gaps. `values` and `accept` are the caller's names for those options. */
 export function adviceOn(gaps: readonly Gap[], values: string, accept: string): readonly string[] {
   const names = namesOf(gaps);
   return [
@@ -52,11 +52,14 @@ const uncertainOutput = (version: Version): readonly Gap[] => [
   ...filtersWithoutValues(version),
 ];
 
-/** What may open more than the version shows. */
+/** The parts of the input that may expose more than this version shows. */
 export const unseenIn = (version: Version): Unseen =>
   withoutAccepted([...unreadParts(version), ...uncertainOutput(version), ...decidingPlaceholders([version])], version);
 
-/** What an object means to others: a route takes their requests, or hands them its own, whatever its timeouts are. */
+/**
+ * The fields by which an object affects others: a route can take their requests, or leave its own to them. Its timeouts
+ * do not matter for that.
+ */
 function reachOf({ objects }: Version, ref: Ref): unknown {
   const { metadata, spec, ...rest } = fieldsOf(objects.get(nameOf(ref))?.object);
   return [
@@ -68,8 +71,8 @@ function reachOf({ objects }: Version, ref: Ref): unknown {
 }
 
 /**
- * What may change more requests than the versions show: the edits that were not seen, and what was not seen beside an
- * edit that may affect it. `shown` names the routes that have a changed class of requests.
+ * What may change more requests than the comparison shows: edits whose effect is unknown, and unknown objects that an
+ * edit may affect. `shown` names the routes that have a changed class of requests.
  */
 export function unseenBetween(versions: Pair<Version>, changed: readonly Ref[], shown: ReadonlySet<string>): Unseen {
   const [before, after] = versions;

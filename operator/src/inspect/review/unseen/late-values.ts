@@ -24,20 +24,20 @@ const undeciding = new RegExp(
 const ofHost = /\.hostname(s\[\d+\])?$/;
 const ofIdentity = /(^metadata|Refs?(\[\d+\])?)\.(name|namespace)$/;
 
-/** The literal start and end of a name, and all from its first placeholder on. */
+/** The literal prefix and suffix of a name, and the part from its first placeholder on. */
 function partsOf(name: string) {
   const literals = filled(name, () => "\0").split("\0");
   const [start = "", end = ""] = [literals[0], literals.at(-1)];
   return { start, end, rest: name.slice(start.length) };
 }
 
-/** Whether it depends on the values that two names are equal, or that one is a wildcard for the other. */
+/** Whether the placeholders' values decide if two names are equal, or if one is a wildcard for the other. */
 function mayMeet(one: string, other: string): boolean {
   const [left, right] = mapPair([one, other], partsOf);
   if (left.rest === right.rest) return false;
   const isCovered = (wide: string, { end }: typeof left) => wide.startsWith("*") && end.endsWith(wide.slice(1));
   if (isCovered(one, right) || isCovered(other, left)) return false;
-  // Names that start alike, placeholders included, differ in what follows.
+  // If two names have the same prefix, including placeholders, only the rest can tell them apart.
   const [shared = ""] = /^[^/]*\//.exec(one) ?? [];
   if (shared !== "" && other.startsWith(shared)) return mayMeet(one.slice(shared.length), other.slice(shared.length));
   const starts = mapPair([left, right], ({ start }) => (start.startsWith("*") ? "" : start));
@@ -68,14 +68,14 @@ function namesIn(written: Written): readonly Name[] {
   ];
 }
 
-/** The placeholders of names that may turn out to be, or to cover, another name of the input. */
+/** The placeholders in names that may turn out to equal another name of the input, or to be a wildcard for one. */
 function ambiguous(objects: readonly Written[], isComparison: boolean): ReadonlySet<string> {
   const names = [...new Map(objects.flatMap(namesIn).map((name) => [JSON.stringify(name), name])).values()];
   const found = new Set<string>();
   for (const alike of Map.groupBy(names, ({ of }) => of).values())
     for (const { text, isOfRoute } of alike) {
       const open = placeholdersIn(text).filter((name) => !found.has(name));
-      // Routes that share a host take requests from each other, but open none.
+      // Routes that share a host can take requests from each other, but that exposes no more requests.
       const meets = (other: Name) => (isComparison || !isOfRoute || !other.isOfRoute) && mayMeet(text, other.text);
       if (open.length > 0 && alike.some(meets)) for (const name of open) found.add(name);
     }
@@ -122,9 +122,9 @@ export function decidingPlaceholders(versions: readonly Version[]): readonly Gap
       return /selector|target|mtls/i.test(field);
     // A guard may target a single port of a Service.
     if (/\.backendRefs?(\[\d+\])?\.port$/.test(field)) return ofFilters.includes('"sectionName"');
-    // An expression may match nothing with a sample, or take all requests from a rule that has one.
+    // A regex may match nothing with a sample, or take all requests from a rule that has one.
     if (hasExpressions && field.includes(".matches[")) return true;
-    // Whatever requests a rule takes, they have its line, unless a filter tells them apart.
+    // A rule has the same line in the report whichever requests it takes, unless a filter treats them differently.
     const isOfRule = /\.(matches\[|weight$|urlRewrite\.)/.test(field);
     return isComparison || !isOfRule || /"(except|publicPaths|permissions|typedConfig|match)"/.test(ofFilters);
   }
@@ -146,7 +146,7 @@ export function editedPlaceholders(versions: Pair<Version>): readonly Gap[] {
     deepEqual(...mapPair(versions, ({ manifests }) => manifests?.written.get(titleOf(each))?.value["spec"]));
   const ofFields = differing(versions, sampled, (each) => formOf(each)["spec"])
     .filter((each) => readsAlike(each) && usesOf(each).some(({ field }) => field.startsWith("spec")))
-    .map((each) => entryFor(each, "it differs in a late value"));
+    .map((each) => entryFor(each, "it differs in a value that is filled in later"));
   const used = distinct(versions.flatMap(translatedIn).flatMap(({ variables = [] }) => variables));
   const ofVariables = used.flatMap((name) =>
     differing(

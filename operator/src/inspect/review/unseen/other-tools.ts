@@ -15,7 +15,10 @@ import { differing, entryFor, isTranslated, objectsOf, titleOf, type Written } f
 /** The kinds from which operators make a Secret: of Sealed Secrets, External Secrets, Vault, 1Password and cert-manager. */
 const secretMakers = /^((Sealed|External|Vault(Static|Dynamic|PKI))Secret|OnePasswordItem|Certificate)$/;
 
-/** The objects that become a Secret which a side refers to, and which is assumed since the files lack it. */
+/**
+ * The objects from which an operator generates a Secret that a version refers to. The files lack that Secret, so it has
+ * a stand-in.
+ */
 const makersOfSecrets = ({ manifests, assumed }: Version): readonly Written[] =>
   (manifests?.objects ?? []).filter(({ kind, namespace, name, value: { spec } }) => {
     if (!secretMakers.test(kind)) return false;
@@ -84,11 +87,15 @@ export function editsForOtherTools(versions: Pair<Version>, known: readonly Gap[
   ];
   const text = "this file of a chart or kustomization differs: compare the rendered manifests";
   const entries = (objects: readonly Written[], why: string) => objects.map((each) => entryFor(each, why));
-  // A cluster's side has only the kinds that we translate, so it cannot show whether policies differ.
+  // A version that is read from a cluster has only the kinds that we translate, so it cannot show whether other
+  // implementations' policies differ.
   const policies = versions[0].cluster ? [] : differing(versions, foreignPolicies);
   return [
-    ...entries(unknownData(versions), "its data differ, and are encrypted, late or invalid"),
-    ...entries(differing(versions, makersOfSecrets), "it differs, so the Secret that it becomes may differ too"),
+    ...entries(unknownData(versions), "its data differ, and are encrypted, filled in later or invalid"),
+    ...entries(
+      differing(versions, makersOfSecrets),
+      "it differs, so the Secret that is generated from it may differ too",
+    ),
     ...entries(policies, "it differs, and belongs to another implementation"),
     ...files.flatMap((file) =>
       known.some(({ place }) => place?.startsWith(`${file}:`)) ? [] : { place: `${file}:1`, text, name: file },

@@ -1,5 +1,5 @@
 // Renderers also print objects that their tool never applies, never updates, or deletes again. Such a guard protects
-// nothing, or not what it says.
+// nothing, or differs from what its manifest says.
 import { fieldOf, fieldsOf, textOf } from "../../../core/lib/index.ts";
 import type { Pair } from "../../request-classes/index.ts";
 import type { Gap } from "../results.ts";
@@ -36,7 +36,7 @@ function markOf({ value: { metadata } }: Written, marks: Marks): string | undefi
   return undefined;
 }
 
-/** Hooks often bring objects of the core group, and the lack of these opens nothing. */
+/** Hooks often create objects of the core group, whose absence exposes nothing. */
 const oursIn = (version: Version): readonly Written[] =>
   objectsOf(version).filter((each) => each.group !== "" && isTranslated(each));
 

@@ -41,7 +41,10 @@ export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthoriz
       if (node === undefined)
         return mayShare(request.nodeId)
           ? authorization
-          : { kind: "refused", message: "this node needs a certificate of its own, and has the one of all nodes" };
+          : {
+              kind: "refused",
+              message: "this node needs a certificate of its own, but presented the certificate that all nodes share",
+            };
       return now() <= Date.parse(validTo)
         ? { ...authorization, node }
         : { kind: "refused", message: "its certificate has expired" };

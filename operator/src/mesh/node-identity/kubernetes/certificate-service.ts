@@ -32,7 +32,7 @@ export function certificateMethods({ api, identity, namespace, logger }: Certifi
   async function answer(call: Call, message: Buffer): Promise<void> {
     const { address: peer, certificate } = call.peer();
     const refuse: Call["end"] = (code, reason) => {
-      logger.warn({ peer, reason }, "gave a node no certificate");
+      logger.warn({ peer, reason }, "refused a node's request for a certificate");
       call.end(code, reason);
     };
     if (!isProxy(nodesConfiguration, certificate?.subjectaltname))

@@ -57,7 +57,7 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
       if (data === before) data = written;
       term = proxyTermOf(written);
     } catch (error) {
-      logger.warn({ secret, err: messageOf(error) }, "the certificate of the nodes cannot be written; trying again");
+      logger.warn({ secret, err: messageOf(error) }, "the nodes' shared certificate cannot be written; trying again");
       if (!isClosed) cancel = systemClock.after(retryMs, update);
     }
   }

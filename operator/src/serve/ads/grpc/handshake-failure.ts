@@ -8,7 +8,7 @@ export const handshakeCauses = {
   ClientCertificateUntrusted: "its certificate is not from a CA that the operator trusts",
   ClientCertificateMissing: "it has sent no certificate",
   ServerCertificateRejected: "it has rejected the operator's certificate; compare their clocks and CAs",
-  Other: "it does not speak the operator's TLS",
+  Other: "it does not use TLS, or its TLS settings are incompatible with the operator's",
 } as const;
 
 export type HandshakeFailure = {

@@ -81,7 +81,7 @@ export function createLocalDatabases(options: {
       } catch (error) {
         const problem = messageOf(error);
         if (problem !== failure && !signal.aborted)
-          logger.warn({ database: kind, problem }, "the database cannot be brought to Envoy");
+          logger.warn({ database: kind, problem }, "the database cannot be delivered to Envoy");
         failure = problem;
       }
       return { withinMs: waits.has(kind) ? impatientMs : pollMs };

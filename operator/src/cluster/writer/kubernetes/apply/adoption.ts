@@ -1,10 +1,11 @@
-// Takes over the objects of a Gateway that a restore has left without an owner.
+// Adopts the objects of a Gateway that a restore from a backup has left without an owner.
 //
-// Backup tools drop owner references, because the Gateway gets a new uid. Users would learn only in the restore that
-// they should have left these objects out, and creating them again would lose the Service's address. `--cascade=orphan`
-// also leaves such objects, so we first ask whether the Gateway is being deleted. The restoring tool manages every
-// field, which apply would then never remove, so we rewrite `managedFields` once. An ownerless object that seems
-// unneeded stays: its Gateway may not be restored yet, or it may be a user's copy.
+// Backup tools drop owner references, because the Gateway gets a new uid. Asking users to exclude these objects would
+// not work: they would find out only during the restore, and recreating the objects would lose the Service's address.
+// `--cascade=orphan` also leaves ownerless objects, so we first check whether the Gateway is being deleted. The
+// restoring tool becomes the manager of every field, so apply would never remove one; we therefore rewrite
+// `managedFields` once. An ownerless object that seems unneeded stays: its Gateway may not be restored yet, or it may
+// be a user's copy.
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { type DesiredObject, fieldOf, fieldsOf } from "../../../../core/lib/index.ts";
 import { fieldManager, gatewayLabel, isAppliedByUs, managedBy, type OwnObject } from "./object.ts";

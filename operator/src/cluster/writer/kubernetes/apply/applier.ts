@@ -62,7 +62,7 @@ export type ApplierOptions = {
   readonly reservedPorts: ReadonlyMap<number, string>;
   /**
    * Whether a Gateway exists and its class is ours. The objects of such a Gateway are kept even if none are wanted at
-   * the moment, so that a mistake in its parameters does not cost its address.
+   * the moment, so that a mistake in its parameters does not lose its address.
    */
   readonly isOurs: (gateway: string) => boolean;
   /** Called when the addresses or ports of a proxy have changed; undefined if it was removed. */
@@ -122,8 +122,8 @@ export type Applier = {
    */
   readonly compareAll: () => void;
   /**
-   * Call it when any object is deleted. If the object had a name that a Gateway needs for one of its own, that Gateway
-   * is tried again. `key` is `namespace/name`.
+   * Call it when any object is deleted. If the object had a name that a Gateway needs for one of its own objects, that
+   * Gateway is retried. `key` is `namespace/name`.
    */
   readonly noteGone: (kind: string, key: string) => void;
   /** `data` of a Gateway's Secret in the cluster; undefined if there is none. */
@@ -163,7 +163,9 @@ export function createApplier(options: ApplierOptions): Applier {
    * them.
    */
   const sent = new Map<string, Sent>();
-  /** For each foreign object whose name a Gateway needs, that Gateway. Keyed by `refOf` the object. */
+  /**
+   * For each foreign object that occupies a name which a Gateway needs: that Gateway. The key is the object's `refOf`.
+   */
   const hindered = new Map<string, string>();
   const withSecret = new Set<string>();
   const rivals = createRivals(now);
@@ -195,7 +197,7 @@ export function createApplier(options: ApplierOptions): Applier {
     return wants.has(gateway) || observed.ownedBy(gateway).length > 0;
   }
 
-  /** Has the leader look at a Gateway's objects, and forgets a Gateway of which nothing is left. */
+  /** Queues a Gateway's objects for the leader to check, and forgets a Gateway of which nothing is left. */
   function wake(gateway: string): void {
     queue.wake(gateway);
     if (exists(gateway)) return;
@@ -325,7 +327,7 @@ export function createApplier(options: ApplierOptions): Applier {
       hindered.set(ref, gateway);
       return {
         kind: "failed",
-        message: `${ref} exists already, and Gatewright has not created it for this Gateway. Rename it, or the Gateway`,
+        message: `${ref} exists already, and Gatewright has not created it for this Gateway. Rename that object or the Gateway`,
       };
     }
     // An object also loses its owner when a Gateway is deleted with `--cascade=orphan`. It must not be adopted then.

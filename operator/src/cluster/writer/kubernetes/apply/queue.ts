@@ -5,7 +5,10 @@ export type ApplyQueueOptions = {
   readonly maxInFlight: number;
   /** Checked before any work starts. */
   readonly mayRun: () => boolean;
-  /** Whether anything is left of a key's object. While no work may run, other keys are dropped. Default: true. */
+  /**
+   * Whether a key's object still exists in any form. While no work may run, keys for which it does not are dropped.
+   * Default: true.
+   */
   readonly exists?: (key: string) => boolean;
   /** Processes a key. Returns after how many milliseconds to call it again; undefined if only when woken. */
   readonly work: (key: string) => Promise<number | undefined>;

@@ -36,7 +36,7 @@ const actions: ReadonlyMap<string, string> = new Map([
   ["RolloutStuck", "Deploy"],
 ]);
 
-/** The reasons of the events for the end of a fault, where the fault's own reason would mislead. */
+/** The event reasons for the end of a fault, in the cases where the fault's own reason would mislead. */
 const ends: ReadonlyMap<string, string> = new Map([
   ["EnvoysBehind", "EnvoysCurrent"],
   ["RolloutStuck", "RolloutResumed"],

@@ -2,7 +2,7 @@ import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { ContainerStatus, Pod } from "@gatewright/crd-types/core/v1";
 import type { StuckReason } from "../../../../gatewayapi/index.ts";
 
-/** Something that keeps an Envoy from serving. The message stays the same while Kubernetes tries again and again. */
+/** Something that keeps an Envoy from serving. Its message stays the same while Kubernetes retries. */
 export type Obstacle = {
   readonly reason: StuckReason;
   readonly message: string;

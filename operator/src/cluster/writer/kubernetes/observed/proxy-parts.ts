@@ -47,7 +47,10 @@ export type ProxyParts = {
   readonly secret?: Secret;
   /** Problems of pods. */
   readonly troubles: readonly string[];
-  /** Says which Services select none of the ready pods, as after an admission policy has added to their selectors. */
+  /**
+   * Says which Services select none of the ready pods, for example because an admission policy has added to their
+   * selectors.
+   */
   readonly strayServices: readonly string[];
   readonly readyPods: readonly ReadyPod[];
   readonly envoys: ObservedEnvoys;
@@ -90,7 +93,7 @@ const isReady = ({ status }: Pod): boolean =>
 
 /**
  * Keeps track of the objects of each Gateway. `onChange` is called for each Gateway whose objects have changed. Objects
- * of other controllers are ignored. `onAhead` gets each object of which a response has told more than its watch.
+ * of other controllers are ignored. `onAhead` gets each object for which a response was newer than the watch.
  */
 export function createObserved(
   controllerName: string,

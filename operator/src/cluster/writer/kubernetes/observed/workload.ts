@@ -33,7 +33,7 @@ export function ofDaemonSet({ metadata, spec, status }: DaemonSet): Workload {
   const wanted = status?.observedGeneration === undefined ? undefined : status.desiredNumberScheduled;
   // A DaemonSet has no condition for pods that the API server rejects, so we can only see that they are missing.
   const lacksPods = wanted !== undefined && status?.currentNumberScheduled === 0;
-  const why = wanted === 0 ? "no node matches its scheduling" : "it has no pods yet (see its events)";
+  const why = wanted === 0 ? "no node matches its scheduling constraints" : "it has no pods yet (see its events)";
   return {
     kind: "DaemonSet",
     createdAt: metadata.creationTimestamp ?? "",

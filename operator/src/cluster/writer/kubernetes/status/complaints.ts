@@ -59,7 +59,7 @@ export function createComplaints(logger: Logger): Complaints {
           once(scopes.forbidden, key, () =>
             logger.error(
               { kind, key, err: outcome.message },
-              `no right to write statuses of ${kind}: a ClusterRole must allow patch on ${plural}/status and get on ${plural} in ${group}; retrying`,
+              `no permission to write statuses of ${kind}: a ClusterRole must allow patch on ${plural}/status and get on ${plural} in ${group}; retrying`,
             ),
           );
           break;

@@ -72,7 +72,7 @@ export type StatusWriter = {
   readonly update: (changed: Iterable<string>) => void;
   /** Compares everything. Call it when this replica becomes the leader. */
   readonly compareAll: () => void;
-  /** Withdraws our statuses from a namespace. Call it before the round in which its objects leave the store. */
+  /** Removes our statuses from a namespace. Call it before the round in which its objects leave the store. */
   readonly leave: (namespace: string) => void;
   /**
    * Resolves when nothing is running or due. Writes that wait for a watch, for the server or after a revert do not
@@ -335,7 +335,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   async function readAndWrite(target: Target): Promise<void> {
     const track = tracks.ensure(target.key);
     track.reread = false;
-    // If this read fails, the doubt must come back.
+    // If this read fails, the object must be marked for rereading again.
     if (track.ahead !== undefined) advance(target.key, track.ahead.object);
     const outcome = await send(target, { method: "GET", path: pathOf(target) });
     if (outcome.kind !== "done") return fail(target, statuses.get(target.key), outcome);

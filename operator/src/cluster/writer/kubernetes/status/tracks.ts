@@ -18,7 +18,7 @@ export type Track = {
   failed?: unknown;
   /** The hash (`effectOf`) of a patch whose fields the server drops, so that sending it is useless. */
   ineffective?: string | undefined;
-  /** Set once we have logged that the entries of others leave no room for ours. */
+  /** Set once we have logged that other controllers' entries leave no room for ours. */
   crowded?: boolean;
   /** Cancels the scheduled action. */
   wait?: (() => void) | undefined;

@@ -49,7 +49,7 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   ),
   leftOut(
     `${workload}.{container.volumeMounts.*,pod.volumes.*,initContainers.*} ${kubernetes}.envoyServiceAccount.*`,
-    "it gives the pods rights, so set the like in proxy of the class's MeshConfig",
+    "this gives the pods privileges, so set the equivalent in proxy of the class's MeshConfig",
   ),
   leftOut(
     `${workload}.container.env.*`,
@@ -57,14 +57,14 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   ),
   leftOut(
     `${kubernetes}.useListenerPortAsContainerPort`,
-    "Envoy always binds the port of the listener; for the ports of nodes, set proxy.network",
+    "Envoy always binds the port of the listener; to use host ports, set proxy.network",
   ),
   setting(`${kubernetes}.envoyHpa.{minReplicas,maxReplicas,behavior.*}`, "proxy.autoscaling."),
   setting(
     `${kubernetes}.envoyHpa.metrics.*`,
     "proxy.autoscaling",
     utilization,
-    "only the utilization of CPU and memory counts",
+    "only CPU and memory utilization targets are imported",
   ),
   setting(`${kubernetes}.envoyPDB.maxUnavailable`, "proxy.disruption."),
   differs(`${kubernetes}.envoyPDB.minAvailable`, "one Envoy may be unavailable at a time"),
@@ -76,10 +76,13 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
     `${service}.{type,allocateLoadBalancerNodePorts,externalTrafficPolicy,loadBalancerClass,{annotations,labels,loadBalancerSourceRanges}.*}`,
     "proxy.service.",
   ),
-  leftOut(`${service}.loadBalancerIP`, "the old load balancer has this address; name one in the Gateway's addresses"),
+  leftOut(
+    `${service}.loadBalancerIP`,
+    "the old load balancer has this address; set another one in the Gateway's addresses",
+  ),
   refused(
     `${service}.patch.*`,
-    "the patch may keep the load balancer private: set the like in proxy.service, or in proxy.patches of the class's MeshConfig",
+    "the patch may keep the load balancer private: set the equivalent in proxy.service, or in proxy.patches of the class's MeshConfig",
   ),
   setting(
     "ipFamily",
@@ -95,12 +98,12 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
     "logging.level.*",
     "proxy.logLevel",
     (level) => level.at("default").text,
-    "all components have the default level",
+    "all of Envoy's components log at the default level",
   ),
   setting("shutdown.drainTimeout", "proxy.drainSeconds", ({ text = "" }) =>
     Math.ceil((parseDurationMs(text) ?? 0) / 1000),
   ),
-  differs("shutdown.{minDrainDuration,healthCheckFailureDelay}", "proxy.drainSeconds is the only time of a shutdown"),
+  differs("shutdown.{minDrainDuration,healthCheckFailureDelay}", "proxy.drainSeconds is the only shutdown timeout"),
   same("telemetry.accessLog.disable", "no access log"),
   differs(
     "telemetry.accessLog.settings.*",
@@ -124,7 +127,7 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   leftOut("telemetry.metrics.sinks.*", "Envoys push no metrics: let the collector scrape them"),
   differs(
     "telemetry.metrics.{prometheus,matches,clusterStatName,enableVirtualHostStats,enablePerEndpointStats,enableRequestResponseSizesStats,enableGRPCStats}.*",
-    "Envoys serve metrics for Prometheus, with other names of clusters",
+    "Envoys serve metrics for Prometheus, with different cluster names",
   ),
   differs("telemetry.{healthCheckLog,requestID}.*", "Gatewright's default applies"),
   same(`backendTLS.clientCertificateRef.${reference}`, "tls.backend of the Gateway"),
@@ -135,7 +138,7 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
     "preserveRouteOrder",
     "rules have the Gateway API's precedence, so a request may reach a rule with other guards",
   ),
-  refused("filterOrder.*", "the filters keep their order, so a guard may see other headers"),
+  refused("filterOrder.*", "the filters keep their default order, so a guard may see different headers"),
   leftOut("bootstrap.* extraArgs.*", "Gatewright writes Envoy's bootstrap and arguments itself"),
   leftOut("mergeGateways", "each Gateway has its own Envoys and address; ListenerSets can share a Gateway"),
   differs(
@@ -165,7 +168,7 @@ export const httpRouteFilter = createCatalog(/^/, [
     `credentialInjection.{header,overwrite,credential.valueRef.${reference}}`,
     "header_mutation; write each % in the Secret as %%, or use backendCredential",
   ),
-  refused("matches.*", "a rule cannot match cookies: match the header Cookie by a regular expression"),
+  refused("matches.*", "a rule cannot match cookies: match the Cookie header with a regex"),
   refused("grpcJSONTranscoder.*", "write the opaque form of grpc_json_transcoder"),
   leftOut("requestMirror.*", "the mirror gets the host of the request"),
   leftOut("backendPriority", "name the standby in failover of a ServicePolicy"),
@@ -179,7 +182,7 @@ export const backend = createCatalog(/^/, [
   same("appProtocols[]", "appProtocol of the Service's port"),
   refused("type=DynamicResolver", "Gatewright does not forward to the host that a client names"),
   refused("endpoints[].unix.*", "Envoy does not connect to Unix sockets"),
-  differs("endpoints[].{hostname,zone}", "all endpoints are alike"),
+  differs("endpoints[].{hostname,zone}", "all endpoints are treated equally"),
   leftOut("fallback", "its backendRefs get the weight 0: name its Service in failover of a ServicePolicy"),
   same(
     "tls.{sni,autoSNIFromEndpointHostname,wellKnownCACertificates,caCertificateRefs[].{group,kind,name}}",

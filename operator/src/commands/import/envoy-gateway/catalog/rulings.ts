@@ -9,12 +9,21 @@ export type Ruling = {
    * The first row that fits a field applies.
    */
   readonly fields: string;
-  /** `refused` closes the targets of a guard, and leaves another feature out. `left out` concerns only the field. */
+  /**
+   * With `refused`, the targets of a guard fail closed, and any other feature is left out as a whole. `left out`
+   * affects only this field.
+   */
   readonly verdict: "same" | "differs" | "no effect" | "left out" | "refused";
   readonly message: string;
-  /** For a field that differs: whether that can refuse, admit or reroute a request, so that the user must agree. */
+  /**
+   * For a field that behaves differently: whether the difference can refuse, admit or reroute a request, so that the
+   * user must confirm it.
+   */
   readonly isRisky?: (field: Field) => boolean;
-  /** For a plain setting: its path in the spec that it becomes. A final dot stands for the field's own name. */
+  /**
+   * For a plain setting: the path that it gets in the converted spec. After a trailing dot, the field's own name is
+   * appended.
+   */
   readonly to?: string;
   readonly convert?: (field: Field) => unknown;
 };
@@ -29,7 +38,7 @@ export const noEffect = row("no effect");
 export const leftOut = row("left out");
 export const refused = row("refused");
 
-/** Makes a difference a question, for all values or for those that `isRisky` chooses. */
+/** Turns a difference into a question for the user: for all values, or only for those that `isRisky` selects. */
 export const asking = (ruling: Ruling, isRisky: Ruling["isRisky"] = () => true): Ruling => ({ ...ruling, isRisky });
 
 /** A row for plain settings, which become fields of a MeshConfig or a ServicePolicy. */
@@ -59,9 +68,9 @@ export const targetRulings: readonly Ruling[] = [
 
 export type Catalog = {
   readonly rulings: readonly Ruling[];
-  /** Matches the features that are guards. */
+  /** Matches the names of the features that are guards. */
   readonly guards: RegExp;
-  /** Each field that is set, with its ruling. A field that the catalog lacks has none. */
+  /** Each field that is set, with its ruling. The ruling is undefined if the catalog lacks the field. */
   readonly judge: (field: Field) => readonly { readonly field: Field; readonly ruling?: Ruling }[];
 };
 
@@ -81,7 +90,7 @@ export function createCatalog(guards: RegExp, rulings: readonly Ruling[]): Catal
     }),
   );
   const byTopic = Map.groupBy(entries, ({ topic }) => topic);
-  // Each has the character that follows it: `a.` is an object, and `a[` is a list.
+  // Each path includes the character that follows it: `a.` is an object, and `a[` is a list.
   const parents = new Set(
     entries.flatMap(({ topic }) => [...topic.matchAll(/[.[]/g)].map(({ index }) => topic.slice(0, index + 1))),
   );

@@ -15,7 +15,7 @@ export const reference = "{group,kind,name,namespace}";
 /** The rows for the fields below `parent` that name a server. */
 export const serverRulings = (parent: string): readonly Ruling[] => [
   same(`${parent}.{backendRef,backendRefs[]}.{group,kind,name,namespace,port}`, "backendRef"),
-  noEffect(`${parent}.backendRefs[].{weight,fallback}`, "a filter has one server"),
+  noEffect(`${parent}.backendRefs[].{weight,fallback}`, "a filter can call only one server"),
   leftOut(`${parent}.backendSettings.*`, "give the server's Service a ServicePolicy"),
 ];
 
@@ -45,12 +45,12 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
   leftOut("jwt.failOpen", "requests without a valid token get 401; with optional, those without any token pass"),
   refused(
     `${provider}.recomputeRoute extAuth.recomputeRoute`,
-    "a request keeps its rule; only a login that targets a Gateway runs before the rule is chosen",
+    "the route is not selected again; only an authentication filter that targets a Gateway runs before route selection",
   ),
 
   differs(
     "oidc.provider.issuer",
-    "oidc; users log in again once, and only browsers get 302, others 401. Set-Cookie has other names and comes with Cache-Control, and backends get no Cookie of the login",
+    "oidc; users must log in once more. Only browsers get 302; other clients get 401. Set-Cookie has different names and comes with Cache-Control, and the login's cookies are removed from the Cookie header for backends",
   ),
   same("oidc.provider.{authorizationEndpoint,tokenEndpoint,endSessionEndpoint}", "oidc"),
   ...serverRulings("oidc.provider"),
@@ -65,7 +65,10 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
   leftOut("oidc.{cookieNames.*,disableTokenEncryption}", "backends get no cookies of the login; use forwardIDToken"),
   leftOut("oidc.resources[]", "put the parameter into the query of authorizationEndpoint"),
   leftOut("oidc.postLogoutRedirect.*", "after a logout, the browser goes to / of the host"),
-  differs("oidc.denyRedirect.*", "all requests get 401 but those of a browser that opens a page"),
+  differs(
+    "oidc.denyRedirect.*",
+    "only a browser that opens a page is redirected; all other unauthenticated requests get 401",
+  ),
   differs(
     "oidc.{cookieConfig.*,defaultTokenTTL,defaultRefreshTokenTTL,csrfTokenTTL,codeVerifierTTL}",
     "the cookies have Gatewright's attributes and lifetimes",
@@ -79,7 +82,10 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
     "extAuth.contextExtensions.*",
     "an HTTP server never gets it; a gRPC server can get it only as metadata of the call, if you agree",
   ),
-  refused("extAuth.includeRouteMetadata", "the server does not get it, and may decide by it"),
+  refused(
+    "extAuth.includeRouteMetadata",
+    "the auth server does not get this value, although its decision may depend on it",
+  ),
 
   same(`authorization.defaultAction=Allow|Deny ${rule}.{name,action=Allow|Deny}`, "rbac"),
   same(`${rule}.operation.{methods[],path.{type=Exact|PathPrefix|RegularExpression,value,invert}}`, "rbac"),
@@ -99,7 +105,7 @@ export const envoyExtensionPolicy = createCatalog(/^/, [
   asking(
     differs(
       "lua[].{inline,valueRef.name}",
-      "lua; the script is copied, runs in a sandbox after all guards, and answers 500 if it raises an error",
+      "lua; the script is copied, runs in a sandbox after all guards, and returns 500 if it raises an error",
     ),
   ),
   ...serverRulings("extProc[]"),
