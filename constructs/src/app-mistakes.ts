@@ -82,8 +82,8 @@ function targetsElsewhere(object: ApiObject, { defaultNamespace }: ClusterSettin
 }
 
 /**
- * Finds a GatewayClass that no Gateway of the app uses. If its name is generated, a Gateway outside of the app is
- * unlikely to use it either.
+ * Finds a GatewayClass with a generated name that no Gateway of the app uses. A Gateway outside of the app is unlikely
+ * to use such a name.
  */
 function unusedClass(own: ApiObject, objects: readonly ApiObject[]): readonly ConstructProblem[] {
   if (own.kind !== "GatewayClass" || !hasGeneratedName(own)) return [];

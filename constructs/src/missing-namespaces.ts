@@ -22,8 +22,7 @@ export function withoutNamespaceErrors(
   }: { readonly own: readonly Rendered[]; readonly all: readonly Rendered[]; readonly rootNamespace: string },
   checkIn: (namespace: string) => readonly Finding[],
 ): readonly Finding[] {
-  // The reasons of conditions are in CamelCase. All other rules look at a single object, so the namespace cannot matter
-  // to them.
+  // The reasons of conditions are in CamelCase. The other rules judge each object in isolation.
   const firm = new Set(
     findings.filter(({ severity, rule }) => severity === "error" && /^[A-Z]/.test(rule)).map(placeOf),
   );

@@ -116,7 +116,7 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
       const byJob = new Map<string, Slot>();
       for (const slot of slots.values()) if (!byJob.has(slot.job)) byJob.set(slot.job, slot);
       store.want(byJob, createJob);
-      // An edit asks for another attempt: the author may have corrected the image, its label or its signature.
+      // An edit triggers another attempt: the author may have corrected the image, its label or its signature.
       for (const [key, { job, wanted }] of slots) {
         const old = before.get(key);
         const isEdited = old?.job === job && old.wanted.edition !== wanted.edition;

@@ -11,7 +11,9 @@ export type Progress =
       readonly kind: "failed";
       readonly reason: ModuleFailureReason;
       readonly message: string;
-      /** The last build from this URL with an accepted signature, if a later one is refused for its signature. */
+      /**
+       * The last build from this URL with an accepted signature, if a later build is refused because of its signature.
+       */
       readonly earlier?: ObtainedModule;
     };
 

@@ -20,7 +20,7 @@ export type Obtaining = {
   readonly throttle: (download: () => Promise<CachedModule>) => Promise<CachedModule>;
   /** Another replica's cache, which is asked before the source. */
   readonly peer: PeerCache | undefined;
-  /** Set if a cached module with the requested hash will do, whatever the source has by now. */
+  /** Set if a cached module with the requested hash is enough, whatever the source has now. */
   readonly isFallback?: boolean;
   /** Called before the source is asked. `earlier` is a usable download from the cache. */
   readonly onFetch: (earlier: ObtainedModule | undefined) => void;

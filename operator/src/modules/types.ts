@@ -80,8 +80,8 @@ export type WantedModule = {
   /** Set for an earlier build that stands in for the wanted one, which may have overwritten its file. */
   readonly isFallback?: boolean;
   /**
-   * The processors on which this revision of a dynamic module has had its trial, with the result. The build for any
-   * other processor must wait for a trial. Undefined if no build needs one.
+   * The CPU architectures on which this revision of a dynamic module has had its trial, with the result. The build for
+   * any other architecture must wait for a trial. Undefined if no build needs one.
    */
   readonly processors?: Readonly<Record<string, { readonly failure?: ModuleFailure }>>;
   /** The clusters that the code may call. */
@@ -115,7 +115,7 @@ export type ModulePolicy = {
   readonly maxBytes: number;
   /** `major.minor` of the Envoy that will load it, until the proxies report their versions. */
   readonly envoyVersion: string;
-  /** The processor of Envoys that do not tell theirs, as OCI names it. Default: that of this machine. */
+  /** The CPU architecture of Envoys that do not report theirs, as OCI names it. Default: that of this machine. */
   readonly architecture?: string;
   readonly fetch?: FetchPolicy;
   /** The signatures that modules need. If undefined, they need none. */
@@ -155,16 +155,16 @@ export type ModuleFailure = {
   readonly isLeftOut?: boolean;
 };
 
-/** Whether the connected Envoys of one configuration, version and processor can load a module. */
+/** Whether the connected Envoys of one configuration, version and CPU architecture can load a module. */
 export type ProxyCompatibility = {
   readonly proxy: string;
   readonly envoyVersion: string;
-  /** Set if their processor is not that of the policy. */
+  /** Set if their architecture differs from the policy's. */
   readonly architecture?: string;
   readonly failure?: ModuleFailure;
 };
 
-/** A module is ready as soon as Envoys of one version and processor can load it. */
+/** A module is ready as soon as Envoys of one version and architecture can load it. */
 export type ModuleState = ModuleProgress & {
   readonly proxies?: readonly ProxyCompatibility[];
   readonly withheld?: readonly WithheldOverride[];
@@ -247,7 +247,7 @@ export const failureReasons = [
   "SignatureInvalid",
   // Built for another or an unknown version of Envoy.
   "IncompatibleVersion",
-  // No build for the proxy's processor.
+  // No build for the proxy's CPU architecture.
   "IncompatiblePlatform",
   // Envoy's image lacks a library that the module links, or has an older version.
   "MissingLibrary",

@@ -6,7 +6,7 @@ import type { ModuleFailure, ModuleValues, WantedModule } from "./types.ts";
 type Filled = { readonly fields: readonly string[]; readonly version: string };
 type Settings = { readonly config?: string; readonly filled?: Filled };
 
-/** Few settings have such fields, and each event of a module asks for them. */
+/** Parses only the settings that have such fields. Few do, and this runs at each event of a module. */
 const read = (settings: string): Settings => (settings.includes('"filled":') ? JSON.parse(settings) : {});
 
 /** What settings store in place of the values. */
@@ -58,7 +58,7 @@ export function filledSettings({ settings = "{}", values }: Pick<WantedModule, "
 
 const unquoted = "the error is not shown, since it may quote a Secret of valuesFrom; run gatewright module test";
 
-/** Leaves out what the code has said, which may have a secret in any encoding. */
+/** Removes the module's own output from a failure, since it may contain a secret in any encoding. */
 export const withoutSecrets = (failure: ModuleFailure, { values }: WantedModule): ModuleFailure =>
   values?.hasSecrets && ["Rejected", "Crashed", "CrashedInTraffic"].includes(failure.reason)
     ? { ...failure, message: failure.message.replace(/: .*/s, `: ${unquoted}`) }

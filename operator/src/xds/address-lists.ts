@@ -1,15 +1,15 @@
-// Envoy's RBAC filter for TCP waits for the client's first byte, by when a backend that speaks first has answered. So
-// the choice of the filter chain decides instead: gatewayapi/filters/address-lists.ts
+// Envoy's RBAC filter for TCP waits for the client's first byte, by which time a backend that speaks first has already
+// sent data. So the choice of the filter chain enforces address lists instead: gatewayapi/filters/address-lists.ts
 import { hash } from "node:crypto";
 import { type AddressList, type AddressRange, withMappedRanges } from "../core/ir/index.ts";
 import { parseIpRange, remembering } from "../core/lib/index.ts";
 import { allOf, anyOf, clientIsIn, not, type Predicate } from "./filters/index.ts";
 
-/** Ranges that cover all addresses together. The narrowest range that has an address decides about it. */
+/** Ranges that together cover all addresses. The narrowest range that contains an address decides about it. */
 export type Verdicts = {
   readonly admitted: readonly AddressRange[];
   readonly refused: readonly AddressRange[];
-  /** Differs if any client's verdict does. */
+  /** A version that changes whenever the verdict for any client does. */
   readonly version: string;
 };
 
@@ -28,8 +28,8 @@ function containment(ranges: readonly AddressRange[]): (bits: string) => boolean
 const everybody = ["0.0.0.0", "::"].map((address) => ({ address, prefixLength: 0 }));
 
 /**
- * Combines lists, once for all hosts of a TLS listener. Two ranges are either apart or nested, so all addresses with the
- * same narrowest range fare alike.
+ * Combines lists, once for all hosts of a TLS listener. Two ranges are either disjoint or nested, so all addresses with
+ * the same narrowest range get the same verdict.
  */
 export const verdictsOf = remembering((lists: readonly AddressList[]): Verdicts => {
   const stated = lists.map(({ action, ranges, except }) => ({

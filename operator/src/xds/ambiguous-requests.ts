@@ -1,8 +1,8 @@
 // Some settings of a Gateway admit requests that a backend may read differently than the guards do. These filters
 // refuse such requests. Only Gateways with such a setting get them, since they cost CPU.
 //
-// A guarded host refuses methods in lower case as a whole. Teaching each filter to ignore case would not reach scripts,
-// servers and regular expressions.
+// A guarded host refuses all methods with lower-case letters. Making each filter case-insensitive instead would not
+// cover scripts, external servers and regexes.
 import type { ClientSettings, KeptSlashes } from "../core/ir/index.ts";
 import { buildRespond, escapedSlash, headerByRegex } from "../filters/index.ts";
 

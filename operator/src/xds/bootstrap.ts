@@ -1,7 +1,7 @@
-// Envoy's watchdogs end a hung Envoy, and no liveness probe does: a probe reaches only one worker, and a kill by the
-// kubelet is no crash, so the module that hangs would not be withdrawn. Process 1 ignores SIGABRT, so the pod shares
-// its process namespace to report the true signal. A pod with a sidecar does not, since Envoy could read the sidecar's
-// files; it reports SIGSEGV.
+// Envoy's watchdogs end a hung Envoy. We use no liveness probe for that: a probe reaches only one worker, and a kill by
+// the kubelet does not count as a crash, so the module that hangs would not be withdrawn. Process 1 ignores SIGABRT, so
+// the pod shares its process namespace, to report the true signal. A pod with a sidecar does not, since Envoy could
+// read the sidecar's files; it reports SIGSEGV.
 import { isIP } from "node:net";
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
@@ -176,7 +176,7 @@ export const processSettings: BootstrapInit = {
         layerSpecifier: {
           case: "staticLayer",
           value: {
-            // Envoy's default is 100. Translation rejects expressions above our limit.
+            // Envoy's default is 100. Translation rejects regexes above our limit.
             "re2.max_program_size.error_level": maxRegexProgramSize,
             "re2.max_program_size.warn_level": maxRegexProgramSize,
             // Envoy's limit is 32 MiB unless this is set, and modules in Go are larger.

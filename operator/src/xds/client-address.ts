@@ -1,17 +1,17 @@
-// Envoy reads only bare addresses in `X-Forwarded-For`, and takes the proxy for the client if it meets anything else.
+// Envoy reads only bare addresses in `X-Forwarded-For`. If it finds anything else, it treats the proxy as the client.
 //
-// So early header mutations reduce each entry to its address; a filter would run after Envoy has chosen the client. If
-// an entry is still unreadable, such as `unknown`, the request gets 403. With a placeholder address, no list that
-// denies addresses would stop it.
+// So early header mutations reduce each entry to its address; a filter would run only after Envoy has chosen the
+// client. If an entry is still unreadable, such as `unknown`, the request gets 403. With a placeholder address instead,
+// no deny list would stop it.
 //
-// We mend such gaps of Envoy because users seldom own the clients and proxies, but only where the feature is in use, so
-// that other requests pay nothing. clients.test.ts, cases-credentials.test.ts and cases-streams.test.ts in test/e2e
-// have each case; a remedy can go once its test passes without it.
+// We work around such gaps in Envoy because users seldom control the clients and proxies, but only where the feature is
+// in use, so that other requests pay nothing. clients.test.ts, cases-credentials.test.ts and cases-streams.test.ts in
+// test/e2e have each case; a workaround can go once its test passes without it.
 //
 // A trusted proxy's own header, such as `CF-Connecting-IP`, is copied into `X-Forwarded-For`, so that filters, logs and
 // backends agree. Envoy's extension for such headers reads neither lists nor ports, and leaves a client's own
-// `X-Forwarded-For` for the backend to believe.
-// Backends thus do not see the proxies that a request has passed before the trusted one.
+// `X-Forwarded-For` for the backend to trust. As a result, backends do not see the proxies that a request has passed
+// before the trusted one.
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { ActionSchema, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
@@ -46,10 +46,16 @@ export const bareAddress = writeHeader(header, bareValue, Append.OVERWRITE_IF_EX
 /** Matches the last value of a list, as its only group. */
 export const lastOfList = String.raw`([^, \t]+)[, \t]*$`;
 
-/** Like `lastOfList`, for values that always end in a port. CloudFront writes even IPv6 so, and without brackets. */
+/**
+ * Like `lastOfList`, for values that always end in a port. CloudFront writes even IPv6 addresses that way, without
+ * brackets.
+ */
 export const lastBeforePort = String.raw`([^, \t]+?)(?::\d+)?[, \t]*$`;
 
-/** The value of `X-Forwarded-For` if a required header is missing. It is no address, so `refuseUnreadable` refuses the request. */
+/**
+ * The value of `X-Forwarded-For` if a required header is missing. It is not an address, so `refuseUnreadable` refuses
+ * the request.
+ */
 export const missingAddress = "missing";
 
 /**

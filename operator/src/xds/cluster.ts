@@ -99,9 +99,9 @@ export function withSettings(encoded: Encoded, cluster: Cluster, settings: Backe
 }
 
 /**
- * A copy of a cluster for a Gateway's TCP connections. If a pod vanishes without closing them, Linux repeats a write for
- * a quarter of an hour, and Envoy has no setting that closes the connections of a removed endpoint. The limit is no
- * default, because Linux also counts the time in which a live backend reads nothing.
+ * A copy of a cluster for a Gateway's TCP connections. If a pod vanishes without closing them, Linux repeats a write
+ * for a quarter of an hour, and Envoy has no setting that closes the connections of a removed endpoint. The limit is
+ * not on by default, because Linux also counts the time in which a live backend reads nothing.
  */
 export function withWriteTimeout(encoded: Encoded, { protocol, traffic: { writeTimeoutMs } = {} }: Cluster): Encoded {
   // Only Linux has this option, and in standalone mode Envoy runs on the same system as we do.
@@ -147,7 +147,7 @@ function sharedPart(cluster: Cluster): Uint8Array {
 const keeping = [HealthStatus.UNKNOWN, HealthStatus.HEALTHY, HealthStatus.DEGRADED, HealthStatus.DRAINING];
 
 const lbConfigOf = ({ keepsSessions, hasSessions, label, priorities }: Cluster) => ({
-  // Turns off panic mode. If no endpoint is healthy, Envoy answers 503 instead of trying those that are known to be
+  // Turns off panic mode. If no endpoint is healthy, Envoy returns 503 instead of trying those that are known to be
   // down.
   healthyPanicThreshold: { value: 0 },
   ...((keepsSessions ?? hasSessions) && { overrideHostStatus: { statuses: [...keeping] } }),
@@ -235,8 +235,8 @@ const perClientIdleTimeoutMs = 30_000;
 const defaultHttp2 = {
   // Envoy's default lets each stream of a slow client buffer megabytes.
   initialStreamWindowSize: 512 * 1024,
-  // The window is large because clients share the connection, and each one that stops reading blocks a stream's worth
-  // of it.
+  // The connection window is large because clients share the connection, and each client that stops reading blocks one
+  // stream window of it.
   initialConnectionWindowSize: 64 * 1024 * 1024,
   // The limit is raised, because a header beyond it closes the connection, which also carries the requests of other
   // clients.

@@ -1,5 +1,5 @@
-// A dry run is a resource that Envoy builds completely and then rejects, because its last part is wrong on purpose. The
-// error tells whether Envoy got that far, and Envoy goes on serving what it had: docs/adr/0004-quarantine.md
+// A dry run is a resource that Envoy builds completely and then rejects, because its last part is deliberately invalid.
+// The error tells whether Envoy got that far, and Envoy keeps serving what it had: docs/adr/0004-quarantine.md
 import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Origin, RouteTable, TrafficExtension, VirtualHost } from "../core/ir/index.ts";
@@ -10,7 +10,7 @@ import { buildRouteTable, buildVirtualHost } from "./route/index.ts";
 import { buildExtensionGroup, type ExtensionGroup } from "./traffic-extension/index.ts";
 
 export type DryRun = {
-  /** A hostname that no request has. Envoy's error has it if the rest of the resource is valid. */
+  /** A hostname that no request has. Envoy's error contains it if the rest of the resource is valid. */
   readonly mark: string;
   /** Selects the objects whose parts the resource lacks. */
   readonly isLeftOut: (origin: Origin) => boolean;
@@ -23,7 +23,7 @@ const strippedHost = (host: VirtualHost, hostname: string, table: RouteTable, { 
   buildVirtualHost({ ...without(host, isLeftOut), host: hostname }, table.name, table.routeAttributes).encoded?.body ??
   new Uint8Array();
 
-/** Envoy builds a host's routes and filters before it looks at the hostnames, and rejects one that stands twice. */
+/** Envoy builds a host's routes and filters before it looks at the hostnames, and rejects a duplicate hostname. */
 export function buildDryHost(name: string, host: VirtualHost, table: RouteTable, run: DryRun): Encoded {
   const parts = [strippedHost(host, run.mark, table, run), encodeHost({ name, domains: [run.mark] })];
   return encodedBody(typeUrl(VirtualHostSchema), Buffer.concat(parts));
@@ -70,7 +70,7 @@ export function buildDryStage(name: string, group: ExtensionGroup, { mark, isLef
   return buildExtensionGroup(name, { ...group, extensions });
 }
 
-/** Copies a part of the IR without the routes, filters and overrides that are left out, in whichever list they stand. */
+/** Copies a part of the IR without the routes, filters and overrides that are left out, whichever list they are in. */
 function without<T>(part: T, isLeftOut: DryRun["isLeftOut"]): T;
 function without(part: unknown, isLeftOut: DryRun["isLeftOut"]): unknown {
   if (Array.isArray(part))

@@ -13,7 +13,7 @@ import { labelMetadata } from "./upstream-filters/index.ts";
 import { contentVersion } from "./version.ts";
 import type { Init } from "../core/proto/index.ts";
 
-/** The settings of a cluster that Envoy wants with its endpoints. */
+/** The settings of a cluster that Envoy expects in its endpoints resource. */
 type Settings = Partial<Pick<Cluster, "label" | "traffic" | "protocol" | "priorities">>;
 
 /** The endpoints of a cluster. Omits invalid IP addresses, for which Envoy would reject the whole cluster. */

@@ -1,8 +1,8 @@
-// The page that a browser gets for the errors that Envoy answers itself.
+// The page that a browser gets for the errors that Envoy returns itself.
 //
-// It is a mapper of local replies, so only those pay for it, and filters such as `errorPages` can still replace it. It
-// depends on the status alone: the reason would tell strangers about the cluster. It is a part of the filter chain, so
-// any edit of this file drains the connections of each Gateway that has the page.
+// It is a local reply mapper, so only local replies pay for it, and filters such as `errorPages` can still replace it.
+// It depends only on the status: the reason would tell unauthenticated clients about the cluster. It is part of the
+// filter chain, so any edit of this file's output drains the connections of each Gateway that has the page.
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { LocalReplyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { Init } from "../core/proto/index.ts";
@@ -27,10 +27,16 @@ const words = [
   html(["The site is unavailable", "The problem is on our side. Try again later."]),
 ].join(" : ");
 
-/** A client may choose its ID, and Envoy cannot escape HTML. So the page leaves out an ID that could be markup or a message. */
+/**
+ * A client may choose its request ID, and Envoy cannot escape HTML. So the page omits an ID that could be markup or a
+ * message.
+ */
 const requestId = `'x-request-id' in request.headers && size(request.id) <= 128 && request.id.matches('^[-A-Za-z0-9_.:=+/|]+$') ? request.id : 'not shown'`;
 
-/** The policy is no header, since that would stay on a page that replaces this one. */
+/**
+ * The Content Security Policy is in the page and not in a header, since a header would also apply to a page that
+ * replaces this one.
+ */
 const page = [
   '<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">',
   `<meta http-equiv="content-security-policy" content="default-src 'none'; style-src 'unsafe-inline'">`,
@@ -40,8 +46,8 @@ const page = [
 ].join("");
 
 /**
- * Parts of the details of the replies whose bodies Envoy words itself. Scripts, modules and servers word their own, and
- * choose any details. Each pattern is short, since Envoy limits its size.
+ * Parts of the response code details of the replies whose bodies Envoy writes itself. Scripts, modules and servers
+ * write their own bodies, and choose any details. Each pattern is short, since Envoy limits its size.
  */
 const ownDetails = [
   "^(direct_response|route_not_found|cluster_not_found|no_healthy_|upstream_|overload)",
@@ -50,12 +56,15 @@ const ownDetails = [
   "^(ext_authz_error|ext_proc_error|rate_limiter_|cdn_loop_|request_payload_)",
 ];
 
-/** A script has answered without a body, as `forwardAuth` does while its server is down. */
+/** A script has responded without a body, as `forwardAuth` does while its server is down. */
 const isEmpty = `response.code_details == 'lua_response' && (!('content-length' in response.headers) || response.headers['content-length'] == '0')`;
 
 const isOwn = [...ownDetails.map((pattern) => `response.code_details.matches('${pattern}')`), isEmpty].join(" || ");
 
-/** A client that refuses HTML, calls gRPC, or sends the default of older Java, although its `Accept` has `text/html`. */
+/**
+ * A client that is not a browser although its `Accept` has `text/html`: it refuses HTML, calls gRPC, or sends the
+ * default `Accept` of older Java.
+ */
 const isProgram = [
   "request.headers['accept'].matches('text/html[^,]*; *[qQ]=0[.0]* *(,|;|$)')",
   "request.headers['accept'].contains(', *; q=.2')",

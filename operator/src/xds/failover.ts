@@ -1,15 +1,16 @@
-// Builds the failover of requests. Envoy's composite cluster sends attempt N to entry N of its list, or to the next
-// entry that has a healthy endpoint. Connections and sessions use priorities instead.
+// Builds failover for requests. Envoy's composite cluster sends attempt N to entry N of its list, or to the next entry
+// that has a healthy endpoint. Connections and sessions use priorities instead.
 //
-// Edits of routes do not rebuild clusters, so their health survives. Each member is listed three times in a row, so
-// that one refusing endpoint causes no failover. With a rule's own `retry`, members take turns, or few retries would
-// never leave the primary. Envoy cannot hold an upload back, so attempts have no pause and a larger buffer. Members get
-// a check that only connects: outlier detection counts timeouts, by which one client could move all others.
+// Edits of routes do not rebuild clusters, so their health state survives. Each member is listed three times in a row,
+// so that a single endpoint that refuses connections causes no failover. With a rule's own `retry`, members take turns;
+// otherwise a small number of retries would never leave the primary. Envoy cannot pause an upload, so attempts have no
+// backoff and a larger buffer. Members get a health check that only connects: outlier detection counts timeouts, with
+// which one client could move all others to the standby.
 //
-// One cluster with priorities needs one protocol, and cannot mix names and addresses. Sessions need it anyway, since
-// Envoy looks for their endpoint only in the route's cluster. An aggregate cluster chooses by health alone, so requests
-// would fail until a check notices. TCP needs it anyway, since its proxy does not count attempts; there one failed
-// connection ejects an endpoint.
+// A single cluster with priorities needs one protocol, and cannot mix names and addresses. Sessions need it anyway,
+// since Envoy looks for their endpoint only in the route's cluster. An aggregate cluster chooses by health alone, so
+// requests would fail until a health check notices. TCP needs it anyway, since Envoy's TCP proxy does not count
+// attempts; there, one failed connection ejects an endpoint.
 import { PreviousPrioritiesConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/retry/priority/previous_priorities/v3/previous_priorities_config_pb";
 import { type Cluster, type FailoverMember, membersOf, type WeightedBackend } from "../core/ir/index.ts";
 import { packAny } from "../core/proto/index.ts";

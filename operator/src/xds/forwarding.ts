@@ -104,8 +104,8 @@ export function forwarding(
 }
 
 /**
- * How many addresses with a port or brackets we clean up in `X-Forwarded-For`. Each costs every request some time. A
- * request with more is refused.
+ * How many addresses with a port or brackets we clean up in `X-Forwarded-For`. Each one adds time to every request. A
+ * request with more of them is refused.
  */
 const maxDecorated = 4;
 

@@ -11,7 +11,10 @@ import { verdictsOf } from "./address-lists.ts";
 export type ListenerChain = FilterChain & {
   /** Set if the chain is for trusted proxies only. A copy of it serves all other clients. */
   readonly isFromTrusted?: true;
-  /** Set if the chain has the same server names as another, and closes the connections that this other one does not admit. */
+  /**
+   * Set if the chain has the same server names as another chain, and closes the connections that the other chain does
+   * not admit.
+   */
   readonly refuses?: true;
   /** Set if address lists divide the clients between two chains: the ranges of this one. */
   readonly sources?: readonly AddressRange[];

@@ -52,7 +52,10 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
 
 type Chain = { readonly encoded: Encoded; readonly split: Encoded | undefined };
 
-/** The listener with whole route tables. If some are split, Envoys that can load the key's module prefer a second form. */
+/**
+ * The listener with whole route tables. If some are split, there is a second, preferred form for Envoys that can load
+ * the module which computes the key of a part.
+ */
 function inBothForms(head: Encoded, chains: readonly Chain[]): Encoded {
   const whole = withChains(
     head,

@@ -54,7 +54,10 @@ const failedCall = allOf([
   { filterSpecifier: { case: "grpcStatusFilter", value: { statuses: [GrpcStatusFilter_Status.OK], exclude: true } } },
 ]);
 
-/** Matches the responses that began well, and that a timeout or the backend then ended. The cheap test comes first. */
+/**
+ * Matches the responses that began with a good status, and that a timeout or the backend then cut off. The cheap test
+ * comes first.
+ */
 export const cutResponse: Filter = allOf([
   byFlags("UT", "UMSDR", "SI", "UC", "UR", "LR", "UPE", "OM"),
   byExpression("response.code >= 200 && response.code < 400 && !('grpc-status' in response.headers)"),

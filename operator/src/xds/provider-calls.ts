@@ -1,16 +1,17 @@
-// The internal listener that makes the token calls of all logins, and gets unknown keys. It is written as JSON, because
-// no other code needs the TypeScript types of most of its messages.
+// The internal listener that makes the token calls of all OIDC filters, and fetches unknown keys. It is written as
+// JSON, because no other code needs the TypeScript types of most of its messages.
 //
-// `oauth2` sends a refresh token once for each parallel request, although many providers accept it once. It also sends
-// no User-Agent, encodes only some parameters, and logs no errors. Here `cache_v2` makes all workers share one call and
-// its answer for 30 s; a table in the script would be one worker's, and could not wait. A fixed set of slots
-// bounds that cache against made-up tokens. Envoy marks the filter as unfinished, so test/e2e/oidc-providers.test.ts
-// covers what we rely on. Two Envoys can still send the same token.
+// `oauth2` sends a refresh token once for each parallel request, although many providers accept it only once. It also
+// sends no User-Agent, encodes only some parameters, and logs no errors. Here `cache_v2` makes all workers share one
+// call and its response for 30 s; a table in the script would belong to one worker, and could not wait. A fixed set of
+// slots bounds that cache against made-up tokens. Envoy marks the filter as unfinished, so
+// test/e2e/oidc-providers.test.ts covers what we rely on. Two Envoys can still send the same token.
 //
 // The operator does not make these calls, since sessions would end while it is down. Each call has its own connection,
 // because one huge header or many cancellations close a shared one. Discovery does not say how a client must send its
-// secret, so the script tries the body and then Basic. Envoys of earlier releases would reject an internal listener
-// from xDS, so it is in the bootstrap, and an aggregate cluster lets those call the provider directly.
+// secret, so the script tries the body and then Basic authentication. Envoys of earlier releases would reject an
+// internal listener from xDS, so it is in the bootstrap, and an aggregate cluster lets those Envoys call the provider
+// directly.
 import { fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/envoy/config/bootstrap/v3/bootstrap_pb";
 import { Cluster_LbPolicy, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";

@@ -31,7 +31,8 @@ export const buildRequestLogs = (http: HttpConnectionManager): Logger[] => [
 function loggersByRoute({ observation, routeTable }: HttpConnectionManager): Logger[] {
   if (observation === undefined) return [];
   const { logPath: path, logsToOperator, hasDetails } = observation;
-  // Further fields would drain the connections of an earlier release. Those of standalone mode end with it anyway.
+  // Adding fields would drain the connections of Envoys that an earlier release has configured. In standalone mode,
+  // connections end with the process anyway.
   const json = { ...fields, ...((hasDetails ?? path) && failureFields), table: routeTable };
   const isSent = logsToOperator && configurationTraits(parseRouteTableKey(routeTable).proxy).isInDashboard;
   return [
@@ -106,8 +107,8 @@ const cutResponses = (observation: Observation): Logger => ({
 });
 
 /**
- * Stands in for the router's own counts by code, which take 5 % of each request's instructions. Only a failed request
- * pays for this counter.
+ * Replaces the router's own counters by status code, which take 5 % of each request's instructions. Only a failed
+ * request pays for this counter.
  */
 function backendErrors(observation: Observation | undefined): Logger {
   const tags = [

@@ -1,12 +1,13 @@
 // Decides which requests get a span.
 //
-// Chance decides, so that no ID of a client's choice affects the rate. Envoy's parent-based sampler follows only the
-// flag in `traceparent`, so an early header mutation sets that flag by a random UUID. Without a parent, Envoy has drawn
-// the trace ID itself. Two Gateways thus decide separately, unless the second has `parentBasedSampling`.
+// The decision is random, so that a client cannot affect the rate by choosing IDs. Envoy's parent-based sampler follows
+// only the flag in `traceparent`, so an early header mutation sets that flag from a random UUID. Without a parent,
+// Envoy has generated the trace ID itself. Two Gateways therefore decide independently, unless the second has
+// `parentBasedSampling`.
 //
-// A CEL sampler on the request ID drops `tracestate`, and IDs that begin with a time would be sampled all or never.
-// `random_sampling` cannot overrule a parent, and ignores IDs that are no UUID. Envoy cannot fill in `http.route`, so
-// each route carries it, and switching tracing sends all routes again.
+// A CEL sampler on the request ID would drop `tracestate`, and IDs that begin with a timestamp would be sampled either
+// always or never. `random_sampling` cannot overrule a parent, and ignores IDs that are not UUIDs. Envoy cannot fill in
+// `http.route`, so each route carries it, and switching tracing on or off sends all routes again.
 import { fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";

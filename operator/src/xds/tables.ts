@@ -57,7 +57,7 @@ import { createTunnels } from "./tunnels.ts";
 
 /** All that proxies need, by type; keys are `useKey(proxy, resource name)`. */
 export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> } & {
-  /** What was left out or answers 500 instead, since Envoy would refuse it. */
+  /** What was left out, or returns 500 instead, because Envoy would reject it. */
   readonly problems: Table<XdsProblem>;
   readonly limitsIn: TableLimits;
   readonly limitsOfHost: (key: string) => readonly Limit[];

@@ -1,7 +1,7 @@
-// A bundle is an SDS resource that is named by its content. A change thus changes each cluster and filter chain that
-// trusts it, and Envoy drains their connections. Under a fixed name, a connection that a removed CA has authenticated
-// would stay open for as long as it is used. Inline, each listener and cluster would carry a copy. For the same reason,
-// sessions are not resumed where clients need a certificate: a resumed session skips the check.
+// A CA bundle is an SDS resource that is named after its content. A change therefore changes each cluster and filter
+// chain that trusts it, and Envoy drains their connections. Under a fixed name, a connection that a removed CA has
+// authenticated would stay open for as long as it is used. Inline, each listener and cluster would carry a copy. For
+// the same reason, TLS sessions are not resumed where clients need a certificate: a resumed session skips the check.
 import { hash } from "node:crypto";
 import type { CertificateValidationContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import type { CommonTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";

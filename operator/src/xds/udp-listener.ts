@@ -15,7 +15,7 @@ import { type Init, packAny } from "../core/proto/index.ts";
 import { typed } from "./typed-config.ts";
 import { nowhere } from "./unresolved-backend.ts";
 
-/** The largest datagram that there can be. By default Envoy drops those above 1,500 bytes. */
+/** The largest possible datagram. By default Envoy drops those above 1,500 bytes. */
 const anySize = { maxRxDatagramSize: 65_535n };
 
 /** How a listener for HTTP/3 differs from the one for TCP. QUIC reads the server name itself, and has no PROXY header. */

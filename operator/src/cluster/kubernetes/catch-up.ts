@@ -159,7 +159,7 @@ export function createCatchUp(follower: Follower): CatchUp {
         await pause(pauseMs, closed, clock);
         continue;
       }
-      // A full list may have caught up with the restore of etcd meanwhile.
+      // The list-watch may have noticed the restore of etcd meanwhile, through a full list.
       if (isBehind(own) && !isOlder(follower.newest(), own)) follower.onRewind();
       if (isBehind(own) || isBehind(wanted.notBefore))
         return { kind: "refused", message: "the API server's list is older than changes that it has sent" };

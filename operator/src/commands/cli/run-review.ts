@@ -87,7 +87,7 @@ async function sidesOf(
   io: Io,
 ): Promise<readonly [Source, Source]> {
   const { old: moreOld = [], new: moreNew = [] } = options;
-  // With a single path argument, that path is whichever version, old or new, no option has named.
+  // The first path is the old version. But if only the old version is named by an option, a single path is the new one.
   const count = isCluster(options) || (paths.length === 1 && moreOld.length > 0 && moreNew.length === 0) ? 0 : 1;
   const [earlier, later] = [
     [...paths.slice(0, count), ...moreOld],

@@ -74,7 +74,7 @@ export function listServed(configuration: Configuration): readonly Served[] {
     of.kind === "class" && (of.isUnusual || hasOnlyOddPaths(of)) ? "unusual" : "usual",
   );
   const served = usual.flatMap(servedBy);
-  // Unusual requests get their own line only if they reach a backend and the usual ones do not.
+  // Unusual requests get their own line only if they pass without a guard, and the usual ones do not.
   const wayOf = ({ site, line }: Served) => `${site} ${line.rule} ${line.access}`;
   const ways = new Set(served.map(wayOf));
   const leaks = unusual.flatMap(servedBy).filter((each) => isUnguarded(each) && !ways.has(wayOf(each)));

@@ -93,7 +93,8 @@ export function createModuleCache(folder: string): ModuleCache {
     const mark = markOf(path);
     if ((await hashFile(path)) === known.sha256) {
       const now = new Date();
-      // Record the use, for `purge`, in the time of the record. Touching the module's file would make it look changed.
+      // Record the use, for `purge`, in the record's modification time. Touching the module's file would make it look
+      // changed.
       await utimes(recordPath(key), now, now);
       marks.set(known.sha256, { path, mark });
       return { path, ...known };
@@ -163,7 +164,7 @@ function markOf(path: string): string {
   return stats === undefined ? "" : `${stats.ino} ${stats.size} ${stats.ctimeMs}`;
 }
 
-/** Reads what the cache records of a module. Undefined if the text is no such record. */
+/** Reads what the cache records about a module. Undefined if the text is not such a record. */
 export function parseRecord(text: string): KnownModule | undefined {
   const record = parseJson(text);
   const [sha256, kind] = [textOf(fieldOf(record, "sha256")), textOf(fieldOf(record, "kind"))];

@@ -1,7 +1,7 @@
-// A forward proxy resolves names itself, and often nobody else can. But we cannot check the address that it finds. So it
-// gets a name only where that address cannot matter, or if the administrator lists the name. Otherwise it gets the
-// address that we have checked. Without ranges of the administrator, TLS is enough: a metadata service has no
-// certificate for an author's name.
+// A forward proxy resolves names itself, and often nothing else can. But we cannot check the address that it finds. So
+// the proxy gets a name only where that address cannot matter, or if the administrator lists the name. Otherwise it
+// gets the address that we have checked. If the administrator has set no address ranges, TLS is protection enough: a
+// metadata service has no certificate for a name that an author controls.
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { setTimeout } from "node:timers/promises";
@@ -80,7 +80,7 @@ export function createDestinations(rules: DestinationRules): (url: URL) => Promi
   function mayProxyResolve(url: URL): boolean {
     if (coversServer(proxiedHosts, url)) return true;
     const isVerified = url.protocol === "https:" && !isListedHost(url, insecureHosts);
-    // Where loopback is allowed, the author owns the machine.
+    // Loopback is allowed only where the author owns the machine.
     return refused.length === 0 && (isVerified || allowsLoopback || isListedHost(url, namedInsecure));
   }
 

@@ -54,7 +54,8 @@ export const sendRequest: Transport = async (request) => {
   const blameProxy = (error: unknown): never => {
     throw new Error(`forward proxy ${proxy.hostname}:${proxy.port}: ${messageOf(error)}`);
   };
-  // Most proxies open tunnels only to port 443, so plain HTTP gets one only where the address must be ours.
+  // Most proxies open tunnels only to port 443, so plain HTTP uses a tunnel only if we must choose the address
+  // ourselves.
   if (!isTls && addresses.length === 0) return forward(proxy, request).catch(blameProxy);
   const socket = await openTunnel(proxy, request).catch(blameProxy);
   const createConnection = () => (isTls ? connect({ socket, ...namesOf(serverOf(url).hostname), ...tls }) : socket);
@@ -105,7 +106,7 @@ async function forward(proxy: ForwardProxy, request: HttpRequest): Promise<HttpR
   throw new Error(wrongCredentials);
 }
 
-/** A proxy can take long to give up on an address, so the next one is tried beside it after this time. */
+/** A proxy can take long to give up on an address, so after this time the next address is tried in parallel. */
 const headStartMs = 1_000;
 
 /** Asks the proxy for each checked address in turn, IPv4 first, and takes the first tunnel that opens. */

@@ -7,7 +7,7 @@ import type { Credentials } from "./credentials.ts";
 export type Authorizing = {
   readonly client: HttpClient;
   readonly credentials: Credentials | undefined;
-  /** The rights to ask for if the challenge names none. */
+  /** The scope to ask for if the challenge names none. */
   readonly scope: string;
   readonly signal: AbortSignal;
 };

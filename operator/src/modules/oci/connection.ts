@@ -29,7 +29,7 @@ export function connect(
 
   /**
    * Sends a request, and answers one challenge of each server. A server challenges the first request, or one whose
-   * token has expired or lacks a right.
+   * token has expired or lacks a permission.
    */
   const send: Connection["send"] = async (target, request) => {
     function ask(at: URL): Promise<HttpResponse> {

@@ -9,7 +9,10 @@ import { type Found, readBundle, readSignedLayer } from "./signature.ts";
 import { judge, type Signed } from "./verify.ts";
 
 const maxSignatureBytes = 1024 * 1024;
-/** The most downloads for each place where signatures can be, so that a registry cannot keep the operator busy. */
+/**
+ * The maximum number of downloads for each place where signatures can be, so that a registry cannot keep the operator
+ * busy.
+ */
 const maxDownloads = 200;
 
 const bundleType = /^application\/vnd\.dev\.sigstore\.bundle/;

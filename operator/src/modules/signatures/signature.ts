@@ -13,7 +13,7 @@ export type Signature = {
   readonly subjects: readonly string[];
 };
 
-/** An entry from a place where signatures are stored: either a signature, or the reason why the entry is none. */
+/** An entry from a place where signatures are stored: either a signature, or the reason why the entry is not one. */
 export type Found = Signature | { readonly problem: string };
 
 export const statementType = "application/vnd.in-toto+json";

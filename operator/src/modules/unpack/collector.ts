@@ -15,8 +15,8 @@ export type Candidate = {
 
 export type Collector = Taker & {
   /**
-   * Takes the files of one layer. A layer that is no archive is one file called `title`: the module, another file of an
-   * artifact, or padding.
+   * Takes the files of one layer. A layer that is not an archive is one file called `title`: the module, another file
+   * of an artifact, or padding.
    */
   readonly forLayer: (title: string) => Taker;
   readonly candidates: () => readonly Candidate[];

@@ -1,11 +1,12 @@
-// Envoy lets any filter call any cluster, also those of its admin interface and of the operator. Secret names would not
-// help, since metrics reveal them. An upstream filter cannot tell which extension calls, and would cost every route.
-// Binaryen is a whole compiler, where one pass is enough. A rewritten plugin reaches Envoy as bytes, and the offsets in
-// its stack traces differ from the original's. Only the operator's namespace may give a plugin `backendRefs`, because
-// the agents of earlier releases add no wrappers.
+// Envoy lets any filter call any cluster, including those of its admin interface and of the operator. So we rewrite a
+// wasm plugin to restrict its calls. Secret cluster names would not help, since metrics reveal them. An upstream filter
+// cannot tell which extension calls, and would cost every route. Binaryen is a whole compiler, where one pass is
+// enough. A rewritten plugin reaches Envoy as bytes, and the offsets in its stack traces differ from the original's.
+// Only the operator's namespace may give a plugin `backendRefs`, because the agents of earlier releases add no
+// wrappers.
 //
 // Native modules cannot be confined like this. `dlsym` and raw system calls bypass a list of imports. seccomp and
-// Landlock apply to threads, which a module shares with Envoy, and it could still read keys from memory.
+// Landlock apply to threads, which a module shares with Envoy, and the module could still read keys from memory.
 import { encodeInteger } from "./binary.ts";
 import { wrapImports } from "./wrap-imports.ts";
 

@@ -1,6 +1,6 @@
 import { ageOf, certificatesIn } from "../../cluster/identity/index.ts";
 
-/** How long the previous CAs stay trusted: ample time for all replicas to present certificates of the new one. */
+/** How long the previous CAs stay trusted: ample time for all replicas to present certificates from the new CA. */
 const overlapMs = 3_600_000;
 
 /**

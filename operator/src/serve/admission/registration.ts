@@ -37,7 +37,7 @@ export type RegistrationOptions = {
   readonly isFirst: () => boolean;
   /** An operator that watches only these namespaces validates only there. Undefined: all. */
   readonly watched?: () => readonly string[] | undefined;
-  /** Called with the CA bundle of the webhook; undefined if no webhook is registered. */
+  /** Called with the CA bundle of the registered webhook; undefined if no webhook is registered. */
   readonly onBelieved: (caBundle: string | undefined) => void;
   /** Called after an external change was reverted. */
   readonly onRestored?: (configuration: RawObject) => void;

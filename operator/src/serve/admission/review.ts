@@ -98,7 +98,7 @@ function removals({ spec = {} }: Fields, oldObject: unknown): readonly FieldMess
   const before = fieldOf(oldObject, "spec");
   if (isDeep(before)) return [];
   const message = "this update removes the setting; if you only meant to add other settings, include this one too";
-  // A setting that goes as a whole gets one warning.
+  // A setting that is removed as a whole gets a single warning.
   const tops = removedFields(before, spec).map((path) => {
     const depth = path.findIndex((_, at) => fieldAt(spec, ...path.slice(0, at + 1)) === undefined);
     return path.slice(0, Math.max(2, depth + 1)).join(".");
@@ -147,7 +147,7 @@ function validateObject(kind: ValidatedKind, { object, isNew }: Proposal, surrou
 
 const describe = ({ field, message }: FieldMessage): string => (field === undefined ? message : `${field}: ${message}`);
 
-/** A GitOps tool goes on to apply the targets of a rejected filter. */
+/** The warning for a rejected filter: a GitOps tool still applies its targets, which then lack the filter. */
 const consequenceFor = ({ kind, spec }: Fields): readonly string[] =>
   kind === "HTTPFilter" && (fieldOf(spec, "targetRefs") ?? fieldOf(spec, "targetSelectors")) !== undefined
     ? ["until the filter is stored, its targets lack it and may be open"]

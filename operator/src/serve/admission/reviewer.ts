@@ -39,7 +39,10 @@ type Job = {
 export function createReviewer({ surroundings, clock }: ReviewerOptions): Reviewer {
   const waiting: Job[] = [];
   let thread: Worker | undefined;
-  /** A starting thread gets no review, so no timeout ends it: on a busy node, each retry would start from nothing. */
+  /**
+   * A thread gets no review while it starts, so that no timeout can end it. On a busy node, each retry would otherwise
+   * start from scratch.
+   */
   let hasStarted = false;
   let current: Job | undefined;
   let cancelIdle: (() => void) | undefined;
@@ -80,7 +83,7 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
 
   /** Gives up a thread that has become unusable. Waiting reviews get a new one. */
   function fail(error: Error): void {
-    // A thread that cannot start costs a review too, or it would be started again and again.
+    // A thread that cannot start also fails one review, or it would be restarted endlessly.
     const failed = hasStarted ? current : waiting.shift();
     if (failed !== undefined) refuse(failed, error);
     void stop().then(() => {

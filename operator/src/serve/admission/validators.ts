@@ -7,7 +7,7 @@ import { checkExtension, deprecatedFields } from "../../xds/index.ts";
 export type FieldMessage = {
   readonly field?: string;
   readonly message: string;
-  /** Set if a status says the same. Only such a warning has a rule, by which it can be acknowledged. */
+  /** Set if a status has the same warning. Only such a warning has a rule, by which it can be acknowledged. */
   readonly reason?: string;
 };
 

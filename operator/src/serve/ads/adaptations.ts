@@ -22,7 +22,10 @@ export class Adaptations {
   }
 }
 
-/** Node IDs are unique only within a proxy, so a client must not get what is meant for the node of another. */
+/**
+ * Node IDs are unique only within a proxy, so a client must not get what is meant for another proxy's node of the same
+ * ID.
+ */
 export const forProxy = (key: string, adaptations: readonly Adaptation[]): readonly Adaptation[] =>
   adaptations.filter(({ proxy = key }) => proxy === key);
 

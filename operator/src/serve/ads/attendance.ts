@@ -1,7 +1,7 @@
 import { type Clock, isEnvoyTooOld } from "../../core/lib/index.ts";
 import type { Node } from "./request-decoding.ts";
 
-/** An Envoy that is connected, or keeps trying to connect although it is too old. */
+/** An Envoy that is connected, or that keeps trying to connect although its version is too old. */
 export type Attendee = {
   readonly proxy: string;
   readonly nodeId: string;
@@ -13,9 +13,11 @@ export type Attendee = {
   readonly tooOld?: string;
 };
 
-/** Envoy tries again within two seconds, so one that has not done so for this long is gone. */
+/** Envoy reconnects within two seconds, so one that has not done so for this long is gone. */
 const lingerMs = 15_000;
-/** A client chooses its node ID, so it could otherwise fill our memory. */
+/**
+ * The limit of Envoys that we track for a proxy. A client chooses its node ID, so it could otherwise fill our memory.
+ */
 const maxEnvoysOfProxy = 1_000;
 
 /** The version that a client reports, if it is too old. Every Envoy reports one; other xDS clients need not. */
@@ -25,7 +27,7 @@ export function tooOldVersionOf({ userAgentVersionType: agent }: Node): string |
   return text !== undefined && isEnvoyTooOld(text) ? text : undefined;
 }
 
-/** The Envoys that were lately refused because of their version. */
+/** The Envoys that were recently refused because of their version. */
 export class OldEnvoys {
   readonly #clock: Clock;
   readonly #byProxy = new Map<string, Map<string, { readonly version: string; readonly cancel: () => void }>>();

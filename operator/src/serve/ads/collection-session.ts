@@ -25,9 +25,10 @@ type Subscription = {
 };
 
 /**
- * Keeps the collections of one client in the layout whose route tables are published. Envoy answers 404 while a member
- * names a table that it lacks. So it first gets loaders, and the members change only when it has accepted the new tables.
- * The earlier tables stay current until then, like all removed tables.
+ * Keeps the collections of one client in the layout whose route tables are published. Envoy returns 404 while a member
+ * of a collection names a route table that Envoy lacks. So it first gets loaders, which make it fetch the new tables,
+ * and the members change only when it has accepted these. Until then the earlier tables are kept up to date, like all
+ * removed tables.
  */
 export class CollectionSession {
   readonly #options: Options;
@@ -74,7 +75,7 @@ export class CollectionSession {
     this.#earlier = undefined;
   }
 
-  /** A client that uses the tables of both layouts was interrupted while it changed over. */
+  /** A client that uses the tables of both layouts was interrupted while it switched between them. */
   #subscribe(collection: string, used: readonly CollectionLayout[]): void {
     this.#subscriptions.set(
       collection,
@@ -85,7 +86,10 @@ export class CollectionSession {
     this.#due.add(collection);
   }
 
-  /** Only a route table that comes, goes or drains can change a layout, so an edit of a table costs nothing here. */
+  /**
+   * A layout can change only when a route table is added, removed or starts to drain, so an edit of a table costs
+   * nothing here.
+   */
   changed({ type, name, before, after }: AppliedChange): void {
     if (type !== "route" || (before && after && before.isDraining === after.isDraining)) return;
     const collection = this.#options.collectionWith(name);

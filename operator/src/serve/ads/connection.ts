@@ -8,7 +8,7 @@ import type { Protocol, Stream } from "./stream.ts";
 export type Admission =
   | { readonly kind: "admitted"; readonly stream: Stream; readonly logger: Logger; readonly relay: Relay | undefined }
   | { readonly kind: "refused"; readonly message: string }
-  /** The client is welcome, but at another server. */
+  /** The client is authorized, but must connect to another server. */
   | { readonly kind: "elsewhere"; readonly message: string };
 
 export type ConnectionOptions = {

@@ -15,8 +15,8 @@ export const toldAbsent: unique symbol = Symbol("toldAbsent");
 /** The resource changed while Envoy had not yet answered a response with it; the answer will tell what Envoy has. */
 export const inFlight: unique symbol = Symbol("inFlight");
 /**
- * The version that we note when we cannot tell whether Envoy has the old or the new one, because it may apply part of a
- * response that it rejects. It equals no real version.
+ * The version that we record when we cannot tell whether Envoy has the old or the new one, because Envoy may apply part
+ * of a response that it rejects. It equals no real version.
  */
 export const uncertain = "";
 

@@ -10,7 +10,7 @@ export type SecretsClient = {
 };
 
 /**
- * Secrets that are made for one client. They are not among the resources that a proxy's clients share, so no other
+ * Secrets that are made for a single client. They are not among the resources that a proxy's clients share, so no other
  * client can get them.
  */
 export type OwnSecrets = {

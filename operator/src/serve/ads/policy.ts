@@ -1,7 +1,7 @@
 import type { Resource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
-/** Lets a caller hold back resources on one stream, beyond the order that rollouts keep. */
+/** Lets a caller hold back resources on one stream, in addition to the order that rollouts enforce. */
 export type Policy = {
   /** Whether a resource that is due has to wait. `had` is the client's version, if it has one. */
   readonly holds: (type: ResourceType, resource: Resource, had: string | undefined) => boolean;
@@ -30,9 +30,9 @@ export type PolicyStream = {
   readonly published: (type: ResourceType) => readonly Resource[];
   /** Whether the client has sent any request for the type. */
   readonly hasAsked: (type: ResourceType) => boolean;
-  /** Whether the client has yet to get or to answer the published resource. */
+  /** Whether the client has not yet received, or not yet answered, the published resource. */
   readonly lacks: (type: ResourceType, name: string) => boolean;
-  /** All published resources of a type that the client has yet to get or to answer. */
+  /** All published resources of a type that the client has not yet received or answered. */
   readonly lacking: (type: ResourceType) => IteratorObject<Resource>;
   /** Whether the client has just subscribed to the resource, and waits for it. */
   readonly awaits: (type: ResourceType, name: string) => boolean;

@@ -2,7 +2,9 @@ import { type Clock, growingPause, type Logger, rejectionMessage } from "../../c
 import type { Resource } from "./resource.ts";
 import type { ResponseContent } from "./type-session.ts";
 
-/** A kubelet needs up to two minutes to bring a new file of a ConfigMap into a running pod. */
+/**
+ * The pauses between retries. A kubelet needs up to two minutes to deliver a new file of a ConfigMap to a running pod.
+ */
 const pauses = { firstMs: 1_000, maxMs: 60_000 };
 
 type Options = {
@@ -15,8 +17,9 @@ type Options = {
 };
 
 /**
- * Gives one client the preferred form of its listeners. If the client cannot load that form, it gets the listeners
- * themselves, and another try after growing pauses. A failed try changes nothing, since Envoy keeps the listener that it has.
+ * Gives one client the preferred form of its listeners. If the client cannot load that form, it gets the plain
+ * listeners, and the preferred form is retried after growing pauses. A failed retry changes nothing, since Envoy keeps
+ * the listener that it has.
  */
 export class PreferredListeners {
   readonly #options: Options;
@@ -36,7 +39,7 @@ export class PreferredListeners {
     return this.#error;
   }
 
-  /** The response as the client is to get it. */
+  /** The response in the form that this client should get. */
   apply(content: ResponseContent): ResponseContent {
     if (content.type !== "listener") return content;
     this.#sent = this.#cancelPause ? [] : content.resources.flatMap(({ preferred }) => preferred ?? []);

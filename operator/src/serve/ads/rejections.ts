@@ -1,7 +1,9 @@
 import type { Resource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
-/** The most rejections that we remember, far more than a working proxy has. The oldest are dropped first. */
+/**
+ * The maximum number of rejections that we remember, far more than a working proxy has. The oldest are dropped first.
+ */
 const maxRejections = 4096;
 
 export type Rejection = {

@@ -6,7 +6,7 @@ import { resourceTypes, type ResourceType, type RolloutStep, steps, traits } fro
 /** What a rollout needs of its stream. */
 export type RolloutTarget = {
   readonly contentOf: (type: ResourceType, name: string) => Resource | undefined;
-  /** Lets the client have this content of a resource from now on. */
+  /** Allows the client to get this content of a resource from now on. */
   readonly reveal: (type: ResourceType, name: string, content: Resource | undefined) => void;
   /** Whether the resource was not published before the changes that wait for a rollout. */
   readonly isNew: (type: ResourceType, name: string) => boolean;
@@ -34,8 +34,8 @@ const maxPauseMs = 250;
 
 type Rollout = {
   /**
-   * Set for the first rollout of a stream, which sends nothing of a type before that type's step. Later rollouts hold
-   * back only the resources that have changed.
+   * Set for the first rollout of a stream, which sends no resource of a type before that type's step. Later rollouts
+   * hold back only the resources that have changed.
    */
   readonly isFirst: boolean;
   step: RolloutStep;

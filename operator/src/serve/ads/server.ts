@@ -55,7 +55,7 @@ export type AdsServerOptions = {
   readonly logger: Logger;
   /** Decides which proxy's configuration a client gets. Default: that of its `node.cluster`. */
   readonly authorize?: (request: AuthorizeRequest) => Authorization;
-  /** Whether an Envoy that is older than Gatewright supports gets nothing. Default: false. */
+  /** Whether an Envoy that is older than Gatewright supports is refused. Default: false. */
   readonly refusesOldEnvoys?: boolean;
   /** The adaptations for all clients with this `node.cluster`. They come after those of `adapt`. Default: none. */
   readonly adaptationsOf?: (nodeCluster: string) => readonly Adaptation[];
@@ -129,8 +129,8 @@ export type AdsServer = {
   /** Asks `authorize` again for each client of a proxy, and disconnects those that it refuses now. */
   readonly reauthorize: (proxy: string) => void;
   /**
-   * Closes the connections of all clients, and of each new one, so that they find another server behind the same
-   * address. Undefined lets them in again.
+   * Closes the connections of all clients, and of each new one, so that they reconnect to another server behind the
+   * same address. Pass undefined to accept clients again.
    */
   readonly turnAway: (reason: string | undefined) => void;
   /** Removes a deleted proxy and disconnects its clients. */

@@ -19,7 +19,10 @@ type TableState = {
   refused?: string;
 };
 
-/** The version of a compact form starts with its lists, so that a client tells them when it connects again. */
+/**
+ * The version of a compact form starts with the IDs of its lists, so that a reconnecting client reports which lists it
+ * has.
+ */
 const separator = "~";
 
 /** All clients that get a form get the same object, so that their response is encoded once. */
@@ -39,8 +42,9 @@ const within = (lists: Lists, all: Lists): boolean => lists.every((each) => all.
 const common = (lists: Lists, others: Lists): Lists => lists.filter((each) => others.includes(each));
 
 /**
- * Gives one client the compact forms of tables and hosts. A host is compact only if the client has accepted a table with
- * its list. And a table that drops a list waits until no host uses it: these hosts first get their filters back.
+ * Gives one client the compact forms of route tables and hosts. A host is compact only if the client has accepted a
+ * table that contains the host's list. A table that drops a list waits until no host uses that list: those hosts first
+ * get their own copy of the filters back.
  */
 export class SharedLists {
   readonly #parts: StreamParts;
@@ -96,7 +100,7 @@ export class SharedLists {
     });
   }
 
-  /** The response as the client is to get it. */
+  /** The response in the form that this client should get. */
   apply(content: ResponseContent): ResponseContent {
     const { type, resources, removed } = content;
     if (type === "route") {
@@ -157,8 +161,8 @@ export class SharedLists {
 
   /**
    * Call it when the client has rejected a response. Returns true if the cause may be a list that was new in a table.
-   * The tables are then sent again without their lists, so that a bad filter shows in a host, where the quarantine
-   * looks for it. `isTemporary` says that the cause is known to be another.
+   * The tables are then sent again without their lists, so that a bad filter causes the rejection of a host, where the
+   * quarantine looks for it. `isTemporary` says that the cause is known to be something else.
    */
   fallsBack(type: ResourceType, isTemporary: boolean): boolean {
     if (type === "virtualHost") this.#sentHosts.clear();
@@ -166,7 +170,7 @@ export class SharedLists {
     const suspects: string[] = [];
     for (const [name, { table, lists }] of this.#sentTables) {
       const state = this.#stateOf(name);
-      // A table that has its hosts inside does not say which lists it has.
+      // A table with inline hosts does not report which lists it has.
       if (!isTemporary && this.#isCompact(table) && (lists.length === 0 || !within(lists, state.held))) {
         state.refused = table.version;
         suspects.push(name);
@@ -183,7 +187,10 @@ export class SharedLists {
     return suspects.length > 0;
   }
 
-  /** Call it when a rollout has got to a host. If an edit was undone, the client may have that version in another form. */
+  /**
+   * Call it when a rollout has reached a host. If an edit was undone, the client may have that version in a different
+   * form.
+   */
   revealed(name: string): void {
     const { view, sessions } = this.#parts;
     const host = view.shown("virtualHost", name);
@@ -213,7 +220,7 @@ export class SharedLists {
     }
   }
 
-  /** The lists that the client has in a table, and that no version on its way drops. */
+  /** The lists that the client has in a table, and that no version in flight removes. */
   #usable(name: string): Lists {
     const { held } = this.#stateOf(name);
     const due = this.#parts.view.shown("route", name);
@@ -225,7 +232,10 @@ export class SharedLists {
     return compact !== undefined && this.#tables.get(name)?.refused !== version;
   }
 
-  /** The lists that the client has once it has answered for this table. It rejects every dry run, and only those are sent alone. */
+  /**
+   * The lists that the client has once it has answered for this table. Only dry runs are sent alone, and the client
+   * rejects all of those.
+   */
   #listsOf(table: Resource): Lists {
     if (table.isSentAlone) return this.#tables.get(table.name)?.held ?? [];
     return this.#isCompact(table) ? (table.compact?.lists ?? []) : [];

@@ -128,8 +128,8 @@ export class TypeSession {
   }
 
   /**
-   * Call it when the version that is meant for the client may have changed. `before` is the one that was meant for it
-   * until now.
+   * Call it when the version that the client should have may have changed. `before` is the version that it should have
+   * had until now.
    */
   touch(name: string, before: Resource | undefined): void {
     if (!this.wants(name)) return;
@@ -152,7 +152,7 @@ export class TypeSession {
     return this.#behind.get(name) === awaiting;
   }
 
-  /** Whether the client has yet to get this version, or to answer for it. */
+  /** Whether the client has not yet received, or not yet answered, this version. */
   lacks({ name, version }: Resource): boolean {
     return (this.#behind.get(name) ?? version) !== version || this.#flight?.items.has(name) === true;
   }
@@ -231,7 +231,7 @@ export class TypeSession {
     this.#settle();
   }
 
-  /** The client rejected the response, for a cause that will pass. */
+  /** The client rejected the response, for a temporary cause. */
   postponed(): void {
     // After rejecting a filter, Envoy may not go back to the old one: it remembers the rejected one, or fails open or
     // closed. So mark the filter as uncertain, and the old version is sent again if the change is undone.

@@ -16,7 +16,7 @@ export type AgentReport = {
   readonly nodeId: string;
   readonly nodeCluster: string;
   readonly envoyVersion: string;
-  /** Agents of earlier releases do not state their processor. */
+  /** Agents of earlier releases do not report their CPU architecture. */
   readonly architecture?: string;
   readonly failures: readonly AssignmentFailure[];
 };

@@ -95,7 +95,7 @@ function assignmentFor({ id, wanted }: Assignment, envoy: EnvoyKind, builds: Bui
     sha256,
     builtForEnvoy: envoyVersion,
   };
-  // The agent must not fetch a build by itself that is still on trial, or has failed it.
+  // The agent must not fetch a build itself that is still on trial, or has failed its trial.
   const isWithheld = (state.kind === "pending" && state.isOnTrial) || wanted.processors?.[architecture]?.failure;
   if (policy.delivery === "Agent" && !isWithheld && !/^file:/i.test(wanted.request.url))
     return { request: wanted.request, policy, ...(copy && { mirrored: { request: copy, architecture } }) };

@@ -24,8 +24,8 @@ import type { ConnectedEnvoys, EnvoyReport } from "./connected-envoys.ts";
 import { assignmentsOf, distinct, fileId, isSameKind, isWaiting, settingsId, signedAs, type Slot } from "./slot.ts";
 
 /**
- * What the life cycle has decided. `revisions` are the last good ones, of which the first serves. If `first` is set,
- * only these Envoys get that revision so far.
+ * What the life cycle has decided. `revisions` are the last known good ones, and the first of them serves. If `first`
+ * is set, only those Envoys get that revision so far.
  */
 export type LastGood = { readonly revisions: readonly WantedModule[]; readonly first: readonly string[] | undefined };
 
@@ -53,8 +53,8 @@ export function assignmentsFor(
 /** How long Envoys may take to switch to a new build. */
 const switchMs = 60_000;
 /**
- * How many replaced builds are kept: usually, and while an Envoy is stuck on one. A route table with overrides keeps
- * each of them loaded.
+ * How many replaced builds are kept: normally, and while an Envoy is stuck on one of them. A route table with overrides
+ * keeps each of them loaded.
  */
 const maxReplaced = { usual: 2, stuck: 8 };
 
@@ -82,7 +82,7 @@ export class Assignments {
   /** Sets the wanted modules. The caller must then call `sync`. */
   want(modules: ReadonlyMap<string, WantedModule>, lastGood?: ReadonlyMap<string, LastGood>): void {
     const before = this.#slots;
-    // An extension that is created again must not inherit what the store has verified for the deleted one.
+    // An extension that is recreated must not inherit what the store has verified for the deleted one.
     const created = new Set([...modules].flatMap(([key, wanted]) => (before.has(key) ? [] : [fileId(key, wanted)])));
     const revived = [...this.#leaving].filter((slot) => assignmentsOf(slot).some(({ id }) => created.has(id)));
     for (const slot of revived) this.#leaving.delete(slot);
@@ -188,8 +188,8 @@ export class Assignments {
   }
 
   /**
-   * The assignment that serves: the latest one whose file is usable. A withdrawn one serves only until we know whether
-   * the current one can.
+   * The assignment that serves: the latest one whose file is usable. A withdrawn assignment serves only until we know
+   * whether the current one can.
    */
   #serving(slot: Slot): Assignment | undefined {
     const isOpen = this.#isPending(slot.current, slot.platforms);
@@ -199,8 +199,8 @@ export class Assignments {
   }
 
   /**
-   * Whether Envoys can be held back on the earlier build. If its file is no longer available, they get the new build,
-   * which is better than failing open or closed.
+   * Whether Envoys can be kept on the earlier build. If its file is no longer available, they get the new build, which
+   * is better than failing open or closed.
    */
   #canHold({ held }: Assignment, slot: Slot): boolean {
     const earlier = assignmentsOf(slot).find(({ id }) => id === held?.instead);
@@ -271,7 +271,7 @@ export class Assignments {
 
   /**
    * Whether an Envoy must wait for the check of a module for its platform. It must if the module has failed for other
-   * platforms, and is usable for none. A starting Envoy also waits for the first trial on its processor.
+   * platforms, and is usable for none. A starting Envoy also waits for the first trial on its CPU architecture.
    */
   isUndecided({ proxy, ...kind }: EnvoyReport, isStarting: boolean): boolean {
     return this.#slots.values().some((slot) => {
@@ -290,7 +290,7 @@ export class Assignments {
     return slot !== undefined && this.#isPending(slot.current, slot.platforms);
   }
 
-  /** The builds for all processors of the assignment that has this file. */
+  /** The builds, for all CPU architectures, of the assignment that has this file. */
   buildsBeside(key: string, sha256: string): readonly ProcessorBuild[] {
     const slot = this.#slots.get(key);
     const all = (slot ? assignmentsOf(slot) : []).map(({ id }) =>
@@ -299,7 +299,7 @@ export class Assignments {
     return all.find((builds) => builds.some(({ module }) => module.sha256 === sha256)) ?? [];
   }
 
-  /** The builds of good revisions that await the first trial on their processor. */
+  /** The builds of good revisions that await the first trial on their CPU architecture. */
   untriedBuilds(key: string): readonly (ProcessorBuild & { readonly wanted: WantedModule })[] {
     const slot = this.#slots.get(key);
     const good = slot ? assignmentsOf(slot).filter(({ id, isWithdrawn }) => !isWithdrawn && id === ownerOf(id)) : [];
@@ -325,7 +325,7 @@ export class Assignments {
     const proxies = this.#compatibility(current);
     const builds = slot.platforms.map((platform) => this.builds.state(current.id, platform));
     const ready = builds.find((build) => build.kind === "ready");
-    // All Envoys get the same settings, so none unloads the module if the build of any starts threads.
+    // All Envoys get the same settings, so if any architecture's build starts threads, no Envoy unloads the module.
     const threads = builds.some((build) => usableOf(build)?.startsThreads) && { startsThreads: true };
     if (ready !== undefined && this.#usable(current, slot)?.isLost !== true)
       return { ...this.#withReplaced(mirrored(current, ready), slot), ...threads, proxies };
@@ -333,7 +333,7 @@ export class Assignments {
     const serving = assignment && this.#usable(assignment, slot);
     const previous = serving && this.#withReplaced(serving, slot);
     const failures = builds.filter((build) => build.kind === "failed");
-    // That another processor has no build says least about the cause.
+    // A missing build for another architecture is the least informative failure.
     const cause = failures.find(({ reason }) => reason !== "IncompatiblePlatform") ?? failures[0];
     const failed = builds.some((build) => build.kind === "pending") ? undefined : cause;
     return { ...(failed ?? { kind: "pending" }), ...(previous && { previous }), proxies };
@@ -354,7 +354,8 @@ export class Assignments {
 
   #usable(assignment: Assignment, { platforms }: Pick<Slot, "platforms">): ReadyModule | undefined {
     const { id, wanted } = assignment;
-    // Go by processor, so that the same file is named whether or not the download for another processor has ended.
+    // Sort by architecture, so that the same file is named whether or not the download for another architecture has
+    // finished.
     for (const own of Map.groupBy(platforms, architectureOf).values()) {
       const [module] = own.flatMap((platform) => usableOf(this.builds.state(id, platform)) ?? []);
       if (module !== undefined) return mirrored(assignment, module);

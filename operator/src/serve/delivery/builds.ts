@@ -1,5 +1,6 @@
-// An assignment has one build for each platform, which is a version of Envoy on a processor. The store fetches and
-// verifies each build by itself. Envoys get a build only after a trial on its processor.
+// An assignment has one build for each platform: a version of Envoy on a CPU architecture, which the code calls a
+// processor. The store fetches and verifies each build separately. Envoys get a build only after a trial on its
+// architecture.
 import { compareText } from "../../core/lib/index.ts";
 import {
   type ModuleState,
@@ -17,35 +18,38 @@ export type Platform = `${string}/${string}`;
 /** What translation needs to know of a verified file. */
 export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads" | "verifiedUnder">;
 
-/** A verified file, and the processor that it is for. */
+/** A verified file, and the CPU architecture that it is for. */
 export type ProcessorBuild = { readonly architecture: string; readonly module: ReadyModule };
 
-/** The processor of the class. Envoys that do not tell theirs get its build, and the shared resources name it. */
+/**
+ * The class's CPU architecture. Envoys that do not report theirs get its build, and the shared resources name that
+ * build.
+ */
 export const usualArchitecture = ({ policy }: WantedModule): string => policy.architecture ?? ownArchitecture;
 
 export const architectureOf = (platform: Platform): string => platform.slice(platform.indexOf("/") + 1);
 const versionOf = (platform: Platform): string => platform.slice(0, platform.indexOf("/"));
 
-/** The platform whose build an Envoy needs. A wasm plugin has one build for all processors. */
+/** The platform whose build an Envoy needs. A wasm plugin has one build for all architectures. */
 export function platformOf(wanted: WantedModule, { envoyVersion, architecture }: EnvoyKind): Platform {
   const own = wanted.request.kind === "native" ? architecture : undefined;
   return `${envoyVersion}/${own ?? usualArchitecture(wanted)}`;
 }
 
 /**
- * Adds the usual processor for each version, and puts it first. The shared resources then stay the same while Envoys of
- * other processors come and go.
+ * Adds the class's architecture for each version, and puts it first. The shared resources then stay the same while
+ * Envoys of other architectures come and go.
  */
 export function withUsual(wanted: WantedModule, platforms: Iterable<Platform>): readonly Platform[] {
   const all = [...platforms].toSorted(compareText);
   return [...new Set([...all.map((each) => platformOf(wanted, { envoyVersion: versionOf(each) })), ...all])];
 }
 
-/** The first of `builds` for each processor. */
+/** The first of `builds` for each architecture. */
 export const onePerProcessor = (builds: readonly ProcessorBuild[]): readonly ProcessorBuild[] =>
   builds.filter(({ architecture }, at) => builds.findIndex((each) => each.architecture === architecture) === at);
 
-/** The id of a saved record. That of the usual processor is the id of the assignment, as in earlier releases. */
+/** The id of a saved record. For the class's architecture it is the id of the assignment, as in earlier releases. */
 export const recordId = (id: string, architecture: string, wanted: WantedModule): string =>
   architecture === usualArchitecture(wanted) ? ownerOf(id) : `${ownerOf(id)}.${architecture}`;
 
@@ -86,7 +90,7 @@ export class Builds {
     return processors !== undefined && processors[architectureOf(platform)] === undefined;
   }
 
-  /** The build as Envoys may get it. */
+  /** The state of the build, as far as Envoys may get it. */
   state(id: string, platform: Platform): ModuleState {
     const key = keyOf(id, platform);
     const { failure } = this.#wanted.get(key)?.processors?.[architectureOf(platform)] ?? {};

@@ -15,7 +15,7 @@ import type { Revision, Verdict } from "./trial-record.ts";
 export type Candidate = (Omit<NativeCode, "file" | "kind"> | { readonly plugin: ReturnType<typeof triedPlugin> }) & {
   readonly wanted: WantedModule;
   readonly use: Revision["use"];
-  /** The processor that the file is for. Default: that of the policy. */
+  /** The CPU architecture that the file is for. Default: that of the policy. */
   readonly architecture?: string;
   readonly sha256: string;
   /** The module's file, in the cache of this process. */
@@ -44,7 +44,10 @@ export function candidateOf(wanted: WantedModule, build: ReadyModule, path: stri
   return { ...code, doNotClose: code.doNotClose || startsThreads, ...file };
 }
 
-/** Turns the outcome of a trial into a verdict. A trial that could not run is no failure, and blocks nothing. */
+/**
+ * Turns the outcome of a trial into a verdict. A trial that could not run does not count as a failure, and blocks
+ * nothing.
+ */
 export const verdictOf = (trial: ReturnType<TryModule>, { wanted }: Candidate): Promise<Verdict> =>
   trial.then(
     (failure) => {

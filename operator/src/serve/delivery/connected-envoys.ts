@@ -3,7 +3,7 @@ import { type Clock, compareText } from "../../core/lib/index.ts";
 import { formatEnvoyVersion } from "../../modules/index.ts";
 import type { AssignmentFailure } from "../relay/index.ts";
 
-/** What decides which build of a module an Envoy needs. `architecture` is absent if Envoy has not told its processor. */
+/** What decides which build of a module an Envoy needs. `architecture` is absent if Envoy has not reported it. */
 export type EnvoyKind = { readonly envoyVersion: string; readonly architecture?: string };
 
 /**
@@ -12,7 +12,7 @@ export type EnvoyKind = { readonly envoyVersion: string; readonly architecture?:
  */
 export type EnvoyReport = EnvoyKind & { readonly proxy: string; readonly failure?: AssignmentFailure };
 
-/** Reads a processor that a client or a replica states. Envoy exists for only two. */
+/** Reads a CPU architecture that a client or a replica reports. Envoy is built for only two. */
 export const readArchitecture = (stated: unknown): Pick<EnvoyKind, "architecture"> =>
   stated === "amd64" || stated === "arm64" ? { architecture: stated } : {};
 
@@ -97,7 +97,7 @@ export class ConnectedEnvoys {
 }
 
 /**
- * The most Envoy versions that we track for a configuration. Each can cost a download, and a client can claim any
- * version.
+ * The maximum number of Envoy versions that we track for a configuration. Each can cost a download, and a client can
+ * claim any version.
  */
 const maxVersions = 8;

@@ -14,7 +14,7 @@ export type Crash = {
   readonly proxy: string;
   readonly atMs: number;
   readonly message: string;
-  /** Set if Envoy's watchdog may have ended it. A pod's status tells only the signal. */
+  /** Set if Envoy's watchdog may have ended it. A pod's status shows only the signal. */
   readonly mayBeHang?: boolean;
   /** The pod that has crashed. Absent for an Envoy that our own process runs: on a node, or in standalone mode. */
   readonly pod?: {
@@ -96,8 +96,8 @@ export class CrashAttribution {
     if (!streams.some(({ openedMs, closedMs }) => openedMs <= atMs && closedMs >= fromMs)) return false;
     if (proxies.every((each) => each === proxy)) return true;
     const wasUnstable = crashesMs.some((ms) => ms > Math.max(explainedMs, sinceMs - probationMs) && ms < sinceMs);
-    // The crash of a first Envoy counts whatever its image and environment: a withdrawal then only brings back the
-    // revision that the other Envoys still run.
+    // The crash of a first (canary) Envoy counts whatever its image and environment are: a withdrawal then only
+    // restores the revision that the other Envoys still run.
     return !wasUnstable && (first.includes(pod.envoy) || isSameRuntime(runtime, pod.runtime));
   }
 

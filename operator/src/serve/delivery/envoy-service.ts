@@ -32,7 +32,7 @@ type EnvoyOptions = {
 
 const noAssignments: ReadonlyMap<string, Assignment> = new Map();
 
-/** Gives one Envoy the builds for its version and processor, and records what it cannot get. */
+/** Gives one Envoy the builds for its version and CPU architecture, and records what it cannot get. */
 export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: EnvoyOptions): Relay {
   const { proxy, node, protocol } = client;
   const { assignments, envoys, watchers } = parts;
@@ -56,7 +56,7 @@ export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: E
     if (hasBegun) reports.set([envoy, ...failures.map((failure) => ({ ...envoy, failure }))]);
   }
 
-  /** Called when we know what we can know of the Envoy. */
+  /** Called once we know as much about the Envoy as we can. */
   function begin(architecture: string | undefined): void {
     envoy = { ...envoy, ...readArchitecture(architecture) };
     hasBegun = true;

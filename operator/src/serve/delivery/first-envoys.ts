@@ -1,15 +1,17 @@
-// Chooses the Envoys that get a new revision of a module first, and compares them with the others.
+// Chooses the canaries, called first Envoys, that get a new revision of a module before the others, and compares them
+// with the others.
 //
 // A build can pass its trial and still fail under traffic. The shared configuration names the new revision, and the
-// relay gives waiting Envoys the previous one. A second configuration would double statuses and rejections, and no
-// updates at all would delay other guards. A replaced pod does not restart the wait, so nobody can hold an update back.
-// The 45 s let the watchdog end a hung Envoy. A new guard has no previous revision, so it goes to all Envoys at once. A
-// network filter that guards drains the waiting Envoys twice.
+// relay gives the waiting Envoys the previous one. A second configuration would double statuses and rejections, and
+// pausing all updates would delay other guards. A replaced pod does not restart the wait, so nobody can hold an update
+// back. The wait of 45 s lets the watchdog end a hung Envoy. A new guard has no previous revision, so it goes to all
+// Envoys at once. If the guard is a network filter, the waiting Envoys drain twice.
 //
-// The share of 5xx must exceed both that of the other Envoys, or a backend could be the cause, and the same Envoy's
-// before, or one client could. We read the pods' counters, and notice only crashes and hangs if we cannot reach them.
-// Load reports and the metrics service need a new bootstrap, and the former omit a module's own answers. A Gateway's
-// owner can make a build look bad, but the previous one then stays, so no guard is lost.
+// A canary's share of 5xx must exceed that of the other Envoys, or a backend could be the cause. It must also exceed
+// the canary's own earlier share, or a single client could be the cause. We read the pods' counters; if we cannot reach
+// them, we notice only crashes and hangs. Load reports and the metrics service would need a new bootstrap, and load
+// reports omit a module's local replies. A Gateway's owner can make a build look bad, but the previous build then
+// stays, so no guard is lost.
 import { compareText, namespaceOf } from "../../core/lib/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
 import { isSameRuntime, type Runtime } from "./crash-attribution.ts";
@@ -45,8 +47,8 @@ export function chooseFirst(fleet: Fleet, runtime: Runtime): readonly string[] {
   const oneOfEach = (fits: (pod: EnvoyPod) => boolean) =>
     groups.flatMap((ready) => ready.flatMap((pod) => (fits(pod) ? [pod.envoy] : [])).toSorted(compareText)[0] ?? []);
   const usual = oneOfEach((pod) => fleet.length === 1 || isSameRuntime(runtime, pod.runtime));
-  // If there are none, take pods that somebody has changed. A mutating webhook may change all pods of a cluster, and a
-  // new revision must still go to a few Envoys first.
+  // If there are no such pods, take pods that somebody has changed. A mutating webhook may change all pods of a
+  // cluster, and a new revision must still go to a few Envoys first.
   const chosen = usual.length > 0 ? usual : oneOfEach((pod) => pod.runtime === undefined);
   // At most `maxFirst` are chosen. Namespaces take turns, so that the idle Gateways of one cannot take all those
   // places.

@@ -7,7 +7,7 @@ import { pairsOf, withheldOverrides } from "./override-trials.ts";
 export type Files = {
   readonly serving: ModuleState | undefined;
   readonly candidate: ModuleState | undefined;
-  /** The processors whose build of the serving revision awaits its trial. */
+  /** The CPU architectures whose build of the serving revision awaits its trial. */
   readonly untried: readonly string[];
 };
 

@@ -36,10 +36,10 @@ export type LifeEvent =
       readonly file: string;
       readonly first: readonly string[];
       readonly isStuck: boolean;
-      /** The verdict for each processor whose build was tried. */
+      /** The verdict for each CPU architecture whose build was tried. */
       readonly processors: Verdicts;
     }
-  /** A revision that serves has had its trial on a further processor. A failure concerns only that processor. */
+  /** A serving revision has had its trial on another CPU architecture. A failure concerns only that architecture. */
   | { readonly kind: "ported"; readonly revision: Revision; readonly processors: Verdicts }
   /** The serving revision has had another trial, because the class has a new Envoy image or environment. */
   | { readonly kind: "retried"; readonly verdict: Verdict }
@@ -55,7 +55,7 @@ export type LifeEvent =
    * get the revision.
    */
   | { readonly kind: "moved"; readonly first: readonly string[] }
-  /** The first Envoys have had no failure until now. */
+  /** The first Envoys have had no failure so far. */
   | { readonly kind: "watched" }
   | { readonly kind: "heard"; readonly withdrawal: Withdrawal | undefined }
   /** What the leader or an earlier operator has decided. */
@@ -75,13 +75,13 @@ export function revisionOf({ request, settings = "{}" }: WantedModule): Revision
 }
 
 /**
- * The wanted module with the build and settings of a revision. All else, such as `failOpen` and the credentials, stays
- * as it is wanted now.
+ * The wanted module with the build and settings of a revision. Everything else, such as `failOpen` and the credentials,
+ * keeps its current value.
  */
 function withRevision(wanted: WantedModule, revision: Revision): WantedModule {
   const { url, sha256, pull, settings, builtForEnvoy } = revision;
   const build = sha256 === "" ? { revision: pull ?? "" } : { sha256 };
-  // The fields must keep their order, or the store would take this for another request, and verify the file again.
+  // The fields must keep their order, or the store would treat this as a different request, and verify the file again.
   const request = { ...wanted.request, url, ...build, ...(builtForEnvoy && { builtForEnvoy }) };
   for (const [name, value] of Object.entries({ sha256, builtForEnvoy }))
     if (!value) Reflect.deleteProperty(request, name);
@@ -231,7 +231,7 @@ function edited(before: Life, { key, wanted: stated, envoy }: LifeEvent & { read
   const served = life.served.filter((each) => each.first === undefined || isWanted(life, each));
   // The serving file may have moved to another URL, so update its revision from the wanted one.
   const next = { ...life, served: served.map((each) => (isWanted(life, each) ? { ...each, ...revision } : each)) };
-  // A build that has failed on its processor gets another trial after an edit, like a withdrawn revision.
+  // A build that has failed on its architecture gets another trial after an edit, like a withdrawn revision.
   return edit === before.edit
     ? next
     : withProcessors(next, ({ processors }) => processors && withoutFailed(processors));
@@ -270,7 +270,7 @@ function passed(life: Life, event: LifeEvent & { readonly kind: "tried" }, nowMs
 
 /**
  * Whether the other Envoys can do without the latest revision while the first ones run it. They can if they have an
- * earlier revision, or if the extension is no guard and fails open. Wasm plugins go to all Envoys at once.
+ * earlier revision, or if the extension is not a guard and fails open. Wasm plugins go to all Envoys at once.
  */
 function canWait({ wanted, served: [latest, earlier] }: Life): boolean {
   if (!latest?.first?.length || latest.kind === "wasm" || !wanted.firstEnvoyMs) return false;
@@ -301,7 +301,7 @@ function heard(life: Life, news: Withdrawal | undefined): Life {
 function recorded(life: Life, record: TrialRecord): Life {
   const isKnown = (revision: Revision) => life.served.some((each) => revisionId(each) === revisionId(revision));
   const served = record.served.map((each) => ({
-    // Earlier releases recorded neither the image nor the processor.
+    // Earlier releases recorded neither the image nor the CPU architecture.
     envoy: life.envoy,
     ...(each.kind !== "wasm" && { processors: { [usualArchitecture(life.wanted)]: {} } }),
     ...each,

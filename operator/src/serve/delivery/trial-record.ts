@@ -32,11 +32,13 @@ export type Served = Revision & {
   readonly file?: string;
   /** Why the revision serves without a trial. */
   readonly untried?: string;
-  /** The trials of a dynamic module's builds, by processor. Earlier releases tried only the processor of the class. */
+  /**
+   * The trials of a dynamic module's builds, by CPU architecture. Earlier releases tried only the class's architecture.
+   */
   readonly processors?: Readonly<Record<string, Verdict>>;
 };
 
-/** Why Envoys do not get what an extension asks for. */
+/** Why Envoys do not get the revision that an extension asks for. */
 export type Withdrawal = Pick<ModuleFailure, "reason" | "message"> & {
   /**
    * The withdrawal holds for this version of the extension, and ends with its next edit. Empty in a record of

@@ -97,7 +97,7 @@ export class Trials {
   }
 
   want(modules: ReadonlyMap<string, WantedModule>): void {
-    // We may never see the deletion of an extension that is created again at once, but its code must go all the same.
+    // If an extension is recreated at once, we may never see its deletion, but its old code must still be removed.
     const isSame = ([key, { uid }]: readonly [string, WantedModule]) => (this.#wanted.get(key) ?? { uid }).uid === uid;
     if (!modules.entries().every(isSame)) this.want(new Map(modules.entries().filter(isSame)));
     this.#wanted = modules;
@@ -231,7 +231,8 @@ export class Trials {
         due.set(id, (signal) => trial(this.#loader(entry, build, buildsOf, signal), signal));
     };
     const [candidate, candidateJob] = [candidateKey(entry.key), `candidate ${life.edit} ${life.envoy}`];
-    // A trial begins when the builds for all processors are there, so that none of them serves unless all have passed.
+    // A trial begins when the builds for all architectures have arrived, so that none of them serves unless all have
+    // passed.
     if (
       files.candidate?.kind === "ready" &&
       (entry.jobs.has(candidateJob) || !this.#assignments.isFetching(candidate))

@@ -1,4 +1,4 @@
-// A module has a build for each processor, and each build has its own trial on that processor.
+// A module has a build for each CPU architecture, and each build has its own trial on that architecture.
 import type { Logger } from "../../core/lib/index.ts";
 import type { RouteSettings, WantedModule } from "../../modules/index.ts";
 import { type ProcessorBuild, usualArchitecture } from "./builds.ts";
@@ -9,7 +9,7 @@ import type { Verdict } from "./trial-record.ts";
 /** The builds that Envoys need now. More can arrive during a trial. */
 export type BuildsOf = () => readonly ProcessorBuild[];
 
-/** `verdict` is the worst of those in `processors`. */
+/** `verdict` is the worst of the verdicts in `processors`. */
 type Result = { readonly verdict: Verdict; readonly processors: Verdicts };
 
 /** Tries the builds of one revision, with these overrides or with none. `repeats` counts the trials that have timed out. */

@@ -13,7 +13,7 @@ export const exitCodeOf = (code: number | null, signal: NodeJS.Signals | null): 
 /** Whether the watchdog has ended Envoy, by its log. */
 export const hasHung = (log = ""): boolean => log.includes("Watchdog AbortAction");
 
-/** How Envoy crashed, in the words of its log if it has some. Undefined if it ended in another way, or was killed. */
+/** How Envoy crashed, quoting its log if that says why. Undefined if it ended in another way, or was killed. */
 export function crashOf(exitCode: number, log = ""): string | undefined {
   const how = exitCode === panicCode ? "exit code 2" : faults.find((each) => exitCodeOf(null, each) === exitCode);
   const [cause] = /^(?:panic|fatal error): .*|\bpanicked at .*\n.*|\bCaught [A-Z].*/m.exec(log) ?? [];

@@ -20,7 +20,7 @@ export type EnvoyProcessOptions = {
   readonly concurrency: number;
   /** If set, Envoy also logs its info messages. They appear in our log at debug level. */
   readonly verbose: boolean;
-  /** If set, Envoy logs all that modules and plugins say, and long messages are not cut. */
+  /** If set, Envoy logs everything that modules and plugins write, and long messages are not truncated. */
   readonly logsCode?: boolean | undefined;
   readonly logger: Logger;
   readonly guard: Watchdog;

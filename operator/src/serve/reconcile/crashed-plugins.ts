@@ -1,6 +1,6 @@
-// Asks Envoys which wasm plugins they start again after a crash. Only statuses read the result.
+// Asks Envoys which wasm plugins they have restarted after a crash. Only statuses read the result.
 //
-// Envoy's counters outlast an edit of the plugin, so only their growth counts. A report lasts ten minutes, or until the
+// Envoy's counters survive an edit of the plugin, so only their growth counts. A report lasts ten minutes, or until the
 // plugin or its configuration changes.
 import { type Ir, keyOfOrigin, type Listener } from "../../core/ir/index.ts";
 import { type Clock, pause, type Source } from "../../core/lib/index.ts";
@@ -53,7 +53,7 @@ export function createCrashFeed(
       const [before, text] = [answers.get(name), (await answer) ?? answers.get(name)];
       if (text === undefined) return [];
       next.set(name, text);
-      // The first answer of an Envoy that has run for long may count crashes of any age.
+      // The first counters that we read from a long-running Envoy may include crashes of any age.
       const earlier = before ?? (sumOf(text, "server_uptime") * 1000 < reportMs ? "" : text);
       return plugins.filter((plugin) => crashesIn(text, plugin) > crashesIn(earlier, plugin));
     });

@@ -46,8 +46,9 @@ type Sources = {
 const proxyOf = (name: string) => parseRouteTableKey(name).proxy;
 
 /**
- * A host under the name of a removed table. If it is gone, its requests get 421: "use another connection". So do those
- * on the filter chains of release 0.1.0, which would ignore the guards of today's routes.
+ * A copy of a host, under the name of a removed table. If the host is gone, its requests get 421, which tells clients
+ * to use another connection. So do requests on the filter chains of release 0.1.0, which would ignore the guards of
+ * today's routes.
  */
 const copyOf = (
   original: VirtualHost | undefined,

@@ -1,13 +1,13 @@
-// Envoys and kernels apply an edit at different times. So a port switches to mTLS (enrols) and back (leaves) in steps.
-// Traffic works while some nodes are at one step and others at the next.
+// Envoys and kernels apply an edit at different times. So a port switches to mTLS (enrols) and back (leaves) in steps,
+// and traffic works while some nodes are at one step and others at the next.
 //
-// One update of a caller's route switches the cluster and drops the filters, so no request skips them or passes them
-// twice. A step lasts at least 4 s for the Envoys of other replicas, and at most 90 s, so that a silent node blocks
-// nothing. A new replica puts every port at the last step: that can fail requests, but opens nothing.
+// One update of a caller's route both switches the cluster and drops the filters, so no request skips them or passes
+// them twice. A step lasts at least 4 s, for the Envoys of other replicas, and at most 90 s, so that a silent node
+// blocks nothing. A new replica puts every port at the last step: that can fail requests, but exposes nothing.
 //
 // Storing the step in the policy would need a finalizer, which blocks deletions while the operator is down. With a
-// fallback to plain text, whoever drops packets could switch the guards off. Two edits by the user would still change
-// callers and receivers at once.
+// fallback to plaintext, anybody who can drop packets could switch the guards off. Asking the user for two edits would
+// still change callers and receivers at the same time.
 import {
   type ConfigurationKey,
   configurationOf,

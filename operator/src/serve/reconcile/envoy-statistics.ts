@@ -1,4 +1,4 @@
-// What the feeds share that read Envoys' statistics.
+// Shared code of the feeds that read Envoys' statistics.
 import type { Table } from "../../core/lib/index.ts";
 
 /** Reads a path with statistics from each Envoy of a configuration, by its name. Undefined for one that does not answer. */
@@ -6,7 +6,7 @@ export type ReadStatistics = (proxy: string, path: string) => ReadonlyMap<string
 
 export const pollIntervalMs = 5_000;
 
-/** Keeps the users' code of those entries of a table that have some. */
+/** Tracks the user-supplied code in those entries of a table that have any. */
 export function follow<Value, Code>(table: Table<Value>, codeOf: (value: Value) => readonly Code[]) {
   const changes = table.watch();
   const found = new Map<string, readonly Code[]>();

@@ -8,7 +8,7 @@ export type Edit = {
   /** What was published last. */
   readonly before: Extensions;
   readonly next: Extensions;
-  /** Whether nothing else is on its way to the listener's Envoys. */
+  /** Whether no other change is in flight to the listener's Envoys. */
   readonly isAlone: boolean;
   /**
    * When routes override the extension's settings, relative to the edit. With `throughout`, the route table has its own

@@ -21,7 +21,7 @@ import {
   type Store,
 } from "../../core/store/index.ts";
 
-/** The one table of last usable inputs. */
+/** The table of last known good inputs. */
 export type Memory = {
   readonly table: Table<Kept>;
   /** Takes an entry that another replica has saved, unless this replica has seen the same version or a later one. */
@@ -37,7 +37,7 @@ export type Memory = {
 
 export function createMemory(graph: Graph): Memory {
   const table = graph.source<Kept>("memory", deepEqual);
-  /** The keys of the entries that are as another replica has saved them. */
+  /** The keys of the entries that were restored from another replica's copy, and have not changed since. */
   const secondHand = new Set<string>();
   const restored: KeptName[] = [];
   const watchers: KeptName[][] = [];
@@ -50,7 +50,7 @@ export function createMemory(graph: Graph): Memory {
     if (own !== undefined && (secondHand.has(name) ? supersedes(own, kept) : !supersedes(kept, own))) return;
     secondHand.add(name);
     table.set(name, kept);
-    // In a cluster that is being restored from a backup, settings may come before their class or XMesh.
+    // In a cluster that is being restored from a backup, settings may arrive before their class or XMesh.
     if (hasStarted || (kept.kind !== "GatewayClass" && kept.kind !== "XMesh")) restored.push(kept);
   }
 
@@ -103,7 +103,10 @@ type Tables = {
   readonly secondHand: ReadonlySet<string>;
 };
 
-/** What the memory must hold for each kind and key. Mostly that is what translation uses, be it stated or recalled. */
+/**
+ * What the memory must hold for each kind and key. Mostly that is what translation uses, whether it comes from the
+ * cluster or from the memory.
+ */
 const rules: Readonly<Record<Kept["kind"], (key: string, tables: Tables) => Kept | undefined>> = {
   GatewayClass: (key, tables) => {
     const view = tables.translation.classes.get(key);

@@ -1,5 +1,5 @@
-// Requests fail while Envoy has old endpoints. So changes of endpoints do not wait for the end of a long round, which
-// other teams' objects can cause: they are computed and published in its pauses.
+// Requests fail while Envoy has outdated endpoints. So changes of endpoints do not wait for the end of a long round,
+// which other teams' objects can cause: they are computed and published in that round's pauses.
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import type { Overtake } from "../../core/lib/index.ts";
 import type { Inbox } from "./inbox.ts";
@@ -12,7 +12,7 @@ export type Overtaking = {
   readonly published: () => void;
 };
 
-/** Endpoints wait for so many slices, within which most rounds end. */
+/** Endpoints wait for this many time slices, within which most rounds end. */
 const patience = 5;
 
 export function createOvertaking(

@@ -50,7 +50,7 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
   const proven = new Map<string, string>();
   /** One search at a time runs in each configuration, since one bad object is often in many resources. */
   const searches = new Map<string, Running>();
-  /** The rejected resources that have yet to be looked at, by proxy, type and name. */
+  /** The rejected resources that have not been examined yet, by proxy, type and name. */
   const waiting = new Map<string, Rejected>();
   /** The objects that have been left out since the last publication. Resources with them are about to be replaced. */
   const leaving = new Set<string>();
@@ -83,7 +83,7 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
     const filters = found.filters.filter((each) => !isHeld(each));
     const news = [...found.routes.filter((each) => !isHeld(each)), ...filters].filter(isNew);
     // A filter that Envoy has accepted before may be the cause too: code can load once and fail the next time, and a
-    // value from a Secret can change. Routes stand before the new filters, which cannot be tried without them.
+    // value from a Secret can change. Routes are ordered before the new filters, which cannot be tried without them.
     const suspects = [...filters.filter((each) => !isNew(each)), ...news];
     const [only] = news.length === 1 ? news : rejected.type === "extension" && suspects.length === 1 ? suspects : [];
     const culprit = found.namedIn(error) ?? only;
@@ -162,8 +162,9 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
 const keyOf = ({ proxy, type, name }: Sent): string => `${proxy} ${type} ${name}`;
 
 /**
- * No user's error can imitate the mark, because the version is a hash of all that users have written. Each attempt has
- * its own, since Envoy would not be sent the same content twice in a row, and so would not answer.
+ * The marker that Envoy's error contains if a dry run is otherwise valid. A user's error cannot imitate it, because the
+ * version is a hash of everything that users have written. Each attempt has its own marker, since Envoy would not be
+ * sent the same content twice in a row, and so would not answer.
  */
 const markOf = ({ version }: Sent, kept: readonly string[]): string =>
   `dry-run-${kept.length}-${Buffer.from(version).toString("hex")}.invalid`;

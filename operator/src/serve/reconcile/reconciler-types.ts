@@ -44,7 +44,10 @@ export type ReconcilerOptions = {
   readonly maxDelayMs?: number;
   /** For a fast start: rounds follow each other at once and compute no statuses, until `started` is called. */
   readonly startsFast?: boolean;
-  /** Set if a class in use outlasts its deletion, and each class the loss of its `parametersRef`, as in a cluster. */
+  /**
+   * Set if, as in a cluster, a class that is in use survives its deletion, and any class survives the loss of its
+   * `parametersRef`.
+   */
   readonly keepsClasses?: boolean;
   /** The clock for retries. */
   readonly clock?: Clock;
@@ -84,7 +87,7 @@ export type Reconciler = {
   readonly countMeshNodes: (nodes: MeshNodes) => void;
   /** Sets the roots of the mesh's own CA, in PEM. */
   readonly trustMesh: (roots: string | undefined) => void;
-  /** Sets what the nodes with a ready Envoy say about mTLS, by their names. */
+  /** Sets the mTLS reports of the nodes that have a ready Envoy, by node name. */
   readonly reportNodes: (reports: ReadonlyMap<string, NodeReport>) => void;
   /** Replaces `sessionKey` of the settings, which ends all sessions. */
   readonly useSessionKey: (key: Sensitive) => void;
@@ -103,9 +106,12 @@ export type Reconciler = {
   readonly adopt: (replica: string, rejections: readonly SharedRejection[] | undefined) => void;
   /** Takes over the quarantined objects of a replica that has ended; they stay left out until they change. */
   readonly inherit: (replica: string) => void;
-  /** The last usable inputs. It is optional because programs of earlier releases build a reconciler without it. */
+  /**
+   * The last known good inputs. It is optional because programs written for earlier releases build a reconciler without
+   * it.
+   */
   readonly memory?: Pick<Memory, "restore" | "watch"> & Pick<Memory["table"], "get">;
-  /** This and the next are the released forms of `memory.restore`. */
+  /** This method and the next are the released forms of `memory.restore`. */
   readonly recall: (
     owner: { readonly kind: "GatewayClass" | "XMesh"; readonly name: string },
     config: MeshConfig,

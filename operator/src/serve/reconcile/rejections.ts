@@ -79,8 +79,8 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
   }
 
   /**
-   * The rejection of a listener holds for one version of the object that owns it. That of the preferred form has its
-   * cause in an Envoy, so it holds until it is taken back.
+   * The rejection of a listener applies to one version of the object that owns it. The rejection of its preferred form
+   * has its cause in an Envoy, so that one applies until it is retracted.
    */
   function holdsForListener(key: string, rejection: Rejection): boolean {
     const { proxy } = parseListenerKey(key);
@@ -112,7 +112,7 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
         keysOf: [own.objects, adopted.object],
         compute: (key) => present(key, own.objects.get(key), adopted.object.get(key)),
       }),
-      // No check of the version here: the replica that reported a cluster's rejection takes it back when the cluster
+      // The version is not checked here: the replica that reported a cluster's rejection retracts it when the cluster
       // changes.
       clusters: graph.join<string>("rejected clusters of all", {
         keysOf: [own.clusters, adopted.cluster],

@@ -4,7 +4,7 @@
  */
 export type Search = {
   readonly suspects: readonly string[];
-  /** Envoy takes the resource with this many suspects. It is -1 until an attempt has passed. */
+  /** Envoy accepts the resource with this many suspects. It is -1 until an attempt has passed. */
   readonly passing: number;
   /** Envoy rejects the resource with this many suspects, with `error`. */
   readonly failing: number;

@@ -18,7 +18,7 @@ export function createStopFeed(
   let isPolling = false;
   let known: ReturnType<typeof stopsIn> = [];
 
-  /** Earlier lines count too, since Envoy forgets the statistics of a route table that it replaces. */
+  /** Earlier readings count too, since Envoy forgets the statistics of a route table that it replaces. */
   async function stopsAt(proxy: string, scripts: readonly RunningScript[]) {
     const earlier = known.flatMap(({ stop, line }) => (stop.proxy === proxy ? [line] : []));
     const lines = [...earlier, ...(await Promise.all(read(proxy, path).values()))].join("\n").split("\n");

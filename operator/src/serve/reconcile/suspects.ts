@@ -19,7 +19,7 @@ import {
   type XdsTables,
 } from "../../xds/index.ts";
 
-/** A version of a resource, as an answer of Envoy names it. */
+/** A version of a resource, as Envoy's ACK or NACK names it. */
 export type Sent = Pick<Answer, "proxy" | "type"> & Answer["resources"][number];
 
 /** The objects that a resource was made from, each by its `quarantineKey`. */
@@ -60,9 +60,9 @@ export function suspectsOf(ir: Ir, xds: XdsTables, sent: Sent): Suspects | undef
     },
     dryRun: (leftOut, mark) => {
       const built = content.build({ mark, isLeftOut: (origin) => leftOut.has(keyOf(origin)) });
-      // A dry run of routes has all the modules of the resource, and one of a stage may lack some.
+      // A dry run of routes has all the modules of the resource, but a dry run of a stage may lack some.
       const facts = type === "extension" ? undefined : published.facts;
-      // Envoy rejects a response as a whole, so a dry run must not share one.
+      // Envoy rejects a response as a whole, so a dry run must be sent in a response of its own.
       return built && { name, ...(facts && { facts }), ...built, isSentAlone: true };
     },
   };

@@ -36,8 +36,8 @@ export function successorOf(name: string, { chain }: RemovedTable, ir: Ir): Succ
   const candidates = [serverName, ...widerHostnames(serverName)];
   const [next] = candidates.flatMap((each) => chainsByName(listener).get(each) ?? []);
   if (next?.http === undefined || next.tls === undefined) return closed;
-  // Open connections have passed only the old listener's check of client certificates, so a listener with another check
-  // cannot serve them.
+  // Open connections have passed only the old listener's check of client certificates, so a listener with a different
+  // check cannot serve them.
   if (next.tls.clients !== undefined && !deepEqual(next.tls.clients, chain.tls.clients)) return closed;
   const table = next.http.routeTable;
   if (serverNameOf(next) === serverName) return { table, hosts: new Map(hostsOf(table, ir)) };

@@ -111,7 +111,10 @@ export function createTransitions(
   const running = new Map<string, Transition>();
   const finished = new Map<string, Transition>();
   let held = new Set<ConfigurationKey>();
-  /** `RouteChanges.overridden` of earlier rounds that Envoys have not got, because their configuration is held. */
+  /**
+   * `RouteChanges.overridden` of earlier rounds that Envoys have not received, because their configuration is held
+   * back.
+   */
   let heldOverridden = new Set<string>();
   let cancelCheck: (() => void) | undefined;
 

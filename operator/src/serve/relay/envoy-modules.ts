@@ -1,12 +1,12 @@
-// Envoy rejects a whole route table or stage for one module that it lacks or cannot load, and does not say which part
-// is bad. So each Envoy first gets a probe: a listener with the module and then a deliberate mistake. Its error tells
-// whether the file is missing, broken or good. That initializes the module once more, works with any image's libraries,
-// and needs delta xDS; other clients get modules unprobed.
+// Envoy rejects a whole route table or stage because of one module that it lacks or cannot load, and does not say which
+// part is bad. So each Envoy first gets a probe: a listener with the module, followed by a deliberate mistake. Envoy's
+// error then tells whether the file is missing, broken or good. A probe initializes the module one extra time, works
+// with any image's libraries, and needs delta xDS; other clients get modules unprobed.
 //
-// While a file is missing, the relay holds back listeners, filters and routes together, for at most 2 s, or 10 s at a
-// start. If only the stage waited, a removed module would run on without its routes' settings. Waiting for all Envoys
-// would let one full disk delay a guard everywhere. The xDS server knows nothing of modules: `module-order.ts` gives it
-// the order. A relay in an agent gets only encoded resources, so it reads their protobuf fields.
+// While a file is missing, the relay holds back listeners, filters and routes together, for at most 2 s, or 10 s at
+// startup. If only the stage waited, a removed module would keep running without its routes' settings. Waiting for all
+// Envoys would let one full disk delay a guard everywhere. The xDS server knows nothing of modules: `module-order.ts`
+// gives it the order. A relay in an agent gets only encoded resources, so it reads their protobuf fields.
 import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import {
   awaitedFiles,
@@ -155,7 +155,7 @@ export class EnvoyModules {
     if (wanted === undefined || !needsSubstitute) return own;
     const [previous] = this.#earlier(id).flatMap((each) => this.#standIn(each) ?? []);
     if (previous !== undefined) return previous;
-    // While a new module that is no guard is merely late, let requests pass without it: that is no worse than before
+    // While a new module that is not a guard is merely late, let requests pass without it: that is no worse than before
     // the edit.
     const mayWait = state !== "overdue" && !wanted.isGuard && !this.#expected.has(wanted.request.requester);
     return { kind: "failed", failOpen: mayWait || wanted.request.failOpen === true };

@@ -1,6 +1,7 @@
-// Envoy does not tell its processor, and a pod cannot read the labels of its node. So a probe asks Envoy to load the
-// dynamic linker of arm64 as a module. On arm64 that file is loaded already, and merely lacks a module's functions. On
-// x86-64 it cannot be opened, even if it exists. No code runs in either case, and the API server need not answer.
+// Envoy does not report its CPU architecture, and a pod cannot read the labels of its node. So a probe asks Envoy to
+// load the dynamic linker of arm64 as a module. On arm64 that file is already loaded, and merely lacks a module's
+// functions. On x86-64 it cannot be opened, even if it exists. No code runs in either case, and the API server is not
+// needed.
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { anyPack } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
@@ -15,7 +16,7 @@ const armLinker = "/lib/ld-linux-aarch64.so.1";
 const patienceMs = 10_000;
 const dependentTypes: ReadonlySet<string> = new Set(Object.values(typeUrls));
 
-/** Asks the Envoy on one delta stream for its processor. */
+/** Finds out the CPU architecture of the Envoy on one delta stream. */
 export class ProcessorQuestion {
   readonly #probes: Probes;
   readonly #clock: Clock;
@@ -23,12 +24,15 @@ export class ProcessorQuestion {
   readonly #answer = Promise.withResolvers<void>();
   #state: "unasked" | "due" | "sent" | "answered" = "unasked";
   #cancel: (() => void) | undefined;
-  /** Whether Envoy has got listeners before. A starting Envoy would take a rejected probe for them, and become ready. */
+  /**
+   * Whether Envoy has received listeners before. A starting Envoy would mistake a rejected probe for its listeners, and
+   * become ready.
+   */
   #hasListeners = false;
   /** Whether Envoy had listeners already when it opened this stream. */
   hasReconnected = false;
 
-  /** `onAnswer` gets the processor as OCI names it, or undefined if Envoy does not say it in time. */
+  /** `onAnswer` gets the architecture's OCI name, or undefined if Envoy does not answer in time. */
   constructor(send: (framed: Buffer) => void, clock: Clock, onAnswer: (architecture: string | undefined) => void) {
     this.#probes = new Probes(send, "processor");
     this.#clock = clock;

@@ -7,8 +7,8 @@ export type Resolution =
   /** The module is no longer wanted. Routes lose their configuration for it; a filter waits for its next version. */
   | { readonly kind: "obsolete" }
   /**
-   * The module cannot be used. With `isPassing`, its source does not answer or this Envoy cannot load it, so an earlier
-   * revision may stand in.
+   * The module cannot be used. With `isPassing`, its source does not respond or this Envoy cannot load it, so an
+   * earlier revision may be used instead.
    */
   | { readonly kind: "failed"; readonly failOpen: boolean; readonly isPassing?: true }
   /** Envoy runs an earlier revision, because it cannot get or load this one, or is not one of the first Envoys. */

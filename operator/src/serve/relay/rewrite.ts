@@ -80,7 +80,7 @@ type Outcome = "same" | "changed" | "unusable";
 export function rewrite(any: Any, files: Files, isInRoutes = false): Outcome {
   const schema = registry.getMessage(any.typeUrl.slice(any.typeUrl.lastIndexOf("/") + 1));
   if (schema === undefined) return "same";
-  // Slots are many, and hold no modules.
+  // There are many slots, and they hold no modules.
   if (schema === CompositePerRouteSchema && !mayHavePlaceholders(any.value)) return "same";
   const message = fromBinary(schema, any.value);
   if (isMessage(message, TypedExtensionConfigSchema) && message.typedConfig === undefined)

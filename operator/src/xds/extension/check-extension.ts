@@ -54,7 +54,9 @@ export function checkExtension(
 const negligibleProgramSize = 200;
 const negligibleBytes = 512;
 
-/** `isHeld` is set if the author wrote the message for a filter chain, which is now a field of that for a route. */
+/**
+ * `isHeld` is set if the author wrote the filter's chain-level message, which we have wrapped in its per-route message.
+ */
 function readConfig(known: KnownFilter, typedConfig: unknown): Read & { readonly isHeld?: true } {
   const { perRoute } = known;
   const invalid = (finding: Finding) => ({ kind: "invalid", findings: [finding] }) as const;
@@ -68,7 +70,8 @@ function readConfig(known: KnownFilter, typedConfig: unknown): Read & { readonly
   }
   const type = readType(typedConfig, []);
   const typeName = typeNameIn(typedConfig);
-  // An unknown type can be one of Envoy's that we have no use for. A known one with another prefix is only misspelled.
+  // An unknown type can be one of Envoy's that we do not need. A known type with a different prefix is merely
+  // misspelled.
   const isOfEnvoy = typeName.startsWith("envoy.") && protoRegistry().getMessage(typeName) === undefined;
   if (type.kind === "invalid" && !(type.finding.reason === "UnknownType" && isOfEnvoy)) return invalid(type.finding);
   if (typeName === perRoute.typeName) return readJson(perRoute, typedConfig);
@@ -124,7 +127,7 @@ function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, 
   return { findings, regexProgramSize };
 }
 
-/** The most problems that we report: more than a user will read, and few enough to fit in a status. */
+/** The maximum number of problems that we report: more than a user will read, and few enough to fit in a status. */
 const maxProblems = 50;
 
 function refuse(findings: readonly Finding[], typedConfig: unknown): ExtensionResult {

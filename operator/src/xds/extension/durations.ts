@@ -1,4 +1,5 @@
-// Istio reads durations such as `250ms` and `1m`, which proto-JSON lacks. So the configurations that people paste have them.
+// Istio accepts durations such as `250ms` and `1m`, which proto-JSON does not. So the configurations that people paste
+// contain them.
 import type { DescMessage, JsonValue } from "@bufbuild/protobuf";
 import { AnySchema, DurationSchema } from "@bufbuild/protobuf/wkt";
 import { parseDurationMs, textOf } from "../../core/lib/index.ts";
@@ -16,7 +17,7 @@ export function inSeconds(desc: DescMessage | undefined, json: JsonValue): JsonV
   if (!isPlainObject(json)) return json;
   const own =
     desc.typeName === AnySchema.typeName ? protoRegistry().getMessage(typeNameOf(textOf(json["@type"]))) : desc;
-  // The keys of a Struct are the user's, and are no fields.
+  // The user chooses the keys of a Struct, so they are not fields.
   if (own === undefined || own.typeName.startsWith("google.protobuf.")) return json;
   return mapValues(json, (value, key) => {
     const field = own.fields.find((each) => spellings(each).includes(key));

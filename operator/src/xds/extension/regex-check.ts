@@ -72,7 +72,7 @@ export function regexChecks(read: ReadRegex, count: (programSize: number) => voi
   ];
 }
 
-/** The size of the expressions that Envoy gets, which include those that we derive from the paths of a policy. */
+/** The size of the regexes that Envoy gets, including those that we derive from the paths of a policy. */
 export function regexStepsIn(config: Any): number {
   let steps = 0;
   visitMessages(AnySchema, config, (message) => {

@@ -1,5 +1,5 @@
 // An EnvoyFilter for Istio often has two patches: one adds a filter to the chain, and one adjusts it for some routes.
-// An HTTPFilter is both at once, so people paste either half, and need to hear what to do with it.
+// An HTTPFilter is both at once, so people paste either half, and need to be told what to do with it.
 import type { DescField, DescMessage } from "@bufbuild/protobuf";
 import { typeUrl } from "../../core/proto/index.ts";
 import type { KnownFilter } from "../../filters/index.ts";

@@ -47,8 +47,8 @@ const maxBuckets = 100_000;
 const markOf = (mode: Counting["mode"]) => ({ key: `x-gatewright-${mode}`, value: "true" });
 
 /**
- * The two sides of a login, each with its own backstops: a limit before a login counts failed attempts, and one after
- * it does not.
+ * Before and after authentication. Each side has its own backstops: a limit before authentication counts failed
+ * attempts, and a limit after it does not.
  */
 const sides = ["anonymous", "authenticated"] as const;
 
@@ -129,7 +129,8 @@ function countedOf({ limit, exception, filters: [filter] }: FilterStep): Counted
 
 type Split = {
   /**
-   * The steps, cut at the places where backstops run: before a login and after it, if there are limits on that side.
+   * The steps, split at the places where backstops run: before and after authentication, if there are limits on that
+   * side.
    */
   readonly parts: readonly (readonly FilterStep[])[];
   /** The names of the backstops that count. */
@@ -139,8 +140,8 @@ type Split = {
 };
 
 /**
- * Splits the steps where backstops must run: after the last limit before the login, and after the last limit behind it.
- * With `endsLast`, the second of these runs only after all steps.
+ * Splits the steps where backstops must run: after the last limit before authentication, and after the last limit that
+ * follows it. With `endsLast`, the second backstop runs only after all steps.
  */
 export function splitAtBackstops(section: string, steps: readonly FilterStep[], endsLast = false): Split {
   const counted = steps.map(countedOf);
@@ -162,7 +163,7 @@ export function splitAtBackstops(section: string, steps: readonly FilterStep[], 
       const last = limits.at(-1);
       if (last === undefined) continue;
       const [name, charges] = [backstopName(side, mode), limits.flatMap(chargesOf)];
-      // A request that has skipped a limit announces nothing for it.
+      // A request that has skipped a limit is not charged for it.
       for (const [index, charge] of charges.entries()) {
         const { exception } = charge.limit;
         part.push({ filters: announce(chargeKey(section, name, index), charge), ...(exception && { exception }) });

@@ -1,10 +1,10 @@
 // Envoy's `ratelimit` skips requests whose route has no backend, and on a listener the route is not final yet. A limit
-// before a login must count every guess, so while the limit runs, the request has a temporary route to the limit's own
-// service.
+// before authentication must count every guessed password, so while the limit runs, the request has a temporary route
+// to the rate limit service.
 //
-// All requests get that route, and not only those without a rule, since redirects, invalid rules and moved requests
-// have no backend either. So logs cannot name the rule of a refused request. And Envoy reads a list of filters only
-// from a request's first route, so the listener's rules need slots.
+// All requests get that route, and not only those without a rule, since redirects, invalid rules and rerouted requests
+// have no backend either. As a result, logs cannot name the rule of a refused request. Also, Envoy reads a list of
+// filters only from a request's first route, so the listener's rules need slots.
 import { formatFilterState } from "../../filters/index.ts";
 import type { FilterStep } from "./step.ts";
 

@@ -89,7 +89,7 @@ function sharesOf(host: VirtualHost, reroutes: boolean) {
   };
 }
 
-/** A gate is among the filters of the host, but belongs to some of its routes. */
+/** An exception's gate is listed among the filters of the host, but applies to only some of its routes. */
 const concerns = ({ skips = [] }: Route, filter: RequestFilter): boolean =>
   filter.filter !== gateName || skips.some((gate) => markOf(gate) === markOf(filter));
 

@@ -46,7 +46,7 @@ export function withExceptions(filter: RequestFilter, steps: readonly FilterStep
   const [mark, instead] = [markOf(filter), whenSkipped(filter)];
   const early = steps[0]?.early && { early: steps[0].early };
   if (isAlwaysSkipped(filter)) {
-    // A filter that works outside of its steps, such as the cache, learns only from the mark that it is skipped.
+    // A filter that also works outside of its steps, such as the cache, learns only from the mark that it is skipped.
     const needsMark = traitsOf(filter).runsInCluster ?? isIdle(steps);
     return [{ filters: [...(needsMark ? [marking(mark)] : []), ...instead], ...early }];
   }
@@ -65,8 +65,8 @@ export function withExceptions(filter: RequestFilter, steps: readonly FilterStep
 const isIdle = (steps: readonly FilterStep[]): boolean => steps.every(({ filters }) => filters.length === 0);
 
 /**
- * A step that refuses a request which has skipped a guard, and whose path, method, host or route has since changed so
- * that it is no longer excepted. None if the guard's exceptions depend on none of them.
+ * A step that refuses a request which has skipped a guard, if its path, method, host or route has since changed so that
+ * the exception no longer applies. There is no step if the guard's exceptions depend on none of these.
  */
 export function recheckOf(guard: RequestFilter): readonly FilterStep[] {
   const entries = exceptionsToCheck(guard);
@@ -78,7 +78,10 @@ export function recheckOf(guard: RequestFilter): readonly FilterStep[] {
   return [{ filters: [doNothing()], exception: { mark: `${markOf(guard)}/left`, predicate, instead } }];
 }
 
-/** The exceptions of a filter that keeps requests out. Undefined for other filters, and if all requests skip it. */
+/**
+ * The exceptions of a filter that can refuse requests. Undefined for other filters, and if all requests skip the
+ * filter.
+ */
 function exceptionsToCheck(filter: RequestFilter): readonly FilterException[] | undefined {
   const { except = [] } = filter;
   const isClosing = traitsOf(filter).isGuard ?? (filter.filter === gateName && filter.config !== "cors");
@@ -102,7 +105,7 @@ const lockOf = (
   dependsOn,
 });
 
-/** The parts of a request that extensions must not change if they have let the request skip a guard. */
+/** The parts of a request that extensions must not change if the request has skipped a guard because of them. */
 export const locks = [
   lockOf(
     "path",
@@ -121,8 +124,8 @@ export const locks = [
 ];
 
 /**
- * Whether a route's TrafficExtensions must leave the request as it was when it skipped this guard. Extensions of a login's
- * own namespace may change its `publicPaths`, because releases have allowed that.
+ * Whether a route's TrafficExtensions must leave the request as it was when it skipped this guard. Extensions of an
+ * OIDC filter's own namespace may change its `publicPaths`, because releases have allowed that.
  */
 export const needsLocks = (
   { action, extensionNamespaces = [] }: Route,
@@ -150,7 +153,7 @@ export const lockingSteps = (guards: readonly RequestFilter[]): readonly FilterS
 
 /** Whether a request skips the filter. */
 export function matchesExceptions(filter: RequestFilter): Predicate {
-  // A login must get its own callback and logout, or nobody else could log in.
+  // An OIDC filter must never be skipped for its own callback and logout paths, or nobody could log in.
   const own = pathsOf(filter).map(({ path }) => not(pathIs({ kind: "exact", value: path })));
   return allOf([anyOf((filter.except ?? []).map((entry) => matchesEntry(entry, filter))), ...own]);
 }
@@ -189,20 +192,23 @@ function hostIs(hostname: string): Predicate {
   return headerMatches(":authority", String.raw`(?i:${name})(?::\d{1,5})?`);
 }
 
-/** The header has the query too, which no part of the path's pattern may match. */
+/** The header `:path` includes the query, which no part of the path's pattern may match. */
 const pathIs = (path: PathMatch): Predicate => headerMatches(":path", patternOf(path));
 
 function patternOf(path: PathMatch): string {
-  // Only the expression of a rule can be too large, and then the exception holds for no path.
+  // Only a rule's own regex can be too large, and then the exception applies to no path.
   if (path.kind === "regex") return ignoringParameters(path.value) ?? ".*";
   return path.kind === "prefix" && path.value === "/" ? ".*" : String.raw`${wholePathPattern(path)}(?:\?.*)?`;
 }
 
-/** Removes what the backend would trust because of the filter, and what could make it serve another request. */
+/**
+ * For a request that skips the filter, removes the headers that the backend would trust because of the filter, and
+ * those that could make the backend serve a different request.
+ */
 function whenSkipped(filter: RequestFilter): readonly NamedFilter[] {
   const entries = traitsOf(filter).isGuard ? (filter.except ?? []) : [];
   const headers = [...identityHeadersOf(filter), ...(entries.some(({ path }) => path) ? overridingHeaders.path : [])];
-  // The exception has judged the usual spellings of these.
+  // The exception has already checked the usual spellings of these headers.
   const judged = entries.some(({ methods }) => methods) ? overridingHeaders.method : [];
   const removals = [...headers.map(removeSpellings), ...judged.flatMap((name) => removeOtherSpellings(name, [name]))];
   const prefix = cookiePrefixOf(filter);

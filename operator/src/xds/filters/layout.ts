@@ -29,7 +29,7 @@ export type Layout = {
   readonly route: (route: Route, first: readonly NamedFilter[]) => Placed;
   /** Places the filters for one backend of a route whose backends are weighted. */
   readonly share: (route: Route, first: readonly NamedFilter[], backend: BackendFilters | undefined) => Placed;
-  /** Why Envoy cannot run all filters of the route, which then answers 500. */
+  /** Why Envoy cannot run all filters of the route, which then returns 500. */
   readonly excess?: (route: Route, first: readonly NamedFilter[]) => string | undefined;
   /** Whether a request may get another route before its filters run. */
   readonly reroutes: boolean;

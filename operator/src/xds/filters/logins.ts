@@ -1,4 +1,4 @@
-// Keeps the logins of one host from interfering with each other's requests.
+// Keeps the authentication filters of one host from interfering with each other's requests.
 import { filtersOfRoute, type RequestFilter, type VirtualHost } from "../../core/ir/index.ts";
 import { cookiePrefixOf, isLoginServer, type NamedFilter, removeCookies, traitsOf } from "../../filters/index.ts";
 
@@ -6,11 +6,14 @@ import { cookiePrefixOf, isLoginServer, type NamedFilter, removeCookies, traitsO
 const consumesCredentials = (filter: RequestFilter): boolean =>
   traitsOf(filter).authenticates === true && (!isLoginServer(filter) || cookiePrefixOf(filter) !== undefined);
 
-/** The origin alone does not tell, because the filters that translation puts around an early login have its origin too. */
+/**
+ * The origin alone does not identify a filter, because the filters that translation puts around early authentication
+ * have the same origin.
+ */
 const isSame = ({ filter, origin: left }: RequestFilter, { filter: other, origin: right }: RequestFilter): boolean =>
   filter === other && left !== undefined && left.namespace === right?.namespace && left.name === right.name;
 
-/** Leaves out the logins that have already run among `earlier`, or that are in the list twice. */
+/** Leaves out the authentication filters that have already run among `earlier`, or that are in the list twice. */
 export const withoutRepeatedLogins = (
   filters: readonly RequestFilter[],
   earlier: readonly RequestFilter[] = [],
@@ -23,8 +26,8 @@ export const withoutRepeatedLogins = (
 const prefixesOf = (filters: readonly RequestFilter[]) => filters.flatMap((filter) => cookiePrefixOf(filter) ?? []);
 
 /**
- * Returns a function that builds the filters which remove the cookies of each login that is not among a request's `own`
- * filters. Browsers send a login's cookies to the whole host, and whoever gets them can use the session.
+ * Returns a function that builds the filters which remove the cookies of each OIDC filter that is not among a request's
+ * `own` filters. Browsers send those cookies to the whole host, and any backend that gets them can use the session.
  */
 export function foreignCookies(host: VirtualHost): (own: readonly RequestFilter[]) => readonly NamedFilter[] {
   const all = new Set(host.routes.flatMap((route) => prefixesOf(filtersOfRoute(route))));

@@ -27,7 +27,7 @@ const single = (name: string, typedConfig: Any, matcher: NonNullable<Single["mat
   matchType: { case: "singlePredicate", value: { input: { name, typedConfig }, matcher } },
 });
 
-/** Whether the whole value of a request header matches the expression. */
+/** Whether the whole value of a request header matches the regex. */
 export const headerMatches = (headerName: string, regex: string, inputName = "header"): Predicate =>
   single(inputName, packAny(HttpRequestHeaderMatchInputSchema, { headerName }), {
     case: "valueMatch",
@@ -42,7 +42,7 @@ export const headerIs = (headerName: string, value: string, inputName: string): 
 export const stateIsTrue = (key: string): Predicate =>
   single("state", packAny(FilterStateInputSchema, { key }), equalTo("true"));
 
-/** Whether the client, as trusted proxies name it, has one of these addresses. */
+/** Whether the client's address, as trusted proxies report it, is in one of these ranges. */
 export function clientIsIn(ranges: readonly AddressRange[]): Predicate {
   const cidrRanges = withMappedRanges(ranges).map(cidrOf);
   const typedConfig = packAny(IpSchema, { cidrRanges, statPrefix: "except" });

@@ -31,8 +31,8 @@ import type { FilterStep } from "./step.ts";
 type Part = { readonly name: string; readonly slots: readonly string[] };
 
 /**
- * A section of the filter chain has three parts. The backstops for limits before the login run before `middle`, and
- * those for limits after it run before `last`. The entry of `last` contains all backstops.
+ * A section of the filter chain has three parts. The backstops for limits before authentication run before `middle`,
+ * and those for limits after it run before `last`. The entry of `last` contains all backstops.
  */
 type Section = { readonly first: Part; readonly middle: Part; readonly last: Part };
 
@@ -69,7 +69,10 @@ const listenerSection: Section = {
   last: { name: "gatewright.listener", slots: [] },
 };
 
-/** Starts the stage `authn` if requests can skip one of its extensions. Each host fills it with its decisions. */
+/**
+ * The start of the stage `authn`, if requests can skip one of its extensions. Each host fills it with the filters that
+ * evaluate those exceptions.
+ */
 const gatesPart: Part = { name: "gatewright.authn.except", slots: [] };
 
 export const listenerEntryName = listenerSection.last.name;
@@ -139,7 +142,7 @@ function tierOf(entry: Part, tier: number): readonly NamedFilter[] {
 }
 
 /**
- * Wraps filters in a container that can stand inside another. Envoy rejects a `filter_chain` filter directly inside
+ * Wraps filters in a container that can be nested in another. Envoy rejects a `filter_chain` filter directly inside
  * another one.
  */
 export function nested(name: string, filters: readonly NamedFilter[], xdsMatcher: MatcherInit = {}): NamedFilter {
@@ -162,7 +165,7 @@ export const inFirstGates = (steps: readonly FilterStep[]): Placed =>
 export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {
   const { first, middle, last } = routeSection;
   const tiersOf = ({ slots }: Part) => tierStarts.filter((start) => slots.slice(start).some((slot) => used.has(slot)));
-  // An entry none of whose slots are used needs no cut: it is disabled, or a list replaces its slots.
+  // An entry with no used slot needs no cut: it is disabled, or a list replaces its slots.
   const parts = [first, last].filter((part) => used.has(part.slots[0] ?? ""));
   return Object.fromEntries(
     [...parts, ...(parts.includes(last) ? [middle] : [])].flatMap((part) => {
@@ -191,7 +194,10 @@ export function inLists(steps: readonly FilterStep[]): Placed {
   return listsOf(routeLists, { first, middle, last: [cuts, ...last] });
 }
 
-/** `hasBackstops` says whether the listener's entry has any. Its parts need no cuts, since they are free while empty. */
+/**
+ * `hasBackstops` says whether the listener's entry has backstops. Its parts need not be cut off, since they cost
+ * nothing while they are empty.
+ */
 export function inListsOfListener(steps: readonly FilterStep[], hasBackstops: boolean): Placed {
   const isSkipping = steps.some(({ exception }) => exception);
   const { used, ...divided } = divide(listenerSection, steps, isSkipping);

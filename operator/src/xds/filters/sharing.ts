@@ -9,7 +9,10 @@ import { filtersIn, type ListedFilter } from "./lists.ts";
 import { inListEntry, inSlotEntry, listEntry, slotEntry, slotNames } from "./sections.ts";
 import { idleSlot } from "./slots.ts";
 
-/** Sharing must save so many bytes of filters, since it makes the other routes of the host a little dearer. */
+/**
+ * Sharing must save at least this many bytes of filters, since it makes the host's other routes slightly more
+ * expensive.
+ */
 const leastSavedBytes = 1_000;
 
 /** A virtual host, a route or a weighted cluster. */
@@ -39,10 +42,12 @@ const keyOf = (config: Any | undefined): string => (config ? digestOf(config).ke
 
 type List = { readonly holder: Holder; readonly filters: readonly ListedFilter[] };
 
-/** The filters with which some lists start. */
+/** A prefix that some lists of filters have in common. */
 type Start = { readonly filters: List["filters"]; readonly lists: readonly List[]; readonly savedBytes: number };
 
-/** Of the starts that have at least the first `length` filters, which all `lists` share, the one that saves most. */
+/**
+ * Of the prefixes that have at least the first `length` filters, which all `lists` share, the one that saves the most.
+ */
 function bestStart(lists: readonly List[], length: number): Start {
   const filters = lists[0]?.filters.slice(0, length) ?? [];
   const savedBytes = (lists.length - 1) * filters.reduce((sum, { typedConfig }) => sum + bytesOf(typedConfig), 0);

@@ -1,6 +1,6 @@
 // Exceptions in the lists of a listener, which has no slots. Envoy wraps each filter of a nested list in the matcher of
-// its container. That matcher skips filters while a switch in filter state is on, so a filter with exceptions stands
-// between two that turn the switch: docs/adr/0120-exceptions.md
+// its container. That matcher skips filters while a switch in filter state is on. So a filter with exceptions sits
+// between one filter that sets the switch and one that clears it: docs/adr/0120-exceptions.md
 import { ActionSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { ExtensionWithMatcherPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import { SkipFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/matcher/action/v3/skip_action_pb";
@@ -13,7 +13,7 @@ import type { Exception, FilterStep } from "./step.ts";
 
 const switchKey = "gatewright.skipping";
 
-/** The name of the filters that turn the switch. */
+/** The name of the filters that set and clear the switch. */
 const switchName = `${markPrefix}switch`;
 
 /** The matcher of a container whose filters may have exceptions. The switch is on with `true` and with `not false`. */

@@ -52,7 +52,7 @@ export function fillSlots(slots: readonly string[], groups: readonly Group[], ea
   );
   const selection = { filters: limits.map(({ place, counter }) => setFilterState(place, counter)) };
   // The steps that also run early, before extensions of phase AUTHZ. A limit among them gets a separate instance there,
-  // which counts failed logins, and still runs in its usual slot.
+  // which counts failed authentication attempts, and still runs in its usual slot.
   const early = groups.flat().filter((step) => step.early);
   const record = recordOf(early);
   const configs: Record<string, Any> = {};
@@ -78,7 +78,7 @@ export function fillSlots(slots: readonly string[], groups: readonly Group[], ea
 
 const filtersIn = (group: Group): readonly NamedFilter[] => group.flatMap(({ filters }) => filters);
 
-/** Takes back the selection of the limit that the requests with this mark skip. */
+/** Deselects the limit for the requests that have this mark, and so skip it. */
 const unselecting = (mark: string, slots: readonly string[], groups: readonly Group[]): readonly NamedFilter[] =>
   slots.flatMap((place, index) => {
     const [step] = groups[index] ?? [];

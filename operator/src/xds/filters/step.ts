@@ -28,6 +28,9 @@ export type Exception = {
   /** The same for all steps of one filter. */
   readonly mark: string;
   readonly predicate: Predicate;
-  /** Set for the filter's first step, which decides. These filters run in place of all its steps. */
+  /**
+   * Set for the filter's first step, which evaluates the exception. For a request that skips the filter, these filters
+   * run in place of all its steps.
+   */
   readonly instead?: readonly NamedFilter[];
 };

@@ -1,5 +1,5 @@
 // Envoy builds the filters of each host separately, and builds them all again for any edit of the table. So a list that
-// many hosts have stands once in their route table, and each of these hosts only switches it on:
+// many hosts have is stored once in their route table, and each of these hosts only switches it on:
 // docs/adr/0131-shared-filters-stand-once.md
 import { create } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
@@ -32,7 +32,7 @@ const innerName = (id: string): string => `${entryName(id)}/list`;
 export const canShareLists = (proxy: ConfigurationKey): boolean => configurationTraits(proxy).discoversHosts;
 
 // Two filters refuse the requests of a host whose list the table lacks. The first is part of the entry, and any list
-// replaces it. The second starts each list and is named after it, and only the hosts of that list disarm it.
+// replaces it. The second starts each list and is named after it, and only the hosts that use that list disable it.
 const refusing = (name: string): NamedFilter => ({ ...buildRespond({ status: 503 }), name });
 const noList = "gatewright.no-list";
 const checkName = (id: string): string => `gatewright/${id}`;
@@ -40,7 +40,7 @@ const disarmed = packAny(HTTPFaultSchema, {});
 
 /**
  * A chain with an exact server name serves one host, and a port can have thousands of such chains. So they get a small
- * entry that answers 421. It runs only for a connection that was open when its listener got a wider hostname.
+ * entry that returns 421. It runs only for a connection that was open when its listener got a wider hostname.
  */
 export function tableEntry(entry: Entry): ChainBuilder {
   const matcher = entry === tableEntries.beforeRules ? {} : skipWhileSwitched;
@@ -56,7 +56,7 @@ export const inTable = (id: string, filters: readonly NamedFilter[]): FilterConf
   ...switchConfigs,
 });
 
-/** A list of a host that could stand in its table instead. */
+/** A host's list of filters that could move to its route table. */
 export type MovableList = {
   /** One for each entry that can run the list. */
   readonly ids: readonly string[];

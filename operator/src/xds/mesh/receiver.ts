@@ -94,8 +94,9 @@ const provenAs = (match: AdmittedCallers["matches"][number]): Principal => ({
 });
 
 /**
- * Matches requests to all pods but these. The listener already closes new connections to them, but that is not enough.
- * It keeps open connections, and Envoy may get a listener that accepts new ones before it gets the host's new guards.
+ * Matches requests to all pods except these. The listener already closes new connections to these pods, but that is not
+ * enough: it keeps open connections, and Envoy may get a listener that accepts new ones before it gets the host's new
+ * guards.
  */
 function toPodsBut(addresses: readonly string[]): Init<typeof PermissionSchema> {
   if (addresses.length === 0) return { rule: { case: "any", value: true } };
@@ -122,8 +123,8 @@ export function admitting({ trustDomain, matches, unservedPods = [] }: AdmittedC
   return {
     configs: { [callersFilter]: packAny(RBACPerRouteSchema, { rbac: { rules } }) },
     requestHeadersToRemove: [clientHeader],
-    // Only the receiver may say that it could not reach the pod, but a pod could pass this header on from a call of its
-    // own. The receiver adds its own header after this removal.
+    // Only the receiver may report that it could not reach the pod, but a pod could pass this header on from a call of
+    // its own. So it is removed, and the receiver adds its own afterwards.
     responseHeadersToRemove: [unreachedHeader],
   };
 }

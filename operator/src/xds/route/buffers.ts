@@ -1,10 +1,10 @@
 // Gives routes the buffer that their filters need. Envoy takes the size of a request's buffer from its route, and only
-// from one that forwards.
+// from a route that forwards.
 //
-// Under a listener that buffers, a route that answers by itself gets a forwarding copy before it. The copy has the same
-// name, for metrics, and is left after the listener's filters. A processor on a rule without a backend has only the
-// connection's 32 KiB. Larger buffers for all connections would let every slow client take that memory. Envoy's
-// `buffer` filter would hold back the headers, and does nothing for responses.
+// Under a listener that buffers, a route with a direct response or redirect is preceded by a forwarding copy. The copy
+// has the same name, for metrics, and the request leaves it after the listener's filters. An external processor on a
+// rule without a backend has only the connection's 32 KiB. Larger buffers for all connections would let every slow
+// client take that memory. Envoy's `buffer` filter would hold back the headers, and does nothing for responses.
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import type { RouteInit } from "./route-init.ts";
@@ -22,7 +22,7 @@ export const withBufferOfRule = (route: Route, built: RouteInit): RouteInit =>
   withAtLeast(Math.max(bufferOf(filtersOfRoute(route)), route.bufferBytes ?? 0), built);
 
 /**
- * Gives a listener's filters their buffer also on routes that answer by themselves. Those filters run on the request's
+ * Gives a listener's filters their buffer also on routes that respond by themselves. Those filters run on the request's
  * first route, and only a route that forwards can set a buffer. So a forwarding copy, made by `standIn`, comes before
  * each such route. Once the listener's filters have run, no request matches the copy.
  */

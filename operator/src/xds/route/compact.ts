@@ -1,5 +1,5 @@
-// The compact forms of hosts and route tables, in which lists of filters that many hosts have stand once, in the table:
-// docs/adr/0131-shared-filters-stand-once.md
+// The compact forms of hosts and route tables, in which lists of filters that many hosts have are stored once, in the
+// table: docs/adr/0131-shared-filters-stand-once.md
 import { create, fromBinary } from "@bufbuild/protobuf";
 import {
   RouteMatchSchema,
@@ -15,7 +15,7 @@ import { catchAllRoute } from "./listener-filters.ts";
 import { methodCaseFilter, methodCaseRoute } from "./method-case.ts";
 import { everyPath } from "./route-init.ts";
 
-/** A list that a host would leave to its table. */
+/** A list of filters that a host offers to move to its route table. */
 export type Offer = {
   readonly ids: readonly string[];
   readonly savedBytes: number;
@@ -27,8 +27,8 @@ export type Offer = {
 export type EncodedHost = Pick<Encoded, "body" | "compact"> & { readonly offers?: readonly Offer[] };
 
 /**
- * Compiling the expression that refuses methods in lower case would be half of a host's cost, so a shared list refuses
- * them instead. But if a filter can make Envoy select the route again, only the route sees the request's final method.
+ * Compiling the regex that refuses lower-case methods would be half of a host's cost, so a shared list refuses them
+ * instead. But if a filter can make Envoy select the route again, only the route sees the request's final method.
  */
 function listsOf(host: VirtualHost, keepsRoute: boolean) {
   const refuses = keepsRoute && host.routes.some(({ name }) => name === methodCaseRoute);
@@ -79,16 +79,22 @@ function compactHost(encoded: Offer["host"], inItsTable: readonly string[]): Uin
     move(id);
     if (hasFirst) host.routes = host.routes.filter(({ name }) => name !== methodCaseRoute);
   }
-  // Envoy builds each route again for any edit, even the catch-all behind a rule that takes every request.
+  // Envoy rebuilds each route at any edit, even the catch-all after a rule that already takes every request.
   const all = create(RouteMatchSchema, everyPath);
   if (host.routes.at(-1)?.name === catchAllRoute && deepEqual(host.routes.at(-2)?.match, all)) host.routes.pop();
   return encode(VirtualHostSchema, host);
 }
 
-/** A list must save a table so many bytes, since the checks of a shared list make each of its requests a little dearer. */
+/**
+ * A list must save a table at least this many bytes, since the checks of a shared list make each of its requests
+ * slightly more expensive.
+ */
 const leastSavedBytes = 32_768;
 
-/** An offer that enough hosts make. Its rank grows only when the saving doubles, so that few edits change a table's choice. */
+/**
+ * An offer that enough hosts make. Its rank grows only when the saving doubles, so that edits rarely change a table's
+ * choice.
+ */
 export type Candidate = { readonly offer: Offer; readonly rank: number };
 
 export function candidateOf(offer: Offer | undefined, hosts: number): Candidate | undefined {

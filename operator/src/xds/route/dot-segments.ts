@@ -3,9 +3,9 @@
 //
 // A host needs no check if all its rules forward every path unchanged and without filters: a client could ask for the
 // resolved path anyway. Having no guard is not enough, since a rule for `/public` alone is meant to hide the rest. The
-// route costs 0.2 %, but Envoy compiles its expression for each host at each edit, so only hosts with filters get it.
-// It arrives in one resource with their guards. The filter is on by default, and stays on under filters and extensions
-// of the listener, which can move a request that has matched no route.
+// route costs 0.2 %, but Envoy compiles its regex for each host at each edit, so only hosts with filters get it. It
+// arrives in one resource with their guards. The filter is on by default, and stays on under filters and extensions of
+// the listener, which can move a request that has matched no route.
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { dotSegments, dotSegmentsFilter, type FilterConfigs, switchedOff } from "../filters/index.ts";
 import { answering, everyPath, type RouteInit } from "./route-init.ts";
@@ -25,7 +25,7 @@ const byRoute: Check = {
 export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost): Check {
   // Filters and extensions of the listener run before the route is final, and must not see such a path either.
   if (filters !== undefined || rerouting !== undefined) return byFilter;
-  // A host with filters gets the route: beside those filters, it adds little to the size of the route table.
+  // A host with filters gets the route: compared with those filters, it adds little to the size of the route table.
   if (routes.some((route) => filtersOfRoute(route).length > 0)) return byRoute;
   return routes.every(forwardsEveryPath) ? none : byFilter;
 }

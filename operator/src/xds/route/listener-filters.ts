@@ -58,7 +58,7 @@ export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layo
   };
 }
 
-/** Gives a route's CORS policies the name of the listener's too, so that they replace it. */
+/** Also stores a route's CORS policies under the name of the listener's policy, so that they replace it. */
 function withCorsForListener(route: RouteInit): RouteInit {
   const { action } = route;
   const to = action?.case === "route" ? action.value.clusterSpecifier : undefined;

@@ -1,5 +1,5 @@
-// Over HTTP/2 and HTTP/3 Envoy accepts any method. A guard of `POST` lets `post` through, but Django and Flask read it
-// as `POST`. Nothing shows whether a script or server decides by the method, so each host with a guard refuses such
+// Over HTTP/2 and HTTP/3, Envoy accepts any method. A guard for `POST` lets `post` through, but Django and Flask read
+// it as `POST`. We cannot tell whether a script or server decides by the method, so each host with a guard refuses such
 // methods, as Envoy does over HTTP/1.1.
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { mayHaveGuards } from "../../access/index.ts";

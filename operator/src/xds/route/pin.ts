@@ -30,7 +30,7 @@ export function pinnedRoutes(built: RouteInit, route: Route): readonly RouteInit
   return [{ ...built, match: { ...(pathSpecifier && { pathSpecifier }), filterState: pinned("exact", pinOf(route)) } }];
 }
 
-/** Moves the copies to the front. A pinned request that matches none, since a filter has changed its path, is answered 500. */
+/** Moves the copies to the front. A pinned request that matches none, since a filter has changed its path, gets 500. */
 export function pinnedFirst(routes: readonly RouteInit[]): readonly RouteInit[] {
   const copies = routes.filter(isPinned);
   return copies.length === 0 ? routes : [...copies, strayRoute, ...routes.filter((route) => !isPinned(route))];

@@ -71,7 +71,7 @@ export function buildRoute(route: Route, layout: Layout): readonly RouteInit[] {
 }
 
 /**
- * Builds a route that answers 500 in place of one that cannot be served, so that its requests do not fall through.
+ * Builds a route that returns 500 in place of one that cannot be served, so that its requests do not fall through.
  * Undefined if even its match is invalid for Envoy.
  */
 export function buildFailing({ name, match }: Route): RouteInit | undefined {

@@ -1,4 +1,4 @@
-// Envoy goes on reading a body while it pauses before a retry, and answers 507 once the route's buffer is full. It has
+// Envoy goes on reading a body while it pauses before a retry, and returns 507 once the route's buffer is full. It has
 // no setting that stops it from reading. So a body that may not fit takes a copy of its route, which retries at once.
 import { create } from "@bufbuild/protobuf";
 import {
@@ -20,7 +20,7 @@ const mayNotFit = {
   treatMissingHeaderAsEmpty: true,
 } as const;
 
-/** Twice the largest message that gRPC's servers take by default. */
+/** Twice the largest message that gRPC servers accept by default. */
 const pausedCallBytes = 8n * 2n ** 20n;
 
 /** The copy of a route for uploads, if it pauses before retries. */
@@ -29,7 +29,8 @@ export function uploadRoutes(built: RouteInit, { origin, action }: Route): reado
   const { retryPolicy } = built.action.value;
   if (!retryPolicy?.retryOn || retryPolicy.retryBackOff === atOnce.retryBackOff) return [];
   const copy = { ...built, match: { ...built.match, headers: [...(built.match?.headers ?? []), hasBody, mayNotFit] } };
-  // A gRPC call never states its length, so no call would get the pause that its retry asks for. It gets room instead.
+  // A gRPC call never states its length, so every call would take the copy and lose the backoff that its retry asks
+  // for. It gets a larger buffer instead.
   if (origin.kind === "GRPCRoute" && action.kind === "forward" && action.retry?.backoffMs !== undefined)
     return (built.requestBodyBufferLimit ?? 0n) < pausedCallBytes
       ? [{ ...copy, requestBodyBufferLimit: pausedCallBytes }]

@@ -40,7 +40,8 @@ export function buildVirtualHost(
   const { message, problems } = layOutHost(host, tableName, layout, routeAttributes);
   shareFilters(message);
   const encoded = encodeResource(VirtualHostSchema, message);
-  // An early extension can move a request to another host, which would not disarm the check of its list.
+  // An early extension can move a request to another host, which would not disable the check of this host's shared
+  // list.
   const mayShare = canShareLists(host.proxy) && host.rerouting !== "early";
   return {
     encoded: mayShare ? withOffers(encoded, message, !layout.reroutes && host.rerouting === undefined) : encoded,
@@ -75,7 +76,8 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
   const routes = steps.flatMap((step) => {
     const fails = [step.index, step.lender ?? step.index].some((index) => violations[index]?.length);
     const built = buildStep(step, fails ? (route) => [buildFailing(route) ?? []].flat() : build);
-    // A client who skips the listener's guard on this rule gets the reason, and is not asked to log in first.
+    // A client that skips the listener's guard on this rule gets the reason for the refusal, and is not asked to
+    // authenticate first.
     return step.refusal ? withMetadata(built, flagsOf(step.route) ?? {}) : built;
   });
   const message = assemble(name, host, routes, layout);

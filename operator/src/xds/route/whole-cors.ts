@@ -1,5 +1,5 @@
-// Envoy fills each field that a CORS policy leaves empty from the policies above it: a weighted backend's from its route's,
-// and a route's from its host's. A policy must apply whole, so no policy may stand above another.
+// Envoy fills each field that a CORS policy leaves empty from the policies above it: a weighted backend's from its
+// route's, and a route's from its host's. A policy must apply as a whole, so no policy may have another one above it.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { corsFilter, skippableCors, switchedOn } from "../filters/index.ts";

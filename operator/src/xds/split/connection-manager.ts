@@ -43,7 +43,7 @@ export function withParts(
     ...manager,
     routeSpecifier: added.routeSpecifier,
     earlyHeaderMutationExtensions: [...manager.earlyHeaderMutationExtensions, ...added.earlyHeaderMutationExtensions],
-    // The check comes last but for the router.
+    // The check is the last filter before the router.
     httpFilters: manager.httpFilters.toSpliced(-1, 0, ...added.httpFilters),
   };
 }

@@ -82,7 +82,8 @@ export function createTableParts(
     rerouting ? [routeTable] : [],
   );
   const assemble: TableParts["assemble"] = (part, source, own, limits) => {
-    // Extensions may move a request to any host. That is safe in the part that has them all, so it exempts them all.
+    // Extensions may move a request to any host. That is safe in the part that has all hosts, so that part exempts all
+    // of them from the check.
     const exempt = isWhole(part.name) && rerouted.get(source) ? hostCheckConfig() : {};
     return buildRouteTable({ ...part, discovery: "inline" }, own, limits, { ...modulesIn(source), ...exempt }, [
       keyHeader,

@@ -18,7 +18,9 @@ export type Program = {
 
 export const codeBytes = 0x400;
 
-/** The largest page size of our processors. The writable segment lies one such page above its place in the file. */
+/**
+ * The largest page size of our CPU architectures. The writable segment lies one such page above its place in the file.
+ */
 const page = 0x10000;
 
 export const importsOffset = page + codeBytes;

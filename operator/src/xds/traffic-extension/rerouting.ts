@@ -21,7 +21,8 @@ type Field = (typeof fields)[number];
 
 /** What a route of a host with extensions needs for the check. `hostName` is the host's name in Envoy. */
 export function reroutingMetadata(host: VirtualHost, hostName: string, route: Route) {
-  // If requests can skip a filter of the listener, a rule without filters of its own may still be more closed than another.
+  // If requests can skip a filter of the listener, a rule without filters of its own may still be more restricted than
+  // another rule.
   const hasFilters =
     host.filters?.some(({ except }) => except) === true ||
     filtersOfRoute(route).length > 0 ||
@@ -57,7 +58,7 @@ export const checkRerouting = (): readonly NamedFilter[] =>
 
 /**
  * Follows the extensions of a Service, and denies a request that they have moved to any other rule. Their owner could
- * otherwise send requests to other teams' backends, with headers that the Gateway's login has not set.
+ * otherwise send requests to other teams' backends, with headers that the Gateway's authentication filter has not set.
  */
 export const checkServiceExtensions = (): NamedFilter =>
   forMarked(

@@ -19,7 +19,7 @@ export const echoedMethods = "(?i)TRAC[EK]";
 export const isByPath = (entry: FilterException): boolean =>
   entry.path !== undefined && Object.keys(entry).every((field) => field === "path" || field === "methods");
 
-/** The requests that the route has excepted, and those that the backend may take for such a request. */
+/** The requests that match an exception of the route, and those that the backend may mistake for such a request. */
 function mayBeExcepted(credential: RequestFilter): readonly Predicate[] {
   const { except } = credential;
   if (except === undefined) return [];

@@ -1,9 +1,9 @@
-// Builds the filters for load shedding. They run in the cluster, so that their counts last through edits of routes.
+// Builds the filters for load shedding. They run in the cluster, so that their counters survive edits of routes.
 // Envoy's `adaptive_concurrency` cannot run there.
 // https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/admission_control_filter
 //
-// `admission_control` judges only by status, so scripts give a slow response a special one for a moment. A request that
-// times out has no response, and does not count.
+// `admission_control` looks only at the status, so scripts temporarily give a slow response a special status. A request
+// that times out has no response, and does not count.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
   type AdmissionControl_SuccessCriteriaSchema,

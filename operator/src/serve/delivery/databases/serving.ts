@@ -29,8 +29,8 @@ export function servingDatabases<D extends Base>(
   function localFor(proxy: string): LocalDatabases {
     const gateway = gatewayOf(proxy);
     const supply: DatabaseSupply = {
-      // With a shared disk there are no other replicas to compare with. So date each offer now, and it always replaces
-      // the local file, even if the Gateway has moved to a class with an older database.
+      // With a shared disk there are no other replicas to compare with. So each offer gets the current time, and always
+      // replaces the local file, even if the Gateway has moved to a class with an older database.
       offer: async (kind) => {
         const database = store.find(gateway, kind);
         return database && { sha256: database.sha256, fetchedAtMs: performance.now() };

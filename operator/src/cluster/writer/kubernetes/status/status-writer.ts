@@ -335,7 +335,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   async function readAndWrite(target: Target): Promise<void> {
     const track = tracks.ensure(target.key);
     track.reread = false;
-    // If this read fails, the object must be marked for rereading again.
+    // Restart the timer that distrusts the version ahead of the watch, in case this read fails.
     if (track.ahead !== undefined) advance(target.key, track.ahead.object);
     const outcome = await send(target, { method: "GET", path: pathOf(target) });
     if (outcome.kind !== "done") return fail(target, statuses.get(target.key), outcome);
