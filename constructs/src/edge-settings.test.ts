@@ -97,7 +97,7 @@ describe("constructs for edge settings", () => {
       return new gw.XBackendTrafficPolicy(chart, "p", { targets: [own], retryConstraint: { budget: { percent: 5 } } });
     });
     assert.deepEqual(budget, { targetRefs: [target], retryConstraint: { budget: { percent: 5 } } });
-    assert.throws(() => specOf((chart) => backend(chart, "db.shop.svc")), /is a name of the cluster/);
+    assert.throws(() => specOf((chart) => backend(chart, "db.shop.svc")), /is an in-cluster name/);
   });
 
   it("writes an XTelemetryPolicy, and rejects a wrong one at synth", () => {
@@ -131,7 +131,7 @@ describe("constructs for edge settings", () => {
     assert.deepEqual(form(gw.EnvoyFilter.geoIP({ asnHeader: "x-asn" })), { geoIP: { asnHeader: "x-asn" } });
     assert.throws(() => form(gw.EnvoyFilter.geoIP({})), /geoIP/);
     assert.deepEqual(form(gw.EnvoyFilter.compression()), { compression: {} });
-    assert.throws(() => form(gw.EnvoyFilter.pathRewrite({ pattern: "/", replacement: "/$1" })), /has no group/);
+    assert.throws(() => form(gw.EnvoyFilter.pathRewrite({ pattern: "/", replacement: "/$1" })), /has no capture group/);
   });
 
   it("writes filters with servers and scripts, and rejects wrong ones at synth", () => {

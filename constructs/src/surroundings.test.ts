@@ -109,7 +109,7 @@ describe("a team's app", () => {
       const platform = createPlatform([gw.Match.prefix("/open"), gw.Match.exact("/healthz")]).app;
       const { app, site, front } = createTeam({ surroundings: [platform] });
       site.addRule({ matches: [match], filters: [gw.Filter.rewritePath("/page")], backends: [front] });
-      const found = Findings.of(app).map(({ path: at, message }) => [at, /exception does not hold/.test(message)]);
+      const found = Findings.of(app).map(({ path: at, message }) => [at, /exception is ignored/.test(message)]);
       assert.deepEqual(found, isLost ? [["shop/site", true]] : []);
       gw.acknowledge(site, "no-effect");
       assert.deepEqual(Findings.of(app), []);

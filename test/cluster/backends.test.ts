@@ -90,7 +90,7 @@ function describeBackends(): void {
 
   it("reports a name of the cluster", async () => {
     await apply(hostBackend("inside", "echo.faults.svc", 8080), routeTo("inside", toXBackend("inside")));
-    await tells("xbackend/inside", /is a name of the cluster.*"reason":"NotAllowed","status":"False"/);
+    await tells("xbackend/inside", /is an in-cluster name.*"reason":"NotAllowed","status":"False"/);
     await faults.answers("inside.example", "500");
   });
 

@@ -206,7 +206,7 @@ describe("address lists, with real traffic", function () {
       await statusOf("TLSRoute", "closed"),
       /all clients are refused, because the guard HTTPFilter team-a\/for-route/,
     );
-    assert.match(await statusOf("HTTPFilter", "for-http"), /does not apply to listeners tcp, .* stay open/);
+    assert.match(await statusOf("HTTPFilter", "for-http"), /does not apply to listeners tcp, .* stay unprotected/);
     assert.doesNotMatch(await statusOf("HTTPFilter", "near"), /"False"|serves no requests/);
   });
 

@@ -96,14 +96,14 @@ describe("backendCredential", function () {
     await gateway.when("private", ({ echo }) => echo !== undefined && echo.headers["x-key"] === undefined);
     await until("there are two copies", async () => copies.length > 1 || undefined, 60_000);
     assert.deepEqual([...new Set(copies)], [undefined]);
-    assert.match(gateway.statusOf("HTTPRoute", "private"), /sets no response header from a request header/);
+    assert.match(gateway.statusOf("HTTPRoute", "private"), /cannot copy to the response a request header/);
   });
 
   it("answers 500 while the Secret is missing or unusable, and says so without its value", async () => {
     const [, filter = {}] = headerCredential(toService("broken"), {}, "");
     await gateway.apply(service("broken", [app]), filter, route("broken"));
     await gateway.says("broken", 500);
-    assert.match(gateway.statusOf("HTTPFilter", "broken-key"), /RefNotFound.*are answered 500/);
+    assert.match(gateway.statusOf("HTTPFilter", "broken-key"), /RefNotFound.*get 500/);
     assert.match(gateway.statusOf("HTTPRoute", "broken"), /the credential of the backend, is invalid/);
     await gateway.apply(secret("broken-key", { key: "good" }));
     await gets("broken", "authorization", "good");

@@ -415,9 +415,9 @@ describe("cache", function () {
 
   it("says in its status where it stores nothing", async () => {
     const reasons = [
-      /stores nothing for HTTPRoute team-a\/app: its requests pass basicAuth/,
+      /stores nothing for HTTPRoute team-a\/app: its requests are authenticated by basicAuth/,
       /transform would not change/,
-      /stores nothing for HTTPRoute team-a\/sticky: sessions choose among several backends/,
+      /stores nothing for HTTPRoute team-a\/sticky: session persistence chooses among several backends/,
     ];
     await gateway.product.statusWhen("HTTPFilter", "team-a", "cache", ({ status }) =>
       reasons.every((reason) => reason.test(JSON.stringify(status))),
@@ -434,7 +434,7 @@ describe("cache", function () {
     assert.deepEqual(linesFor("/"), [`${cache} stores the response if it has headers that allow it`]);
     assert.match(linesFor("/", "cookie: a=1").join(), /if it has public or s-maxage/);
     assert.deepEqual(linesFor("/", "range: bytes=0-"), [`${cache} is not used, because the request has range`]);
-    assert.match(linesFor("/login", `authorization: ${as("ann").authorization}`).join(), /has passed a login/);
+    assert.match(linesFor("/login", `authorization: ${as("ann").authorization}`).join(), /is authenticated/);
     assert.deepEqual([linesFor("/plain"), linesFor("/members")], [[], []]);
   });
 

@@ -145,7 +145,7 @@ describe("a broken part", function () {
   }
   it("closes the target of an extension that is not allowed, if it is a guard", async () => {
     assert.deepEqual([...(await statuses("authn", "/")), ...(await statuses("stats", "/"))], [500, 200]);
-    assert.match(JSON.stringify(await cases.status("TrafficExtension", "authn")), /NotAllowed.*answered 500/);
+    assert.match(JSON.stringify(await cases.status("TrafficExtension", "authn")), /NotAllowed.*get 500/);
   });
 });
 

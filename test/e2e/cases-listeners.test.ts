@@ -281,8 +281,8 @@ spec: {telemetry: {accessLog: ${accessLog}}}`,
     afterEach(() => write());
 
     for (const [accessLog, says] of [
-      ['{format: "%NOPE% %REQ(:PATH)%"}', /spec\.telemetry\.accessLog\.format: has the unknown command %NOPE%/],
-      ['{format: "100%"}', /accessLog\.format: has no valid command/],
+      ['{format: "%NOPE% %REQ(:PATH)%"}', /spec\.telemetry\.accessLog\.format: has the unknown variable %NOPE%/],
+      ['{format: "100%"}', /accessLog\.format: has an invalid Envoy variable/],
       ['{json: {path: "%REQ(:PATH)%", bad: "%REQ(x y)%"}}', /accessLog\.json\[\\"bad\\"\]/],
     ] as const)
       it(`logs only time, status and route instead of ${accessLog}`, async () => {

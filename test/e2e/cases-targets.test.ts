@@ -100,7 +100,7 @@ function defineCases(hasExtension: boolean): void {
     route("broken", [app]);
     it("closes the route if it is an invalid guard", async () => {
       assert.deepEqual(await statuses("broken", "/"), [500]);
-      assert.match(await messageOf("broken"), /requests to HTTPRoute team-a\/broken are answered 500/);
+      assert.match(await messageOf("broken"), /requests to HTTPRoute team-a\/broken get 500/);
     });
 
     filter("key", { headerMutation: { request: { set: [{ name: "x-key", value: "1" }] } } });
@@ -275,7 +275,7 @@ function defineCases(hasExtension: boolean): void {
           [200, 401, 200, 401],
         );
         assert.deepEqual(await statuses(rewrites, ["/public/out", { headers: asAnn }]), [200]);
-        assert.match(await messageOf(`${rewrites}-0`), /does not hold for spec.rules\[1\] of HTTPRoute/);
+        assert.match(await messageOf(`${rewrites}-0`), /is ignored for spec.rules\[1\] of HTTPRoute/);
       });
 
       const shared = site("cors", [

@@ -210,7 +210,7 @@ describe("client certificates", function () {
     assert.equal((await ask("optional", { shows: ann, headers })).answer, "200");
     assert.equal((await ask("tenant", { shows: dan, headers })).answer, "403");
     const status = await gateway.statusWhen("HTTPFilter", "team-a", "names", () => true);
-    assert.match(JSON.stringify(status), /ListenerSet of namespace team-b names the CA/);
+    assert.match(JSON.stringify(status), /ListenerSet of namespace team-b configures the CA/);
   });
 
   it("tells of all names of a certificate", async () => {
@@ -228,7 +228,7 @@ describe("client certificates", function () {
   it("lets a route change the header for its own namespace, and tells it where it cannot", async () => {
     assert.deepEqual(await told("optional", { headers: ["x-way: own"] }), [["x-forwarded-client-cert", "forged"]]);
     const { status } = await gateway.statusWhen("HTTPRoute", "team-b", "forging", () => true);
-    const remarks = JSON.stringify(status).matchAll(/rules\[(\d)\]: its change of x-forwarded-client-cert/g);
+    const remarks = JSON.stringify(status).matchAll(/rules\[(\d)\]: changing x-forwarded-client-cert/g);
     assert.deepEqual([...new Set([...remarks].map(([, index]) => index))], ["0", "1"]);
   });
 
@@ -249,7 +249,7 @@ describe("client certificates", function () {
     ["chain", "ann"],
     ["leaf", "ann"],
     ["anchor", "ann"],
-    ["partial", "ann", /no ca.crl has a list of \\"CN=other\\"/],
+    ["partial", "ann", /no ca.crl has a revocation list from \\"CN=other\\"/],
     ["ending", "ann", /list 1 of ca.crl expires at .*, and then all clients of its CA are rejected/],
     ["expired", "", /list 1 of ca.crl expired at /],
     ["inside", "ann bob", /has no effect; move it to the key ca.crl/],
@@ -260,7 +260,7 @@ describe("client certificates", function () {
     ["delta", "", /list 2 of ca.crl is a delta list/],
     ["pointed", "dan"],
     ["users", "ann", /revoked intermediate CAs are still accepted/],
-    ["authorities", "", /no ca.crl has a list of \\"CN=staff\\"/],
+    ["authorities", "", /no ca.crl has a revocation list from \\"CN=staff\\"/],
     ["rootless", "ann", /revoked intermediate CAs are still accepted/],
   ] as const)
     it(`admits ${names || "nobody"} with the lists of the host ${name}, and its status says why`, async () => {

@@ -112,7 +112,7 @@ async function tryOut(
   const statuses = await gateway.statusOf(objects.filter(({ metadata }) => metadata.name !== `${name}-broken`));
   const ask = clientOf(gateway, combination, isRed.test(statuses));
   const unlessWarnedOf = (error: Error) => {
-    if (!statuses.includes("can cut a response short") || !error.message.endsWith("\nError: aborted")) throw error;
+    if (!statuses.includes("can truncate a response") || !error.message.endsWith("\nError: aborted")) throw error;
   };
   const weighted = (["main", "canary"] as const).filter((each) => weights[each]);
   const usual = {

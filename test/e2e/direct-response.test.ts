@@ -107,7 +107,7 @@ describe("directResponse", function () {
     assert.deepEqual([status, headers["content-type"], body === page], [503, "text/html", true]);
     assert.equal((await ask("/page", { headers: { "accept-encoding": "gzip" } })).headers["content-encoding"], "gzip");
     const route = await gateway.statusWhen("HTTPRoute", "team-a", "app", () => true);
-    assert.match(JSON.stringify(route), /rules\[7\].backendRefs: has no effect beside directResponse/);
+    assert.match(JSON.stringify(route), /rules\[7\].backendRefs: has no effect together with directResponse/);
   });
 
   it("sends the exact bytes of a ConfigMap's binaryData", async () => {

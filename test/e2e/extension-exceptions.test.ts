@@ -83,7 +83,7 @@ describe("a TrafficExtension with exceptions", function () {
     await serve(419, rewriting, extension("guard", { phase: "AUTHN", except: [...except, lost], ...refusing(419) }));
     assert.deepEqual([await statusOf("/public/a"), await statusOf("/public/up/secret")], [200, 419]);
     const message = await gateway.reports("guard", "Accepted=True");
-    assert.match(message, /an exception does not hold for spec\.rules\[0\] of HTTPRoute team-a\/rewrite/);
+    assert.match(message, /an exception is ignored for spec\.rules\[0\] of HTTPRoute team-a\/rewrite/);
     assert.match(message, /gatewright-system\/lost does not exist/);
   });
 

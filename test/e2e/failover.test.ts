@@ -227,7 +227,7 @@ describe("failover", function () {
       ...served("granted", [], [{ ...to("far"), namespace: "team-b" }]),
     );
     await gateway.says("granted", 503);
-    assert.match(gateway.statusOf("ServicePolicy", "granted"), /RefNotPermitted.*spec.failover\[0\].*is left out/);
+    assert.match(gateway.statusOf("ServicePolicy", "granted"), /RefNotPermitted.*spec.failover\[0\].*is ignored/);
     await gateway.apply(grant("config.aether.io", "ServicePolicy"));
     await gateway.reaches("granted", "spare");
     await gateway.apply(grant("config.aether.io", "HTTPFilter"));
@@ -430,7 +430,7 @@ describe("failover", function () {
     it("leaves out a standby that needs other settings, and says so", async () => {
       await gateway.apply(...served("unlike", [], [{ ...to("spare"), host: "spare.test" }], sticky));
       await gateway.says("unlike", 503);
-      assert.match(gateway.statusOf("HTTPRoute", "unlike"), /a standby takes no requests with sessions/);
+      assert.match(gateway.statusOf("HTTPRoute", "unlike"), /with session persistence, failover skips a standby/);
     });
   });
 
@@ -491,7 +491,7 @@ describe("failover", function () {
         );
         await connected([dead, dead, dead], [to(guarded), to(`${name}-last`)]);
         await reaches("last");
-        assert.match(gateway.statusOf(kind, name), /a standby of this backend takes no connections/);
+        assert.match(gateway.statusOf(kind, name), /failover skips a standby of this backend/);
       });
     });
 });

@@ -183,6 +183,8 @@ for (const delivery of ["Mirror", "Agent"] as const)
       await reports(/Programmed=True.*team-a\/second/);
       const pod = { envoy: "a", startedMs: 0, runtime: undefined };
       operator.modules.trials.crashed({ proxy: cluster, atMs: Date.now() + aheadMs + 10_000, message: "SIGSEGV", pod });
-      await reports(/Programmed=True.*an Envoy of team-a\/gw has crashed with it, but it is not withdrawn/);
+      await reports(
+        /Programmed=True.*an Envoy of team-a\/gw has crashed while running the module, but the module is not withdrawn/,
+      );
     });
   });

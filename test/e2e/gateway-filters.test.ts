@@ -145,7 +145,7 @@ describe("HTTPFilters on a Gateway, with real traffic", function () {
     await answer([500, 500, 500]);
     assert.match(
       (await accepted("login", "False", "RefNotFound")).message ?? "",
-      /Secret team-a\/keys does not exist; requests to Gateway team-a\/gw are answered 500$/,
+      /Secret team-a\/keys does not exist; requests to Gateway team-a\/gw get 500$/,
     );
     await gateway.statusWhen("ListenerSet", "team-b", "set", ({ status }) =>
       hasCondition(status.listeners?.[0]?.conditions, "ResolvedRefs", "False", "InvalidFilter"),
@@ -173,7 +173,7 @@ describe("HTTPFilters on a Gateway, with real traffic", function () {
     await write(filter("typo", { ...onGateway("shopp"), ...needs("x-pass") }));
     assert.equal(
       (await accepted("typo", "False", "TargetNotFound")).message,
-      "spec.targetRefs[0].sectionName: Gateway team-a/gw has no listener named shopp; it has listeners shop, blog; requests to Gateway team-a/gw stay open, unless the Gateway has requireGuards",
+      "spec.targetRefs[0].sectionName: Gateway team-a/gw has no listener named shopp; it has listeners shop, blog; requests to Gateway team-a/gw stay unprotected, unless the Gateway has requireGuards",
     );
     await answer([200, 200, 200]);
   });

@@ -181,7 +181,7 @@ describe("countries and networks", function () {
     const broken = [
       [
         countryDatabase(codes).subarray(0, 500),
-        /^FetchFailed: .*last good one stays in use: it is not a valid MaxMind/,
+        /^FetchFailed: .*last known good copy stays in use: it is not a valid MaxMind/,
       ],
       [
         networks,

@@ -55,7 +55,7 @@ describe("filters at their places", function () {
     it("closes a Service whose claims only a rule verifies, and both statuses say so", async () => {
       assert.deepEqual(await guestAndStaff("blind"), [500, 500]);
       assert.match(await accepted("of-service"), /^False ClaimsUnknown .* for HTTPRoute team-a\/blind/);
-      assert.match(JSON.stringify(await cases.status("HTTPRoute", "blind")), /of-service decides by claims/);
+      assert.match(JSON.stringify(await cases.status("HTTPRoute", "blind")), /of-service needs JWT claims/);
     });
 
     noGuests("of-listener", { kind: "Gateway", name: "gw", sectionName: "closed" });
@@ -64,7 +64,7 @@ describe("filters at their places", function () {
     it("closes a listener whose claims only a rule verifies", async () => {
       assert.deepEqual(await guestAndStaff("closed"), [500, 500]);
       assert.match(await accepted("of-listener"), /^False ClaimsUnknown/);
-      assert.match(JSON.stringify(await cases.status("Gateway", "gw")), /of-listener decides by claims/);
+      assert.match(JSON.stringify(await cases.status("Gateway", "gw")), /of-listener needs JWT claims/);
     });
 
     noGuests("written-first");
@@ -125,7 +125,7 @@ describe("filters at their places", function () {
     route("allowing", rule("allowing", "token"));
     it("says why an ALLOW refuses everybody", async () => {
       assert.deepEqual(await guestAndStaff("allowing"), [403, 403]);
-      assert.match(await accepted("only-guests"), /claims are never known there/);
+      assert.match(await accepted("only-guests"), /has no claims to check/);
     });
 
     const byHeader = [{ name: "guests", permissions: [{ header: { name: "x-role", value: "guest" } }] }];
@@ -181,7 +181,7 @@ describe("filters at their places", function () {
     route("plans", rule("app", "plans"));
     it("say that edits refill descriptors of their own", async () => {
       assert.deepEqual(await statuses("plans", Array(3).fill("192.0.2.1")), [200, 200, 429]);
-      assert.match(await accepted("plans"), /^True .*any edit of a route on its port, in any namespace, refills/);
+      assert.match(await accepted("plans"), /^True .*any edit of a route on its port, in any namespace, resets/);
     });
   });
 

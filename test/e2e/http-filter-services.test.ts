@@ -129,7 +129,7 @@ describe("HTTPFilters of Services, with real traffic", function () {
       assert.ok(hasCondition(status.conditions, "Accepted", "False", "Invalid"));
       return status.conditions?.[0]?.message ?? "";
     };
-    assert.match(await messageOf("bad-guard"), /nonsense.*team-a\/one are answered 500/);
+    assert.match(await messageOf("bad-guard"), /nonsense.*team-a\/one get 500/);
     assert.match(await messageOf("bad-stamp"), /nonsense.*team-a\/two are served without it/);
     await gateway.statusWhen("HTTPRoute", "team-a", "plain", (file) =>
       hasCondition(file.status.parents?.[0]?.conditions, "ResolvedRefs", "False", "InvalidFilter"),

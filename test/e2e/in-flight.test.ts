@@ -133,7 +133,7 @@ describe("the requests of one namespace", function () {
     await says(
       "HTTPFilter",
       "whole",
-      /Service team-a\/whole can buffer 32 MiB, so 4 at a time .* 256 MiB; further ones are answered 503/,
+      /Service team-a\/whole can buffer 32 MiB, so 4 at a time .* 256 MiB; further requests get 503/,
     );
   });
 

@@ -73,7 +73,7 @@ describe("two teams on one Gateway", function () {
       assert.equal((await teams.ask("b.test", "/users/1", { method: "DELETE" })).status, 500);
       assert.deepEqual(reached("locked"), []);
       const why =
-        /HTTPFilter team-a\/password guards Service team-a\/locked, and requests for authorization do not pass it/;
+        /HTTPFilter team-a\/password guards Service team-a\/locked, and authorization requests would bypass that guard/;
       assert.match(await statusOfRoute(), why);
       assert.match(await run("check", objects), why);
     });
@@ -134,7 +134,7 @@ describe("two teams on one Gateway", function () {
         await teams.write(withFilter(ofA(service), { headerMutation: { response } }));
         const { body, headers } = await teams.ask("b.test");
         assert.deepEqual([body, headers["x-leak"], headers["x-verb"]], [service, undefined, "GET"]);
-        assert.match(await statusOfRoute(), /HTTPFilter team-b\/f sets no response header from a request header/);
+        assert.match(await statusOfRoute(), /HTTPFilter team-b\/f cannot copy to the response a request header/);
       });
     }
 
@@ -148,7 +148,7 @@ describe("two teams on one Gateway", function () {
       assert.equal(headersAt("b")["x-session"], undefined);
       assert.doesNotMatch(String(headersAt("session")["x-copy"]), new RegExp(secretMark));
       assert.equal(headersAt("session")["x-session"], `${secretMark}-session`);
-      assert.match(await statusOfRoute(), /HTTPFilter team-b\/copy does not get x-session/);
+      assert.match(await statusOfRoute(), /HTTPFilter team-b\/copy cannot read x-session/);
     });
 
     it("is in no response of another namespace's listener", async () => {
@@ -238,7 +238,7 @@ describe("two teams on one Gateway", function () {
         const objects = [gatewayLogin, onlyFor("admin"), ...onListener(ofA("query"), spec)];
         await teams.write(objects);
         assert.equal((await teams.ask("b.test")).status, 500);
-        const why = /HTTPFilter team-b\/f could write the claims by which HTTPFilter team-a\/roles decides/;
+        const why = /HTTPFilter team-b\/f could overwrite the claims that HTTPFilter team-a\/roles checks/;
         assert.match(await statusOfRoute(), why);
         assert.match(await run("check", objects), why);
       });

@@ -140,7 +140,7 @@ describe("the limits of Lua", function () {
     await gateway.answers(500, "/leak");
     assert.equal((await send(gateway.target, "/stats")).status, 200);
     assert.match(await gateway.reports("leak", stopped, ofFilter), /team-a\/gw has stopped the script at 4 MiB/);
-    assert.match(await gateway.reports("guard", stopped), /at 900000 instructions; .* answered 500; .*luaLimits/);
+    assert.match(await gateway.reports("guard", stopped), /at 900000 instructions; .* gets? 500; .*luaLimits/);
     assert.match(await gateway.reports("stats", stopped), /traffic passes without it/);
     for (const name of ["slow-start", "endless-start"])
       assert.match(await gateway.reports(name, "Accepted=False", ofFilter), /limit of 900000 instructions/);
@@ -152,7 +152,7 @@ describe("the limits of Lua", function () {
       assert.equal((await send(gateway.target, `${path}?error`)).status, atError, path);
       assert.equal((await send(gateway.target, `${path}?fine`)).status, 200, path);
     }
-    assert.match(await gateway.reports("throttles", stopped), /answered 500/);
+    assert.match(await gateway.reports("throttles", stopped), /gets? 500/);
   });
 
   it("gives a large body no more time", async () => {
@@ -190,7 +190,7 @@ describe("the limits of Lua", function () {
     await gateway.apply(
       extension("slow", { lua: { inlineCode: `${loop} function envoy_on_request(h) h:respond() end` } }),
     );
-    assert.match(await gateway.reports("slow", "Programmed=False Rejected"), /answered 500/);
+    assert.match(await gateway.reports("slow", "Programmed=False Rejected"), /gets? 500/);
     await gateway.answers(500, "/");
   });
 

@@ -200,7 +200,7 @@ describe("many filters", function () {
     const reports = [
       ["HTTPRoute", "slots", "PartiallyInvalid", "True", "more filters than fit in the 40 slots"],
       ["HTTPRoute", "limits", "Accepted", "False", "more rate limits than the 24"],
-      ["HTTPFilter", "full-26", "Accepted", "False", "16 older HTTPFilters may make requests wait"],
+      ["HTTPFilter", "full-26", "Accepted", "False", "16 older HTTPFilters of this Service can already pause requests"],
     ] as const;
     const io = captureIo("");
     assert.equal(await runCli(["check", gateway.directory], io), 1);

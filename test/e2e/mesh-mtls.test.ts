@@ -213,7 +213,7 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
       assert.doesNotMatch(JSON.stringify(headers), /192\.0\.2\.1/);
       assert.match(
         JSON.stringify(node.reconciler.statuses.get("HTTPRoute blog/front")),
-        /its change of x-forwarded-for has no effect/,
+        /changing x-forwarded-for has no effect/,
       );
       node.remove("HTTPRoute blog/front");
     });

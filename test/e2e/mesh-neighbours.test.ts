@@ -352,7 +352,7 @@ describe("mTLS on a node that two teams share", function () {
       await node.untilRules((rules) => new RegExp(`set mtls_held4 {[^}]*${other}`).test(rules));
       assert.equal(statusOf(await send("web", direct("late", other), 1_000)), "timeout");
       await peers.dial(pod("web"), pod("late").address, adsPort).untilReceived("hello ");
-      assert.match(statusText("ServicePolicy blog/numbers"), /a new pod takes plaintext on port 18000/);
+      assert.match(statusText("ServicePolicy blog/numbers"), /a new pod accepts plaintext on port 18000/);
     });
 
     it("leaves new pods their identity, however long the node's list of identities gets", async () => {

@@ -114,7 +114,7 @@ for (const [ordering, hasExtension] of [
     it("decides behind its writer in a list, and is never served before it", async () => {
       assert.deepEqual(await answers("right"), [403, 200]);
       assert.deepEqual(await answers("wrong"), ordering === "Fixed" ? [403, 200] : [500, 500]);
-      const advice = /move HTTPFilter header before HTTPFilter guard: HTTPFilter guard decides by metadata shop:tenant/;
+      const advice = /move HTTPFilter header before HTTPFilter guard: HTTPFilter guard depends on metadata shop:tenant/;
       if (ordering === "AsWritten") assert.match(JSON.stringify(await status("HTTPRoute", "wrong")), advice);
     });
   });

@@ -483,7 +483,7 @@ describe("an HTTPFilter with oidc, in a browser", function () {
     await message(
       "other",
       "False",
-      /\/back of host more.localhost does not reach the filter: HTTPFilter team-a\/more answers it/,
+      /\/back of host more.localhost does not reach the filter: HTTPFilter team-a\/more already handles that path/,
     );
   });
 });

@@ -200,7 +200,7 @@ describe("telemetry", function () {
       for (const key of part.filter((each) => each.endsWith(".port")))
         assert.equal(typeof seen[`own.${key}`], "number", key);
     }
-    await says("XTelemetryPolicy", "traces", /Accepted=True.*spec.tracing.attributes\[\d+\]: is left out/);
+    await says("XTelemetryPolicy", "traces", /Accepted=True.*spec.tracing.attributes\[\d+\]: is ignored/);
     const traceparent = parentOf("01");
     await send(target, "/closed/a", { headers: { traceparent } });
     const { attributes } = await spanOf(traceparent.split("-")[1]);
@@ -316,7 +316,7 @@ describe("telemetry", function () {
     await apply({ tracing: traced({ provider: { ...to("otel"), headers: [{ name: "a", value: "50%" }] } }) });
     await says("MeshConfig", "own", /Accepted=False Invalid: spec.telemetry.tracing.provider.headers\[0\]/);
     await apply({ tracing: traced({ attributes: [{ name: "a", sourceType: "Attribute", attributeKey: "db.name" }] }) });
-    await says("MeshConfig", "own", /Accepted=True.*spec.telemetry.tracing.attributes\[0\]: is left out.*url.path/);
+    await says("MeshConfig", "own", /Accepted=True.*spec.telemetry.tracing.attributes\[0\]: is ignored.*url.path/);
     assert.equal((await send(target, "/")).status, 200);
   });
 

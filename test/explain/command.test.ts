@@ -43,7 +43,7 @@ describe("gatewright explain", () => {
   });
 
   const objects = {
-    "httproute/lost": [false, /gets no requests.* listener team of Gateway demo\/web owns that host/],
+    "httproute/lost": [false, /gets no requests.* listener team of Gateway demo\/web has precedence for that host/],
     "httproute/a-new": [false, /never reached, because demo\/z-old, rule 0 precedes it/],
     "HTTPRoutes/guest/guest": [false, /NotAllowedByListeners/],
     "grpcroute/rpc": [true, /gets requests for rpc.io/],

@@ -51,9 +51,9 @@ describe("the opaque form of a server's filter, and a script", () => {
   });
   const limit = { domain: "a", rateLimits: [{ actions: [{ remoteAddress: {} }] }], failureModeDeny: true };
   for (const [spec, expected] of [
-    [opaque("ext_authz", "ExtAuthz"), /403, if the server does not answer/],
+    [opaque("ext_authz", "ExtAuthz"), /403, if the server does not respond/],
     [opaque("ext_proc", "ExternalProcessor"), /request headers, response headers[^]*500, if the server fails/],
-    [opaque("ratelimit", "RateLimit", limit), /429, if the limit[^]*500, if the service does not answer/],
+    [opaque("ratelimit", "RateLimit", limit), /429, if the limit[^]*500, if the service does not respond/],
     [{ lua: { inlineCode: "function envoy_on_request() end" } }, /runs a program/],
   ] as const)
     it(`is explained with its HTTPFilter and ${expected.source}`, async () => {

@@ -63,7 +63,9 @@ describe("the paths of a login", () => {
       assert.match(explained, new RegExp(`HTTPFilter ${winner}/sso.*completes a login`));
       assert.match(
         checked,
-        new RegExp(`error: HTTPFilter ${winner === "a" ? "b" : "a"}/sso .*HTTPFilter ${winner}/sso answers it`),
+        new RegExp(
+          `error: HTTPFilter ${winner === "a" ? "b" : "a"}/sso .*HTTPFilter ${winner}/sso already handles that path`,
+        ),
       );
       assert.doesNotMatch(checked, new RegExp(`(error|warning): HTTPFilter ${winner}/sso`));
     });

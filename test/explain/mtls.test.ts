@@ -90,7 +90,7 @@ describe("check, for a ServicePolicy with mtls", () => {
     assert.deepEqual(findings(app), ["warning cart: it needs a cluster whose XMesh or MeshConfig enables the mesh"]));
 
   it("finds a mesh that is disabled, and a Service that cannot be enrolled", () => {
-    assert.match(findings([mesh("{}"), ...app]).join("\n"), /error cart: it needs the mesh/);
+    assert.match(findings([mesh("{}"), ...app]).join("\n"), /error cart: mTLS needs the mesh/);
     const headless = service("cart", "clusterIP: None, selector: { app: cart }");
     assert.match(
       findings([mesh(), headless, enrol("cart")]).join("\n"),

@@ -45,7 +45,7 @@ describe("an HTTPFilter with oidc", () => {
     const more = { publicPaths: [{ value: "/app/open" }], bearerTokens: { audiences: ["api"] } };
     assert.match(await explain(["http://a.io/app/open/a"], more), /sso is skipped/);
     assert.match(await explain(["http://a.io/app/open;a"], more), /no session: 401/);
-    assert.match(await explain(["http://a.io/app", "-H", "Authorization: Bearer a"], more), /takes the bearer token/);
+    assert.match(await explain(["http://a.io/app", "-H", "Authorization: Bearer a"], more), /accepts the bearer token/);
   });
 
   it("is followed by explain to the Secret with its client ID", async () => {
@@ -75,9 +75,9 @@ describe("an HTTPFilter with oidc", () => {
   });
 
   for (const [tokenEndpoint, why] of [
-    ["http://id.example.com/token", /it has no TLS/],
-    ["https://192.0.2.1/token", /no DNS name outside the cluster/],
-    ["https://id.team-b.svc/token", /no DNS name outside the cluster/],
+    ["http://id.example.com/token", /it does not use TLS/],
+    ["https://192.0.2.1/token", /not a DNS name outside the cluster/],
+    ["https://id.team-b.svc/token", /not a DNS name outside the cluster/],
   ] as const)
     it(`is closed if its token endpoint is ${tokenEndpoint}`, async () => {
       assert.match(await explain(["http://a.io/app"], { tokenEndpoint }), /answer 500/);

@@ -24,7 +24,7 @@ describe("a globalRateLimit", () => {
     const open = await explain({});
     assert.match(open, /HTTPFilter team-a\/fair, asks .*gatewright-ratelimit.*429, if the limit is reached/);
     assert.doesNotMatch(open, /503, if/);
-    assert.match(await explain({ failureMode: "Closed" }), /503, if the service does not answer/);
+    assert.match(await explain({ failureMode: "Closed" }), /503, if the service does not respond/);
     assert.match(await explain({ mode: "AUDIT" }), /never refuses/);
   });
 

@@ -42,12 +42,12 @@ describe("an HTTPFilter that targets a route", () => {
       assert.deepEqual(webhook({ rbac, ...targets }), { problems: [], warnings: [] });
     });
 
-  it("gets a finding that says which requests stay open", async () => {
+  it("gets a finding that says which requests stay unprotected", async () => {
     const misspelled = { targetSelectors: [{ kind: "HTTPRoute", matchLabels: { guard: "true" } }] };
-    assert.match(await check(misspelled), /^1 .*spec.targetSelectors\[0\].* selects no HTTPRoute .* stay open/);
+    assert.match(await check(misspelled), /^1 .*spec.targetSelectors\[0\].* selects no HTTPRoute .* stay unprotected/);
     const targetRefs = [{ kind: "Deployment", name: "app" }];
-    assert.match(await check({ targetRefs }), /^1 .*requests to Deployment team-a\/app stay open/);
-    assert.match(webhook({ rbac, targetRefs }).problems[0]?.message ?? "", /stay open/);
+    assert.match(await check({ targetRefs }), /^1 .*requests to Deployment team-a\/app stay unprotected/);
+    assert.match(webhook({ rbac, targetRefs }).problems[0]?.message ?? "", /stay unprotected/);
   });
 
   it("closes what it selects if its file has an error", async () => {
@@ -78,7 +78,7 @@ describe("an HTTPFilter on TCP and UDP", () => {
         /(closed|Dropped): HTTPFilter team-a\/guard refuses 10.0.0.1/,
       );
       assert.match(await ask(near, url), /Route team-a\/dns.*if that filter refuses the client/);
-      assert.match(await ask({ targetRefs }, url), /refuses all clients.*only an rbac that enforces nothing but/);
+      assert.match(await ask({ targetRefs }, url), /refuses all clients.*only an enforcing rbac/);
     });
 
   it("is refused by the webhook if it is no address list", () => {
@@ -181,7 +181,7 @@ describe("a bandwidth limit beside an external processor", () => {
       const io = captureIo(files, {});
       await runCli(["check", "-"], io);
       const text = io.written().replaceAll(/\s+/g, " ");
-      assert.equal(/can cut a response short for HTTPRoute team-a\/slow/.test(text), isWarned, text);
+      assert.equal(/can truncate a response for HTTPRoute team-a\/slow/.test(text), isWarned, text);
     });
 });
 

@@ -191,7 +191,7 @@ describe("a reconciler whose wall clock moves, while nothing is edited", () => {
     assert.deepEqual(await trustOn(31), { kind: "bundle", pem: renewed.certificate });
     assert.match(
       await statusOn(31, `MeshConfig ${rootNamespace}/mesh`),
-      /fetch\.caCertificates: certificate 2 .* so Envoy does not get it/,
+      /fetch\.caCertificates: certificate 2 .* so it is not sent to Envoy/,
     );
   });
 });

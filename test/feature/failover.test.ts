@@ -61,7 +61,7 @@ describe("check of standbys and credentials", () => {
     ["a missing port", standbys(spare, { ...spare, port: 81 }), /error ServicePolicy spec.failover\[1\].*no port 81/],
     ["no port", standbys({ name: "spare" }), /only an XBackend needs no port/],
     ["another kind", standbys({ ...spare, kind: "Pod" }), /"Pod" is not supported as a backend/],
-    ["the target itself", standbys({ name: "app", port: 80 }), /is the target, or an earlier standby/],
+    ["the target itself", standbys({ name: "app", port: 80 }), /is already the policy's target or an earlier standby/],
     ["a skipped guard", [...standbys(spare), guard("g", [toService("spare")])], /without its HTTPFilter team-a\/g/],
     [
       "a standby's invalid credential",
@@ -75,7 +75,7 @@ describe("check of standbys and credentials", () => {
         guard("g", ["app", "spare"].map(toService)),
         routeTo("db", { name: "app", port: 80 }, {}, "TCPRoute"),
       ],
-      /warning TCPRoute .*takes no connections/,
+      /warning TCPRoute .*failover skips a standby/,
     ],
     [
       "sessions among several backends",
@@ -83,13 +83,21 @@ describe("check of standbys and credentials", () => {
         ...standbys(spare),
         route("sticky", { sessionPersistence: { cookie: {} }, backendRefs: [{ name: "app", port: 80 }, spare] }),
       ],
-      /warning HTTPRoute .*its standbys take no requests/,
+      /warning HTTPRoute .*failover is disabled/,
     ],
     ["shedding without a goal", [servicePolicy("app", { loadShedding: {} })], /successRate or latency is needed/],
     ["two credentials for a header", [...key, clientSecret, tokens()], /has a credential for the header authorization/],
     ["an empty entry", [secret("app-key", { key: "\n" }), keyFilter], /valueFrom: the entry "key" must be one line/],
-    ["a token server without TLS", [clientSecret, tokens({ tokenEndpoint: "http://a.example.net" })], /has no TLS/],
-    ["a rule's reference", [...key, route("app", { filters: [filterRef("app-key")] })], /which rules cannot use/],
+    [
+      "a token server without TLS",
+      [clientSecret, tokens({ tokenEndpoint: "http://a.example.net" })],
+      /does not use TLS/,
+    ],
+    [
+      "a rule's reference",
+      [...key, route("app", { filters: [filterRef("app-key")] })],
+      /which only targetRefs can attach/,
+    ],
     [
       "a script of the same namespace that could read it",
       [

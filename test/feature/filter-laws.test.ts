@@ -103,7 +103,7 @@ describe("the status of a filter", function () {
       "a limit that cannot wait for it",
       login,
       { ...limit(3, { keys: { headers: ["X-User"] } }), ...onGateway },
-      /a client can choose its count/,
+      /a client can choose which counter/,
     ],
     [
       "an exception for a missing route",

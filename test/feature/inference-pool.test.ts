@@ -109,7 +109,7 @@ describe("an InferencePool that cannot be served", () => {
       "no picker",
       [JSON.parse(JSON.stringify(inferencePool("x", [1], {}, { endpointPickerRef: undefined }))) as Manifest],
       condition("Accepted", "EndpointPickerRefMissing"),
-      /needs a picker/,
+      /needs an endpoint picker/,
     ],
     [
       "a port of a guarded Service",
@@ -188,7 +188,10 @@ describe("a reference to an InferencePool", () => {
 
   it("cannot have sessions, which would overrule the picker", () => {
     const world = open([pool, ...picker, routeTo("x", toPool("x"), { sessionPersistence: {} })]);
-    assert.match(world.statusOf("HTTPRoute"), /cannot keep sessions, because a picker chooses/);
+    assert.match(
+      world.statusOf("HTTPRoute"),
+      /session persistence is not possible, because an endpoint picker chooses/,
+    );
     const policy = trafficPolicy("x", toPool("x"), { sessionPersistence: {} });
     const other = open([...served, policy]);
     assert.match(other.statusOf("XBackendTrafficPolicy"), condition("Accepted", "Invalid"));

@@ -205,7 +205,10 @@ describe("a ServicePolicy with mtls", () => {
     ] as const)
       it(`says that the pods are open only if no node closes them: ${what}`, async () => {
         await apply(enrol("cart"), ...objects);
-        assert.equal(/Programmed=False.*its pods are open/.test(conditionsOf("ServicePolicy shop/cart")), isOpen);
+        assert.equal(
+          /Programmed=False.*its pods are unprotected/.test(conditionsOf("ServicePolicy shop/cart")),
+          isOpen,
+        );
       });
 
     it("serves a second Service for the same pods only with the same policy and guards", async () => {
@@ -252,13 +255,13 @@ describe("a ServicePolicy with mtls", () => {
       );
       assert.match(conditionsOf("HTTPRoute shop/app"), /ResolvedRefs=False RefNotPermitted.*identity of its caller/);
       await apply(route("{ backendRefs: [{ name: tax, port: 80 }] }", "{ name: edge }", "TCPRoute"));
-      assert.match(conditionsOf("TCPRoute shop/app"), /ResolvedRefs=False.*takes only requests/);
+      assert.match(conditionsOf("TCPRoute shop/app"), /ResolvedRefs=False.*does not accept raw connections/);
     });
 
     it("leaves out a standby that would skip the guard", async () => {
       const failover = "targetRefs: [{ name: cart }], mtls: {}, failover: [{ name: tax, port: 80 }]";
       await apply(service("tax"), policy("cart", failover.replace("cart }", "cart, sectionName: http }")));
-      assert.match(conditionsOf("ServicePolicy shop/cart"), /ResolvedRefs=False.*both or none/);
+      assert.match(conditionsOf("ServicePolicy shop/cart"), /ResolvedRefs=False.*both or neither/);
       await apply(enrol("tax"));
       assert.match(conditionsOf("ServicePolicy shop/cart"), /ResolvedRefs=False.*without HTTPFilter shop\/guard/);
       await apply(guard("cart", "tax"));
@@ -271,7 +274,7 @@ describe("a ServicePolicy with mtls", () => {
       const chain = () =>
         reconciler.ir.listeners.get("nodes|5432|shop/cart")?.filterChains.find(({ tcp }) => tcp?.backends[0]?.members);
       await apply(service("tax"), policy("cart", spec));
-      assert.match(conditionsOf("ServicePolicy shop/cart"), /ResolvedRefs=False.*both or none/);
+      assert.match(conditionsOf("ServicePolicy shop/cart"), /ResolvedRefs=False.*both or neither/);
       assert.equal(chain(), undefined);
       await apply(enrol("tax"));
       assert.equal(chain()?.identifiesPods, true);
@@ -284,7 +287,7 @@ describe("a ServicePolicy with mtls", () => {
     it("is programmed only while each node of its pods passes the test", async () => {
       const programmed = () => conditionsOf("ServicePolicy shop/cart").match(/Programmed=.*/)?.[0] ?? "";
       await apply(enrol("cart"));
-      assert.match(programmed(), /False NotEnforced: on one, no pod of the mesh has reported/);
+      assert.match(programmed(), /False NotEnforced: on one, the mesh's pod has not reported/);
       await report("calling");
       assert.match(programmed(), /False NotEnforced: on one, the rules are not in effect yet/);
       const target = { port: "shop/cart|80", address: "10.1.0.1", targetPort: 8080, refusesPlaintext: true };
@@ -299,7 +302,7 @@ describe("a ServicePolicy with mtls", () => {
       await report("enforced", { targets: [target, other] });
       assert.match(programmed(), /True Programmed/);
       await apply(pod("cart", "one", "10.0.0.1", ", hostNetwork: true"));
-      assert.match(programmed(), /False NotEnforced.*Pod shop\/cart is in its node's network/);
+      assert.match(programmed(), /False NotEnforced.*Pod shop\/cart uses the host network/);
     });
 
     it("warns of a routed Gateway that callers lacks, and of callers that do not exist", async () => {
@@ -314,7 +317,7 @@ describe("a ServicePolicy with mtls", () => {
       assert.deepEqual(await warningsWith(gateway("edge"), account("web")), []);
       assert.deepEqual(await warningsWith(byId, account("*")), []);
       assert.deepEqual(await warningsWith(gateway("egde"), account("wbe")), [
-        "Gateway shop/edge has a route to port 80 of Service shop/cart, but is not listed, so its requests get 403",
+        "Gateway shop/edge has a route to port 80 of Service shop/cart, but is not listed in callers, so its requests get 403",
         "this cluster has no Gateway shop/egde",
         "no pod of this cluster runs as ServiceAccount shop/wbe",
       ]);

@@ -45,6 +45,6 @@ describe("a route to the backend of another namespace", () => {
       const urlRewrite = { path: { type: "ReplacePrefixMatch", replacePrefixMatch: prefix } };
       const rule = { matches: [{ path: { value: "/images" } }], filters: [{ type: "URLRewrite", urlRewrite }] };
       const status = JSON.stringify((await withRule(rule, guard)).statuses.get("HTTPFilter bank/office")?.status);
-      assert.equal(status.includes("an exception does not hold"), !holds, status);
+      assert.equal(status.includes("an exception is ignored"), !holds, status);
     });
 });

@@ -81,7 +81,7 @@ describe("a request that skips the Gateway's login", function () {
 
       it(`${isOwn ? "may" : "may not"} be rewritten, with a ${what} in ${whose}`, async () => {
         const { statusOf } = await outcomeOf([rewrite, ...filters], more);
-        assert.equal(statusOf("HTTPFilter edge/login").includes("an exception does not hold"), !isOwn);
+        assert.equal(statusOf("HTTPFilter edge/login").includes("an exception is ignored"), !isOwn);
       });
     }
   }

@@ -385,8 +385,8 @@ describe("typed forms of an HTTPFilter", () => {
 
     for (const [field, message] of [
       ["keySources[0].header", /valuesFrom\[0\]\.field: keySources\[0\]\.header has a value in typedConfig, too$/],
-      ["credentials[3].key", /leaves entries out$/],
-      ["keySources.header", /does not fit typedConfig: keySources is something else$/],
+      ["credentials[3].key", /leaves a gap in a list$/],
+      ["keySources.header", /does not fit typedConfig: keySources has another type$/],
       ["constructor.a", /is not a field$/],
       ["nothing.at", /^Invalid spec\.typedConfig\.nothing: is not a field of /],
     ] as const)

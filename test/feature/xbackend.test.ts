@@ -133,7 +133,7 @@ describe("an XBackend that cannot be served", () => {
   it("includes one with a name in the cluster's own domain", () => {
     assert.match(
       open([hostBackend("x", "db.a.svc.corp.internal", 80), route]).statusOf("XBackend"),
-      /is a name of the cluster/,
+      /is an in-cluster name/,
     );
   });
 });

@@ -268,7 +268,7 @@ describe("exposure", () => {
       filter("lan", allowing("192.0.2.0/24")) +
       route("shop/shop", [rule("/", "app", ["lan"])]);
     const [few, all] = [trusting("198.51.100.0/24"), trusting("0.0.0.0/0")];
-    const reason = /open \(clients.trustedProxies lets any client state an admitted address/;
+    const reason = /open \(clients.trustedProxies lets any client forge an allowed address/;
     assert.match(exposureAsText(exposureOf(all)), reason);
     assert.match(diffAsText(diffOf(all.replace("shop.io", "old.io"), all)), reason);
     assert.equal(exposureOf(few).lines[0]?.reasons, undefined);

@@ -133,13 +133,13 @@ describe("requireGuards", () => {
     );
     const lifting = requiring + own({ requireGuards: false }) + open;
     assert.match(closuresOf(lifting)[0]?.message ?? "", /GatewayClass gatewright has requireGuards/);
-    assert.ok(findingsOf(lifting).some(({ message }) => message.includes("a Gateway cannot lift that")));
+    assert.ok(findingsOf(lifting).some(({ message }) => message.includes("a Gateway cannot turn that off")));
   });
 
   it("is named by check, exposure and explain", async () => {
     const text = requiring + guardedBy({ localRateLimit: { requests: 5, per: "1s" } });
     const message =
-      "no guard refuses strangers at listener http-80 (HTTPFilter shop/guard lets strangers pass), and GatewayClass gatewright has requireGuards, " +
+      "no guard refuses unauthenticated clients at listener http-80 (HTTPFilter shop/guard admits unauthenticated clients), and GatewayClass gatewright has requireGuards, " +
       'so its requests get 500 there; add a guard, or give the route the label gatewright.dev/public: "true"';
     assert.deepEqual(
       closuresOf(text).map((each) => [each.severity, each.field, each.message]),

@@ -116,7 +116,7 @@ describeRule("dropped-protection", {
 describeRule("hidden-rule", {
   "a login behind a path in any case": [
     hiding(rule("~(?i)/shop(/.*)?"), admin),
-    /rules\[1\].matches\[0\]: it never applies: spec.rules\[0\].* without HTTPFilter shop\/login/,
+    /rules\[1\].matches\[0\]: this match never applies: spec.rules\[0\].* without HTTPFilter shop\/login/,
   ],
   "the login as a longer expression": [
     hiding(rule("~(?i)/shop(/.*)?"), rule("~(?i)/shop/admin(/.*)?", "app", ["login"])),
@@ -133,7 +133,7 @@ describeRule("hidden-rule", {
   ],
   "a rule that another route hides on one host": [
     hiding(rule("~/(.*)")) + route("shop/two", [rule("/a")], "", { hostnames: ["shop.io", "b.io"] }),
-    /^two .*for shop.io, it never applies: HTTPRoute shop\/shop/,
+    /^two .*for shop.io, this match never applies: HTTPRoute shop\/shop/,
   ],
   "a route for all hosts behind that of one host": [
     hiding(rule("/a")) + route("shop/all", [rule("/a/b")], "", anyHost),
@@ -216,7 +216,7 @@ describeRule("open-at-listener", {
       onGateway("one", naming, "https-443") +
       onGateway("two", basicAuth, "https-8443") +
       shop(rule(header("Exact", "ann"))),
-    /matches x-user.* any client can send at listener https-8443/,
+    /matches on x-user.* any client can send at listener https-8443/,
   ],
   "a match of a header that all listeners set": [
     twoPorts() + onGateway("one", naming) + shop(rule(header("Exact", "ann"))),
@@ -351,7 +351,7 @@ describeRule("literal-star", {
       onRule(policy("DENY", { principals: [{ claim: { name: "email", value: "*@a.io" } }] })),
     /claim.value/,
   ],
-  "the opaque form": [denying({ urlPath: { path: { prefix: "/admin/*" } } }), /policy p: \* is no wildcard/],
+  "the opaque form": [denying({ urlPath: { path: { prefix: "/admin/*" } } }), /policy p: \* is not a wildcard/],
   "a media range": [onRule(policy("DENY", { permissions: [{ header: { name: "accept", value: "*/*" } }] }))],
 });
 
@@ -466,7 +466,7 @@ describeRule("unknown-logged-route", {
 const refusal = 'handle:respond({[":status"] = "403"}, "")';
 
 describeRule("script-fails-open", {
-  "a refusal without a phase": [gateway + script(refusal, "UNSPECIFIED"), /set AUTHN or AUTHZ/],
+  "a refusal without a phase": [gateway + script(refusal, "UNSPECIFIED"), /set the phase to AUTHN or AUTHZ/],
   "a refusal of a guard": [gateway + script(refusal)],
   "a redirect": [gateway + script(refusal.replace("403", "302"), "UNSPECIFIED")],
 });
@@ -490,7 +490,7 @@ const limiting = (globalRateLimit: object, ...filters: readonly string[]) =>
   hiding(rule("/", "app", filters));
 
 describeRule("limit-fails-open", {
-  "a limit before a password": [limiting({}, "limit", "login"), /guessing of passwords at HTTPFilter shop\/login/],
+  "a limit before a password": [limiting({}, "limit", "login"), /password guessing at HTTPFilter shop\/login/],
   "a limit that fails closed": [limiting({ failureMode: "Closed" }, "limit", "login")],
   "a second, local limit": [limiting({}, "local", "limit", "login")],
   "a limit behind the password": [limiting({}, "login", "limit")],
@@ -538,7 +538,7 @@ describeRule("futile-setting", {
   ],
   "sessions at a cluster IP": [
     gateway + shop(rule("/", "app", [], { sessionPersistence: { cookie: {} } })) + tuned(toClusterIp),
-    /does not keep its pod/,
+    /do not stick to a pod/,
   ],
   "a port for HTTPS without a listener": [withClients({ httpsPorts: [443] }), /no listener has port 443/],
   "a port for HTTPS in a PROXY header": [withClients({ httpsPorts: [443], proxyProtocol: "Required" })],
@@ -560,7 +560,7 @@ describeRule("hindered-filter", {
 it("translate prints a warning of a Gateway's filter, and exits with 0", async () => {
   const io = captureIo(gateway + onGateway("own", policy("DENY", { permissions: [{ path: "/*" }] })));
   assert.equal(await runCli(["translate", "-"], io), 0, io.complaints());
-  assert.match(io.complaints(), /^warning: .* is no wildcard/);
+  assert.match(io.complaints(), /^warning: .* is not a wildcard/);
 });
 
 const moving = (from: string, replacePrefixMatch: string, backend = "app", guards: readonly string[] = []) =>
@@ -574,7 +574,7 @@ describeRule("guarded-rewrite", {
   "a rewrite to a guard that judges paths": [
     filter("own", policy("DENY", { permissions: [{ pathPrefix: "/admin/a" }] })) +
       hiding(rule("/admin", "app", ["own"]), moving("/open", "/")),
-    /answers 403/,
+    /returns 403/,
   ],
   "a rewrite to a guarded path": [hiding(admin, moving("/open", "/shop/admin/a")), /without that guard/],
   "one pattern in an open and a guarded rule": [
@@ -598,7 +598,7 @@ const ignoringCase = (path: string) =>
   });
 
 describeRule("path-case", {
-  "a script that compares the path": [ignoringCase('h:headers():get(":path")'), /also takes \/A, and the script/],
+  "a script that compares the path": [ignoringCase('h:headers():get(":path")'), /also matches \/A, and the script/],
   "a script that ignores case too": [ignoringCase('h:headers():get(":path"):lower()')],
 });
 
@@ -621,10 +621,10 @@ const canary = (weight: number, more: object = {}) =>
   );
 
 describeRule("unhashed-backends", {
-  "a hash beside a canary": [canary(1) + hashing("app"), /backendRefs\[0\]: .*set hashAcrossBackends/],
+  "a hash beside a canary": [canary(1) + hashing("app"), /backendRefs\[0\]: .*set loadBalancing\.hashAcrossBackends/],
   "two different hashes": [
     canary(1) + hashing("app", true) + hashing("next", true, "Path"),
-    /backendRefs\[1\]: .*that of backendRefs\[0\] chooses the backend/,
+    /backendRefs\[1\]: .*the hashBy of backendRefs\[0\] chooses the backend/,
   ],
   "a hash across backends": [canary(1) + hashing("app") + hashing("next", true)],
   "a hash that is meant only for pods": [canary(1) + hashing("app", false)],
@@ -638,7 +638,7 @@ const withServer = (http: object) => {
 };
 
 describeRule("star-header", {
-  "a star for all headers": [withServer({ allowedHeaders: ["*"] }), /http\.allowedHeaders\[0\]: \* is no wildcard/],
+  "a star for all headers": [withServer({ allowedHeaders: ["*"] }), /http\.allowedHeaders\[0\]: \* is not a wildcard/],
   "a star in a name": [withServer({ allowedResponseHeaders: ["x-a", "x-auth-*"] }), /allowedResponseHeaders\[1\]/],
   "plain names": [withServer({ allowedHeaders: ["cookie"] })],
 });

@@ -63,7 +63,7 @@ export function provisosOf({ methods, path, unless, isByRoute }: FilterException
   const paths = unless && !isByRoute ? [byPath(unambiguousPath)] : path ? [staysWithin(path)] : [];
   return {
     ofMethod: { tests: overrides, cause: "an override header names another method" },
-    ofPath: { tests: paths, cause: "the backend may read the path as another" },
+    ofPath: { tests: paths, cause: "the backend may interpret the path differently" },
   };
 }
 

@@ -117,7 +117,9 @@ const ofServers = [...overridingHeaders.path, ...overridingHeaders.method, "x-or
 
 /** Why a route removes a header that no author has asked it to. */
 export const reasonOfRemoval = (name: string): string | undefined =>
-  ofServers.includes(normalName(name)) ? "a backend may take the path or method from it, past a guard" : undefined;
+  ofServers.includes(normalName(name))
+    ? "a backend may take the path or method from it, and so bypass a guard"
+    : undefined;
 
 const headersDecidingIn = (filters: Filters): readonly string[] =>
   filters

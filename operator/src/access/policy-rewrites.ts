@@ -70,7 +70,7 @@ export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Pas
   const what = filter.hasSecrets ? "a path that it admits to one" : found.join(" to ");
   return [
     "rewritten-path",
-    `it sees paths before they are rewritten, and ${formatOrigin(route.origin)} rewrites ${what}, for which it has stricter policies; give both paths the same policies, or decide by the client alone`,
+    `this filter sees paths before they are rewritten, and ${formatOrigin(route.origin)} rewrites ${what}, for which it has stricter policies; give both paths the same policies, or match only on the client`,
   ];
 }
 

@@ -51,12 +51,12 @@ const privateRanges = ["10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.
 const onlyProxies: Premise = { text: "only your proxies can reach the port" };
 
 const forgeable = (cause: string, remedy: string) =>
-  ({ rule: "forged-address", message: `${cause}, and so pass; ${remedy}` }) as const;
+  ({ rule: "forged-address", message: `${cause}, and pass the guard; ${remedy}` }) as const;
 
 const optionalHeader: Premise = {
   ...onlyProxies,
   warning: forgeable(
-    "with clients.proxyProtocol Optional, a client that bypasses your proxies can state an admitted address",
+    "with clients.proxyProtocol Optional, a client that bypasses your proxies can forge an allowed address",
     "set it to Required or Disabled",
   ),
 };
@@ -65,7 +65,7 @@ const everyoneTrusted: Premise = {
   ...onlyProxies,
   isFalse: true,
   warning: forgeable(
-    "clients.trustedProxies lets any client state an admitted address",
+    "clients.trustedProxies lets any client forge an allowed address",
     "list only the addresses of your proxies there",
   ),
 };
@@ -73,7 +73,7 @@ const everyoneTrusted: Premise = {
 const countedHops: Premise = {
   ...onlyProxies,
   warning: forgeable(
-    "with clients.trustedProxies.hops, a client that bypasses your proxies can state an admitted address",
+    "with clients.trustedProxies.hops, a client that bypasses your proxies can forge an allowed address",
     "list the proxies in trustedProxies.addresses, or in proxy.service.loadBalancerSourceRanges",
   ),
 };
@@ -83,7 +83,7 @@ const proxiesNameClients: Premise = {
   warning: {
     rule: "proxy-address",
     message:
-      "it admits addresses of clients.trustedProxies, so every request passes for which a proxy names no client; leave the proxies out of its ranges",
+      "this filter allows addresses in clients.trustedProxies, so a request passes whenever a proxy sends no client address; remove the proxies from the filter's ranges",
   },
 };
 
@@ -94,8 +94,8 @@ const nodesMayBeInside: Premise = {
   warning: {
     rule: "proxy-address",
     message:
-      "it admits a whole private network, and in a cluster every client can arrive with the private address of a node; " +
-      "set proxy.service.externalTrafficPolicy: Local in the MeshConfig, or leave the nodes out of its ranges",
+      "this filter allows a whole private network, and in a cluster every client can arrive with the private address of a node; " +
+      "set proxy.service.externalTrafficPolicy: Local in the MeshConfig, or remove the nodes from the filter's ranges",
   },
 };
 
@@ -144,20 +144,20 @@ const publicIssuers = new Set([
 ]);
 
 const fewAccounts: Premise = {
-  text: "the issuer, at which anybody can register, gives no stranger a token for this application",
+  text: "the issuer, where anybody can register, gives tokens for this application only to your users",
   warning: {
     rule: "public-issuer",
     message:
-      "anybody can register at its issuer, and every account passes; add an rbac that admits only your users by a claim",
+      "anybody can register at this filter's issuer, and every account is accepted; add an rbac that admits only your users by a claim",
   },
 };
 
 const oneApplication: Premise = {
-  text: "no stranger has a token of the issuer for another application",
+  text: "no outsider has a token from the issuer for another application",
   warning: {
     rule: "any-audience",
     message:
-      "a provider has no audiences, so the issuer's tokens for other applications pass too; list the audiences of your application",
+      "a provider has no audiences, so the issuer's tokens for other applications are accepted too; list the audiences of your application",
   },
 };
 
@@ -170,4 +170,4 @@ export const premisesOfTokens = (issuer: string, hasAudiences: boolean): readonl
 /** The label by which the author of a script, a module or a processor declares that it refuses strangers. */
 export const guardLabel = "gatewright.dev/guard";
 
-export const codeRefuses: Premise = { text: `the code with the label ${guardLabel} refuses strangers` };
+export const codeRefuses: Premise = { text: `the code with the label ${guardLabel} refuses unauthenticated clients` };

@@ -8,14 +8,18 @@ import { allPaths, coversPaths } from "./paths.ts";
 export const refusals = {
   "ambiguous-path": {
     status: 400,
-    cause: "the path's parameters (;), kept slashes or capitals could lead the request past the guards of a rule",
+    cause:
+      "the path's parameters (;), unnormalized slashes or uppercase letters could let the request bypass a rule's guards",
   },
-  "ambiguous-method": { status: 400, cause: "a backend could read the method in upper case, past its guards" },
+  "ambiguous-method": {
+    status: 400,
+    cause: "a backend could convert the method to uppercase, which would bypass that method's guards",
+  },
   "method-override": {
     status: 400,
     cause: "a header such as X-HTTP-Method-Override names a method whose guards cannot check this request",
   },
-  "guarded-rewrite": { status: 403, cause: "its rule would rewrite the path to one that another rule guards" },
+  "guarded-rewrite": { status: 403, cause: "the matching rule would rewrite the path to one that another rule guards" },
 } as const;
 
 export type Step = {

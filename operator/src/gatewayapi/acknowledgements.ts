@@ -31,6 +31,6 @@ export function unknownAcknowledgements(object: unknown): readonly Problem[] {
   const unknown = names.filter((name) => !knownNames.has(name));
   if (unknown.length === 0 || names.includes("unknown-acknowledgement")) return [];
   const quoted = listed(unknown.map((name) => JSON.stringify(name.slice(0, 63))));
-  const message = `no warning has the name ${quoted}; use the rule that gatewright check prints, such as hidden-rule`;
+  const message = `no warning has the name ${quoted}; use the rule name that gatewright check prints, such as hidden-rule`;
   return [warningOf("unknown-acknowledgement", message, `metadata.annotations[${acknowledgeAnnotation}]`)];
 }

@@ -82,8 +82,8 @@ describe("createClasses()", () => {
 
   const badLogs: Readonly<Record<string, RegExp>> = {
     "{format: x, json: {a: b}}": /accessLog: at most one of format and json/,
-    '{format: "%FOO%"}': /accessLog\.format: has the unknown command %FOO%; only time, status and route are logged$/,
-    '{json: {a: ok, b: "100%"}}': /accessLog\.json\["b"\]: has no valid command at "%"/,
+    '{format: "%FOO%"}': /accessLog\.format: has the unknown variable %FOO%; only time, status and route are logged$/,
+    '{json: {a: ok, b: "100%"}}': /accessLog\.json\["b"\]: has an invalid Envoy variable at "%"/,
   };
   for (const [log, message] of Object.entries(badLogs))
     it(`stays in force with an access log that Envoy would refuse, and says so: ${log}`, () => {

@@ -106,7 +106,7 @@ export function resolveParameters(
   if (ref === undefined) return { kind: "none" };
   const { group, kind, name, namespace } = ref;
   if (group !== storedKinds.MeshConfig.group || kind !== "MeshConfig")
-    return invalid(`kind ${formatKind(ref)} is not supported; ${storedKinds.MeshConfig.group}/MeshConfig is`);
+    return invalid(`kind ${formatKind(ref)} is not supported; use ${storedKinds.MeshConfig.group}/MeshConfig`);
   if (namespace !== rootNamespace) return invalid(`namespace must be ${rootNamespace}`);
   const key = objectKey(namespace, name);
   const mesh = meshConfigs.get(key);

@@ -55,7 +55,7 @@ export const databaseProblems = (mesh: MeshConfig): readonly Problem[] =>
     .map(([kind, { refreshInterval }]) => ({
       reason: MeshConfigReasonInvalid,
       field: `${databaseField(kind)}.refreshInterval`,
-      message: `${refreshInterval} is not a time from 1s to 504h; the default applies`,
+      message: `${refreshInterval} is not a duration from 1s to 504h; the default applies`,
     }));
 
 export const databaseSecretProblems = (mesh: MeshConfig, store: Store): readonly Problem[] =>

@@ -24,10 +24,10 @@ export function programmedOnNodes({
   const applies = `the mesh applies on ${ready} of ${total} nodes`;
   if (failing.length > 0) {
     const effect =
-      "so requests of pods there bypass routes and filters, or fail; gatewright doctor looks for the cause";
+      "so requests from pods on those nodes bypass routes and filters, or fail; run gatewright doctor to find the cause";
     return repeats("Programmed", captureFailed, `${applies}: the capture test fails on ${listed(failing)}, ${effect}`);
   }
-  const gap = ready < total ? "; its pod is not ready on the others" : "";
+  const gap = ready < total ? "; the mesh's pod is not ready on the other nodes" : "";
   return isTrue("Programmed", "Programmed", `${applies}${gap}${tooOld}`);
 }
 

@@ -133,6 +133,6 @@ export const parseRevision = (version: unknown): { readonly revision?: number } 
   Number(version) > 0 ? { revision: Number(version) } : {};
 
 export const describePruned = (fields: readonly string[]): string =>
-  `its CRD has pruned ${listed(fields)}; the former spec stays in force until you edit it`;
+  `its CRD has pruned ${listed(fields)}; the previous spec stays in effect until you edit it`;
 
-export const prunedAdvice = "apply a CRD that has these fields, and then the object again";
+export const prunedAdvice = "apply a CRD that has these fields, and then apply the object again";

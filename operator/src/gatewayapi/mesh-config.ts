@@ -101,7 +101,7 @@ function overriddenScale({ spec: { proxy = {} } = {} }: MeshConfig): readonly Pr
       .map((field) => ({
         reason: "no-effect",
         field: `spec.proxy.${field}`,
-        message: `has no effect beside ${other}`,
+        message: `has no effect together with ${other}`,
       }));
   if (proxy.kind === "DaemonSet") return beside("kind DaemonSet", "replicas", "autoscaling", "disruption");
   return proxy.autoscaling === undefined ? [] : beside("autoscaling", "replicas");

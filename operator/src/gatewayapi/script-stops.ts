@@ -21,7 +21,7 @@ export function stopConditions(
 ): readonly DesiredCondition[] {
   const stops = spec.lua === undefined ? undefined : stoppedScripts?.get(scriptNameOf({ kind, namespace, name }));
   if (stops === undefined) return [];
-  const cure = "mend the script, or raise spec.trafficExtensions.luaLimits in the MeshConfig of the class";
+  const cure = "fix the script, or raise spec.trafficExtensions.luaLimits in the MeshConfig of the class";
   const message = `${listed(stops.map(describeStop), "; ")}; when that happens, ${effect}; ${cure}`;
   return [isFalse("WithinLimits", { reason: "LimitExceeded", field: "spec.lua.inlineCode", message })];
 }

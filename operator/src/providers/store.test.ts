@@ -161,10 +161,10 @@ describe("createProviderStore()", () => {
     const blocked = `http://127.0.0.2:${provider.port}/keys`;
     provider.instead = (_, response) => response.writeHead(302, { location: blocked }).end();
     await want({ blockedCIDRs: ["127.0.0.2/32"] });
-    assert.match(failure(), /administrator refuses \(127.0.0.2\): keys may not come from there/);
+    assert.match(failure(), /administrator has blocked \(127.0.0.2\): keys may not come from there/);
     provider.instead = (_, response) => response.end(JSON.stringify({ issuer: provider.url, jwks_uri: blocked }));
     await again();
-    assert.match(failure(), /administrator refuses/);
+    assert.match(failure(), /administrator has blocked/);
   });
 
   it("blocks loopback in a cluster, also for a Service, until the rules allow it", async () => {

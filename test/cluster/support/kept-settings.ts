@@ -80,9 +80,12 @@ export function describeKeptSettings(lab: Lab, folder: string, enrol: () => Prom
       lab,
       probes.map(([pod, request]) => [pod, request, "200"]),
     );
-    await programmed(/its pods are open/);
-    await matches(events("MeshNotRunning"), /servicepolicy\/cart .*its pods are open/);
+    await programmed(/its pods are unprotected/);
+    await matches(events("MeshNotRunning"), /servicepolicy\/cart .*its pods are unprotected/);
     const { stdout } = await lab.run([process.execPath, ...gatewrightMain, "doctor"]);
-    assert.match(stdout.replaceAll(/\s+/g, " "), /ServicePolicy shop\/cart is not enforced: .*its pods are open/);
+    assert.match(
+      stdout.replaceAll(/\s+/g, " "),
+      /ServicePolicy shop\/cart is not enforced: .*its pods are unprotected/,
+    );
   });
 }

@@ -126,14 +126,14 @@ const setting = (header: string, value: string, says: RegExp): BadFilter => {
 export const badFilters: readonly BadFilter[] = [
   setting(":path", "/x", /append\.header\.key: may not be :path/),
   setting("Host", "inner.example.com", /append\.header\.key: may not be Host/),
-  setting("x y", "v", /append\.header\.key: \\"x y\\" is not the name of a header/),
+  setting("x y", "v", /append\.header\.key: \\"x y\\" is not a valid header name/),
   setting("x\ny", "v", /append\.header\.key/),
   setting("", "v", /append\.header\.key/),
   setting("x-a", "a\nb", /append\.header\.value/),
   setting("x-a", "z".repeat(20_000), /append\.header\.value: must be at most 16384/),
-  setting("x-a", "100%", /append\.header\.value: has no valid command/),
+  setting("x-a", "100%", /append\.header\.value: has an invalid Envoy variable/),
   ...["connection", "content-length", "transfer-encoding"].map((header) =>
-    setting(header, "5", new RegExp(`may not be ${header}, which belongs to the connection`)),
+    setting(header, "5", new RegExp(`may not be ${header}, which is a connection header`)),
   ),
   ...[":path", "host", "content-length"].map((header) =>
     changing(

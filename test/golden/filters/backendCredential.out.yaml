@@ -1,7 +1,7 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute Accepted: 'True Accepted spec.rules[0]: has no guard, so strangers use the backend with the credential of HTTPFilter shop/filter;
-      add a guard, or give the route the label gatewright.dev/public: "true"'
+    HTTPRoute Accepted: 'True Accepted spec.rules[0]: has no guard, so unauthenticated clients can use the backend with the credential of
+      HTTPFilter shop/filter; add a guard, or give the route the label gatewright.dev/public: "true"'
     cluster shop/app|80|credentials-1809325b:
       "@type": Cluster
       type: EDS
@@ -99,7 +99,7 @@ each spec:
     cluster shop/app|80: (removed)
     endpoint shop/app|80: (removed)
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute Accepted: (as in backendCredential, 457c0dff)
+    HTTPRoute Accepted: (as in backendCredential, f491779b)
     cluster gatewright-providers|shop/filter/credential-8c59e964c1:
       "@type": Cluster
       lb_policy: CLUSTER_PROVIDED
@@ -260,7 +260,7 @@ each spec:
     endpoint shop/app|80: (removed)
 the last spec with except:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute Accepted: (as in backendCredential, 457c0dff)
+  HTTPRoute Accepted: (as in backendCredential, f491779b)
   cluster gatewright-providers|shop/filter/credential-8c59e964c1: (as in backendCredential, aea16fb9)
   cluster shop/app|80|credentials-cbb82ebe:
     "@type": Cluster

@@ -1,6 +1,6 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute Accepted: "True Accepted spec.rules[0].backendRefs: has no effect beside directResponse: no request is forwarded"
+    HTTPRoute Accepted: "True Accepted spec.rules[0].backendRefs: has no effect together with directResponse: no request is forwarded"
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     virtualHost shop/web|80+host/shop.example.com:
@@ -12,7 +12,7 @@ each spec:
     cluster shop/app|80: (removed)
     endpoint shop/app|80: (removed)
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute Accepted: (as in directResponse, 1e131030)
+    HTTPRoute Accepted: (as in directResponse, 29a4f875)
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     virtualHost shop/web|80+host/shop.example.com:

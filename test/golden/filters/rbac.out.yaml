@@ -1,6 +1,7 @@
 each spec:
-  - HTTPFilter Accepted: "True Accepted spec.rbac: it admits a whole private network, and in a cluster every client can arrive with the private
-      address of a node; set proxy.service.externalTrafficPolicy: Local in the MeshConfig, or leave the nodes out of its ranges"
+  - HTTPFilter Accepted: "True Accepted spec.rbac: this filter allows a whole private network, and in a cluster every client can arrive with the
+      private address of a node; set proxy.service.externalTrafficPolicy: Local in the MeshConfig, or remove the nodes from the filter's
+      ranges"
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     virtualHost shop/web|80+host/shop.example.com.routes:

@@ -146,8 +146,8 @@ statuses:
   HTTPFilter shop/audit:
     filter: envoy.filters.http.rbac
     conditions:
-      - "Accepted=False InvalidTarget: spec.targetRefs[0]: only an rbac that enforces nothing but principals with cidr applies to TCP, TLS
-        and UDP, so TCPRoute db is served without this filter"
+      - "Accepted=False InvalidTarget: spec.targetRefs[0]: TCP, TLS and UDP support only an enforcing rbac whose policies use only
+        principals with cidr, so TCPRoute db is served without this filter"
   HTTPFilter shop/banned:
     filter: envoy.filters.http.rbac
     conditions:
@@ -164,8 +164,8 @@ statuses:
   HTTPFilter shop/office:
     filter: envoy.filters.http.rbac
     conditions:
-      - "Accepted=True Accepted: spec.targetSelectors[0]: the mesh enforces no address lists, so the route refuses all clients of Service
-        shop/db; use mtls.callers of a ServicePolicy"
+      - "Accepted=True Accepted: spec.targetSelectors[0]: the mesh does not enforce IP allowlists or denylists, so the route refuses all
+        clients of Service shop/db; use mtls.callers of a ServicePolicy"
     ancestors:
       - ancestorRef:
           group: ""
@@ -174,8 +174,8 @@ statuses:
           name: db
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.targetSelectors[0]: the mesh enforces no address lists, so the route refuses all clients of
-            Service shop/db; use mtls.callers of a ServicePolicy"
+          - "Accepted=True Accepted: spec.targetSelectors[0]: the mesh does not enforce IP allowlists or denylists, so the route refuses all
+            clients of Service shop/db; use mtls.callers of a ServicePolicy"
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: Gateway
@@ -183,8 +183,8 @@ statuses:
           name: edge
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.targetSelectors[0]: the mesh enforces no address lists, so the route refuses all clients of
-            Service shop/db; use mtls.callers of a ServicePolicy"
+          - "Accepted=True Accepted: spec.targetSelectors[0]: the mesh does not enforce IP allowlists or denylists, so the route refuses all
+            clients of Service shop/db; use mtls.callers of a ServicePolicy"
   ListenerSet shop/more:
     conditions:
       - Accepted=True Accepted
@@ -222,7 +222,8 @@ statuses:
           port: 5432
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.rules[0]: all clients of this Service are refused, because the mesh enforces no address lists"
+          - "Accepted=True Accepted: spec.rules[0]: all clients of this Service are refused, because the mesh does not enforce IP allowlists
+            or denylists"
           - ResolvedRefs=True ResolvedRefs
           - "HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"
           - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"

@@ -278,7 +278,7 @@ statuses:
         controllerName: gatewright.dev/gateway-controller
         conditions:
           - "Accepted=True Accepted: spec.rules[0].filters[1]: HTTPFilter guard runs before HTTPFilter fault, which is written first, so a
-            request that both refuse gets its answer, not that of HTTPFilter fault"
+            request that both refuse gets its response, not that of HTTPFilter fault"
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: strict

@@ -252,7 +252,7 @@ statuses:
       - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass wrong-kind:
     conditions:
-      - "Accepted=False InvalidParameters: spec.parametersRef: kind ConfigMap is not supported; config.aether.io/MeshConfig is"
+      - "Accepted=False InvalidParameters: spec.parametersRef: kind ConfigMap is not supported; use config.aether.io/MeshConfig"
       - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   HTTPRoute infra/partly-ours:
     parents:

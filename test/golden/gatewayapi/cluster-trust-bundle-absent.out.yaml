@@ -374,9 +374,9 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - 'Accepted=True Accepted: spec.rules[0]: has a guard at listener beside of Gateway infra/gw, but strangers reach its backends
-            over plain HTTP at listener http; attach the route only to beside, with sectionName in spec.parentRefs, or guard both listeners,
-            or give the route the label gatewright.dev/public: "true"; spec.rules[1]: has a guard at listener beside of Gateway infra/gw,
-            but strangers reach its backends over plain HTTP at listener http; attach the route only to beside, with sectionName in
-            spec.parentRefs, or guard both listeners, or give the route the label gatewright.dev/public: "true"'
+          - 'Accepted=True Accepted: spec.rules[0]: has a guard at listener beside of Gateway infra/gw, but unauthenticated clients reach
+            its backends over plain HTTP at listener http; attach the route only to beside, with sectionName in spec.parentRefs, or guard
+            both listeners, or give the route the label gatewright.dev/public: "true"; spec.rules[1]: has a guard at listener beside of
+            Gateway infra/gw, but unauthenticated clients reach its backends over plain HTTP at listener http; attach the route only to
+            beside, with sectionName in spec.parentRefs, or guard both listeners, or give the route the label gatewright.dev/public: "true"'
           - ResolvedRefs=True ResolvedRefs

@@ -361,7 +361,7 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported kinds of routes for protocol TLS: TCPRoute"
+          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported route kinds for protocol TLS: TCPRoute"
           - Programmed=True Programmed
       - name: end
         supportedKinds:

@@ -152,5 +152,5 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
-          - 'PartiallyInvalid=True UnsupportedValue: Dropped Rule 1, so that other rules get its requests unless these need a guard:
+          - 'PartiallyInvalid=True UnsupportedValue: Dropped Rule 1, so its requests go to other rules, unless they need a guard:
             spec.rules[1].matches[0].path.value: "/a/%2e%2e/b" has a dot segment (. or ..)'

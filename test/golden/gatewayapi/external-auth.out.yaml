@@ -293,4 +293,4 @@ statuses:
             spec.rules[4].filters[0].externalAuth.backendRef: no ReferenceGrant in namespace infra permits HTTPRoutes in team-a to refer to
             Service who"
           - 'PartiallyInvalid=True UnsupportedValue: Dropped Rule 5, answering 500 instead:
-            spec.rules[5].filters[0].externalAuth.http.allowedHeaders[1]: "x b" is not the name of a header'
+            spec.rules[5].filters[0].externalAuth.http.allowedHeaders[1]: "x b" is not a valid header name'

@@ -318,7 +318,7 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - 'ResolvedRefs=False RefNotPermitted: spec.rules[0].backendRefs[0]: externalName "db.other.svc.cluster.local" of Service
-            team-a/inside is a name of the cluster; refer to the Service in backendRefs instead'
+            team-a/inside is an in-cluster name; refer to the Service in backendRefs instead'
   HTTPRoute team-a/outside:
     parents:
       - parentRef:

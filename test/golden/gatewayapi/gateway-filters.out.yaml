@@ -133,9 +133,9 @@ statuses:
         routability: ""
     conditions:
       - "Accepted=True ListenersNotValid: listener opaque: HTTPFilter edge/not-allowed, which guards the listener, cannot be used; requests
-        are answered 500; listener outside: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests are answered
-        500; listener db: all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: only an rbac that enforces
-        nothing but principals with cidr applies to TCP, TLS and UDP"
+        get 500; listener outside: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests get 500; listener db:
+        all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: TCP, TLS and UDP support only an enforcing rbac
+        whose policies use only principals with cidr"
       - "ResolvedRefs=False ListenersNotResolved: listeners with unresolved references: opaque, outside, db"
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned
@@ -165,9 +165,8 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - "ResolvedRefs=False InvalidFilter: HTTPFilter edge/not-allowed, which guards the listener, cannot be used; requests are answered
-            500"
-          - "Programmed=False Invalid: HTTPFilter edge/not-allowed, which guards the listener, cannot be used; requests are answered 500"
+          - "ResolvedRefs=False InvalidFilter: HTTPFilter edge/not-allowed, which guards the listener, cannot be used; requests get 500"
+          - "Programmed=False Invalid: HTTPFilter edge/not-allowed, which guards the listener, cannot be used; requests get 500"
           - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter edge/not-allowed targets it"
       - name: outside
         supportedKinds:
@@ -179,9 +178,8 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - "ResolvedRefs=False InvalidFilter: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests are
-            answered 500"
-          - "Programmed=False Invalid: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests are answered 500"
+          - "ResolvedRefs=False InvalidFilter: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests get 500"
+          - "Programmed=False Invalid: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests get 500"
           - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter edge/denied-server targets it"
       - name: db
         supportedKinds:
@@ -191,10 +189,10 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - "ResolvedRefs=False InvalidFilter: all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: only an
-            rbac that enforces nothing but principals with cidr applies to TCP, TLS and UDP"
-          - "Programmed=False Invalid: all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: only an rbac that
-            enforces nothing but principals with cidr applies to TCP, TLS and UDP"
+          - "ResolvedRefs=False InvalidFilter: all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: TCP, TLS
+            and UDP support only an enforcing rbac whose policies use only principals with cidr"
+          - "Programmed=False Invalid: all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: TCP, TLS and UDP
+            support only an enforcing rbac whose policies use only principals with cidr"
           - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter edge/for-tcp targets it"
     attachedListenerSets: 0
   GatewayClass gatewright:
@@ -217,8 +215,8 @@ statuses:
   HTTPFilter edge/b-guard:
     filter: envoy.filters.http.rbac
     conditions:
-      - "Accepted=True Accepted: spec.targetRefs[0]: only an rbac that enforces nothing but principals with cidr applies to TCP, TLS and
-        UDP, so this filter does not apply to listener db of Gateway edge/web"
+      - "Accepted=True Accepted: spec.targetRefs[0]: TCP, TLS and UDP support only an enforcing rbac whose policies use only principals with
+        cidr, so this filter does not apply to listener db of Gateway edge/web"
     ancestors:
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -227,8 +225,8 @@ statuses:
           name: web
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.targetRefs[0]: only an rbac that enforces nothing but principals with cidr applies to TCP, TLS and
-            UDP, so this filter does not apply to listener db of Gateway edge/web"
+          - "Accepted=True Accepted: spec.targetRefs[0]: TCP, TLS and UDP support only an enforcing rbac whose policies use only principals
+            with cidr, so this filter does not apply to listener db of Gateway edge/web"
   HTTPFilter edge/c-pages:
     filter: errorPages
     conditions:
@@ -259,12 +257,12 @@ statuses:
     filter: envoy.filters.http.rbac
     conditions:
       - "Accepted=False InvalidTarget: spec.targetRefs[0]: Gateway edge/foreign is not served by gatewright.dev/gateway-controller; requests
-        to Gateway edge/foreign stay open"
+        to Gateway edge/foreign stay unprotected"
   HTTPFilter edge/for-missing:
     filter: envoy.filters.http.rbac
     conditions:
       - "Accepted=False TargetNotFound: spec.targetRefs[0]: Gateway edge/gone does not exist; the requests that this target is meant to
-        guard stay open"
+        guard stay unprotected"
   HTTPFilter edge/for-rules:
     filter: idleTimeout
     conditions:
@@ -283,8 +281,8 @@ statuses:
   HTTPFilter edge/for-tcp:
     filter: envoy.filters.http.rbac
     conditions:
-      - "Accepted=False InvalidTarget: spec.targetRefs[0].sectionName: only an rbac that enforces nothing but principals with cidr applies
-        to TCP, TLS and UDP, so listener db of Gateway edge/web refuses all clients"
+      - "Accepted=False InvalidTarget: spec.targetRefs[0].sectionName: TCP, TLS and UDP support only an enforcing rbac whose policies use
+        only principals with cidr, so listener db of Gateway edge/web refuses all clients"
   HTTPFilter edge/not-allowed:
     filter: envoy.filters.http.csrf
     conditions:

@@ -441,10 +441,10 @@ statuses:
           - Accepted=True Accepted
           - 'ResolvedRefs=False InvalidFilter: spec.rules[1].filters[0].extensionRef: HTTPFilter team-a/bad cannot be used:
             spec.typedConfig: is bad; spec.rules[2].filters[0].extensionRef: HTTPFilter team-a/refused cannot be used: Envoy rejected the
-            configuration: no rules; spec.rules[3].filters[0].extensionRef: HTTPFilter team-a/for-services has scope chain, which rules
-            cannot use; spec.rules[4].filters[0].extensionRef: HTTPFilter team-a/elsewhere does not exist;
-            spec.rules[5].filters[0].extensionRef: "HttpFilter.config.aether.io" is not supported as a filter; HTTPFilter.config.aether.io
-            is'
+            configuration: no rules; spec.rules[3].filters[0].extensionRef: HTTPFilter team-a/for-services has scope chain, so a rule cannot
+            refer to it; spec.rules[4].filters[0].extensionRef: HTTPFilter team-a/elsewhere does not exist;
+            spec.rules[5].filters[0].extensionRef: "HttpFilter.config.aether.io" is not supported as a filter; use
+            HTTPFilter.config.aether.io'
           - "PartiallyInvalid=True IncompatibleFilters: Dropped Rule 6, answering 500 instead: spec.rules[6].filters[1].extensionRef:
             HTTPFilters store and store both configure cache, which a rule can configure only once: a request uses one cache"
   HTTPRoute team-a/good:

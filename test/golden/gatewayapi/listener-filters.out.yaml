@@ -1021,8 +1021,8 @@ statuses:
         routability: ""
     conditions:
       - 'Accepted=True ListenersNotValid: listener missing: filters.requests[0].extensionRef: HTTPFilter infra/missing does not exist;
-        listener wrong-kind: filters.requests[0].extensionRef: "Widget.example.com" is not supported as a filter;
-        HTTPFilter.config.aether.io is; listener refused: filters.requests[0].extensionRef: HTTPFilter infra/refused cannot be used: Envoy
+        listener wrong-kind: filters.requests[0].extensionRef: "Widget.example.com" is not supported as a filter; use
+        HTTPFilter.config.aether.io; listener refused: filters.requests[0].extensionRef: HTTPFilter infra/refused cannot be used: Envoy
         rejected the configuration: Envoy does not like it; listener no-backend: filters.requests[0].externalAuth.backendRef: Service
         infra/missing does not exist; listener forbidden: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace auth
         permits Gateways in infra to refer to Service other; and 2 more'
@@ -1065,9 +1065,9 @@ statuses:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
           - 'ResolvedRefs=False InvalidListenerFilterRef: filters.requests[0].extensionRef: "Widget.example.com" is not supported as a
-            filter; HTTPFilter.config.aether.io is'
-          - 'Programmed=False Invalid: filters.requests[0].extensionRef: "Widget.example.com" is not supported as a filter;
-            HTTPFilter.config.aether.io is'
+            filter; use HTTPFilter.config.aether.io'
+          - 'Programmed=False Invalid: filters.requests[0].extensionRef: "Widget.example.com" is not supported as a filter; use
+            HTTPFilter.config.aether.io'
       - name: refused
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -1116,11 +1116,10 @@ statuses:
             kind: GRPCRoute
         attachedRoutes: 0
         conditions:
-          - 'Accepted=False InvalidListenerFilter: filters.requests[0].externalAuth.http.allowedHeaders[0]: "a b" is not the name of a
-            header'
+          - 'Accepted=False InvalidListenerFilter: filters.requests[0].externalAuth.http.allowedHeaders[0]: "a b" is not a valid header name'
           - Conflicted=False NoConflicts
           - ResolvedRefs=True ResolvedRefs
-          - 'Programmed=False Invalid: filters.requests[0].externalAuth.http.allowedHeaders[0]: "a b" is not the name of a header'
+          - 'Programmed=False Invalid: filters.requests[0].externalAuth.http.allowedHeaders[0]: "a b" is not a valid header name'
       - name: any-host
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -1242,9 +1241,9 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - 'Accepted=True Accepted: spec.rules[0]: has a guard at listener tenants of Gateway infra/good, but strangers reach its backends
-            at listener plain; attach the route only to tenants, with sectionName in spec.parentRefs, or guard both listeners, or give the
-            route the label gatewright.dev/public: "true"'
+          - 'Accepted=True Accepted: spec.rules[0]: has a guard at listener tenants of Gateway infra/good, but unauthenticated clients reach
+            its backends at listener plain; attach the route only to tenants, with sectionName in spec.parentRefs, or guard both listeners,
+            or give the route the label gatewright.dev/public: "true"'
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: bad

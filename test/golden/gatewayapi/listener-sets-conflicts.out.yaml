@@ -148,8 +148,8 @@ statuses:
           - ResolvedRefs=True ResolvedRefs
   ListenerSet apps/ape:
     conditions:
-      - "Accepted=True ListenersNotValid: listener blog: port 80 with hostname blog.example.com is taken by another ListenerSet, which takes
-        precedence; listener queue: port 9000 is taken for TCP by another ListenerSet, which takes precedence"
+      - "Accepted=True ListenersNotValid: listener blog: port 80 with hostname blog.example.com is already used by another ListenerSet,
+        which takes precedence; listener queue: port 9000 is already used for TCP by another ListenerSet, which takes precedence"
       - Programmed=True Programmed
     listeners:
       - name: blog
@@ -160,11 +160,12 @@ statuses:
             kind: GRPCRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted=False HostnameConflict: port 80 with hostname blog.example.com is taken by another ListenerSet, which takes precedence"
-          - "Conflicted=True HostnameConflict: port 80 with hostname blog.example.com is taken by another ListenerSet, which takes
+          - "Accepted=False HostnameConflict: port 80 with hostname blog.example.com is already used by another ListenerSet, which takes
+            precedence"
+          - "Conflicted=True HostnameConflict: port 80 with hostname blog.example.com is already used by another ListenerSet, which takes
             precedence"
           - ResolvedRefs=True ResolvedRefs
-          - "Programmed=False HostnameConflict: port 80 with hostname blog.example.com is taken by another ListenerSet, which takes
+          - "Programmed=False HostnameConflict: port 80 with hostname blog.example.com is already used by another ListenerSet, which takes
             precedence"
       - name: wiki
         supportedKinds:
@@ -186,16 +187,16 @@ statuses:
             kind: GRPCRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted=False ProtocolConflict: port 9000 is taken for TCP by another ListenerSet, which takes precedence"
-          - "Conflicted=True ProtocolConflict: port 9000 is taken for TCP by another ListenerSet, which takes precedence"
+          - "Accepted=False ProtocolConflict: port 9000 is already used for TCP by another ListenerSet, which takes precedence"
+          - "Conflicted=True ProtocolConflict: port 9000 is already used for TCP by another ListenerSet, which takes precedence"
           - ResolvedRefs=True ResolvedRefs
-          - "Programmed=False ProtocolConflict: port 9000 is taken for TCP by another ListenerSet, which takes precedence"
+          - "Programmed=False ProtocolConflict: port 9000 is already used for TCP by another ListenerSet, which takes precedence"
   ListenerSet apps/bear:
     conditions:
-      - "Accepted=False ListenersNotValid: listener wiki: port 80 with hostname wiki.example.com is taken by another ListenerSet, which
-        takes precedence"
-      - "Programmed=False ListenersNotValid: listener wiki: port 80 with hostname wiki.example.com is taken by another ListenerSet, which
-        takes precedence"
+      - "Accepted=False ListenersNotValid: listener wiki: port 80 with hostname wiki.example.com is already used by another ListenerSet,
+        which takes precedence"
+      - "Programmed=False ListenersNotValid: listener wiki: port 80 with hostname wiki.example.com is already used by another ListenerSet,
+        which takes precedence"
     listeners:
       - name: wiki
         supportedKinds:
@@ -205,11 +206,12 @@ statuses:
             kind: GRPCRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted=False HostnameConflict: port 80 with hostname wiki.example.com is taken by another ListenerSet, which takes precedence"
-          - "Conflicted=True HostnameConflict: port 80 with hostname wiki.example.com is taken by another ListenerSet, which takes
+          - "Accepted=False HostnameConflict: port 80 with hostname wiki.example.com is already used by another ListenerSet, which takes
+            precedence"
+          - "Conflicted=True HostnameConflict: port 80 with hostname wiki.example.com is already used by another ListenerSet, which takes
             precedence"
           - ResolvedRefs=True ResolvedRefs
-          - "Programmed=False HostnameConflict: port 80 with hostname wiki.example.com is taken by another ListenerSet, which takes
+          - "Programmed=False HostnameConflict: port 80 with hostname wiki.example.com is already used by another ListenerSet, which takes
             precedence"
   ListenerSet apps/quarrel:
     conditions:
@@ -253,7 +255,8 @@ statuses:
           - Programmed=True Programmed
   ListenerSet apps/third:
     conditions:
-      - "Accepted=True ListenersNotValid: listener two: port 9001 is taken for HTTP, TCP by another ListenerSet, which takes precedence"
+      - "Accepted=True ListenersNotValid: listener two: port 9001 is already used for HTTP, TCP by another ListenerSet, which takes
+        precedence"
       - Programmed=True Programmed
     listeners:
       - name: two
@@ -264,10 +267,10 @@ statuses:
             kind: GRPCRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted=False ProtocolConflict: port 9001 is taken for HTTP, TCP by another ListenerSet, which takes precedence"
-          - "Conflicted=True ProtocolConflict: port 9001 is taken for HTTP, TCP by another ListenerSet, which takes precedence"
+          - "Accepted=False ProtocolConflict: port 9001 is already used for HTTP, TCP by another ListenerSet, which takes precedence"
+          - "Conflicted=True ProtocolConflict: port 9001 is already used for HTTP, TCP by another ListenerSet, which takes precedence"
           - ResolvedRefs=True ResolvedRefs
-          - "Programmed=False ProtocolConflict: port 9001 is taken for HTTP, TCP by another ListenerSet, which takes precedence"
+          - "Programmed=False ProtocolConflict: port 9001 is already used for HTTP, TCP by another ListenerSet, which takes precedence"
       - name: datagrams
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -280,8 +283,8 @@ statuses:
           - Programmed=True Programmed
   ListenerSet apps/zebra:
     conditions:
-      - "Accepted=True ListenersNotValid: listener shop: port 80 with hostname shop.example.com is taken by Gateway infra/gw; listener
-        stream: port 80 is taken for HTTP by Gateway infra/gw"
+      - "Accepted=True ListenersNotValid: listener shop: port 80 with hostname shop.example.com is already used by Gateway infra/gw;
+        listener stream: port 80 is already used for HTTP by Gateway infra/gw"
       - Programmed=True Programmed
     listeners:
       - name: shop
@@ -292,10 +295,10 @@ statuses:
             kind: GRPCRoute
         attachedRoutes: 1
         conditions:
-          - "Accepted=False HostnameConflict: port 80 with hostname shop.example.com is taken by Gateway infra/gw"
-          - "Conflicted=True HostnameConflict: port 80 with hostname shop.example.com is taken by Gateway infra/gw"
+          - "Accepted=False HostnameConflict: port 80 with hostname shop.example.com is already used by Gateway infra/gw"
+          - "Conflicted=True HostnameConflict: port 80 with hostname shop.example.com is already used by Gateway infra/gw"
           - ResolvedRefs=True ResolvedRefs
-          - "Programmed=False HostnameConflict: port 80 with hostname shop.example.com is taken by Gateway infra/gw"
+          - "Programmed=False HostnameConflict: port 80 with hostname shop.example.com is already used by Gateway infra/gw"
       - name: blog
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -314,10 +317,10 @@ statuses:
             kind: TCPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted=False ProtocolConflict: port 80 is taken for HTTP by Gateway infra/gw"
-          - "Conflicted=True ProtocolConflict: port 80 is taken for HTTP by Gateway infra/gw"
+          - "Accepted=False ProtocolConflict: port 80 is already used for HTTP by Gateway infra/gw"
+          - "Conflicted=True ProtocolConflict: port 80 is already used for HTTP by Gateway infra/gw"
           - ResolvedRefs=True ResolvedRefs
-          - "Programmed=False ProtocolConflict: port 80 is taken for HTTP by Gateway infra/gw"
+          - "Programmed=False ProtocolConflict: port 80 is already used for HTTP by Gateway infra/gw"
       - name: queue
         supportedKinds:
           - group: gateway.networking.k8s.io

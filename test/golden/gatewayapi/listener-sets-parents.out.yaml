@@ -431,7 +431,7 @@ statuses:
           - Programmed=True Programmed
   ListenerSet infra/of-quarrel:
     conditions:
-      - "Accepted=True ListenersNotValid: listener drawn-in: port 80 is taken for HTTP, TCP by Gateway infra/quarrel"
+      - "Accepted=True ListenersNotValid: listener drawn-in: port 80 is already used for HTTP, TCP by Gateway infra/quarrel"
       - Programmed=True Programmed
     listeners:
       - name: more
@@ -454,10 +454,10 @@ statuses:
             kind: GRPCRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted=False ProtocolConflict: port 80 is taken for HTTP, TCP by Gateway infra/quarrel"
-          - "Conflicted=True ProtocolConflict: port 80 is taken for HTTP, TCP by Gateway infra/quarrel"
+          - "Accepted=False ProtocolConflict: port 80 is already used for HTTP, TCP by Gateway infra/quarrel"
+          - "Conflicted=True ProtocolConflict: port 80 is already used for HTTP, TCP by Gateway infra/quarrel"
           - ResolvedRefs=True ResolvedRefs
-          - "Programmed=False ProtocolConflict: port 80 is taken for HTTP, TCP by Gateway infra/quarrel"
+          - "Programmed=False ProtocolConflict: port 80 is already used for HTTP, TCP by Gateway infra/quarrel"
   ListenerSet infra/of-refused:
     conditions:
       - Accepted=True Accepted

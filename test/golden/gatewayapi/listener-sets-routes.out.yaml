@@ -452,7 +452,7 @@ statuses:
           - ResolvedRefs=True ResolvedRefs
   ListenerSet apps/set:
     conditions:
-      - "Accepted=True ListenersNotValid: listener kinds: allowedRoutes.kinds: unsupported kinds of routes for protocol TLS: HTTPRoute"
+      - "Accepted=True ListenersNotValid: listener kinds: allowedRoutes.kinds: unsupported route kinds for protocol TLS: HTTPRoute"
       - Programmed=True Programmed
     listeners:
       - name: one
@@ -497,8 +497,8 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported kinds of routes for protocol TLS: HTTPRoute"
-          - "Programmed=False Invalid: allowedRoutes.kinds: unsupported kinds of routes for protocol TLS: HTTPRoute"
+          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported route kinds for protocol TLS: HTTPRoute"
+          - "Programmed=False Invalid: allowedRoutes.kinds: unsupported route kinds for protocol TLS: HTTPRoute"
       - name: part
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -507,5 +507,5 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported kinds of routes for protocol HTTP: TCPRoute"
+          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported route kinds for protocol HTTP: TCPRoute"
           - Programmed=True Programmed

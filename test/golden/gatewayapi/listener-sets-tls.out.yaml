@@ -403,7 +403,8 @@ statuses:
           - Programmed=True Programmed
   ListenerSet apps/guarded:
     conditions:
-      - "Accepted=True ListenersNotValid: listener locked: port 8443 with hostname locked.example.com is taken by Gateway infra/guarded"
+      - "Accepted=True ListenersNotValid: listener locked: port 8443 with hostname locked.example.com is already used by Gateway
+        infra/guarded"
       - Programmed=True Programmed
     listeners:
       - name: own
@@ -424,10 +425,10 @@ statuses:
             kind: TLSRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted=False HostnameConflict: port 8443 with hostname locked.example.com is taken by Gateway infra/guarded"
-          - "Conflicted=True HostnameConflict: port 8443 with hostname locked.example.com is taken by Gateway infra/guarded"
+          - "Accepted=False HostnameConflict: port 8443 with hostname locked.example.com is already used by Gateway infra/guarded"
+          - "Conflicted=True HostnameConflict: port 8443 with hostname locked.example.com is already used by Gateway infra/guarded"
           - ResolvedRefs=True ResolvedRefs
-          - "Programmed=False HostnameConflict: port 8443 with hostname locked.example.com is taken by Gateway infra/guarded"
+          - "Programmed=False HostnameConflict: port 8443 with hostname locked.example.com is already used by Gateway infra/guarded"
   ListenerSet infra/stranger:
     conditions:
       - "Accepted=False ListenersNotValid: listener two: tls.certificateRefs[0]: no ReferenceGrant in namespace certs permits ListenerSets
@@ -451,10 +452,10 @@ statuses:
             to Secret cert"
   ListenerSet lurkers/waiting:
     conditions:
-      - "Accepted=False ListenersNotValid: listener two: port 443 with hostname two.example.com is taken by another ListenerSet, which takes
-        precedence"
-      - "Programmed=False ListenersNotValid: listener two: port 443 with hostname two.example.com is taken by another ListenerSet, which
-        takes precedence"
+      - "Accepted=False ListenersNotValid: listener two: port 443 with hostname two.example.com is already used by another ListenerSet,
+        which takes precedence"
+      - "Programmed=False ListenersNotValid: listener two: port 443 with hostname two.example.com is already used by another ListenerSet,
+        which takes precedence"
     listeners:
       - name: two
         supportedKinds:
@@ -462,9 +463,10 @@ statuses:
             kind: TLSRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted=False HostnameConflict: port 443 with hostname two.example.com is taken by another ListenerSet, which takes precedence"
-          - "Conflicted=True HostnameConflict: port 443 with hostname two.example.com is taken by another ListenerSet, which takes
+          - "Accepted=False HostnameConflict: port 443 with hostname two.example.com is already used by another ListenerSet, which takes
+            precedence"
+          - "Conflicted=True HostnameConflict: port 443 with hostname two.example.com is already used by another ListenerSet, which takes
             precedence"
           - ResolvedRefs=True ResolvedRefs
-          - "Programmed=False HostnameConflict: port 443 with hostname two.example.com is taken by another ListenerSet, which takes
+          - "Programmed=False HostnameConflict: port 443 with hostname two.example.com is already used by another ListenerSet, which takes
             precedence"

@@ -234,8 +234,8 @@ statuses:
         value: 192.0.2.1
         routability: ""
     conditions:
-      - "Accepted=True ListenersNotValid: listener only-invalid: allowedRoutes.kinds: unsupported kinds of routes for protocol HTTP:
-        InvalidRoute; listener other-group: allowedRoutes.kinds: unsupported kinds of routes for protocol HTTP: example.com/HTTPRoute"
+      - "Accepted=True ListenersNotValid: listener only-invalid: allowedRoutes.kinds: unsupported route kinds for protocol HTTP:
+        InvalidRoute; listener other-group: allowedRoutes.kinds: unsupported route kinds for protocol HTTP: example.com/HTTPRoute"
       - "ResolvedRefs=False ListenersNotResolved: listeners with unresolved references: only-invalid, both, other-group"
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned
@@ -246,8 +246,8 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported kinds of routes for protocol HTTP: InvalidRoute"
-          - "Programmed=False Invalid: allowedRoutes.kinds: unsupported kinds of routes for protocol HTTP: InvalidRoute"
+          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported route kinds for protocol HTTP: InvalidRoute"
+          - "Programmed=False Invalid: allowedRoutes.kinds: unsupported route kinds for protocol HTTP: InvalidRoute"
       - name: both
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -256,7 +256,7 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported kinds of routes for protocol HTTP: InvalidRoute"
+          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported route kinds for protocol HTTP: InvalidRoute"
           - Programmed=True Programmed
       - name: other-group
         supportedKinds: []
@@ -264,17 +264,17 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported kinds of routes for protocol HTTP: example.com/HTTPRoute"
-          - "Programmed=False Invalid: allowedRoutes.kinds: unsupported kinds of routes for protocol HTTP: example.com/HTTPRoute"
+          - "ResolvedRefs=False InvalidRouteKinds: allowedRoutes.kinds: unsupported route kinds for protocol HTTP: example.com/HTTPRoute"
+          - "Programmed=False Invalid: allowedRoutes.kinds: unsupported route kinds for protocol HTTP: example.com/HTTPRoute"
     attachedListenerSets: 0
   Gateway infra/names:
     addresses: []
     conditions:
-      - "Accepted=False InvalidParameters: spec.infrastructure.parametersRef: kind invalid.io/InvalidParameters is not supported;
-        config.aether.io/MeshConfig is"
+      - "Accepted=False InvalidParameters: spec.infrastructure.parametersRef: kind invalid.io/InvalidParameters is not supported; use
+        config.aether.io/MeshConfig"
       - ResolvedRefs=True ResolvedRefs
-      - "Programmed=False Invalid: spec.infrastructure.parametersRef: kind invalid.io/InvalidParameters is not supported;
-        config.aether.io/MeshConfig is"
+      - "Programmed=False Invalid: spec.infrastructure.parametersRef: kind invalid.io/InvalidParameters is not supported; use
+        config.aether.io/MeshConfig"
     listeners:
       - name: web
         supportedKinds:

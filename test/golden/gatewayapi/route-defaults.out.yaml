@@ -285,7 +285,7 @@ statuses:
         routability: ""
     conditions:
       - "Accepted=True Accepted: spec.infrastructure.parametersRef: MeshConfig shop/own drops the class's
-        spec.routeDefaults.http.timeouts.backendRequest; repeat that there, or set spec.gatewayOverrides: Merge for the class"
+        spec.routeDefaults.http.timeouts.backendRequest; copy these settings to it, or set spec.gatewayOverrides: Merge for the class"
       - ResolvedRefs=True ResolvedRefs
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned

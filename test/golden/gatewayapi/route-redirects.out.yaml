@@ -398,6 +398,6 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.rules[0].filters[0]: RequestHeaderModifier has no effect beside RequestRedirect: no request is
-            forwarded"
+          - "Accepted=True Accepted: spec.rules[0].filters[0]: RequestHeaderModifier has no effect together with RequestRedirect: no request
+            is forwarded"
           - ResolvedRefs=True ResolvedRefs

@@ -331,8 +331,8 @@ statuses:
         conditions:
           - 'Accepted=False IncompatibleFilters: spec.rules[0].filters[1].urlRewrite.hostname: the host is changed twice: by URLRewrite and
             by a request header; spec.rules[1].filters[0].requestHeaderModifier.set[0].name: content-length is a connection header and
-            cannot be changed; delete the entry; spec.rules[2].filters[0].requestHeaderModifier.remove[0]: ":path" is not the name of a
-            header; spec.rules[3].filters[0].requestHeaderModifier.remove[0]: A is already in set: a header can have only one action'
+            cannot be changed; delete the entry; spec.rules[2].filters[0].requestHeaderModifier.remove[0]: ":path" is not a valid header
+            name; spec.rules[3].filters[0].requestHeaderModifier.remove[0]: A is already in set: a header can have only one action'
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute team-a/matches:
     parents:

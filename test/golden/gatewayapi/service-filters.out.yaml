@@ -556,7 +556,7 @@ statuses:
   HTTPFilter team-a/broken-guard:
     filter: envoy.filters.http.rbac
     conditions:
-      - "Accepted=False Invalid: spec.typedConfig: is bad; requests to team-a/unguarded are answered 500"
+      - "Accepted=False Invalid: spec.typedConfig: is bad; requests to team-a/unguarded get 500"
     ancestors:
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -565,7 +565,7 @@ statuses:
           name: gw
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=False Invalid: spec.typedConfig: is bad; requests to team-a/unguarded are answered 500"
+          - "Accepted=False Invalid: spec.typedConfig: is bad; requests to team-a/unguarded get 500"
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: Gateway
@@ -573,7 +573,7 @@ statuses:
           name: narrow
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=False Invalid: spec.typedConfig: is bad; requests to team-a/unguarded are answered 500"
+          - "Accepted=False Invalid: spec.typedConfig: is bad; requests to team-a/unguarded get 500"
   HTTPFilter team-a/broken-stamp:
     filter: envoy.filters.http.header_mutation
     conditions:
@@ -598,8 +598,8 @@ statuses:
   HTTPFilter team-a/lost:
     filter: envoy.filters.http.header_mutation
     conditions:
-      - 'Accepted=False InvalidTarget: spec.targetRefs[2]: "Deployment.apps" is not supported as a target; Gateway, ListenerSet, HTTPRoute,
-        GRPCRoute, TCPRoute, TLSRoute, UDPRoute, Service, ServiceImport, XBackend and InferencePool are; spec.targetRefs[0]: Service
+      - 'Accepted=False InvalidTarget: spec.targetRefs[2]: "Deployment.apps" is not supported as a target; use Gateway, ListenerSet,
+        HTTPRoute, GRPCRoute, TCPRoute, TLSRoute, UDPRoute, Service, ServiceImport, XBackend or InferencePool; spec.targetRefs[0]: Service
         team-a/nobody does not exist; spec.targetRefs[1].sectionName: Service team-a/app has no port named none'
     ancestors:
       - ancestorRef:
@@ -609,8 +609,8 @@ statuses:
           name: gw
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - 'Accepted=False InvalidTarget: spec.targetRefs[2]: "Deployment.apps" is not supported as a target; Gateway, ListenerSet,
-            HTTPRoute, GRPCRoute, TCPRoute, TLSRoute, UDPRoute, Service, ServiceImport, XBackend and InferencePool are; spec.targetRefs[0]:
+          - 'Accepted=False InvalidTarget: spec.targetRefs[2]: "Deployment.apps" is not supported as a target; use Gateway, ListenerSet,
+            HTTPRoute, GRPCRoute, TCPRoute, TLSRoute, UDPRoute, Service, ServiceImport, XBackend or InferencePool; spec.targetRefs[0]:
             Service team-a/nobody does not exist; spec.targetRefs[1].sectionName: Service team-a/app has no port named none'
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -619,8 +619,8 @@ statuses:
           name: narrow
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - 'Accepted=False InvalidTarget: spec.targetRefs[2]: "Deployment.apps" is not supported as a target; Gateway, ListenerSet,
-            HTTPRoute, GRPCRoute, TCPRoute, TLSRoute, UDPRoute, Service, ServiceImport, XBackend and InferencePool are; spec.targetRefs[0]:
+          - 'Accepted=False InvalidTarget: spec.targetRefs[2]: "Deployment.apps" is not supported as a target; use Gateway, ListenerSet,
+            HTTPRoute, GRPCRoute, TCPRoute, TLSRoute, UDPRoute, Service, ServiceImport, XBackend or InferencePool; spec.targetRefs[0]:
             Service team-a/nobody does not exist; spec.targetRefs[1].sectionName: Service team-a/app has no port named none'
   HTTPFilter team-a/older:
     filter: envoy.filters.http.csrf
@@ -694,8 +694,8 @@ statuses:
   HTTPFilter team-a/younger:
     filter: envoy.filters.http.csrf
     conditions:
-      - "Accepted=False Conflicted: spec.targetRefs[0]: it has no effect for Service team-a/app: the older HTTPFilter team-a/older has scope
-        chain too; requests to Service team-a/app stay open, unless another target covers them"
+      - "Accepted=False Conflicted: spec.targetRefs[0]: this filter has no effect for Service team-a/app: the older HTTPFilter team-a/older
+        also has scope chain; requests to Service team-a/app stay unprotected, unless another target covers them"
     ancestors:
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -704,8 +704,8 @@ statuses:
           name: gw
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=False Conflicted: spec.targetRefs[0]: it has no effect for Service team-a/app: the older HTTPFilter team-a/older has
-            scope chain too; requests to Service team-a/app stay open, unless another target covers them"
+          - "Accepted=False Conflicted: spec.targetRefs[0]: this filter has no effect for Service team-a/app: the older HTTPFilter
+            team-a/older also has scope chain; requests to Service team-a/app stay unprotected, unless another target covers them"
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: Gateway
@@ -713,13 +713,13 @@ statuses:
           name: narrow
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=False Conflicted: spec.targetRefs[0]: it has no effect for Service team-a/app: the older HTTPFilter team-a/older has
-            scope chain too; requests to Service team-a/app stay open, unless another target covers them"
+          - "Accepted=False Conflicted: spec.targetRefs[0]: this filter has no effect for Service team-a/app: the older HTTPFilter
+            team-a/older also has scope chain; requests to Service team-a/app stay unprotected, unless another target covers them"
   HTTPFilter team-b/other-app:
     filter: envoy.filters.http.rbac
     conditions:
       - "Accepted=False Invalid: spec.typedConfig: is bad; spec.targetRefs[0]: Service team-b/app does not exist; the requests that this
-        target is meant to guard stay open"
+        target is meant to guard stay unprotected"
   HTTPRoute team-a/web:
     parents:
       - parentRef:
@@ -729,7 +729,7 @@ statuses:
         controllerName: gatewright.dev/gateway-controller
         conditions:
           - "Accepted=True Accepted: spec.rules[3].filters[0].requestMirror: has no effect: HTTPFilter team-a/older guards Service
-            team-a/app, and copies of requests do not pass it"
+            team-a/app, and mirrored requests would bypass that guard"
           - "ResolvedRefs=False InvalidFilter: spec.rules[2].backendRefs[0]: HTTPFilter team-a/broken-guard, which guards the Service, is
             invalid"
       - parentRef:
@@ -739,7 +739,7 @@ statuses:
         controllerName: gatewright.dev/gateway-controller
         conditions:
           - "Accepted=True Accepted: spec.rules[3].filters[0].requestMirror: has no effect: HTTPFilter team-a/older guards Service
-            team-a/app, and copies of requests do not pass it"
+            team-a/app, and mirrored requests would bypass that guard"
           - "ResolvedRefs=False InvalidFilter: spec.rules[2].backendRefs[0]: HTTPFilter team-a/broken-guard, which guards the Service, is
             invalid; spec.rules[1].backendRefs[0]: HTTPFilter team-a/admins cannot be used: GatewayClass narrow does not allow
             envoy.filters.http.rbac; allowed are envoy.filters.http.csrf"

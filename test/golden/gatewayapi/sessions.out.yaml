@@ -400,6 +400,7 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - "ResolvedRefs=False BackendNotFound: spec.rules[1].backendRefs[2]: Service team-a/missing does not exist"
-          - "PartiallyInvalid=True UnsupportedValue: Dropped Rules 2, 3, answering 500 instead: spec.rules[2].sessionPersistence: cannot
-            keep sessions among these backends: their protocols or BackendTLSPolicies differ; spec.rules[3].sessionPersistence: cannot keep
-            sessions among these backends: Service team-a/elsewhere is an external name"
+          - "PartiallyInvalid=True UnsupportedValue: Dropped Rules 2, 3, answering 500 instead: spec.rules[2].sessionPersistence: session
+            persistence is not possible across these backends: their protocols or BackendTLSPolicies differ;
+            spec.rules[3].sessionPersistence: session persistence is not possible across these backends: Service team-a/elsewhere is an
+            external name"

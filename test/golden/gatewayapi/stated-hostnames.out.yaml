@@ -133,8 +133,8 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.rules[0].matches[0]: it never applies: HTTPRoute infra/exact spec.rules[0].matches[0] takes all
-            its requests"
+          - "Accepted=True Accepted: spec.rules[0].matches[0]: this match never applies: HTTPRoute infra/exact spec.rules[0].matches[0]
+            takes all its requests"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/wild:
     parents:
@@ -144,6 +144,6 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.rules[0].matches[0]: it never applies: HTTPRoute infra/exact spec.rules[0].matches[0] takes all
-            its requests"
+          - "Accepted=True Accepted: spec.rules[0].matches[0]: this match never applies: HTTPRoute infra/exact spec.rules[0].matches[0]
+            takes all its requests"
           - ResolvedRefs=True ResolvedRefs

@@ -126,7 +126,7 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
-          - "PartiallyInvalid=True UnsupportedValue: Dropped Rule 0, so that other rules get its requests unless these need a guard:
+          - "PartiallyInvalid=True UnsupportedValue: Dropped Rule 0, so its requests go to other rules, unless they need a guard:
             spec.rules[0].matches[0].method.method: RE2 rejects it: error parsing regexp: unexpected ): `Say)|(?:/other.X/Y`"
   Gateway team-a/gw:
     addresses:
@@ -166,5 +166,5 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
-          - "PartiallyInvalid=True UnsupportedValue: Dropped Rule 0, so that other rules get its requests unless these need a guard:
+          - "PartiallyInvalid=True UnsupportedValue: Dropped Rule 0, so its requests go to other rules, unless they need a guard:
             spec.rules[0].matches[0].path.value: RE2 rejects it: error parsing regexp: missing closing ]: `[0-9`"

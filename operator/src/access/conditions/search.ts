@@ -40,7 +40,7 @@ export function findRequest(condition: Condition, space: Space): Sample | undefi
   let branches = 0;
   // Meets the plain tests first. Then it takes a disjunction that the result misses, and tries each of its operands.
   function search(conditions: readonly Condition[]): Sample | undefined {
-    if (++branches > maxBranches) throw new CannotSay("matches that are too many to compare");
+    if (++branches > maxBranches) throw new CannotSay("too many matches to compare");
     const { literals, choices } = flatten(conditions);
     spend(space.budget, stepsOfTest * (literals.length + choices.length));
     const sample = meet(literals, space);
@@ -152,7 +152,7 @@ function findValue(
     if (met.some((pattern) => patterns.includes(pattern))) return undefined;
     avoided.push(...new Set(met));
   }
-  throw new CannotSay("matches that are too many to compare");
+  throw new CannotSay("too many matches to compare");
 }
 
 /** The most tests that one search for a value works around. */

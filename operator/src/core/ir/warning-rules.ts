@@ -4,19 +4,21 @@
  */
 export const warningRules = {
   // Who passes a guard
-  "forged-address": "A guard admits clients by an address that they can state for themselves.",
-  "proxy-address": "A guard admits the addresses of proxies or nodes, which pass on the requests of strangers too.",
-  "any-audience": "A `jwt` provider has no `audiences`, so the tokens of other applications pass.",
-  "public-issuer": "A login admits every account of an issuer at which anybody can register.",
+  "forged-address": "A guard admits clients by an address that they can forge.",
+  "proxy-address":
+    "A guard admits the addresses of proxies or nodes, which also forward the requests of any other client.",
+  "any-audience": "A `jwt` provider has no `audiences`, so it accepts tokens for other applications.",
+  "public-issuer": "An authentication filter accepts every account of an issuer where anybody can register.",
   "guarded-rewrite": "A rule rewrites paths to those that another rule guards at the same backend.",
-  "foreign-authority": "A policy admits clients by certificates, but another team's ListenerSet names their CA.",
-  "public-route": "A route is labelled as public, so its guarded rule opens if a targeting guard goes.",
+  "foreign-authority": "A policy admits clients by certificates, but another team's ListenerSet chooses the CA.",
+  "public-route":
+    "A route is labelled as public, so its guarded rule becomes public if the guard that targets it is deleted.",
 
   // What reaches a backend or a client
-  "cache-key": "A filter tells the backend about the client in a header that the cache does not compare.",
+  "cache-key": "A filter tells the backend about the client in a header that is not part of the cache key.",
   "unprotected-header": "A client or another team can choose the value of a header that a filter is meant to set.",
   "session-affinity": "A Service has `sessionAffinity`, which Envoy does not apply.",
-  "unhashed-backends": "A hash chooses the pod of a Service, but chance chooses among the backends of the rule.",
+  "unhashed-backends": "A hash chooses the pod of a Service, but the rule's backend is chosen at random.",
 
   // Settings of classes and Gateways
   "dropped-protection":
@@ -28,46 +30,51 @@ export const warningRules = {
   // Backends and servers
   "mesh-fails-open": "Pods reach a Service without its guard while their node's Envoy is down.",
   "plaintext-allowed":
-    "A port with mTLS also takes plaintext, whose clients skip its filters and can claim any identity.",
+    "A port with mTLS also accepts plaintext, whose clients skip its filters and can claim any identity.",
   "large-buffer": "A buffer is so large that only a few requests fit into the namespace's budget.",
-  "costly-compression": "A compressor runs with less effort than it asks for, which would hold up other routes.",
-  "secret-shared": "A Secret of a Service's filter goes to the Gateway of a team that may only route to the Service.",
+  "costly-compression":
+    "A compressor runs at a lower level than configured, because the configured level would delay other routes.",
+  "secret-shared":
+    "A Secret of a Service's filter is sent to the Gateway of a team that is only allowed to route to the Service.",
 
   // Rules and filters that miss their purpose
   script: "A Lua script uses something that its sandbox does not provide, or has code that cannot take effect.",
-  refilled: "A rate limit in Envoy's own format starts to count anew whenever another route is edited.",
-  "ipv6-prefix": "A limit by client address does not say which IPv6 addresses are one client.",
+  refilled: "A rate limit in Envoy's own format resets its counters whenever another route is edited.",
+  "ipv6-prefix": "A limit by client address does not say which IPv6 addresses count as one client.",
   "limit-fails-open": "The only limit on guessing passwords lets all requests pass while its service is down.",
-  "shadowed-rule": "The match never applies, because an earlier one takes all paths.",
-  "hidden-rule": "Other rules take all requests of the match, or an expression takes some of them past its guard.",
+  "shadowed-rule": "The match never applies, because an earlier match covers all paths.",
+  "hidden-rule": "Other rules shadow the match, or a regex match lets some of its requests bypass its guard.",
   "skipped-redirect": "A route without sectionName is served over plain HTTP, in spite of a redirect to HTTPS.",
-  "plain-password": "A password is asked for over plain HTTP, although the listener redirects to HTTPS.",
+  "plain-password": "Clients are asked for a password over plain HTTP, although the listener redirects to HTTPS.",
   "open-over-http": "A rule has a guard over HTTPS, and none over plain HTTP at the same Gateway.",
   "open-at-listener": "A route without sectionName has a guard, or a verified header, at only some of its listeners.",
-  "open-exception": "A guard's exception opens a route that is not labelled as public, or lets a route take any host.",
-  "futile-exception": "Requests skip a login, but a later policy refuses them for lack of claims.",
+  "open-exception":
+    "A guard's exception exposes a route that is not labelled as public, or a route that matches any host.",
+  "futile-exception": "Requests skip authentication, but a later policy refuses them because they have no claims.",
   "missing-metadata": "A guard decides by metadata or filter state that no filter writes before it.",
-  "open-credential": "Strangers can use a backend's credential, because the rule has no guard.",
+  "open-credential": "Unauthenticated clients can use a backend's credential, because the rule has no guard.",
   "refused-challenge": "A listener's guard refuses the ACME challenges by which certificates are issued.",
-  "refused-preflight": "A listener's login refuses preflights before the rule's CORS policy can answer them.",
+  "refused-preflight":
+    "A listener's authentication filter refuses preflights before the rule's CORS policy can answer them.",
   "any-origin": "A CORS policy lets every site read responses with a user's credentials.",
-  "literal-star": "A policy compares a value with `*` as text, so it misses what the pattern was meant for.",
-  "star-header": "`allowedHeaders` or `allowedResponseHeaders` of ExternalAuth has a `*`, which is no wildcard there.",
-  "raw-path": "A policy denies by the header `:path`, which a client can spell in other ways.",
+  "literal-star": "A policy treats `*` in a value as literal text, not as a wildcard.",
+  "star-header":
+    "`allowedHeaders` or `allowedResponseHeaders` of ExternalAuth has a `*`, which is not a wildcard there.",
+  "raw-path": "A policy denies by the header `:path`, which a client can write in other, equivalent ways.",
   "rewritten-path": "A rule rewrites a path that a policy admits to one that it refuses.",
-  "path-case": "Rules ignore the case of paths, and a script or an authorization server may not.",
-  "removed-identity": "A filter removes the header in which a login names the user.",
+  "path-case": "Path matches are case-insensitive, but a script or an authorization server may be case-sensitive.",
+  "removed-identity": "A filter removes the header in which an authentication filter names the user.",
   "unverified-header": "A filter copies parts of a client certificate that the listener does not verify.",
   "empty-fingerprint": "A filter uses a TLS fingerprint that its Gateway does not compute.",
-  "unknown-logged-route": "An access log selects or excepts a route or rule that does not exist.",
-  "literal-variable": "A header modifier has a variable of Envoy, which it sends as text.",
+  "unknown-logged-route": "An access log selects or excludes a route or rule that does not exist.",
+  "literal-variable": "A header modifier has an Envoy variable, which is sent as literal text.",
   "fixed-header": "A script changes a header that it may not change, so its requests get 500.",
   "script-fails-open":
     "A script refuses requests, but has no phase, so requests pass while it is invalid or not allowed.",
   "stays-crashed": "A wasm plugin has `failStrategy: FAIL_CLOSE`, so Envoy does not start it again after a crash.",
   "unused-settings": "Nothing refers to a MeshConfig in the operator's namespace, while the class refers to another.",
   "futile-setting": "A setting for connections cannot take effect on its backend or Gateway.",
-  "hindered-filter": "A setting under clients keeps a filter from working as usual.",
+  "hindered-filter": "A setting in `clients` keeps a filter from working as usual.",
   "unknown-acknowledgement": "The annotation `gatewright.dev/acknowledge` names a warning that does not exist.",
   "unused-for-udp": "A ServicePolicy targets a port for UDP, on which it has no effect.",
 } as const;

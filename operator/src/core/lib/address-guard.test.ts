@@ -51,7 +51,7 @@ describe("createAddressGuard()", () => {
     assert.equal(guard("10.1.2.3"), undefined);
     assert.equal(guard("127.0.0.2"), "an address of this machine");
     for (const address of ["10.2.0.1", "::ffff:10.2.0.1", "fd12::1"])
-      assert.equal(guard(address), "an address that the administrator refuses", address);
+      assert.equal(guard(address), "an address that the administrator has blocked", address);
   });
 
   it("accepts only addresses and CIDRs as rules", () => {

@@ -31,7 +31,7 @@ export function createAddressGuard({ allowed = [], refused = [], allowsLoopback 
   const refusals = Object.entries({
     "an address of this machine": ["0.0.0.0/8", "::/128", ...(allowsLoopback ? [] : ["127.0.0.0/8", "::1/128"])],
     ...refusedByDefault,
-    "an address that the administrator refuses": refused,
+    "an address that the administrator has blocked": refused,
   }).map(([what, cidrs]) => ({ what, list: blockListOf(cidrs) }));
   return (address) => {
     const family = isIP(address);
@@ -71,6 +71,6 @@ function parseCidr(cidr: string): { readonly address: string; readonly prefix: n
   const bits = family === 4 ? 32 : 128;
   const prefix = length === undefined ? bits : /^\d{1,3}$/.test(length) ? Number(length) : Number.NaN;
   if ((family !== 4 && family !== 6) || rest.length > 0 || !(prefix <= bits))
-    throw new RangeError(`"${cidr}" is no IP address or CIDR`);
+    throw new RangeError(`"${cidr}" is not an IP address or CIDR`);
   return { address, prefix, family };
 }

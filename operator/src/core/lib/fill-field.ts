@@ -13,8 +13,8 @@ export function fillField(
   for (const [index, step] of steps.entries()) {
     if (typeof step === "string" && ["__proto__", "constructor", "prototype"].includes(step)) return "is not a field";
     if (typeof here !== "object" || here === null || Array.isArray(here) !== (typeof step === "number"))
-      return `does not fit ${name}: ${steps.slice(0, index).join(".")} is something else`;
-    if (typeof step === "number" && Array.isArray(here) && step > here.length) return "leaves entries out";
+      return `does not fit ${name}: ${steps.slice(0, index).join(".")} has another type`;
+    if (typeof step === "number" && Array.isArray(here) && step > here.length) return "leaves a gap in a list";
     const present: unknown = Reflect.get(here, step);
     if (index === steps.length - 1) {
       if (present !== undefined) return `has a value in ${name}, too`;

@@ -88,7 +88,7 @@ function escapeProblem(pattern: string): string | undefined {
     if (Math.max(Number.parseInt(hex, 16), Number.parseInt(octal, 8)) > lastByte)
       return "Envoy supports characters up to \\x{ff}";
     if (name !== undefined && !unicodeClasses.has(name))
-      return `${text} is no class that it knows; it has categories such as \\p{L}, and scripts such as \\p{Latin}`;
+      return `${text} is not a character class that Envoy supports; use categories such as \\p{L}, and scripts such as \\p{Latin}`;
   }
   return undefined;
 }

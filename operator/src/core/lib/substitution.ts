@@ -26,7 +26,7 @@ export function formatProblem(text: string, place: FormatPlace = "header"): Form
     const match = scan.exec(text);
     if (match === null)
       return refused(
-        `has no valid command at ${JSON.stringify(text.slice(start, start + 20))}; write %% for a percent sign`,
+        `has an invalid Envoy variable at ${JSON.stringify(text.slice(start, start + 20))}; write %% for a percent sign`,
       );
     const [, command, parameter, length] = match;
     const problem = command === undefined ? undefined : commandProblem(command, parameter, length, place);
@@ -43,8 +43,8 @@ function commandProblem(
 ): FormatProblem | undefined {
   const form = formatCommands.get(name) ?? furtherCommands[place]?.get(name);
   if (form === undefined && (unsupportedCommands.has(name) || logCommands.has(name)))
-    return { reason: "NotSupported", message: `may not have the command %${name}%` };
-  if (form === undefined) return refused(`has the unknown command %${name}%`);
+    return { reason: "NotSupported", message: `may not use the variable %${name}%` };
+  if (form === undefined) return refused(`has the unknown variable %${name}%`);
   if (length !== undefined && !form.length) return refused(`gives a length to %${name}%, which takes none`);
   if (form.parameter === "none") {
     return parameter === undefined ? undefined : refused(`gives a parameter to %${name}%, which takes none`);

@@ -47,19 +47,21 @@ const replay: FilterReplay = (config, request) => {
 export const apiKeyAuth = envoyFilter({
   name: "envoy.filters.http.api_key_auth",
   refusals: /^(missing_api_key|unknown_api_key|client_not_allowed)$/,
-  does: "requires one of the listed API keys, and can tell the backend whose key it is",
+  does: "requires one of the listed API keys, and can send the client's name to the backend",
   reason: "can only refuse requests",
   byDefault: true,
   traits: { isInstant: true, isGuard: true, authenticates: true, provides: "client" },
   perRoute: ApiKeyAuthSchema,
   checks: [
     checkEach(ApiKeyAuthSchema, ({ credentials, keySources }, report) => {
-      if (credentials.length === 0) report(["credentials"], "is missing: nobody would be let in", "MissingField");
-      if (keySources.length === 0) report(["key_sources"], "is missing: nobody would be let in", "MissingField");
+      if (credentials.length === 0)
+        report(["credentials"], "is missing: every request would be refused", "MissingField");
+      if (keySources.length === 0)
+        report(["key_sources"], "is missing: every request would be refused", "MissingField");
       const known = new Set<string>();
       for (const [index, { key, client }] of credentials.entries()) {
         if (key === "" || client === "") continue;
-        if (known.has(key)) report(["credentials", index, "key"], "is the same as another one");
+        if (known.has(key)) report(["credentials", index, "key"], "is a duplicate");
         known.add(key);
       }
     }),

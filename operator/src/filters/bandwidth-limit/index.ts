@@ -9,7 +9,7 @@ import { warnOfTruncation } from "./truncation.ts";
 
 export const bandwidthLimit = envoyFilter({
   name: "envoy.filters.http.bandwidth_limit",
-  does: "slows requests, responses or both down to a number of KiB a second",
+  does: "limits the bandwidth of requests, responses or both, in KiB per second",
   reason: "slows only the rule that names it",
   byDefault: true,
   traits: { keepsPath: true, limit: "local", restricts: true },
@@ -20,7 +20,7 @@ export const bandwidthLimit = envoyFilter({
       if (enableMode === BandwidthLimit_EnableMode.DISABLED)
         report(["enable_mode"], "is missing: nothing would be limited", "MissingField");
       if (responseTrailerPrefix !== "" && !isToken(responseTrailerPrefix))
-        report(["response_trailer_prefix"], "cannot begin the name of a trailer", "InvalidValue");
+        report(["response_trailer_prefix"], "is not a valid prefix for a trailer's name", "InvalidValue");
     }),
   ],
   remarkOn: warnOfTruncation,

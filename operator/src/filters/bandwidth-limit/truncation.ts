@@ -26,6 +26,6 @@ export function warnOfTruncation(
   const route = describeRoute(origin.kind, `${origin.namespace}/${origin.name}`);
   return [
     "truncation",
-    `Envoy can cut a response short for ${route} if ${shortNameOf(waiting.filter)} calls its server for that response; let the limit run before that filter`,
+    `Envoy can truncate a response for ${route} if ${shortNameOf(waiting.filter)} calls its server for that response; let the limit run before that filter`,
   ];
 }

@@ -6,13 +6,13 @@ export function checkBasicAuth(config: BasicAuth, report: Report): void {
   const { users, forwardUsernameHeader, allowMissing, emitDynamicMetadata } = config;
   checkHeaderValues({ realm: config.realm }, report);
   const text = inlineText(users);
-  if (text === undefined) report(["users"], "is missing: nobody would be let in", "MissingField");
+  if (text === undefined) report(["users"], "is missing: every request would be refused", "MissingField");
   else for (const problem of userProblems(text)) report(["users"], problem);
   if (forwardUsernameHeader !== "") checkChangeable(forwardUsernameHeader, ["forward_username_header"], report);
   // Envoy names the metadata after the filter's place in the chain, which is an internal detail.
   if (emitDynamicMetadata) report(["emit_dynamic_metadata"], "is not supported; forward the user name", "NotSupported");
   if (allowMissing)
-    report(["allow_missing"], "is not supported: requests would pass without a password", "NotSupported");
+    report(["allow_missing"], "is not supported: requests would be allowed without a password", "NotSupported");
 }
 
 const otherHash =
@@ -32,6 +32,6 @@ function userProblems(text: string): readonly string[] {
     else if (names.has(name)) problems.push(`${at} names a user for the second time`);
     names.add(name);
   }
-  if (names.size === 0) problems.push("names no user: nobody would be let in");
+  if (names.size === 0) problems.push("names no user: every request would be refused");
   return problems;
 }

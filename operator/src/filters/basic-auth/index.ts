@@ -25,7 +25,7 @@ const replay: FilterReplay = (config, request) => {
   if (!allowMissing && lacks(request, name))
     return answers(401, "no_credential_for_basic_auth", `the request has no ${name} header`);
   request.unsettled.add(forwardUsernameHeader.toLowerCase());
-  return mayAnswer(401, "user name or password are wrong");
+  return mayAnswer(401, "the user name or password is wrong");
 };
 
 export const basicAuth = envoyFilter({

@@ -6,7 +6,7 @@ import { form } from "./form.ts";
 export const bodySizeLimit = envoyFilter({
   name: "envoy.filters.http.body_size_limit",
   refusals: /^(body_size_limit|request_payload_too_large)/,
-  does: "answers 413 to requests with a body that is too long, without holding bodies back",
+  does: "returns 413 if a request's body is too large, without buffering bodies",
   reason: "can only refuse requests",
   byDefault: true,
   traits: { keepsPath: true, isGuard: true, limitsBody: true },

@@ -81,7 +81,7 @@ export function whyIdle(
   const { origin, action } = route;
   const idle = (kind: string, reason: string): FilterWarning => [
     kind,
-    `it stores nothing for ${describeRoute(origin.kind, `${origin.namespace}/${origin.name}`)}: ${reason}`,
+    `the cache stores nothing for ${describeRoute(origin.kind, `${origin.namespace}/${origin.name}`)}: ${reason}`,
   ];
   if (!mayCache(host)) return idle("mesh", "only Gateways have a cache, and the mesh has none");
   if (origin.kind === "GRPCRoute" || action.kind !== "forward")
@@ -89,7 +89,7 @@ export function whyIdle(
       ? undefined
       : idle("route", "only the backends of HTTPRoutes have responses to store");
   if (action.backends.some(isGuardedLater))
-    return idle("mtls", "a stored response would skip the guards that the node of a backend with mtls runs");
+    return idle("mtls", "a stored response would skip the guards that run on the backend's node with mtls");
   const { filter, bypass } =
     cachingOf(
       others,
@@ -100,5 +100,8 @@ export function whyIdle(
     return action.backends.some(({ isMerged }) => isMerged) ? idle("sessions", describeBypass("sessions")) : undefined;
   if (bypass.reason !== "login") return idle(bypass.reason, describeBypass(bypass.reason));
   const login = others.shortNameOf(bypass.cause.filter);
-  return idle("login", `its requests pass ${login}; with afterLogin: SharePublic, users share public responses`);
+  return idle(
+    "login",
+    `its requests are authenticated by ${login}; set afterLogin: SharePublic to let users share public responses`,
+  );
 }

@@ -6,8 +6,8 @@ const backendOnly = ["range", "if-match", "if-unmodified-since", "upgrade"];
 export const credentials = ["authorization", "cookie", "x-forwarded-client-cert"];
 
 const bypasses: Readonly<Record<string, string>> = {
-  login: "the request has passed a login",
-  sessions: "sessions choose among several backends, whose responses the cache could not keep apart",
+  login: "the request is authenticated",
+  sessions: "session persistence chooses among several backends, whose responses the cache could not keep apart",
 };
 
 export const describeBypass = (reason: string): string =>

@@ -20,7 +20,7 @@ export function unkeyedHeaders(
   const name = added.find((each) => !varying.includes(each));
   if (name === undefined) return undefined;
   const message =
-    `clients of ${describeRoute(origin.kind, keyOfOrigin(origin))} share responses whatever a filter puts into ${name}, ` +
-    `unless the backend sends Vary: ${name}; to be sure, add that with the rule's ResponseHeaderModifier`;
+    `clients of ${describeRoute(origin.kind, keyOfOrigin(origin))} share cached responses regardless of what a filter puts into ${name}, ` +
+    `unless the backend sends Vary: ${name}; to be safe, add that header with the rule's ResponseHeaderModifier`;
   return ["cache-key", message];
 }

@@ -9,7 +9,7 @@ const isCdnId = (id: string): boolean => isToken(id) || /^(\[[0-9A-Fa-f:.]+\]|[\
 export const cdnLoop = envoyFilter({
   name: "envoy.filters.http.cdn_loop",
   refusals: /^(cdn_loop_detected|invalid_cdn_loop)/,
-  does: "answers 502 to requests that have come through here before (RFC 8586)",
+  does: "returns 502 for requests that have already passed through this proxy (RFC 8586)",
   reason: "can only refuse requests",
   byDefault: true,
   traits: { isInstant: true, restricts: true },

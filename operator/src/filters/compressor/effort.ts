@@ -28,4 +28,4 @@ export function limitEffort({ compressorLibrary: library }: Compressor): readonl
 }
 
 const lowered = (field: string, most: number | string): string =>
-  `Envoy compresses with ${field} ${most}, since more would hold up the requests of other routes; set it to at most ${most}`;
+  `Envoy compresses with ${field} ${most}, because a higher value would delay the requests of other routes; set it to at most ${most}`;

@@ -5,11 +5,13 @@ import { envoyFilter } from "../kit/index.ts";
 export const csrf = envoyFilter({
   name: "envoy.filters.http.csrf",
   refusals: /^csrf_/,
-  does: "refuses requests that change something and come from a page of another site",
+  does: "refuses state-changing requests that come from a page of another site",
   reason: "can only refuse requests",
   byDefault: true,
   traits: { isInstant: true, isGuard: true },
   perRoute: CsrfPolicySchema,
   replay: (_, { method }) =>
-    ["POST", "PUT", "DELETE", "PATCH"].includes(method) ? mayAnswer(403, "the origin is missing or another site") : {},
+    ["POST", "PUT", "DELETE", "PATCH"].includes(method)
+      ? mayAnswer(403, "the origin is missing or is another site")
+      : {},
 });

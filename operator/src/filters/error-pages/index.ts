@@ -36,7 +36,7 @@ function fixedPage(from: api.ConfigMapKeyReference, contentType: string | undefi
   const bytes = Buffer.from(values.text({ ...from, kind: "ConfigMap" }, field, "base64"), "base64");
   if (bytes.length > maxFixedBytes)
     values.reject?.(field, `has ${bytes.length} bytes, and a page can have at most ${maxFixedBytes}`);
-  else if (!isUtf8(bytes) || bytes.includes(0)) values.reject?.(field, "is not a text in UTF-8");
+  else if (!isUtf8(bytes) || bytes.includes(0)) values.reject?.(field, "is not UTF-8 text");
   return { page: bytes.toString(), contentType: contentType ?? "text/html; charset=utf-8" };
 }
 

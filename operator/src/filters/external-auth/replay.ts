@@ -19,12 +19,12 @@ export const replayExternalAuth: FilterReplay = (config, request) => {
   for (const name of names) request.unsettled.add(name);
   const status = statusOnError?.code ?? 403;
   return {
-    text: `if the server allows the request, it goes on; the server may set ${names.includes("*") ? "any header" : names.join(", ") || "no header"}`,
+    text: `if the server allows the request, it continues; the server may set ${names.includes("*") ? "any header" : names.join(", ") || "no header"}`,
     branches: [
       { on: "server", text: "the server's response, if it denies the request" },
       ...(failureModeAllow
         ? []
-        : [{ on: "server", status, text: `${status}, if the server does not answer` } as const]),
+        : [{ on: "server", status, text: `${status}, if the server does not respond` } as const]),
     ],
   };
 };

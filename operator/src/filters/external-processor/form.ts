@@ -45,7 +45,10 @@ function problemOf({
   changesPath,
 }: ExternalProcessor): FormProblem | undefined {
   if ([request, response].every(({ headers, body }) => headers === "Skip" && body === "Skip"))
-    return { field: "request", message: "the server would get nothing: request and response skip headers and body" };
+    return {
+      field: "request",
+      message: "the server would get nothing: both request and response skip the headers and the body",
+    };
   // https://github.com/envoyproxy/envoy/issues/41276
   if (failsOpen && [request.body, response.body].includes("FullDuplex"))
     return {

@@ -23,7 +23,7 @@ import { isSafeOverride, safeOverrides } from "./modes.ts";
 export const extProc = callingFilter({
   name: "envoy.filters.http.ext_proc",
   refusals: /^ext_proc_/,
-  does: "lets a gRPC server read, change and answer requests and responses",
+  does: "lets a gRPC server read and change requests and responses, or respond itself",
   schema: ExternalProcessorSchema,
   traits: { ...traits, keepsPath: true, readsLate: true },
   traitsFor: (config) => (buffers(config) ? { readsBody: true, bufferBytes: routeBufferBytes } : {}),
@@ -58,7 +58,7 @@ function checkOverrides(config: ExternalProcessor, report: Report): void {
   rejectFields(
     report,
     { allow_mode_override: allowModeOverride && !canSwitch },
-    "needs a BUFFERED body, from which the server can switch to STREAMED or NONE, and none in full duplex",
+    "needs a BUFFERED body, from which the server can switch to STREAMED or NONE, and no body in full duplex mode",
   );
   rejectFields(
     report,
@@ -69,7 +69,7 @@ function checkOverrides(config: ExternalProcessor, report: Report): void {
     if (!isSafeOverride(mode, processingMode))
       report(
         ["allowed_override_modes", index],
-        "may not ask for more of a body than processingMode: the limits for bodies and upgrades depend on that",
+        "may not ask for more of a body than processingMode: the limits for bodies and upgrades depend on processingMode",
         "NotSupported",
       );
 }

@@ -39,12 +39,12 @@ export const replay: FilterReplay = (config, request) => {
   const status = statusOnError?.code ?? 500;
   const failures = [
     { on: "server", status, text: `${status}, if the server fails` },
-    { on: "server", status: 504, text: "504, if the server does not answer in time" },
+    { on: "server", status: 504, text: "504, if the server does not respond in time" },
   ] as const;
   return {
-    text: `the server ${choiceOf(metadataOptions)}may change: ${parts.join(", ") || "nothing"}${failureModeAllow ? "; if it fails, the request goes on" : ""}`,
+    text: `the server ${choiceOf(metadataOptions)}may change: ${parts.join(", ") || "nothing"}${failureModeAllow ? "; if it fails, the request continues" : ""}`,
     branches: [
-      { on: "server", text: "the server's response, if it answers the request itself" },
+      { on: "server", text: "the server's response, if it responds to the request itself" },
       ...(failureModeAllow ? [] : failures),
       ...(mode?.responseBodyMode === BodyMode.BUFFERED ? [overflow] : []),
     ],

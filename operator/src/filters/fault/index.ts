@@ -27,7 +27,7 @@ const replay: FilterReplay = (config, request) => {
 export const fault = envoyFilter({
   name: "envoy.filters.http.fault",
   refusals: /^fault_filter_abort$/,
-  does: "delays or aborts a share of requests, to test how clients take it",
+  does: "delays or aborts a share of requests, to test how clients handle failures",
   reason: "can make the proxy hold many requests, and can let clients choose for how long",
   traits: { keepsPath: true, restricts: true },
   perRoute: HTTPFaultSchema,

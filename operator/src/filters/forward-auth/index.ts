@@ -46,13 +46,13 @@ const replay: FilterReplay = (config, request) => {
   const [status, answer] = navigatesBy(request, "POST") ? [401, "401 with a link"] : [302, "302"];
   const isOverridden = overridingHeaders.method.some((name) => request.headers.has(name));
   return {
-    text: `if the server answers 2xx${isOverridden ? " for the method and for its override" : ""}, the request goes on${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
+    text: `if the server returns 2xx${isOverridden ? " for the method and for its override" : ""}, the request continues${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
     branches: [
       ...(signInUrl
-        ? [{ on: "server", status, text: `${answer} to ${textOf(signInUrl)}, if the server answers 401` } as const]
+        ? [{ on: "server", status, text: `${answer} to ${textOf(signInUrl)}, if the server returns 401` } as const]
         : []),
       { on: "server", text: `the server's response, if it is 3xx${signInUrl ? "" : ", 401"} or 403` },
-      { on: "server", status: 503, text: "503, if the server answers anything else or nothing" },
+      { on: "server", status: 503, text: "503, if the server returns anything else or does not respond" },
     ],
   };
 };

@@ -37,7 +37,7 @@ export const geoIP: Filter<Lookup["headers"]> = {
     if (isOfListener ? !host.hasFirstExtension : host.rerouting !== "early") return undefined;
     const names = Object.values(filter.config).join(" and ");
     const phases = isOfListener ? "AUTHN" : "AUTHN or AUTHZ";
-    const message = `TrafficExtensions of phase ${phases} run before it, and see the client's own ${names}; if one decides by that, give it a later phase`;
+    const message = `TrafficExtensions of phase ${phases} run before this filter, and see the client's own ${names}; if an extension relies on that value, give the extension a later phase`;
     return ["unprotected-header", message];
   },
   replays: {},
@@ -50,7 +50,7 @@ function problem(spec: GeoIP): FormProblem | undefined {
   for (const field of ["countryHeader", "asnHeader"] as const) {
     const name = normalName(spec[field] ?? "");
     if (names.includes(name) || prefixes.some((prefix) => name.startsWith(prefix)))
-      return { field, message: `may not be ${spec[field]}, on which routing or guards rest` };
+      return { field, message: `may not be ${spec[field]}, which routing or guards depend on` };
   }
   return normalName(spec.countryHeader ?? "") === normalName(spec.asnHeader ?? "")
     ? { field: "asnHeader", message: "must differ from countryHeader" }

@@ -89,9 +89,9 @@ const replay: FilterReplay = (config) => {
   if (filterEnforced !== undefined && !filterEnforced.defaultValue?.numerator)
     return { text: "counts the request, and never refuses it" };
   const [failed, limited] = [statusOnError?.code ?? 500, rateLimitedStatus?.code ?? 429];
-  const failure = { on: "server", status: failed, text: `${failed}, if the service does not answer` } as const;
+  const failure = { on: "server", status: failed, text: `${failed}, if the service does not respond` } as const;
   return {
-    text: `if the limit is not reached${failureModeDeny ? "" : " or the service does not answer"}, the request goes on`,
+    text: `if the limit is not reached${failureModeDeny ? "" : " or the service does not respond"}, the request continues`,
     branches: [
       { on: "server", status: limited, text: `${limited}, if the limit is reached and the request is for a backend` },
       ...(failureModeDeny ? [failure] : []),
@@ -138,7 +138,7 @@ export const globalRateLimit: Filter<GlobalRateLimit> = {
       return undefined;
     return [
       "limit-fails-open",
-      `while the rate limit service is down, nothing limits the guessing of passwords at HTTPFilter ${keyOfOrigin(all[login]?.origin)}; set failureMode: Closed, or add a localRateLimit before the login`,
+      `while the rate limit service is down, nothing limits password guessing at HTTPFilter ${keyOfOrigin(all[login]?.origin)}; set failureMode: Closed, or add a localRateLimit before the authentication filter`,
     ];
   },
   headersOf: ({ keys }) => ({

@@ -71,6 +71,6 @@ function checkFields({ domain, rateLimits, stage, metadataNamespace }: RateLimit
   if (rateLimits.length === 0)
     report(["rate_limits"], `is missing: no request would be counted${ofRoutePatch}, ${nesting}`, "MissingField");
   if (domain.includes("_"))
-    report(["domain"], "cannot contain _, with which the service joins the parts of a count's name", "NotSupported");
+    report(["domain"], "cannot contain _, which the service uses as the separator in a counter's name", "NotSupported");
   rejectFields(report, { stage, metadata_namespace: metadataNamespace });
 }

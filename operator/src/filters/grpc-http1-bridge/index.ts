@@ -5,7 +5,7 @@ import { envoyFilter } from "../kit/index.ts";
 export const grpcHttp1Bridge = envoyFilter({
   name: "envoy.filters.http.grpc_http1_bridge",
   does: "lets clients that speak HTTP/1.1 make unary gRPC calls",
-  reason: "changes only the form of calls",
+  reason: "changes only the wire format of calls",
   byDefault: true,
   traits: { changesMessages: true, reselectsRoute: true },
   perRoute: GrpcHttp1BridgeSchema,

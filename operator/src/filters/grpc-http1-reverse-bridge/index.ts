@@ -5,7 +5,7 @@ import { checkEach, checkHeaderValues, envoyFilter } from "../kit/index.ts";
 export const grpcHttp1ReverseBridge = envoyFilter({
   name: "envoy.filters.http.grpc_http1_reverse_bridge",
   does: "lets gRPC clients call backends that speak plain HTTP",
-  reason: "changes only the form of calls",
+  reason: "changes only the wire format of calls",
   byDefault: true,
   traits: { changesMessages: true, reselectsRoute: true },
   perRoute: FilterConfigSchema,

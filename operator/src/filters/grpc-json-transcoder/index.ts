@@ -13,19 +13,22 @@ function checkTranscoder(config: GrpcJsonTranscoder, report: Report): void {
   if (!matchIncomingRequestRoute)
     report(
       ["match_incoming_request_route"],
-      "must be true: otherwise the call goes to another route, past the filters of its own",
+      "must be true: otherwise the call goes to another route, and bypasses the filters of its original route",
       "NotSupported",
     );
   if (services.length === 0) report(["services"], "is missing: no request would be translated", "MissingField");
   if (descriptorSet.case === "protoDescriptor")
-    return report(["proto_descriptor"], "is not supported; give protoDescriptorBin", "NotSupported");
+    return report(["proto_descriptor"], "is not supported; use protoDescriptorBin", "NotSupported");
   if (descriptorSet.case === undefined) return report(["proto_descriptor_bin"], "is missing", "MissingField");
   const files = readFiles(descriptorSet.value);
   if (files === undefined)
-    return report(["proto_descriptor_bin"], "is not what protoc --include_imports --descriptor_set_out writes");
+    return report(
+      ["proto_descriptor_bin"],
+      "is not a descriptor set; create one with protoc --include_imports --descriptor_set_out",
+    );
   for (const [index, name] of services.entries())
     if (files.getService(name) === undefined)
-      report(["services", index], `${JSON.stringify(name)} is no service of protoDescriptorBin`);
+      report(["services", index], `${JSON.stringify(name)} is not a service in protoDescriptorBin`);
 }
 
 function readFiles(bytes: Uint8Array): FileRegistry | undefined {

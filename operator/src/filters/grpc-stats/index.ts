@@ -14,7 +14,7 @@ export const grpcStats = envoyFilter({
       if (methods.case === "statsForAllMethods" && methods.value)
         report(
           ["stats_for_all_methods"],
-          "is not supported: every name that a client makes up would be one more statistic; list the methods",
+          "is not supported: each method name that a client invents would create another metric; list the methods",
           "NotSupported",
         );
     }),

@@ -5,7 +5,7 @@ import { envoyFilter } from "../kit/index.ts";
 export const grpcWeb = envoyFilter({
   name: "envoy.filters.http.grpc_web",
   does: "lets browsers call gRPC backends with gRPC-Web",
-  reason: "changes only the form of calls",
+  reason: "changes only the wire format of calls",
   byDefault: true,
   traits: { changesMessages: true },
   perRoute: GrpcWebSchema,

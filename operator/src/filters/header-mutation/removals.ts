@@ -44,7 +44,7 @@ export function warnOfRemoval(
     if (header !== undefined)
       return [
         "removed-identity",
-        `it runs after HTTPFilter ${keyOfOrigin(login.origin)} and removes its header ${header}, so no backend gets that; drop the removal, since that filter already removes a client's copy`,
+        `this filter runs after HTTPFilter ${keyOfOrigin(login.origin)} and removes its header ${header}, so no backend gets the header; delete the removal, since that filter already removes a client's copy`,
       ];
   }
   return undefined;

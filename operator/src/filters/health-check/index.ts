@@ -20,7 +20,7 @@ export const healthCheck = envoyFilter({
       if (Object.keys(config.clusterMinHealthyPercentages).length > 0)
         report(
           ["cluster_min_healthy_percentages"],
-          "is not supported: names of clusters are not for users",
+          "is not supported: Envoy's cluster names are internal",
           "NotSupported",
         );
     }),

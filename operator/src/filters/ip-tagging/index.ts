@@ -25,7 +25,7 @@ export const ipTagging = envoyFilter({
     checkEach(IPTagging_IPTagSchema, ({ ipTagName }, report) => checkHeaderValues({ ip_tag_name: ipTagName }, report)),
     checkEach(IPTaggingSchema, ({ ipTags, ipTagsDatasource, ipTagHeader }, report) => {
       if (ipTagsDatasource !== undefined)
-        report(["ip_tags_datasource"], "is not supported: it names a file; give ipTags", "NotSupported");
+        report(["ip_tags_datasource"], "is not supported: it names a file; use ipTags", "NotSupported");
       else if (ipTags.length === 0) report(["ip_tags"], "is missing");
       if (ipTagHeader !== undefined && ipTagHeader.header !== "")
         checkChangeable(ipTagHeader.header, ["ip_tag_header", "header"], report);

@@ -13,11 +13,11 @@ import { checkChangeable, checkEach, inlineText, type MessageCheck, otherRoute, 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/jwt_authn_filter */
 export const jwtChecks: readonly MessageCheck[] = [
   checkEach(JwtAuthenticationSchema, ({ providers, rules, requirementMap, filterStateRules }, report) => {
-    if (rules.length === 0) report(["rules"], "is missing: nobody would be asked for a token", "MissingField");
+    if (rules.length === 0) report(["rules"], "is missing: no request would need a token", "MissingField");
     if (filterStateRules !== undefined) report(["filter_state_rules"], "is not supported; use rules", "NotSupported");
     const refuseUnknown = (requirement: JwtRequirement | undefined, at: Way) => {
       for (const [name, way] of providersOf(requirement, at))
-        if (!Object.hasOwn(providers, name)) report(way, `${JSON.stringify(name)} is none of providers`);
+        if (!Object.hasOwn(providers, name)) report(way, `${JSON.stringify(name)} is not in providers`);
     };
     for (const [index, { requirementType: type }] of rules.entries()) {
       if (type.case === "requires") refuseUnknown(type.value, ["rules", index, "requires"]);
@@ -74,12 +74,12 @@ function checkKeys(source: DataSource, report: Report): void {
   const refuse = (message: string) => report(["local_jwks"], message, "InvalidValue");
   const keys = keysOf(text);
   if (keys === undefined) return refuse("must be a JSON Web Key Set: an object with a list of keys");
-  if (keys.length === 0) return refuse("has no keys: nobody would be let in");
+  if (keys.length === 0) return refuse("has no keys: every request would be refused");
   for (const [index, key] of keys.entries()) {
     // With a shared secret, anybody who can read the proxy's configuration could issue tokens.
     if (isFields(key) && key["kty"] === "oct")
       refuse(`key ${index + 1} is a shared secret, which is not supported; use a public key`);
-    else if (!isPublicKey(key)) refuse(`key ${index + 1} is no public key`);
+    else if (!isPublicKey(key)) refuse(`key ${index + 1} is not a public key`);
   }
 }
 

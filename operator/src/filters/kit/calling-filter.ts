@@ -116,12 +116,16 @@ const serverChecks: readonly MessageCheck[] = [
   }),
   checkEach(HeaderMutationRulesSchema, ({ allowAllRouting, allowEnvoy, allowExpression }, report) => {
     const fields = { allow_all_routing: allowAllRouting, allow_envoy: allowEnvoy, allow_expression: allowExpression };
-    rejectFields(report, fields, "is not supported: a server cannot change the headers that routes and guards rest on");
+    rejectFields(
+      report,
+      fields,
+      "is not supported: a server cannot change the headers that routes and guards depend on",
+    );
   }),
   // Checks the headers of calls to the server. They must not select another method or path, or change where the request
   // ends.
   checkEach(HeaderValueSchema, ({ key, value, rawValue }, report) => {
-    if (/^x-envoy-/i.test(key)) report(["key"], "may not be a header of Envoy", "NotSupported");
+    if (/^x-envoy-/i.test(key)) report(["key"], "may not be one of Envoy's own headers", "NotSupported");
     else checkChangeable(key, ["key"], report);
     rejectFields(report, { raw_value: rawValue.length });
     checkCommands(value, ["value"], report);

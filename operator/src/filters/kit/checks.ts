@@ -23,7 +23,8 @@ export function checkEach<Desc extends DescMessage>(
 }
 
 /** Why a filter may not make Envoy select the route again. */
-export const otherRoute = "is not supported: the request could go to another route, past the filters of its own";
+export const otherRoute =
+  "is not supported: the request could go to another route, and bypass the filters of its original route";
 
 /** Checks a format string with commands such as `%REQ(x-tenant)%`. */
 export function checkCommands(text: string, fields: readonly string[], report: Report, place?: FormatPlace): void {
@@ -46,8 +47,8 @@ export function checkHeaderValues(values: Readonly<Record<string, string>>, repo
  */
 export function checkChangeable(name: string, fields: readonly string[], report: Report): void {
   if (name.startsWith(":") || name.toLowerCase() === "host") report(fields, `may not be ${name}`);
-  else if (isFraming(name)) report(fields, `may not be ${name}, which belongs to the connection`, "NotSupported");
-  else if (!isToken(name)) report(fields, `${JSON.stringify(name)} is not the name of a header`, "InvalidValue");
+  else if (isFraming(name)) report(fields, `may not be ${name}, which is a connection header`, "NotSupported");
+  else if (!isToken(name)) report(fields, `${JSON.stringify(name)} is not a valid header name`, "InvalidValue");
 }
 
 /** The text of a data source. Undefined if the source is absent or not inline. */

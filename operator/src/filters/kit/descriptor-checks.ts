@@ -13,7 +13,7 @@ export const descriptorChecks: readonly MessageCheck[] = [
   checkEach(RateLimit_HitsAddendSchema, ({ number, format }, report) => {
     if ((number === undefined) === (format === "")) report([], "needs exactly one of: number, format");
     else if (format !== "" && !/^%[^%]+%$/.test(format))
-      report(["format"], "must be one command, such as %REQ(x-cost)%");
+      report(["format"], "must be a single variable, such as %REQ(x-cost)%");
     else checkCommands(format, ["format"], report);
   }),
   ...[

@@ -1,7 +1,7 @@
 import type { FormWarning } from "./typed-form.ts";
 
 const message =
-  "each IPv6 address has a count of its own, and a client can use any address of its network; set ipv6PrefixLength: 64, or 128 to keep a count for each address";
+  "each IPv6 address is counted separately, but a client can use any address of its network; set ipv6PrefixLength: 64, or 128 to keep counting each address";
 
 /** Warns of a limit by client address that an IPv6 client can evade by changing its address. */
 export const ipv6Warnings = (

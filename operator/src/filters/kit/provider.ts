@@ -33,7 +33,8 @@ export function providerProblem(ref: ProviderRef): { readonly field: string; rea
   if (usesDiscovery(ref) && (!isFetchable(issuer) || /[?#]/.test(issuer)))
     return {
       field: "issuer",
-      message: "discovery needs an http or https URL without credentials, query or fragment; or say where the keys are",
+      message:
+        "discovery needs an http or https URL without credentials, query or fragment; otherwise, give the keys or their URL",
     };
   if (keysURL !== undefined && !isFetchable(keysURL))
     return { field: "keysURL", message: "must be an http or https URL without credentials" };

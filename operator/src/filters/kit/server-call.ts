@@ -53,4 +53,7 @@ export const nameProblems = (name: string, field: string): readonly FormProblem[
 export const templateProblems = (text: string, field: string, variables: readonly string[]): readonly FormProblem[] =>
   (text.match(/\{\w+\}/g) ?? [])
     .filter((variable) => !variables.includes(variable))
-    .map((variable) => ({ field, message: `${variable} is not a variable; there are ${variables.join(", ")}` }));
+    .map((variable) => ({
+      field,
+      message: `${variable} is not a variable; the variables are ${variables.join(", ")}`,
+    }));

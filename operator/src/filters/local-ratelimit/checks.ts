@@ -40,9 +40,13 @@ function checkRateLimit(config: LocalRateLimit, report: Report): void {
     seen.add(entries);
   }
   if (descriptors.length > 0 && rateLimits.length === 0)
-    report(["descriptors"], `needs rateLimits, which say what a request is counted by${ofRoutePatch}`, "MissingField");
+    report(["descriptors"], `needs rateLimits, which define how requests are counted${ofRoutePatch}`, "MissingField");
   if (config.localClusterRateLimit !== undefined)
-    report(["local_cluster_rate_limit"], "is not supported: proxies do not know how many they are", "NotSupported");
+    report(
+      ["local_cluster_rate_limit"],
+      "is not supported: an Envoy does not know how many replicas there are",
+      "NotSupported",
+    );
 }
 
 const minIntervalMs = 50;

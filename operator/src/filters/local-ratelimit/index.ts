@@ -45,7 +45,7 @@ const helpersOf = (config: LocalRateLimit) => [
 export const localRatelimit = envoyFilter({
   name: "envoy.filters.http.local_ratelimit",
   refusals: /^local_rate_limited$/,
-  does: "answers 429 to requests that exceed a rate limit",
+  does: "returns 429 for requests that exceed a rate limit",
   reason: "can only refuse requests",
   byDefault: true,
   traits,

@@ -93,7 +93,7 @@ export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard
   const targets = nodes.flatMap(targetsOf);
   const defined = definedBy(targets);
   const textOf = createTextReader(nodes, targets);
-  const effect = isGuard ? "a request that gets there is answered 500" : "the script ends there";
+  const effect = isGuard ? "a request that reaches this line gets 500" : "the script stops at this line";
 
   function failureOf(node: Node): string | undefined {
     const name = "base" in node ? globalOf(node.base) : undefined;
@@ -116,7 +116,7 @@ export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard
     if (failure !== undefined) return `${failure}, so ${effect}`;
     const method = methodOf(node);
     return isGuard && (method === "bodyChunks" || method === "trailers")
-      ? `${method}() lets the request go on to the backend; call body() to refuse it by its content`
+      ? `${method}() lets the request continue to the backend; call body() to refuse it by its content`
       : undefined;
   }
 
@@ -126,7 +126,7 @@ export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard
   });
   return defined.has("envoy_on_request") || defined.has("envoy_on_response")
     ? [...new Set(warnings)]
-    : ["it defines neither the global function envoy_on_request nor envoy_on_response, so it has no effect"];
+    : ["the script defines neither the global function envoy_on_request nor envoy_on_response, so it has no effect"];
 }
 
 /** The changes of fixed request headers that a script's text shows. */
@@ -144,7 +144,7 @@ export function fixedHeaderWarnings(nodes: readonly Node[], { names, prefixes }:
     const header = normalName(textOf(firstArgumentOf(node)) ?? "");
     const isFixed = names.includes(header) || prefixes.some((prefix) => header.startsWith(prefix));
     if (!isFixed || !(inHandler.has(node) || /^:(?!status)/.test(header))) return [];
-    return `line ${node.loc?.start.line}: a script cannot change ${header}, so a request that gets there is answered 500${waysOut.get(header) ?? ""}`;
+    return `line ${node.loc?.start.line}: a script cannot change ${header}, so a request that reaches this line gets 500${waysOut.get(header) ?? ""}`;
   });
 }
 

@@ -69,7 +69,7 @@ const problemsOf = (oidc: OIDC): readonly FormProblem[] => [
   // Envoy would reject an empty ID, and with it the other changes of the same update.
   ...(oidc.clientID || oidc.clientIDFrom
     ? []
-    : [{ field: "clientID", message: "must be given, or else clientIDFrom" }]),
+    : [{ field: "clientID", message: "is required unless clientIDFrom is set" }]),
   ...endpointFields
     .filter((field) => oidc[field] !== undefined && !isEndpoint(oidc[field]))
     .map((field) => ({ field, message: "must be an http or https URL without credentials or fragment" })),
@@ -80,12 +80,14 @@ const problemsOf = (oidc: OIDC): readonly FormProblem[] => [
     const field = `publicPaths[${index}].value`;
     const own = [oidc.callbackPath, oidc.logoutPath];
     const isOwn = own.some((path) => (path === undefined ? mayBeDefault(each) : covers(each, path)));
-    return isOwn ? [{ field, message: "must not cover the callback or the logout, which need the login" }] : [];
+    return isOwn
+      ? [{ field, message: "must not cover the callback path or the logout path, which the oidc filter must handle" }]
+      : [];
   }),
   ...(oidc.claimsToHeaders ?? []).flatMap(({ header }, index) => {
     const field = `claimsToHeaders[${index}].header`;
     return ownHeaders.has(spellingsOf(header))
-      ? [{ field, message: `the login itself uses the header ${header}` }]
+      ? [{ field, message: `the oidc filter itself uses the header ${header}` }]
       : nameProblems(header, field);
   }),
 ];

@@ -11,7 +11,7 @@ export const replayLogin: FilterReplay = (packed, request) => {
   const { config } = unpack(OAuth2Schema, packed);
   const { path } = splitPath(request.path);
   if (config?.passThroughMatcher.some((matcher) => matchesAll([matcher], request)))
-    return { text: "takes the bearer token instead of a session" };
+    return { text: "accepts the bearer token instead of a session" };
   if (matchesString(config?.signoutPath?.rule.value, path))
     return { text: "ends the session", response: { status: 302, details: "oauth.sign_out" } };
   if (matchesString(config?.redirectPathMatcher?.rule.value, path))

@@ -23,14 +23,14 @@ const hasPassword = (request: Parameters<FilterReplay>[1]) =>
 const replayOfAll: FilterReplay = (_, request) => {
   if (!hasPassword(request)) return {};
   request.headers.delete("authorization");
-  return { text: "removes the password, which may be that of a skipped login with forwardPassword: false" };
+  return { text: "removes the password, which may belong to a skipped basicAuth with forwardPassword: false" };
 };
 
 // `explain` must not reveal who the users are.
 const replayOfUsers: FilterReplay = (_, request) => {
   if (!hasPassword(request)) return {};
   request.unsettled.add("authorization");
-  return { text: "removes the password if a skipped login with forwardPassword: false knows its user" };
+  return { text: "removes the password if a skipped basicAuth with forwardPassword: false knows its user" };
 };
 
 /** With `users`, the passwords of other users stay. */

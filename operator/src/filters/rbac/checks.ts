@@ -35,6 +35,6 @@ export const rbacChecks: readonly MessageCheck[] = [
 
 /** Rejects conditions in a policy. They are programs in CEL, which only Envoy could check. */
 function checkPolicy({ condition, checkedCondition, celConfig }: Policy, report: Report) {
-  const message = "is not supported; say it with permissions and principals";
+  const message = "is not supported; use permissions and principals";
   rejectFields(report, { condition, checked_condition: checkedCondition, cel_config: celConfig }, message);
 }

@@ -52,5 +52,5 @@ export const warnOfDistrust = ({ distrusts }: RequestFilter): FilterWarning | un
     ? undefined
     : [
         "foreign-authority",
-        `it admits nobody by a certificate where a ListenerSet of namespace ${distrusts} names the CA; name the CA in the Gateway instead`,
+        `this filter accepts no client certificate where a ListenerSet of namespace ${distrusts} configures the CA; configure the CA in the Gateway instead`,
       ];

@@ -8,7 +8,7 @@ import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/match
 import type { ExtensionConfig } from "../../core/ir/index.ts";
 import type { FormWarning, OpaqueWarning } from "../kit/index.ts";
 
-const star = "* is no wildcard here, so the policy matches only values that have this very character";
+const star = "* is not a wildcard here, so the policy matches only values with a literal *";
 
 /** The headers and claims in whose values `*` is common. */
 const mayHaveStar = /^(accept(-.*)?|if(-none)?-match|scope|scp|permissions)$/i;
@@ -23,11 +23,11 @@ export const starsIn = (policies: readonly RBACPolicy[]): readonly FormWarning[]
       mayHaveStar.test(name)
         ? []
         : warn(`${field}.value`, value, "list the values, or use the opaque form with a safeRegex");
-    const belowPrefix = "a pathPrefix without it matches all paths below";
+    const belowPrefix = "use a pathPrefix without *, which matches all paths below it";
     return [
       ...principals.flatMap(({ claim, spiffeId }, index) => [
         ...ofNamed(`principals[${index}].claim`, claim),
-        ...warn(`principals[${index}].spiffeId`, spiffeId, "namespace matches all IDs of a namespace"),
+        ...warn(`principals[${index}].spiffeId`, spiffeId, "use namespace to match all IDs of a namespace"),
       ]),
       ...permissions.flatMap(({ path, pathPrefix, header }, index) => [
         ...warn(`permissions[${index}].path`, path, belowPrefix),
@@ -66,7 +66,7 @@ export function opaqueWarningsOf({ value }: ExtensionConfig): readonly OpaqueWar
     )
       warnings.push({
         rule: "raw-path",
-        message: `policy ${name} denies by the header :path, so a client can get past it with another spelling, such as /admin;x/ for /admin/; use urlPath`,
+        message: `policy ${name} denies by the header :path, so a client can bypass it with an equivalent path, such as /admin;x/ for /admin/; use urlPath`,
       });
     return warnings;
   });

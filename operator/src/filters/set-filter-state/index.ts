@@ -41,7 +41,7 @@ export const setFilterState = envoyFilter({
       if (sharedWithUpstream !== FilterStateValue_SharedWithUpstream.NONE)
         report(
           ["shared_with_upstream"],
-          "is not supported: each value would take connections of its own",
+          "is not supported: each value would need its own backend connections",
           "NotSupported",
         );
     }),

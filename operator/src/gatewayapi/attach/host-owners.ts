@@ -49,8 +49,8 @@ export const hostsOwnedByOthers = (
         // team's ListenerSet.
         const other =
           owner.parent === parent
-            ? `listener ${owner.name} of ${parent} owns that host: attach the route to it with sectionName`
-            : "a more specific listener of the Gateway or of one of its ListenerSets owns that host";
+            ? `listener ${owner.name} of ${parent} has precedence for that host: attach the route to that listener with sectionName`
+            : "a more specific listener of the Gateway or of one of its ListenerSets has precedence for that host";
         return [
           {
             field: `spec.hostnames[${index}]`,

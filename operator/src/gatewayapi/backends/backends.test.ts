@@ -161,7 +161,7 @@ describe("createBackends()", () => {
       title: "an ExternalName that leads to another namespace",
       spec: { type: "ExternalName", externalName: "db.other.svc.cluster.local" },
       reason: "RefNotPermitted",
-      message: /externalName "db\.other\.svc\.cluster\.local" of Service team-a\/app is a name of the cluster/,
+      message: /externalName "db\.other\.svc\.cluster\.local" of Service team-a\/app is an in-cluster name/,
     },
     {
       title: "an ExternalName that is missing",

@@ -23,7 +23,7 @@ describe("hostnameProblem()", () => {
     it(`lets a route lead to ${name}`, () => assert.equal(problemOf(name), undefined));
 
   const refused: Readonly<Record<string, readonly string[]>> = {
-    "name of the cluster": [
+    "in-cluster name": [
       "db.other.svc.cluster.local",
       "DB.Other.SVC.Cluster.Local.",
       "cluster.local",

@@ -39,7 +39,7 @@ export function hostnameProblem(stated: string, { domain, hasService }: ClusterN
     isWithin(name, [domain.toLowerCase(), usualDomain, sharedDomain, ...shortDomains]) ||
     // A name may have a third label in front, which names a pod of the Service.
     (labels.length <= 3 && hasService(`${namespace}/${service}`));
-  return isOfCluster ? forbidden("is a name of the cluster; refer to the Service in backendRefs instead") : undefined;
+  return isOfCluster ? forbidden("is an in-cluster name; refer to the Service in backendRefs instead") : undefined;
 }
 
 /**
@@ -52,7 +52,7 @@ export const externalProblem = (
 ): HostnameProblem | undefined =>
   hostnameProblem(hostname, names) ??
   (Object.values<number>(ownPorts).includes(port)
-    ? forbidden(`cannot be used with port ${port}, which the proxy has for itself`)
+    ? forbidden(`cannot be used with port ${port}, which the proxy reserves for itself`)
     : undefined);
 
 const isWithin = (name: string, domains: readonly string[]): boolean =>

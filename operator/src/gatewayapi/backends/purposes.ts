@@ -46,18 +46,18 @@ const rules: Readonly<Record<Purpose, Rule>> = {
   connections: { access: "granted", traffic: "connections" },
   // The grant that lets connections reach the primary need not cover its standby.
   standbyConnections: { access: "never", traffic: "connections" },
-  mirror: { access: "never", traffic: "copies of requests" },
+  mirror: { access: "never", traffic: "mirrored requests" },
   ruleAuthorization: {
     access: "owner",
-    traffic: "requests for authorization",
+    traffic: "authorization requests",
     remedy: "use an HTTPFilter with forwardAuth, and a ReferenceGrant for HTTPFilters",
   },
-  listenerAuthorization: { access: "granted", traffic: "requests for authorization" },
-  filterServer: { access: "granted", traffic: "calls of a filter" },
-  errorPages: { access: "never", traffic: "requests for pages" },
+  listenerAuthorization: { access: "granted", traffic: "authorization requests" },
+  filterServer: { access: "granted", traffic: "calls from a filter" },
+  errorPages: { access: "never", traffic: "requests for error pages" },
   provider: { access: "granted", traffic: "requests for keys" },
-  callout: { access: "granted", traffic: "calls of an extension" },
-  picker: { access: "granted", traffic: "calls of a picker" },
+  callout: { access: "granted", traffic: "calls from an extension" },
+  picker: { access: "granted", traffic: "calls to an endpoint picker" },
   collector: { access: "granted", traffic: "spans and logs" },
 };
 
@@ -80,14 +80,14 @@ export function refusalOf({ purpose, from, backend, guard, guardKind, isGranted 
   if (rule.access === "granted" && isGranted()) return undefined;
   if (rule.access === "owner" && isOwner(from, backend)) return undefined;
   const remedy = rule.access === "granted" ? `its namespace needs a ReferenceGrant for ${from.kind}s` : rule.remedy;
-  const why = `${guardKind ?? "HTTPFilter"} ${guard} guards ${describeBackend(formatBackendName(backend))}, and ${rule.traffic} do not pass it`;
+  const why = `${guardKind ?? "HTTPFilter"} ${guard} guards ${describeBackend(formatBackendName(backend))}, and ${rule.traffic} would bypass that guard`;
   return remedy === undefined ? why : `${why}; ${remedy}`;
 }
 
 const isOwner = (from: GrantFrom, { key }: BackendObject): boolean => key.startsWith(`${from.namespace}/`);
 
 const withoutMtls: Partial<Record<Purpose, string>> = {
-  mirror: "a copy of a request would not have the identity of its caller",
+  mirror: "a mirrored request would not have the identity of its caller",
   provider: "the operator, which fetches the keys, has no identity in the mesh",
 };
 
@@ -98,7 +98,7 @@ export function mtlsRefusalOf(
 ): string | undefined {
   const [rule, title] = [rules[purpose], describeBackend(formatBackendName(backend))];
   if (admitsNodes && rule.access === "owner" && !isOwner(from, backend))
-    return `ServicePolicy ${policy} admits nodes to ${title}, so ${rule.traffic} could pass its callers as a node; ${rule.remedy}`;
+    return `ServicePolicy ${policy} admits nodes to ${title}, so ${rule.traffic} could pass the policy's callers check with a node's identity; ${rule.remedy}`;
   const why = withoutMtls[purpose];
   return why && `ServicePolicy ${policy} sets mtls for ${title}, and ${why}`;
 }

@@ -14,7 +14,7 @@ import { fallbackOf, isOmitted, rejectionOf, servingModule } from "./running.ts"
 import { configurationOf, configurationTraits, type ExtensionCode } from "../../core/ir/index.ts";
 import { absentEnvoys, captureFailed, programmedOnNodes } from "../envoys.ts";
 
-const effects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests are answered 500" };
+const effects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests get 500" };
 
 type MatchedSite = {
   readonly name: string;
@@ -67,19 +67,22 @@ export function extensionConditions(
 function crashConditions(object: TrafficExtension, { crashedPlugins }: Inputs): readonly DesiredCondition[] {
   const proxies = object.spec.wasm && crashedPlugins?.get(keyOf(object));
   if (proxies === undefined) return [];
-  const effect = "Envoy starts it again, and refuses its traffic meanwhile; Envoy's log has the error";
+  const effect = "Envoy restarts it, and refuses its traffic until then; Envoy's log has the error";
   const message = `the plugin has crashed in an Envoy of ${listed(proxies)} within the last ten minutes; ${effect}`;
   return [isFalse("Stable", { reason: "PluginCrashed", field: "spec.wasm", message })];
 }
 
 function trialNotes(state: ModuleState): readonly string[] {
   if (state.kind !== "ready") return [];
-  if (state.isOnRetrial) return ["Gateways get the new image or environment of the class after its trial there"];
+  if (state.isOnRetrial)
+    return ["Gateways get the class's new image or environment after the module has passed a trial with it"];
   const { untried, ignoredCrashAt } = state;
-  const whyKept = "it is not withdrawn, because that pod differs from what the operator deploys";
+  const whyKept = "the module is not withdrawn, because that pod differs from what the operator deploys";
   return [
-    ...(untried === undefined ? [] : [`it had no trial: ${untried}`]),
-    ...(ignoredCrashAt === undefined ? [] : [`an Envoy of ${ignoredCrashAt} has crashed with it, but ${whyKept}`]),
+    ...(untried === undefined ? [] : [`the module had no trial: ${untried}`]),
+    ...(ignoredCrashAt === undefined
+      ? []
+      : [`an Envoy of ${ignoredCrashAt} has crashed while running the module, but ${whyKept}`]),
   ];
 }
 
@@ -91,7 +94,7 @@ function programmedAt(sites: readonly MatchedSite[], notes: readonly string[], i
       ? undefined
       : `Gateway ${gateway} has no address`);
   const gapAt = ({ name, gateway, hasListener }: MatchedSite) =>
-    absenceAt(gateway) ?? (hasListener ? undefined : `${name} serves nothing that it can act on`);
+    absenceAt(gateway) ?? (hasListener ? undefined : `${name} serves no traffic that the extension can act on`);
   const running = sites.filter((site) => gapAt(site) === undefined).map(({ name }) => name);
   const gaps = sites.flatMap((site) => gapAt(site) ?? []);
   const isInMesh = sites.some(({ gateway }) => configurationTraits(gateway).parentKind === "Service");
@@ -168,7 +171,7 @@ function effectsAt(sites: readonly MatchedSite[]): string {
 
 function progressOf({ isOnTrial, awaits }: ModuleState & { readonly kind: "pending" }): string {
   if (!isOnTrial) return "the code is being fetched";
-  return awaits === undefined ? "an Envoy that serves no traffic is trying it" : `its trial waits for ${awaits}`;
+  return awaits === undefined ? "an Envoy that serves no traffic is testing the code" : `its trial waits for ${awaits}`;
 }
 
 const formatEnvoy = ({ envoyVersion, architecture }: Omit<ProxyCompatibility, "proxy">): string =>
@@ -194,7 +197,12 @@ function compatibility(states: readonly ModuleState[]): DesiredCondition {
   const ready = states.filter((state) => state.kind === "ready");
   const failed = states.find((state) => state.kind === "failed");
   if (failed !== undefined)
-    return { type, status: "Unknown", reason: failed.reason, message: "the module has failed; Programmed says why" };
+    return {
+      type,
+      status: "Unknown",
+      reason: failed.reason,
+      message: "the module has failed; see the condition Programmed",
+    };
   const pending = states.find((state) => state.kind === "pending");
   if (pending !== undefined) return { type, status: "Unknown", reason: "Pending", message: progressOf(pending) };
   const [warning] = ready.flatMap((state) => state.warning ?? []);

@@ -99,7 +99,7 @@ describe("a TrafficExtension of a Service", () => {
         backendRefs: [to("other")],
       }),
     );
-    assert.match(said("HTTPRoute shop/r"), /TrafficExtension shop\/x guards Service shop\/app, and copies/);
+    assert.match(said("HTTPRoute shop/r"), /TrafficExtension shop\/x guards Service shop\/app, and mirrored requests/);
     const policy = {
       targetRefs: [{ group: "", kind: "Service", name: "other" }],
       failover: [{ name: "app", port: 80 }],

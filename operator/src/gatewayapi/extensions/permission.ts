@@ -40,7 +40,7 @@ function* moduleProhibitions(
   if (name === undefined && namespace !== rootNamespace) {
     const { message } = outsideRoot(rootNamespace);
     // Suggest a change of `rootNamespace` only for istio-system: no other namespace is as trusted as ours.
-    const remedy = `; to keep Istio's, set spec.rootNamespace: ${namespace} in the MeshConfig of ${className}`;
+    const remedy = `; to keep Istio's root namespace, set spec.rootNamespace: ${namespace} in the MeshConfig of ${className}`;
     const advice = "; create it there and choose Gateways by spec.selector, or name a module of modules.registered";
     yield notAllowed("spec.dynamicModule", namespace === "istio-system" ? message + remedy : message + advice);
   }

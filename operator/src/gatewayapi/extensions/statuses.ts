@@ -30,7 +30,8 @@ type ConditionsOf = (key: string, missed: readonly Problem[]) => readonly Desire
 const noRoute: Problem = {
   reason: "TargetNotFound",
   field: "spec.configPatches",
-  message: "no patch is in effect: each matches no route where its module runs, or a later one wins",
+  message:
+    "no patch is in effect: each patch matches no route where its module runs, or is overridden by a later patch",
 };
 
 export function createExtensionStatuses(

@@ -77,7 +77,7 @@ export const specWarnings = (object: TrafficExtension): readonly Problem[] => [
 ];
 
 const staysCrashed =
-  "after one request has crashed the plugin, Envoy refuses its traffic until the next edit, and no status says so; use FAIL_RELOAD, which starts it again and also lets nothing pass";
+  "after one request has crashed the plugin, Envoy refuses its traffic until the next edit, and no status says so; use FAIL_RELOAD, which restarts the plugin and also fails closed";
 
 /** Checks a module's URL. The message does not quote it, since it may contain credentials. */
 function urlProblem(url: string | undefined, field: string): Problem | undefined {
@@ -105,4 +105,4 @@ function luaWarnings({ metadata: { namespace = "" }, spec }: TrafficExtension): 
 }
 
 const failsOpen =
-  "the script refuses requests, but without a phase, all requests pass if an edit makes it invalid, or if the class stops allowing it; set AUTHN or AUTHZ";
+  "the script refuses requests, but has no phase, so all requests pass if an edit makes it invalid or the class stops allowing it; set the phase to AUTHN or AUTHZ";

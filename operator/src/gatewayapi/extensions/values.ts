@@ -31,7 +31,7 @@ export function parametersProblem(spec: TrafficExtensionSpec): Problem | undefin
     return {
       reason: "Invalid",
       field: "spec.valuesFrom",
-      message: "fills fields of JSON, so it cannot be combined with a configuration as text",
+      message: "fills JSON fields, so it cannot be combined with a text configuration",
     };
   const filled = withValues(spec, { text: () => "" });
   return "message" in filled ? { reason: "Invalid", ...filled } : undefined;

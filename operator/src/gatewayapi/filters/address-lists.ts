@@ -29,10 +29,10 @@ export function connectionRoleOf(spec: HTTPFilterSpec): ConnectionRole {
 }
 
 /** Why a route with an address list is closed in the mesh. */
-export const notInMesh = "the mesh enforces no address lists";
+export const notInMesh = "the mesh does not enforce IP allowlists or denylists";
 
 /** The start of each message about a filter that is no `list`. */
-export const onlyLists = "only an rbac that enforces nothing but principals with cidr applies to TCP, TLS and UDP";
+export const onlyLists = "TCP, TLS and UDP support only an enforcing rbac whose policies use only principals with cidr";
 
 const everybody = ["0.0.0.0/0", "::/0"];
 

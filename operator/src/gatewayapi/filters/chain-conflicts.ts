@@ -23,10 +23,10 @@ export function chainConflicts(filter: HTTPFilter, older: readonly HTTPFilter[])
 const overlap = (left: FilterTarget, right: FilterTarget): boolean =>
   left.service === right.service && (left.port === undefined || right.port === undefined || left.port === right.port);
 
-export const chainConflict = (older: string): string => `the older HTTPFilter ${older} has scope chain too`;
+export const chainConflict = (older: string): string => `the older HTTPFilter ${older} also has scope chain`;
 
 export const conflictProblem = ({ service, field }: FilterTarget, conflict: string): Problem => ({
   reason: HTTPFilterReasonConflicted,
   field,
-  message: `it has no effect for Service ${service}: ${conflict}`,
+  message: `this filter has no effect for Service ${service}: ${conflict}`,
 });

@@ -61,6 +61,6 @@ function translatePath({ type = "PathPrefix", value }: ExceptedPath): PathMatch 
   const path = normalPath(value);
   if (!isAbsolutePath(path)) return `${JSON.stringify(value)} is not an absolute path without query and fragment`;
   if (!isUnambiguousPath(path))
-    return `${JSON.stringify(value)} would match no request: backends differ in how they read //, dot segments, ; and escapes such as %2F`;
+    return `${JSON.stringify(value)} would match no request: backends differ in how they interpret //, dot segments, ; and escapes such as %2F`;
   return type === "Exact" ? { kind: "exact", value: path } : { kind: "prefix", value: path.replace(/(?<=.)\/$/, "") };
 }

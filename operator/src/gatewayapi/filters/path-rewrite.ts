@@ -22,8 +22,8 @@ export function translatePathRewrite({ pattern: stated, replacement }: PathRewri
 
 function replacementProblem(replacement: string, groups: number): string | undefined {
   for (const [text, group = ""] of replacement.matchAll(reference)) {
-    if (!/[1-9$]/.test(group)) return `${text} is not a group: write $1 to $9, or $$ for a dollar sign`;
-    if (Number(group) > groups) return `the pattern has no group ${text}`;
+    if (!/[1-9$]/.test(group)) return `${text} is not a capture group: write $1 to $9, or $$ for a dollar sign`;
+    if (Number(group) > groups) return `the pattern has no capture group ${text}`;
   }
   return isAbsolutePath(replacement)
     ? undefined

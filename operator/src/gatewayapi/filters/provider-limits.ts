@@ -41,7 +41,7 @@ export function withinProviderLimits(
       if (share === undefined) return view;
       const uses = providersOf(view);
       if (share.beyond.includes(key)) {
-        const message = `namespace ${namespace} may have ${maxProviders} identity providers whose keys the operator fetches, and older HTTPFilters leave no room; remove some, or use keysFrom`;
+        const message = `namespace ${namespace} may have ${maxProviders} identity providers whose keys the operator fetches, and older HTTPFilters have reached that limit; remove some, or use keysFrom`;
         return { kind: "invalid", reason: "NotAllowed", problems: [{ field: uses[0]?.field ?? "spec", message }] };
       }
       const paced = uses.map((use) => ({

@@ -56,7 +56,7 @@ function tenancyProblem(
   { issuerOfTenants }: Provider,
 ): string | undefined {
   if (issuerOfTenants !== undefined && !hasTenants)
-    return `the discovery document names the issuer ${JSON.stringify(issuerOfTenants)}, which stands for many tenants; name the issuer of one, or list them in tenants of oidc`;
+    return `the discovery document names the issuer ${JSON.stringify(issuerOfTenants)}, which stands for many tenants; use one tenant's issuer, or list the tenants in oidc.tenants`;
   return hasTenants && issuerOfTenants === undefined && !issuer.includes(tenantPlaceholder)
     ? `tenants needs an issuer with ${tenantPlaceholder}, here or in the discovery document`
     : undefined;
@@ -72,7 +72,7 @@ function useOf(ref: ProviderRef, field: string, values: ValueNotes, sources: Sou
   const authorities = caFrom && values.text(caFrom, `${field}.caFrom`);
   if (problems.length > known) return undefined;
   if (authorities !== undefined && !parsePem(authorities).some(({ label }) => label === "CERTIFICATE")) {
-    problems.push({ reason: "Invalid", field: `${field}.caFrom`, message: "has no certificate in PEM" });
+    problems.push({ reason: "Invalid", field: `${field}.caFrom`, message: "has no PEM certificate" });
     return undefined;
   }
   const target = backendRef && sources.resolve(backendRef, "provider");

@@ -46,6 +46,6 @@ export function unusedServiceProblem({ spec }: MeshConfig, service?: RateLimitSe
   if (stated === undefined || used?.className === undefined) return undefined;
   const { kind = "Service", name, port } = stated;
   if (kind === used.kind && name === used.name && port === used.port) return undefined;
-  const message = `has no effect: all classes use one service, and GatewayClass ${used.className}, the first by name, has port ${used.port} of ${used.name}`;
+  const message = `has no effect: all classes share one rate limit service, and GatewayClass ${used.className}, the first by name, sets it to port ${used.port} of ${used.name}`;
   return { reason: MeshConfigReasonInvalid, field: "spec.rateLimitService", message };
 }

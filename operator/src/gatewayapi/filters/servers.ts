@@ -37,7 +37,7 @@ export function createServerResolver(
   function resolveRateLimitService(from: GrantFrom, transport: ServerRef["transport"]) {
     const ref = rateLimitService();
     const target = resolverFor({ ...from, namespace: ref.namespace }, grants, read)(ref, "filterServer", transport);
-    const remedy = "an administrator sets the chart's value rateLimit, or rateLimitService in the MeshConfig";
+    const remedy = "an administrator must set the chart's value rateLimit, or rateLimitService in the MeshConfig";
     return target.kind === "unresolved" ? { ...target, message: `${target.message}; ${remedy}` } : target;
   }
   return (filter) => {

@@ -110,6 +110,6 @@ describe("createServiceFilters()", () => {
     apply([...older, filter("limit", { filter: "local_ratelimit" })]);
     const { key, isGuard, extension } = at.get("a/app")?.filters.at(-1) ?? {};
     assert.deepEqual([key, isGuard, extension], ["a/limit", true, undefined]);
-    assert.match(at.get("a/app")?.conflicts.get("a/limit") ?? "", /answered 500/);
+    assert.match(at.get("a/app")?.conflicts.get("a/limit") ?? "", /get 500/);
   });
 });

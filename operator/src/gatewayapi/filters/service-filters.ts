@@ -141,8 +141,8 @@ function conflictWith(older: readonly Stated[], filter: Stated): string | undefi
   return isMeantToGuard(filter.object.spec) ? noRoomForGuard : noRoom;
 }
 
-const noRoom = `${maxWaitingOfService} older HTTPFilters may make requests wait, which is the limit`;
-const noRoomForGuard = `${noRoom}; requests are answered 500, since this filter guards the Service`;
+const noRoom = `${maxWaitingOfService} older HTTPFilters of this Service can already pause requests, which is the limit`;
+const noRoomForGuard = `${noRoom}; requests get 500, since this filter guards the Service`;
 
 const credentialHeaderOf = ({ view }: Stated): string | undefined =>
   view.kind === "valid" && traitsOf(view).runsInCluster ? headersOf(view)?.writes[0] : undefined;

@@ -76,7 +76,7 @@ describe("the selectors of an HTTPFilter", () => {
     it(`follow the labels of a ${kind}`, () => {
       const world = start(route("a/one"), filter({ ...selecting(kind), rbac }));
       assert.equal(world.way("a/one"), "");
-      assert.match(world.ofFilter(), new RegExp(`it selects no ${kind}.* in namespace a; .* stay open`));
+      assert.match(world.ofFilter(), new RegExp(`it selects no ${kind}.* in namespace a; .* stay unprotected`));
       world.apply([labelled(staff)]);
       assert.deepEqual([world.way("a/one"), world.ofFilter()], ["guard", ""]);
       assert.equal(listOf(world.status("HTTPFilter a/guard")?.["ancestors"]).length, 1);
@@ -87,14 +87,14 @@ describe("the selectors of an HTTPFilter", () => {
     it(`close a ${kind} while the guard is invalid`, () => {
       const world = start(route("a/one"), labelled(staff), filter({ ...selecting(kind), ...broken }));
       assert.notEqual(world.way("a/one"), "guard");
-      assert.match(world.ofFilter(), /requests to .* are answered 500/);
+      assert.match(world.ofFilter(), /requests to .* get 500/);
       if (kind !== "Gateway") assert.equal(world.way("a/one"), 500);
     });
   }
 
-  it("say that requests stay open if an invalid guard selects nothing", () => {
+  it("say that requests stay unprotected if an invalid guard selects nothing", () => {
     const world = start(route("a/one"), filter({ ...selecting("GRPCRoute"), ...broken }));
-    assert.match(world.ofFilter(), /targetSelectors\[0\]: it selects no GRPCRoute .* stay open/);
+    assert.match(world.ofFilter(), /targetSelectors\[0\]: it selects no GRPCRoute .* stay unprotected/);
   });
 
   it("choose nothing in another namespace", () => {
@@ -133,17 +133,26 @@ describe("the selectors of an HTTPFilter", () => {
 
 describe("a target of a guard that cannot be used", () => {
   const cases: readonly (readonly [object, RegExp])[] = [
-    [{ kind: "HttpRoute", name: "one" }, /is not supported as a target; .*; requests to HttpRoute a\/one stay open/],
-    [{ kind: "TCPRoute", name: "one" }, /TCPRoute a\/one does not exist; .* stay open/],
-    [{ name: "one" }, /Service a\/one does not exist; the requests that this target is meant to guard stay open/],
-    [{ kind: "HTTPRoute", name: "none" }, /HTTPRoute a\/none does not exist; .* stay open/],
-    [{ kind: "HTTPRoute", name: "foreign" }, /is not served by .*; requests to HTTPRoute a\/foreign stay open/],
-    [{ kind: "HTTPRoute", name: "one", sectionName: "x" }, /no rule named x; it has main; requests to .* stay open/],
-    [{ kind: "Gateway", name: "gw", sectionName: "x" }, /no listener named x; .* to Gateway a\/gw stay open/],
-    [{ name: "app", sectionName: "x" }, /no port named x; requests to Service a\/app stay open/],
+    [
+      { kind: "HttpRoute", name: "one" },
+      /is not supported as a target; .*; requests to HttpRoute a\/one stay unprotected/,
+    ],
+    [{ kind: "TCPRoute", name: "one" }, /TCPRoute a\/one does not exist; .* stay unprotected/],
+    [
+      { name: "one" },
+      /Service a\/one does not exist; the requests that this target is meant to guard stay unprotected/,
+    ],
+    [{ kind: "HTTPRoute", name: "none" }, /HTTPRoute a\/none does not exist; .* stay unprotected/],
+    [{ kind: "HTTPRoute", name: "foreign" }, /is not served by .*; requests to HTTPRoute a\/foreign stay unprotected/],
+    [
+      { kind: "HTTPRoute", name: "one", sectionName: "x" },
+      /no rule named x; it has main; requests to .* stay unprotected/,
+    ],
+    [{ kind: "Gateway", name: "gw", sectionName: "x" }, /no listener named x; .* to Gateway a\/gw stay unprotected/],
+    [{ name: "app", sectionName: "x" }, /no port named x; requests to Service a\/app stay unprotected/],
   ];
   for (const [ref, message] of cases)
-    it(`says which requests stay open: ${JSON.stringify(ref)}`, () => {
+    it(`says which requests stay unprotected: ${JSON.stringify(ref)}`, () => {
       const world = start(route("a/one"), route("a/two"), route("a/foreign", {}, "other"));
       const beside = [ref, { kind: "HTTPRoute", name: "two" }];
       for (const spec of [
@@ -155,7 +164,7 @@ describe("a target of a guard that cannot be used", () => {
         assert.equal(world.way("a/one"), "");
         assert.match(world.ofFilter(), message);
       }
-      assert.match(world.ofFilter(), /; requests to HTTPRoute a\/two are answered 500;/);
+      assert.match(world.ofFilter(), /; requests to HTTPRoute a\/two get 500;/);
     });
 
   it("is told to the route that lacks the rule", () => {
@@ -163,7 +172,7 @@ describe("a target of a guard that cannot be used", () => {
       route("a/one"),
       filter({ targetRefs: [{ kind: "HTTPRoute", name: "one", sectionName: "x" }], rbac }),
     );
-    assert.match(world.ofRoute("a/one").join(), /no rule is named x, so .* HTTPFilter a\/guard .* stay open/);
+    assert.match(world.ofRoute("a/one").join(), /no rule is named x, so .* HTTPFilter a\/guard .* stay unprotected/);
   });
 });
 

@@ -107,7 +107,7 @@ export function withOpenRequests({ metadata: { namespace = "" }, spec }: HTTPFil
     ...(lacksSection && isMeantToRestrict(spec) ? ["the Gateway has requireGuards"] : []),
   ];
   const unless = remedies.length > 0 ? `, unless ${remedies.join(" or ")}` : "";
-  return { ...problem, message: `${problem.message}; ${requests} stay open${unless}` };
+  return { ...problem, message: `${problem.message}; ${requests} stay unprotected${unless}` };
 }
 
 const targetKinds = ["Gateway", "ListenerSet", ...routeKinds, ...backendKinds];
@@ -116,7 +116,7 @@ const targetKinds = ["Gateway", "ListenerSet", ...routeKinds, ...backendKinds];
 export const strangeTargets = ({ spec }: HTTPFilter): readonly Problem[] =>
   (spec.targetRefs ?? []).flatMap((ref, index) => {
     if ((backendOf(ref, "") ?? parentKindOf(ref) ?? routeKindOf(ref)) !== undefined) return [];
-    const message = `${describeKind(ref)} is not supported as a target; ${targetKinds.slice(0, -1).join(", ")} and ${targetKinds.at(-1)} are`;
+    const message = `${describeKind(ref)} is not supported as a target; use ${targetKinds.slice(0, -1).join(", ")} or ${targetKinds.at(-1)}`;
     return [{ reason: HTTPFilterReasonInvalidTarget, field: `spec.targetRefs[${index}]`, message }];
   });
 

@@ -37,8 +37,8 @@ export function translateUrlServer(
   const isTls = parsed.protocol === "https:";
   const isLocal = settings.isOnlyController === true && isLoopback(hostname) && !(isTls && isIP(hostname));
   if (!isLocal && hostnameProblem(hostname, clusterNamesIn(store, settings.clusterDomain)))
-    return problem("RefNotPermitted", "its host is no DNS name outside the cluster; name a Service in backendRef");
-  if (!isLocal && !isTls) return problem("Invalid", "it has no TLS; use https, or name a Service in backendRef");
+    return problem("RefNotPermitted", "its host is not a DNS name outside the cluster; name a Service in backendRef");
+  if (!isLocal && !isTls) return problem("Invalid", "it does not use TLS; use https, or name a Service in backendRef");
   const proxy = settings.outbound?.proxyOf(parsed) ?? { kind: "direct" };
   if (proxy.kind === "invalid") return problem("Invalid", `the operator's ${proxy.message}`);
   const current = (bundle: string | undefined) => bundle && currentBundle(bundle, inputs.clock?.get("now"));

@@ -38,13 +38,13 @@ export function withValuesForCode(
   for (const [index, source] of valuesFrom.entries()) {
     const at = `spec.valuesFrom[${index}]`;
     if (source.namespace !== undefined)
-      return { field: `${at}.namespace`, message: "must be left out: code reads only the values of its own namespace" };
+      return { field: `${at}.namespace`, message: "must be omitted: code can read values only from its own namespace" };
     const text = values.text(source, at);
     // Decoding replaces invalid bytes, which would turn a random key into another, weaker one.
     if (text.includes("\uFFFD") && !isUtf8(Buffer.from(values.text(source, at, "base64"), "base64")))
       values.reject?.(
         at,
-        `entry ${JSON.stringify(source.key)} is not a text in UTF-8: give binary data to code in base64`,
+        `entry ${JSON.stringify(source.key)} is not UTF-8 text: encode binary data for code in base64`,
       );
     // An unset variable makes such a Secret, and a request with an empty header would then have the right key.
     if (text === "" && source.kind !== "ConfigMap") values.reject?.(at, `entry ${JSON.stringify(source.key)} is empty`);
@@ -74,5 +74,5 @@ export function withoutSecrets(valuesFrom: readonly ValueFrom[], field: string, 
   const source = valuesFrom.find((each) => (each.kind ?? "Secret") === "Secret" && isOfFilledField(each, field));
   return source === undefined
     ? message
-    : `is invalid with entry ${JSON.stringify(source.key)} of Secret ${source.name}, which is not shown; look for a line break at its end, and write %% for a percent sign in a header`;
+    : `is invalid with entry ${JSON.stringify(source.key)} of Secret ${source.name}, whose value is not shown; check it for a trailing line break, and write %% for a percent sign in a header`;
 }

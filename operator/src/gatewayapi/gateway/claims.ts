@@ -94,10 +94,10 @@ const nameOf = (parent: string): string => {
 
 const protocolConflict = ({ port }: Contender, { parent, transports }: SocketClaim): Problem => ({
   reason: ListenerReasonProtocolConflict,
-  message: `port ${port} is taken for ${listed(transports)} by ${nameOf(parent)}`,
+  message: `port ${port} is already used for ${listed(transports)} by ${nameOf(parent)}`,
 });
 
 const hostnameConflict = ({ port, hostname }: Contender, owner: string): Problem => ({
   reason: ListenerReasonHostnameConflict,
-  message: `port ${port} with ${hostname === anyHost ? "no hostname" : `hostname ${hostname}`} is taken by ${nameOf(owner)}`,
+  message: `port ${port} with ${hostname === anyHost ? "no hostname" : `hostname ${hostname}`} is already used by ${nameOf(owner)}`,
 });

@@ -72,13 +72,13 @@ export function createHttp3(
     const { minVersion, maxVersion = minVersion === "1.3" ? "1.3" : clients?.tls?.maxVersion } = tls?.parameters ?? {};
     return maxVersion === undefined || maxVersion === "1.3"
       ? undefined
-      : refused("Unsupported", `it needs TLS 1.3, and the newest version allowed is ${maxVersion}`);
+      : refused("Unsupported", `HTTP/3 needs TLS 1.3, and the newest version allowed is ${maxVersion}`);
   }
 
   function viewOfPort({ proxy, port, bind, clients }: Listener): Http3View {
     const rejection = refusedListeners.get(listenerKey(proxy, port, "quic"));
     if (rejection !== undefined)
-      return refused(ListenerReasonPortUnavailable, `Envoy rejected its listener: ${rejection.message}`);
+      return refused(ListenerReasonPortUnavailable, `Envoy rejected the QUIC listener: ${rejection.message}`);
     const places = placements.get(gatewayOf(proxy))?.publicUdp ?? { [port]: { kind: "open", port: bind.port } };
     const place = places[port];
     if (place === undefined || place.kind === "pending")

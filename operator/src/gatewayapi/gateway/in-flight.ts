@@ -165,8 +165,8 @@ export function createInFlight(
     const which = buffer ? ` with this buffer from a rule of ${buffer.namespace}` : "";
     const cost = `at ${proxy}, each request${which} to ${bufferOf(cluster).owner} can buffer ${formatMebibytes(bytes)}`;
     const effect = bufferedBytes
-      ? "further ones are answered 503"
-      : "the class sets no budget, so further ones can overload Envoy for all namespaces";
+      ? "further requests get 503"
+      : "the class sets no budget, so further requests can overload Envoy for all namespaces";
     const cure = `use a smaller buffer, set circuitBreaker.${field} in a ServicePolicy, or change spec.namespaceBudget.bufferedBytes of the class`;
     return [
       `${cost}, so ${most} at a time fit into a namespace's budget of ${formatMebibytes(budget)}; ${effect}; ${cure}`,

@@ -68,7 +68,12 @@ describe("checkListenerFilters()", () => {
   const refused: readonly [what: string, filter: ListenerFilter, reason: string, message: RegExp][] = [
     ["a type that is not known", as({ type: "CORS", cors: {} }), "UnsupportedValue", /requests\[1\]\.type: "CORS"/],
     ["nothing of its type", as({ type: "ExternalAuth" }), "InvalidListenerFilter", /requests\[1\]: .* ExternalAuth/],
-    ["more than its type", { ...auth(), ...extension("good") }, "InvalidListenerFilter", /exactly the field/],
+    [
+      "more than its type",
+      { ...auth(), ...extension("good") },
+      "InvalidListenerFilter",
+      /the field for that type, and no other/,
+    ],
     ["another protocol", as(auth({ protocol: "FTP" as "HTTP" })), "UnsupportedValue", /protocol: "FTP"/],
     ["no path", auth({ http: { path: "a b" } }), "InvalidListenerFilter", /http\.path/],
     ["no header", auth({ http: { allowedResponseHeaders: ["a:b"] } }), "InvalidListenerFilter", /"a:b"/],

@@ -184,7 +184,7 @@ function closedByClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters
   const guard = requests.find(lacksClaims)?.origin;
   if (guard === undefined) return {};
   const key = keyOfOrigin(guard);
-  const message = `HTTPFilter ${key} decides by claims, and no jwt or oidc runs before it; requests are answered 500`;
+  const message = `HTTPFilter ${key} needs JWT claims, but no jwt or oidc runs before it; requests get 500`;
   return { blocked: true, unresolved: unusableFilter(key, message) };
 }
 
@@ -215,7 +215,7 @@ function checkFilter({ type, externalAuth, extensionRef }: ListenerFilter, at: s
   if (type === ListenerFilterExtensionRef && extensionRef !== undefined && externalAuth === undefined)
     return checkExtension(extensionRef, `${at}.extensionRef`, context);
   return type === ListenerFilterExternalAuth || type === ListenerFilterExtensionRef
-    ? refused(at, `a filter of type ${type} must have exactly the field of its type`)
+    ? refused(at, `a filter of type ${type} must set the field for that type, and no other`)
     : refused(`${at}.type`, `${JSON.stringify(type)} is not supported`, ListenerReasonUnsupportedValue);
 }
 
@@ -259,7 +259,7 @@ const runningFor = ({ filter, standIn }: CheckedAttached): RequestFilter | [] =>
 /** An unusable guard closes the listener. Its own status has the details. */
 const unusableGuard = ({ key, isGuard, filter }: CheckedAttached): Problem | [] =>
   isGuard && filter === undefined
-    ? unusableFilter(key, `HTTPFilter ${key}, which guards the listener, cannot be used; requests are answered 500`)
+    ? unusableFilter(key, `HTTPFilter ${key}, which guards the listener, cannot be used; requests get 500`)
     : [];
 
 /**

@@ -65,7 +65,7 @@ export function portProblem(port: number, placement: Placement | undefined): Pro
   const words =
     placement?.unavailablePorts?.get(port) ??
     (placement?.onlyPorts?.includes(port) === false
-      ? "Envoys in the host's network get a new port when they have all been replaced"
+      ? "Envoys in the host network can use a new port only after all of them have been replaced"
       : undefined);
   return words === undefined
     ? undefined

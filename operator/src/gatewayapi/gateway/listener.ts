@@ -123,7 +123,7 @@ export function checkListener(
 }
 
 const changeable =
-  "a gRPC server's headers are not known in advance, so the routes of other namespaces can replace them; " +
+  "the headers that a gRPC authorization server sets are not known in advance, so routes in other namespaces can overwrite them; " +
   "if backends trust these headers, use the protocol HTTP with allowedResponseHeaders";
 
 const unprotectedHeaders = (listener: Listener | ListenerEntry): readonly Problem[] =>
@@ -213,6 +213,6 @@ function kindsOf({ protocol, allowedRoutes }: Listener | ListenerEntry): Kinds {
   const invalid = stated.filter((kind) => !among(possible, kind));
   if (invalid.length === 0) return { supported };
   const names = invalid.map(({ group, kind }) => formatKind({ group: group === GroupName ? "" : group, kind }));
-  const message = `unsupported kinds of routes for protocol ${protocol}: ${listed(names)}`;
+  const message = `unsupported route kinds for protocol ${protocol}: ${listed(names)}`;
   return { supported, problem: { reason: ListenerReasonInvalidRouteKinds, field: "allowedRoutes.kinds", message } };
 }

@@ -80,8 +80,12 @@ export function droppedProtections(key: string, own: MeshConfigSpec, ofClass: Me
   const lowersTls =
     minVersion === "1.2" && maxVersion === "1.3" && fieldOf(ofClass.clients?.tls, "minVersion") === "1.3";
   return [
-    others.length > 0 && drops(others, "repeat that there, or set spec.gatewayOverrides: Merge for the class"),
+    others.length > 0 && drops(others, "copy these settings to it, or set spec.gatewayOverrides: Merge for the class"),
     opensNodes && drops([ranges], "source ranges need the type LoadBalancer"),
-    lowersTls && drops(["clients.tls.minVersion"], "set it to 1.3 there, or confirm 1.2 by removing maxVersion"),
+    lowersTls &&
+      drops(
+        ["clients.tls.minVersion"],
+        "set minVersion to 1.3 in that MeshConfig, or confirm 1.2 by removing maxVersion",
+      ),
   ].filter((warning) => warning !== false);
 }

@@ -88,7 +88,7 @@ function resolveParameters(
   if (ref === undefined) return undefined;
   const { group } = storedKinds.MeshConfig;
   if (ref.group !== group || ref.kind !== "MeshConfig")
-    return invalid(`kind ${formatKind(ref)} is not supported; ${group}/MeshConfig is`);
+    return invalid(`kind ${formatKind(ref)} is not supported; use ${group}/MeshConfig`);
   const key = objectKey(metadata.namespace ?? "", ref.name);
   const mesh = meshConfigs.get(key);
   if (mesh === undefined)
@@ -171,10 +171,10 @@ function ignoredParameters(
   const messages = [
     surplus !== undefined &&
       (mesh === undefined || keyOf(mesh) !== surplus.key) &&
-      `ignores ${listed(surplus.fields)} of MeshConfig ${surplus.key}: only a GatewayClass can set that`,
+      `ignores ${listed(surplus.fields)} of MeshConfig ${surplus.key}: only a GatewayClass can set these fields`,
     requireGuards === false &&
       mesh?.spec?.requireGuards === true &&
-      "ignores spec.requireGuards of its MeshConfig: the GatewayClass requires guards, and a Gateway cannot lift that",
+      "ignores spec.requireGuards of its MeshConfig: the GatewayClass requires guards, and a Gateway cannot turn that off",
   ].filter((message) => message !== false);
   if (messages.length === 0) return warnings;
   const field = "spec.infrastructure.parametersRef";

@@ -126,7 +126,7 @@ describe("createProxies()", () => {
     assert.equal(proxy(), undefined);
     remove("MeshConfig infra/own");
     apply(gateway(named("own", "ConfigMap", '""')));
-    assert.equal(accepted(), `${prefix}kind ConfigMap is not supported; config.aether.io/MeshConfig is`);
+    assert.equal(accepted(), `${prefix}kind ConfigMap is not supported; use config.aether.io/MeshConfig`);
   });
 
   describe("what gives a pod rights", () => {

@@ -31,7 +31,7 @@ const referenceProblem = (text: string) =>
     : `${JSON.stringify(text)} is not a reference such as Secret/name, ConfigMap/namespace/name or ClusterTrustBundle/name`;
 
 const protocolProblem = (text: string) =>
-  /^[!-~]{1,255}$/.test(text) ? undefined : `${JSON.stringify(text)} is not the name of a protocol`;
+  /^[!-~]{1,255}$/.test(text) ? undefined : `${JSON.stringify(text)} is not a valid protocol name`;
 
 const checks = new Map([
   ["alpn", eachOf(protocolProblem)],
@@ -43,7 +43,7 @@ const checks = new Map([
 ]);
 
 /** A misspelled option must not be ignored: it may be the one that asks for client certificates. */
-const unknown = () => `is not an option; there are ${[...checks.keys()].join(", ")}`;
+const unknown = () => `is not a known option; the options are ${[...checks.keys()].join(", ")}`;
 
 const fieldOf = (name: string): string => `tls.options["${prefix}${name}"]`;
 

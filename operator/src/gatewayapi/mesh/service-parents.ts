@@ -48,7 +48,7 @@ export function createServiceParents(
     if (claim !== undefined && claim.kind !== kind) return `${claim.kind}s take`;
     if (filtered.get(service)?.some((each) => each.port === port)) return "HTTPFilters take";
     if (enrolled.get(service)?.some((each) => each.port === port && each.carries === "requests"))
-      return "mTLS for requests takes";
+      return "mTLS for HTTP takes";
     // The claim is undefined only for the default route that we add to a port.
     return claim === undefined || claim.name === name
       ? undefined

@@ -105,14 +105,14 @@ function rivalOf({ enrolled, guards }: Claim, sharing: readonly Claim[]): string
     .map((each) => each.enrolled)
     .toSorted((left, right) => compareText(left.createdAt, right.createdAt) || compareText(left.policy, right.policy));
   if (oldest.policy !== enrolled.policy)
-    return `the older ServicePolicy ${oldest.policy} enrols the same port of its pods; let that policy target both Services`;
+    return `the older ServicePolicy ${oldest.policy} enables mTLS for the same port of these pods; let that policy target both Services`;
   for (const { enrolled: other, guards: others } of sharing) {
     if (other.policy !== enrolled.policy) continue;
     const missed = others.find((guard) => !guards.includes(guard));
     if (missed !== undefined)
-      return `requests would bypass HTTPFilter ${missed}, which guards the same port of its pods for Service ${other.service}; let that filter target both`;
+      return `requests would bypass HTTPFilter ${missed}, which guards the same port of these pods for Service ${other.service}; let that filter target both Services`;
     if (other.carries === "requests" && enrolled.carries === "connections")
-      return `Service ${other.service} declares the same port of its pods as HTTP; set appProtocol here too`;
+      return `Service ${other.service} declares the same port of these pods as HTTP; set appProtocol here too`;
   }
   return undefined;
 }

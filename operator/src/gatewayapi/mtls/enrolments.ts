@@ -113,7 +113,7 @@ const admission = (policy: ServicePolicy, trust: MeshTrust | undefined, problem:
 const noMesh: Problem = {
   reason: meshNotRunning,
   field: "spec.mtls",
-  message: "it needs the mesh, which no MeshConfig or XMesh enables",
+  message: "mTLS needs the mesh, which no MeshConfig or XMesh enables",
 };
 
 /**
@@ -130,6 +130,8 @@ function unsupported(service: string, object: Service, { port, targetPort }: Ser
     return invalid("has no selector, which mTLS needs");
   if (isHeadless(object)) return invalid("has no cluster IP, which mTLS needs");
   return (targetPort || port) === meshPort
-    ? invalid(`leads to port ${meshPort} of its pods, where nodes take mTLS; give that port a Service without mtls`)
+    ? invalid(
+        `leads to port ${meshPort} of its pods, which nodes reserve for mTLS; expose that port by a Service without mtls`,
+      )
     : undefined;
 }

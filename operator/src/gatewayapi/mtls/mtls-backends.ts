@@ -67,7 +67,8 @@ function refusalOf(
   if (problem !== undefined) return problem.message;
   if (endpoints.kind === "dns" || traffic?.usesClusterIp) return "it has endpoints that are not pods";
   // Over plain TCP, the client itself would write the headers that the receiver trusts to come from the caller's Envoy.
-  if (carries === "requests" && protocol === "tcp") return "the port is for HTTP, so it takes only requests";
+  if (carries === "requests" && protocol === "tcp")
+    return "the port is for HTTP, so it does not accept raw connections";
   if (carries === "connections" && tls !== undefined) return "Envoy can add TLS to the pod only on a port for HTTP";
   return undefined;
 }

@@ -16,7 +16,7 @@ export function resolveCollector(
   const bad = headers.findIndex(({ name, value }) => !isMetadata(name, value));
   if (bad >= 0) {
     const message =
-      "gRPC needs a name of letters, digits, _, . and - that it does not use itself, and a printable value without %";
+      "a gRPC header needs a name that gRPC does not reserve and that has only letters, digits, _, . and -, and a printable value without %";
     return { problem: { reason: "Invalid", field: `${field}.headers[${bad}]`, message } };
   }
   const resolved = resolve(backendRef, "collector", "grpc");

@@ -80,5 +80,5 @@ const unknownAttribute = (field: string): Problem => ({
   reason: "NoEffect",
   field,
   isWarning: true,
-  message: `is left out: the value must be a literal, a header with a name of letters, digits, _, . and -, or one of ${[...knownAttributes.keys()].join(", ")}`,
+  message: `is ignored: the value must be a literal, a header with a name of letters, digits, _, . and -, or one of ${[...knownAttributes.keys()].join(", ")}`,
 });

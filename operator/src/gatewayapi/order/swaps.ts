@@ -39,7 +39,7 @@ export function needOf(first: WrittenFilter, second: WrittenFilter, earlier: rea
   if (other.traits.reselectsRoute && changesPath)
     return `${other.title} selects the route again, and ${one.title} may change the path`;
   const entry = awaitedMetadata(one.filter, other.filter, earlier);
-  if (entry !== undefined) return `${one.title} decides by ${formatEntry(entry)}, which ${other.title} writes`;
+  if (entry !== undefined) return `${one.title} depends on ${formatEntry(entry)}, which ${other.title} writes`;
   return identityNeedOf(one, other, earlier) ?? headerNeedOf(one, other, earlier);
 }
 
@@ -50,7 +50,7 @@ function identityNeedOf(reader: Named, login: Named, earlier: readonly RequestFi
   const givesClient = (each: Traits) =>
     needs(traits, "client") ? each.provides === "client" : needs(traits, "identity") && each.authenticates === true;
   return givesClient(login.traits) && !earlier.map(traitsOf).some(givesClient)
-    ? `${title} counts by the client that ${login.title} identifies`
+    ? `${title} counts requests by the client that ${login.title} identifies`
     : undefined;
 }
 
@@ -84,14 +84,14 @@ export function effectOf(first: WrittenFilter, second: WrittenFilter): string | 
 /** The effect on what Envoy does after all filters: it changes the request, or answers in place of the backend. */
 function effectOnForwarding({ title, does, headers = [] }: WrittenFilter, { filter, traits }: Named) {
   if (does === "cors") return undefined;
-  if (does !== "change") return mayAnswer(traits) ? `it can refuse requests that ${title} would answer` : undefined;
+  if (does !== "change") return mayAnswer(traits) ? `it can refuse requests that ${title} would respond to` : undefined;
   const seesAll = traits.changesAnyHeader === true;
   const isRules = restrictsAccess(traits) && traits.isInstant && !traits.authenticates;
   const seesUrl = seesAll || isRules || (filter.servers !== undefined && traits.limit === undefined);
   const missed = headers.find((name) => seesAll || reads(filter, name) || (name.startsWith(":") && seesUrl));
   if (missed !== undefined) return `it sees ${missed.replace(":", "the ")} as the client sent it`;
   const lost = headers.find((name) => writesOf(filter).includes(name));
-  return lost && `${title} has the last word on ${lost}`;
+  return lost && `${title} overrides its change of ${lost}`;
 }
 
 function effectOnAnswers(first: Named, second: Named): string | undefined {
@@ -104,8 +104,8 @@ function effectOnAnswers(first: Named, second: Named): string | undefined {
   if (isRateLimit(second.traits)) return `the limit also counts the requests that ${title} refuses`;
   if (isRateLimit(traits)) return `the limit does not count the requests that ${second.title} refuses`;
   return second.filter.servers === undefined
-    ? `a request that both refuse gets its answer, not that of ${title}`
-    : `its server also gets the requests that ${title} refuses, and may answer them`;
+    ? `a request that both refuse gets its response, not that of ${title}`
+    : `its server also gets the requests that ${title} refuses, and may respond to them`;
 }
 
 function effectOnHeaders(first: Named, second: Named): string | undefined {
@@ -129,5 +129,5 @@ function effectOnBodies(first: Named, second: Named): string | undefined {
   const changes = ({ traits }: Named) => traits.changesMessages === true && traits.isInstant !== true;
   const uses = (each: Named) => changes(each) || (each.traits.readsBody ?? each.traits.limitsBody) === true;
   if (changes(first) && uses(second)) return `it sees the body before ${first.title} has changed it`;
-  return changes(second) && uses(first) ? `${first.title} sees the body as ${second.title} leaves it` : undefined;
+  return changes(second) && uses(first) ? `${first.title} sees the body as ${second.title} has changed it` : undefined;
 }

@@ -73,14 +73,14 @@ const sessionField = "spec.sessionPersistence";
 
 function ignoredInterval({ spec }: XBackendTrafficPolicy): readonly Problem[] {
   const { interval = "10s" } = spec.retryConstraint?.budget ?? {};
-  const message = "has no effect: the budget is a share of the requests in progress";
+  const message = "has no effect: the retry budget is a percentage of the requests in progress";
   return interval === "10s" ? [] : [{ reason: "no-effect", field: "spec.retryConstraint.budget.interval", message }];
 }
 
 const strangeTargets = ({ spec }: XBackendTrafficPolicy, known: readonly { readonly field: string }[]) =>
   spec.targetRefs.flatMap(({ group, kind }, index): readonly Problem[] => {
     const field = `spec.targetRefs[${index}]`;
-    const message = `${kind} of group "${group}" is no backend: use Service of "", ServiceImport of multicluster.x-k8s.io, or XBackend of gateway.networking.x-k8s.io`;
+    const message = `${kind} of group "${group}" is not a backend kind: use Service of "", ServiceImport of multicluster.x-k8s.io, or XBackend of gateway.networking.x-k8s.io`;
     return known.some((each) => each.field === field) ? [] : [{ reason: PolicyReasonInvalid, field, message }];
   });
 

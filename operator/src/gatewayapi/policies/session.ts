@@ -24,7 +24,7 @@ export function parseSession(stated: Stated, owner: string, at: string): Session
 function sessionByHeader({ header, absoluteTimeout }: Stated, reject: Reject): SessionPersistence | Problem {
   const name = header?.name ?? "";
   if (!isToken(name) || isFraming(name) || reservedHeaders.has(name.toLowerCase()))
-    return reject(".header.name", `${JSON.stringify(name)} is not the name of a header that can be set`);
+    return reject(".header.name", `${JSON.stringify(name)} is not a header that can be set`);
   if (absoluteTimeout !== undefined) return reject(".absoluteTimeout", "is supported for permanent cookies only");
   return { kind: "session", carrier: "header", name: name.toLowerCase() };
 }
@@ -35,8 +35,8 @@ function sessionByCookie(
   reject: Reject,
 ): SessionPersistence | Problem {
   const { name = defaultName(owner), path = "/", lifetimeType = "Session" } = cookie;
-  if (!isToken(name)) return reject(".cookie.name", `${JSON.stringify(name)} is not the name of a cookie`);
-  if (!pathSyntax.test(path)) return reject(".cookie.path", `${JSON.stringify(path)} is not the path of a cookie`);
+  if (!isToken(name)) return reject(".cookie.name", `${JSON.stringify(name)} is not a valid cookie name`);
+  if (!pathSyntax.test(path)) return reject(".cookie.path", `${JSON.stringify(path)} is not a valid cookie path`);
   const session = { kind: "session", carrier: "cookie", name, path } as const;
   if (lifetimeType === "Session")
     return absoluteTimeout === undefined

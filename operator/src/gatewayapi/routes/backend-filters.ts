@@ -81,7 +81,7 @@ export function bypassOfGuard(
   const rewrite = guard && filters.find((filter) => traitsOf(filter).rewritesPath)?.origin;
   return (
     rewrite &&
-    `HTTPFilter ${rewrite.name} may change the path after HTTPFilter ${guard.namespace}/${guard.name}, which guards the Service, has seen it`
+    `HTTPFilter ${rewrite.name} may change the path after HTTPFilter ${guard.namespace}/${guard.name}, which guards the Service, has checked the path`
   );
 }
 

@@ -7,8 +7,7 @@ import type { RuleReport } from "./report.ts";
 export type Candidate = { readonly field: string; readonly cluster: string; readonly traffic: TrafficPolicy };
 
 const unhashed =
-  "the hash of its ServicePolicy chooses only the pod, so a client moves between the rule's backends: " +
-  "beside loadBalancing.hashBy, set hashAcrossBackends to true, or to false if that is intended";
+  "the hash in this backend's ServicePolicy chooses only the pod, so a client moves between the rule's backends: set loadBalancing.hashAcrossBackends to true, or to false if that is intended";
 
 /** What the rule hashes to choose a backend: the `hashBy` of the first backend whose policy asks for that. */
 export function hashOfBackends(
@@ -22,7 +21,7 @@ export function hashOfBackends(
     if (silent) report.remark(silent.field, unhashed, "unhashed-backends");
     return undefined;
   }
-  const overruled = `the hashBy of its ServicePolicy chooses only the pod, because that of ${first.field} chooses the backend: give both the same hashBy`;
+  const overruled = `the hashBy in this backend's ServicePolicy chooses only the pod, because the hashBy of ${first.field} chooses the backend: give both the same hashBy`;
   for (const { field, traffic } of others)
     if (!deepEqual(traffic.hashBy, first.traffic.hashBy)) report.remark(field, overruled, "unhashed-backends");
   return first.traffic.hashBy;

@@ -21,6 +21,6 @@ export function foreignClaimsOf(ofSet: readonly RequestFilter[], route: Route): 
   return foreignTo(route.origin.namespace, guards).flatMap((guard) =>
     foreignTo(guard.origin?.namespace, ofSet)
       .filter(mayWriteClaims)
-      .map((filter) => `${titleOf(filter)} could write the claims by which ${titleOf(guard)} decides`),
+      .map((filter) => `${titleOf(filter)} could overwrite the claims that ${titleOf(guard)} checks`),
   );
 }

@@ -29,7 +29,7 @@ export function translateConnections(
   reencrypting?: References,
 ): RulesView {
   const report = createRuleReport(0, unreadFieldsOf(object));
-  if (object.spec.rules.length > 1) report.refuse("", "a route for connections can have only one rule");
+  if (object.spec.rules.length > 1) report.refuse("", "a TCPRoute, TLSRoute or UDPRoute can have only one rule");
   const { tcp, clusters } = shareOut(object, references, report);
   const reencrypted =
     reencrypting && shareOut(object, reencrypting, { ...createRuleReport(0), invalid: report.invalid });
@@ -62,7 +62,7 @@ function shareOut(
     else if (target.lacksStandbys)
       report.remark(
         field,
-        "a standby of this backend takes no connections, because it has a guard or speaks only HTTP",
+        "failover skips a standby of this backend, because the standby has a guard or supports only HTTP",
       );
     return { weight, cluster: target.kind === "cluster" ? (target.failover ?? target.cluster) : undefined };
   });

@@ -58,7 +58,7 @@ export function starredHeaders(auth: HTTPExternalAuthFilter): readonly { field: 
   const transport = transportOfAuth(auth);
   const { allowedHeaders = [], allowedResponseHeaders = [] }: HTTPExternalAuthFilter["http"] = auth[transport] ?? {};
   const message =
-    "* is no wildcard here, so it selects no header: list each name, or use forwardAuth, whose server gets all";
+    "* is not a wildcard here, so it selects no header: list each name, or use forwardAuth, whose server gets all headers";
   return Object.entries({ allowedHeaders, allowedResponseHeaders }).flatMap(([list, names]) =>
     names.flatMap((name, index) => (name.includes("*") ? [{ field: `${transport}.${list}[${index}]`, message }] : [])),
   );
@@ -78,7 +78,7 @@ function validateNames(
   for (const [list, names] of Object.entries({ allowedHeaders, allowedResponseHeaders })) {
     const index = names.findIndex((name) => !isToken(name));
     if (index !== -1)
-      return refused(`${at}.${list}[${index}]`, `${JSON.stringify(names[index])} is not the name of a header`);
+      return refused(`${at}.${list}[${index}]`, `${JSON.stringify(names[index])} is not a valid header name`);
   }
   return undefined;
 }

@@ -130,13 +130,15 @@ export function createFailover(
       // own entry.
       if (isSame(backend, primary) && spec.targetRefs.length > 1) return [];
       if (taken.some((other) => isSame(other, backend)))
-        return [{ reason: "InvalidBackend", field, message: `${title} is the target, or an earlier standby` }];
+        return [
+          { reason: "InvalidBackend", field, message: `${title} is already the policy's target or an earlier standby` },
+        ];
       taken.push(backend);
       if (cluster.endpoints.kind === "none")
         return [{ reason: "InvalidBackend", field, message: `a policy of ${title} is invalid` }];
       const filters = filtersAtCaller(backend, transport);
       if (cluster.mtls?.carries !== carriedTo(primary, transport)) {
-        const message = `either both or none of ${describeBackend(formatBackendName(primary))} and ${title} need mtls`;
+        const message = `mtls must be set for both or neither of ${describeBackend(formatBackendName(primary))} and ${title}`;
         return [{ reason: "IncompatibleFilters", field, message }];
       }
       const message =

@@ -128,7 +128,10 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
   if (seen.has("RequestRedirect"))
     for (const [index, { type }] of filters.entries())
       if (isForwarding(type))
-        report.remark(`${field}[${index}]`, `${type} has no effect beside RequestRedirect: no request is forwarded`);
+        report.remark(
+          `${field}[${index}]`,
+          `${type} has no effect together with RequestRedirect: no request is forwarded`,
+        );
   checkBesideAnswer(filters, field, collected, report);
   return withRedirectPath(collected, field, report);
 }
@@ -167,7 +170,7 @@ function checkBesideAnswer(
   if (redirect !== undefined)
     report.refuse(field, `RequestRedirect and ${answer.filter} cannot be combined`, "IncompatibleFilters");
   const remark = (at: string, what: string) =>
-    report.remark(at, `${what} has no effect beside ${answer.filter}: no request is forwarded`);
+    report.remark(at, `${what} has no effect together with ${answer.filter}: no request is forwarded`);
   for (const [index, { type }] of filters.entries())
     if (isForwarding(type) || type === "URLRewrite") remark(`${field}[${index}]`, type);
   if (path?.kind === "regex") remark(field, "pathRewrite");
@@ -242,7 +245,7 @@ function attach(
   if (standIn) collected.requests.push({ ...standIn, isTargeting: true });
   // The filter's own status says that the route is served without it.
   if (!isGuard) return;
-  const message = `HTTPFilter ${filter}, which guards the rule, cannot be used; requests are answered 500`;
+  const message = `HTTPFilter ${filter}, which guards the rule, cannot be used; requests get 500`;
   block(collected, { ...found, message }, "", context.report);
 }
 
@@ -278,7 +281,7 @@ function add(
 function whyOnlyOne(traits: Traits): string | undefined {
   if (traits.isCors) return "Envoy has one CORS policy for a request";
   if (traits.storesResponses) return "a request uses one cache";
-  return needs(traits, "wholeBody") ? "each would have to get the body first" : undefined;
+  return needs(traits, "wholeBody") ? "each of them would need to be the first to get the body" : undefined;
 }
 
 function applySetting(
@@ -359,7 +362,10 @@ function rewrite(filter: HTTPRouteFilter, at: string, collected: Collected, { re
   if (path !== undefined) setPath(collected, path, `${at}.urlRewrite.path`, report);
   if (hostname === undefined) return;
   if (!isPreciseHostname(hostname))
-    report.refuse(`${at}.urlRewrite.hostname`, `${JSON.stringify(hostname)} is not a hostname without wildcard`);
+    report.refuse(
+      `${at}.urlRewrite.hostname`,
+      `${JSON.stringify(hostname)} must be a valid hostname without a wildcard`,
+    );
   setHost(collected, hostname, `${at}.urlRewrite.hostname`, report);
 }
 

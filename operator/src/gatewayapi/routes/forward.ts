@@ -112,7 +112,10 @@ function tellSharedSessions(backends: readonly WeightedBackend[], { report }: Ru
   const names = [...new Map(backends.map((each) => [each.cluster, sessionOf(each)?.name])).values()];
   const shared = names.find((name, index) => name !== undefined && names.indexOf(name) < index);
   if (shared !== undefined)
-    report.remark("backendRefs", `several backends name their sessions ${shared}, so they end each other's sessions`);
+    report.remark(
+      "backendRefs",
+      `several backends use the session name ${shared}, so they overwrite each other's sessions`,
+    );
 }
 
 /** Warns if the rule's ExternalAuth can make an upload miss a standby. An HTTPFilter gets that warning in its own status. */
@@ -177,7 +180,7 @@ function clusterOf(target: FoundBackend, field: string, { sessionOwner, report, 
   if (target.losesAffinity && !hasSessions) report.remark(field, lostAffinity, "session-affinity");
   if (failover === undefined || !hasSessions) return failover ?? cluster;
   if (sessionOwner !== undefined && !isAlone) {
-    report.remark(field, "its standbys take no requests, because the rule keeps sessions among several backends");
+    report.remark(field, "failover is disabled, because the rule has session persistence and more than one backendRef");
     return cluster;
   }
   if ((forSessions?.priorities?.length ?? 0) < membersOf(failover).length) report.remark(field, unlikeStandby);
@@ -191,10 +194,10 @@ function standbysIn({ endpoints, priorities }: Cluster): Pick<WeightedBackend, "
   return primary ? { primaryLabel: primary.label } : {};
 }
 
-const sessionWithoutPod = "a session does not keep its pod, because the ServicePolicy has routeTo: ClusterIP";
+const sessionWithoutPod = "sessions do not stick to a pod, because the ServicePolicy has routeTo: ClusterIP";
 
 const unlikeStandby =
-  "a standby takes no requests with sessions, because it is an external name, has a host, or differs from this backend in policies, protocol or credentials";
+  "with session persistence, failover skips a standby that is an external name, sets host, or differs from this backend in policies, protocol or credentials";
 
 export const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
   ...backend,
@@ -242,7 +245,10 @@ function filtersAt(
 ) {
   const { filters = [], session, picker } = target;
   if (picker !== undefined && sessionOwner !== undefined)
-    report.refuse("sessionPersistence", `cannot keep sessions, because a picker chooses the endpoints of ${field}`);
+    report.refuse(
+      "sessionPersistence",
+      `session persistence is not possible, because an endpoint picker chooses the endpoints of ${field}`,
+    );
   // The sessions of a rule replace those of its backends.
   const kept = sessionOwner === undefined ? session : undefined;
   return translateBackendFilters(stated, filters, report.place(field), kept, picker?.filter);
@@ -263,6 +269,6 @@ function mergePaths(
   if (path !== undefined)
     report.refuse("backendRefs", "both the rule and a backend change the path", "IncompatibleFilters");
   if (!valid.every((share) => deepEqual(share.path, first)))
-    report.refuse("backendRefs", "a change of the path must be the same for all backends of a rule");
+    report.refuse("backendRefs", "a path rewrite must be the same for all backends of a rule");
   return first;
 }

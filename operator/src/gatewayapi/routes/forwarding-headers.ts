@@ -22,5 +22,8 @@ export function futileForwarding(
   const changed = changedByAuthor(rule);
   return forwardingHeaders
     .filter((name) => changed.includes(name))
-    .map((name) => `its change of ${name} has no effect: the guards of another namespace's backend may decide by it`);
+    .map(
+      (name) =>
+        `changing ${name} has no effect: the guards of a backend in another namespace may depend on that header`,
+    );
 }

@@ -54,7 +54,7 @@ describe("translateGrpcMethod()", () => {
 
   it("rejects invalid names", () =>
     assert.deepEqual(translate({ service: "a/b", method: "c d" }).problems, [
-      'spec.rules[0].matches[0].method.service: "a/b" is not the name of a service',
-      'spec.rules[0].matches[0].method.method: "c d" is not the name of a method',
+      'spec.rules[0].matches[0].method.service: "a/b" is not a valid service name',
+      'spec.rules[0].matches[0].method.method: "c d" is not a valid method name',
     ]));
 });

@@ -71,7 +71,7 @@ const expressionProblem = (text: string): string | undefined => regexProblem(tex
 /** Why the API server would refuse the name of a gRPC service or method, if it would. */
 function nameProblem(text: string, kind: string): string | undefined {
   const form = kind === "service" ? /^\.?[a-z_][a-z_0-9]*(\.[a-z_][a-z_0-9]*)*$/i : /^[a-z_][a-z_0-9]*$/i;
-  return form.test(text) ? undefined : `${JSON.stringify(text)} is not the name of a ${kind}`;
+  return form.test(text) ? undefined : `${JSON.stringify(text)} is not a valid ${kind} name`;
 }
 
 /** The factor for the rank of a match that names a service. It exceeds the length of any method name. */

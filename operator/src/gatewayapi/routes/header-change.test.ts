@@ -84,9 +84,9 @@ describe("translateHeaderChange()", () => {
     readonly direction?: "response";
     readonly message: RegExp;
   }[] = [
-    { title: "a pseudo header", filter: set(":path"), message: /set\[0\]\.name: ":path" is not the name of a header/ },
-    { title: "a blank in a name", filter: set("x y"), message: /"x y" is not the name/ },
-    { title: "an empty name", filter: { remove: [""] }, message: /remove\[0\]: "" is not the name/ },
+    { title: "a pseudo header", filter: set(":path"), message: /set\[0\]\.name: ":path" is not a valid header name/ },
+    { title: "a blank in a name", filter: set("x y"), message: /"x y" is not a valid header name/ },
+    { title: "an empty name", filter: { remove: [""] }, message: /remove\[0\]: "" is not a valid header name/ },
     ...["Upgrade", "content-length"].map((name) => ({
       title: name,
       filter: { remove: [name] },

@@ -37,7 +37,7 @@ export function translateHeaderChange(
     // If a name occurs twice in one list, in any case, the first entry counts. In two lists, the actions contradict.
     if (owner === list) return false;
     if (owner !== undefined) report.refuse(at, `${stated} is already in ${owner}: a header can have only one action`);
-    else if (!isToken(name)) report.refuse(at, `${JSON.stringify(stated)} is not the name of a header`);
+    else if (!isToken(name)) report.refuse(at, `${JSON.stringify(stated)} is not a valid header name`);
     else if (isFraming(name))
       report.refuse(at, `${stated} is a connection header and cannot be changed; delete the entry`);
     else if (name === "host" && (direction === "response" || list !== "set"))
@@ -57,7 +57,7 @@ export function translateHeaderChange(
       }
       const [variable] = variablePattern.exec(value) ?? [];
       if (variable !== undefined) {
-        const message = `${variable} is sent as this very text; for its value, use an HTTPFilter with headerMutation`;
+        const message = `${variable} is sent as literal text; to send its value, use an HTTPFilter with headerMutation`;
         report.remark(`${at}.value`, message, "literal-variable");
       }
       if (lower !== "host") return [{ name: lower, value }];

@@ -57,7 +57,7 @@ const remarksBySettings = ({ rules }: RulesView, { gateway }: ParentView, settin
     first && changesCertificateHeader(first.route) && settings?.get(gateway)?.certificateDetails
       ? {
           field: first.route.origin.field ?? "spec.rules",
-          message: `its change of ${certificateHeader} has no effect: the Gateway sets that header, and the rule reaches another namespace`,
+          message: `changing ${certificateHeader} has no effect: the Gateway sets that header, and the rule forwards to another namespace`,
         }
       : [],
   );
@@ -79,7 +79,7 @@ function remarksByFilters(
     const backends = backendsOf(route);
     const messages = [
       ...backends.flatMap((backend) => futileChanges(route, backend, named, route.origin.namespace)),
-      ...conflictsOf(ofSet, route).map((why) => `requests are answered 500: on the listener, ${why}`),
+      ...conflictsOf(ofSet, route).map((why) => `requests get 500: on the listener, ${why}`),
       ...ofSet
         .filter((each) => blinded(each, backends, each.origin?.namespace ?? "") !== each)
         .map(lostResponseHeaders),

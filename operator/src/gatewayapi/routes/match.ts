@@ -103,7 +103,7 @@ function translateValues(
     const name = kind === "header" ? match.name.toLowerCase() : match.name;
     if (byName.has(name)) continue;
     const isName = isToken(name);
-    if (!isName) report.refuse(`${field}[${index}].name`, `${JSON.stringify(match.name)} is not the name of a ${kind}`);
+    if (!isName) report.refuse(`${field}[${index}].name`, `${JSON.stringify(match.name)} is not a valid ${kind} name`);
     const value = translateValue(match, name, `${field}[${index}]`, report);
     byName.set(name, isName ? value : undefined);
   }

@@ -103,7 +103,7 @@ export function lostPathsOf({ host, routes, filters: ofListener = [] }: VirtualH
       );
       if (first !== undefined && keyOfOrigin(first.origin) === filter) return [];
       const why = first
-        ? `HTTPFilter ${keyOfOrigin(first.origin)} answers it; choose another path`
+        ? `HTTPFilter ${keyOfOrigin(first.origin)} already handles that path; choose another path`
         : whyTaken(route, path, routes);
       return [{ filter, field, isVital, message: `${path} of host ${host} does not reach the filter: ${why}` }];
     }),

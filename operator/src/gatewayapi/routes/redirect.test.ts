@@ -45,7 +45,7 @@ describe("translateRedirect()", () => {
   for (const [filter, message] of [
     [{ statusCode: 304 }, /statusCode: 304 is not supported/],
     [{ scheme: "ftp" }, /scheme: "ftp" is not supported/],
-    [{ hostname: "*.example.org" }, /hostname: "\*\.example\.org" is not a hostname/],
+    [{ hostname: "*.example.org" }, /hostname: "\*\.example\.org" must be a valid hostname/],
     [{ hostname: "a b" }, /hostname/],
     [{ port: 0 }, /port: 0 is not a port/],
     [{ port: 65_536 }, /port/],

@@ -27,7 +27,7 @@ export function translateRedirect(
   if (scheme !== undefined && !isScheme(scheme))
     report.refuse(`${field}.scheme`, `${JSON.stringify(scheme)} is not supported`);
   if (hostname !== undefined && !isPreciseHostname(hostname))
-    report.refuse(`${field}.hostname`, `${JSON.stringify(hostname)} is not a hostname without wildcard`);
+    report.refuse(`${field}.hostname`, `${JSON.stringify(hostname)} must be a valid hostname without a wildcard`);
   if (port !== undefined && !isPort(port)) report.refuse(`${field}.port`, `${port} is not a port`);
   return {
     kind: "redirect",

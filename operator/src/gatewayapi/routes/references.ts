@@ -191,14 +191,17 @@ export function createReferences(
       if (group !== "config.aether.io" || kind !== "HTTPFilter")
         return unresolved(
           "InvalidKind",
-          `${describeKind({ group, kind })} is not supported as a filter; HTTPFilter.config.aether.io is`,
+          `${describeKind({ group, kind })} is not supported as a filter; use HTTPFilter.config.aether.io`,
         );
       const key = objectKey(namespace, name);
       const view = filters.get(key);
       if (view?.kind === "valid" && traitsOf(view).runsInCluster)
-        return unresolved("InvalidFilter", `HTTPFilter ${key} is a credential of its targets, which rules cannot use`);
+        return unresolved(
+          "InvalidFilter",
+          `HTTPFilter ${key} is a backendCredential, which only targetRefs can attach`,
+        );
       return view?.kind === "valid" && view.scope === "chain"
-        ? unresolved("InvalidFilter", `HTTPFilter ${key} has scope chain, which rules cannot use`)
+        ? unresolved("InvalidFilter", `HTTPFilter ${key} has scope chain, so a rule cannot refer to it`)
         : resolveFilter(key);
     },
 

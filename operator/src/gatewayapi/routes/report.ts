@@ -65,4 +65,4 @@ export function weightOf({ weight = 1 }: { readonly weight?: number }, field: st
 
 export const lostAffinity =
   "the Service's sessionAffinity has no effect, because Envoy connects to the pods; " +
-  "give it a ServicePolicy with loadBalancing: {algorithm: RingHash, hashBy: [{type: ClientAddress}]}";
+  "give the Service a ServicePolicy with loadBalancing: {algorithm: RingHash, hashBy: [{type: ClientAddress}]}";

@@ -66,12 +66,12 @@ export function createRequiredGuards(
       const view = sources.rules.get(route);
       const astray = missedSection(parent, view?.rules[rule]);
       const remedy = view?.missesGuard
-        ? "give the route the rule that a guard names, or correct that guard's sectionName"
+        ? "a guard's sectionName matches no rule of this route: correct the sectionName, or add that rule"
         : astray
           ? `correct the sectionName in HTTPFilter ${astray}, which names no listener or port`
           : `add a guard, or give the route the label ${publicLabel}: "true"`;
       const message =
-        `no guard refuses strangers at ${where}${remarks && ` (${remarks})`}, and ${owner} has requireGuards, ` +
+        `no guard refuses unauthenticated clients at ${where}${remarks && ` (${remarks})`}, and ${owner} has requireGuards, ` +
         `so ${effectOn(route)}; ${remedy}`;
       return { reason, field: `spec.rules[${rule}]`, message, rule, routeTables: own.map((each) => each.routeTable) };
     });
@@ -92,9 +92,7 @@ export function createRequiredGuards(
     const atRisk = all.filter(
       ({ kind, rule, passages = [] }) => kind === "guarded" && !open.has(rule) && passages.some(isOnlyTargeted),
     );
-    const message =
-      `the label ${publicLabel} opens this rule too if its guard is deleted or misses its target; ` +
-      `replace the label by the annotation ${publicRulesAnnotation}, with the names of the public rules`;
+    const message = `the label ${publicLabel} also makes this rule public if its guard is deleted or no longer targets it; replace the label with the annotation ${publicRulesAnnotation}, which lists the public rules by name`;
     return [...new Set(atRisk.map(({ rule }) => `spec.rules[${rule}]`))].map((field) => ({
       field,
       message,

@@ -240,9 +240,11 @@ function remarkOn({ filter, effect, premises }: Passed): readonly string[] {
   if (filter === undefined || effect === "changes") return [];
   const { origin } = filter;
   const title = origin ? `${origin.kind} ${keyOfOrigin(origin)}` : shortNameOf(filter.filter);
-  if (premises) return [`${title} admits an address that any client can state`];
-  if (effect !== "unknown") return [`${title} lets strangers pass`];
-  return [`${title} may let strangers pass${traitsOf(filter).runsCode ? `, and lacks the label ${guardLabel}` : ""}`];
+  if (premises) return [`${title} admits an address that any client can forge`];
+  if (effect !== "unknown") return [`${title} admits unauthenticated clients`];
+  return [
+    `${title} may admit unauthenticated clients${traitsOf(filter).runsCode ? `, and lacks the label ${guardLabel}` : ""}`,
+  ];
 }
 
 /** cert-manager puts this label on the routes that it creates for HTTP-01 challenges. */

@@ -32,7 +32,7 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
   const { reason } = first;
   const notes = dropped.flatMap(([index, { hasWiderMatch }]) =>
     hasWiderMatch
-      ? `rule ${index} has a guard, so it refuses all requests that its invalid match may be meant for`
+      ? `rule ${index} has a guard, so it refuses all requests that its invalid match might have been meant for`
       : [],
   );
   const message = [describeProblems(problems), ...notes].join("; ");
@@ -49,7 +49,7 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
  */
 function insteadOf(dropped: readonly TranslatedRule[]): string {
   const [answer] = dropped.flatMap(({ routes }) => routes.map(({ route }) => route.action));
-  if (answer?.kind !== "respond") return "so that other rules get its requests unless these need a guard";
+  if (answer?.kind !== "respond") return "so its requests go to other rules, unless they need a guard";
   const answering = `answering ${answer.status} instead`;
   return dropped.some(({ hasLostMatch }) => hasLostMatch) ? `${answering} where a match is valid` : answering;
 }

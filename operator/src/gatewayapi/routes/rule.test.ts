@@ -458,7 +458,7 @@ describe("translateRule()", () => {
         "a session among backends with different filters",
         { sessionPersistence: {}, backendRefs: [app, { ...app, filters: [setHeader("x-a", "1")] }] },
         "UnsupportedValue",
-        /sessionPersistence: cannot keep sessions among these backends: their filters differ/,
+        /sessionPersistence: session persistence is not possible across these backends: their filters differ/,
       ],
       ...["RequestRedirect", "RequestMirror", "CORS", "ExternalAuth"].map(
         (type): readonly [string, object, string, RegExp] => {

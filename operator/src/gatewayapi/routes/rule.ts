@@ -214,7 +214,8 @@ function ownActionOf(
     report.refuse("filters", "RequestRedirect cannot be combined with backendRefs");
   if (answer === undefined) return redirect;
   const { filter, origin, status, body, encoding } = answer;
-  if (backendRefs.length > 0) report.remark("backendRefs", `has no effect beside ${filter}: no request is forwarded`);
+  if (backendRefs.length > 0)
+    report.remark("backendRefs", `has no effect together with ${filter}: no request is forwarded`);
   return redirect ?? { kind: "respond", status, answer: { filter, origin, body, ...(encoding && { encoding }) } };
 }
 

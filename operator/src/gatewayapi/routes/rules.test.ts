@@ -205,7 +205,7 @@ describe("rules", () => {
       [
         "go on to other rules",
         [unreadable, good],
-        "Dropped Rule 0, so that other rules get its requests unless these need a guard: ",
+        "Dropped Rule 0, so its requests go to other rules, unless they need a guard: ",
       ],
       ["are answered 500 in part", [half, good], "Dropped Rule 0, answering 500 instead where a match is valid: "],
       ["do either", [bad, unreadable, good], "Dropped Rules 0, 1, answering 500 instead where a match is valid: "],
@@ -229,7 +229,7 @@ describe("rules", () => {
       assert.deepEqual(view().remarks, [
         {
           field: "spec.rules[0].filters[0]",
-          message: "RequestMirror has no effect beside RequestRedirect: no request is forwarded",
+          message: "RequestMirror has no effect together with RequestRedirect: no request is forwarded",
         },
       ]);
     });

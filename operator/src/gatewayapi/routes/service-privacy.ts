@@ -77,7 +77,7 @@ export function blinded<F extends RequestFilter>(
 }
 
 export const lostResponseHeaders = (filter: RequestFilter): string =>
-  `${titleOf(filter)} sets no response header from a request header that a filter of the Service may write`;
+  `${titleOf(filter)} cannot copy to the response a request header that a filter of the Service may write`;
 
 /** Why a filter of `namespace` cannot run for this backend: it could read a header that the Service's filters add. */
 export function lateReadOf(filter: RequestFilter, backend: WeightedBackend, namespace: string): string | undefined {
@@ -147,9 +147,7 @@ const futileReads = (rule: Treatment, backend: WeightedBackend, { named }: Addit
     .flatMap((filter) =>
       [...named]
         .filter(([name]) => headersOf(filter)?.reads(name) && !writesOf(filter).includes(name))
-        .map(
-          ([name, owner]) => `${titleOf(filter)} does not get ${name}, which ${titleOf(owner)} sets for its Service`,
-        ),
+        .map(([name, owner]) => `${titleOf(filter)} cannot read ${name}, which ${titleOf(owner)} sets for its Service`),
     );
 
 /**
@@ -164,7 +162,7 @@ function mayCopy({ cluster }: Mirror, backends: readonly WeightedBackend[], { re
   const mirror = `the mirror to ${receiver?.kind} ${receiver?.namespace}/${receiver?.name}`;
   report.remark(
     "filters",
-    `${mirror} has no effect: its copies would have what ${titleOf(unnamed)} adds for its Service`,
+    `${mirror} has no effect: the mirrored requests would contain what ${titleOf(unnamed)} adds for its Service`,
   );
   return false;
 }

@@ -28,7 +28,7 @@ export function shareSessions(
   const clusters = backends.flatMap(({ cluster }) => references.cluster(cluster) ?? []);
   const difference = differenceOf(backends, clusters);
   if (difference !== undefined)
-    report.refuse("sessionPersistence", `cannot keep sessions among these backends: ${difference}`);
+    report.refuse("sessionPersistence", `session persistence is not possible across these backends: ${difference}`);
   const model = clusters.find(isConnected) ?? clusters[0];
   if (difference !== undefined || model === undefined) return undefined;
   const { namespace, name } = origin;
@@ -45,7 +45,7 @@ export function shareSessions(
   if (!agree)
     report.remark(
       "sessionPersistence",
-      "the ServicePolicies of the backends differ, so their balancing, checks and limits do not apply",
+      "the ServicePolicies of the backends differ, so their load balancing, health checks and limits do not apply",
     );
   const cluster: Cluster = {
     ...(agree ? model : plain),

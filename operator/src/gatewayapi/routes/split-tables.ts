@@ -100,7 +100,7 @@ export function createSplitTables(
       const limits = sharedLimitsOf.get(table);
       if (limits)
         return whole(
-          `${sharedLimits.get(firstOf(limits))?.name} counts the requests of several hostnames, and each part would count its own`,
+          `${sharedLimits.get(firstOf(limits))?.name} counts the requests of several hostnames, and each part of the table would count separately`,
         );
       return hasLargeWildcards(table)
         ? whole(`its wildcard hostnames have more than ${maxWildcardRoutes} matches, which each part would repeat`)

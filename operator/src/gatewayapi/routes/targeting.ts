@@ -21,5 +21,5 @@ export const missedRules = (rules: readonly Named[], targeting: readonly Targeti
     .filter((each) => each.isGuard && !isMet(each, rules))
     .map(({ filter, rule }) => ({
       field: "spec.rules",
-      message: `no rule is named ${rule}, so the requests that HTTPFilter ${filter} is meant to guard there stay open, unless the Gateway has requireGuards`,
+      message: `no rule is named ${rule}, so the requests that HTTPFilter ${filter} is meant to guard stay unprotected, unless the Gateway has requireGuards`,
     }));

@@ -34,11 +34,11 @@ export function databaseConditions(
       const { sha256, failure } = states.get(databaseKey(use)) ?? {};
       const name = `${databaseField(use.kind)} of ${describeClass(use.className)}`;
       if (sha256 !== undefined) {
-        const message = `${name} cannot be fetched, and the last good one stays in use: ${failure}`;
+        const message = `${name} cannot be fetched, and the last known good copy stays in use: ${failure}`;
         return failure === undefined ? [] : [{ reason: HTTPFilterReasonFetchFailed, message }];
       }
       const why = failure === undefined ? "is being fetched" : `cannot be fetched: ${failure}`;
-      const message = `${name} ${why}; in an Envoy without it, rbac answers 500 and geoIP sets no header`;
+      const message = `${name} ${why}; in an Envoy without it, rbac returns 500 and geoIP sets no header`;
       return [{ reason: HTTPFilterReasonDatabaseUnavailable, message }];
     }),
   );

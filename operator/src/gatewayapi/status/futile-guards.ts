@@ -31,12 +31,12 @@ export function* besideEarlierGuards(filter: RequestFilter, earlier: Filters, ro
     if (header !== undefined)
       yield [
         "two-logins",
-        `it adds to ${titleOf(other)} for ${nameOf(route)}, and both read the one header ${header}, so only credentials that both accept can pass; ${wayOut(other, route)}`,
+        `this filter runs in addition to ${titleOf(other)} for ${nameOf(route)}, and both read the one header ${header}, so only credentials that both accept can pass; ${wayOut(other, route)}`,
       ];
     if (isLooser(filter, other))
       yield [
         "looser-limit",
-        `it has no effect for ${nameOf(route)}: limits add up, and ${titleOf(other)} allows fewer requests; ${wayOut(other, route)}`,
+        `this filter has no effect for ${nameOf(route)}: limits add up, and ${titleOf(other)} allows fewer requests; ${wayOut(other, route)}`,
       ];
   }
 }
@@ -63,10 +63,10 @@ export function* behindLogins(filter: RequestFilter, ofItsList: Filters, route: 
   const login = ofItsList.find((each) => traitsOf(each).authenticates && !isAlwaysSkipped(each));
   if (login === undefined) return;
   const effect = traits.limit
-    ? "it does not count failed logins"
+    ? "it does not count failed authentication attempts"
     : "the clients that it refuses can still try passwords";
   yield [
     "behind-login",
-    `it runs after ${titleOf(login)} for ${nameOf(route)}, so ${effect}; with extensionFilters.ordering: AsWritten in the MeshConfig of the class, it runs first`,
+    `this filter runs after ${titleOf(login)} for ${nameOf(route)}, so ${effect}; with extensionFilters.ordering: AsWritten in the MeshConfig of the class, it runs first`,
   ];
 }

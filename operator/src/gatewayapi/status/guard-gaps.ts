@@ -103,7 +103,7 @@ export function createGuardGaps(
       return gaps.length === places.length ? gaps : gaps.map((gap) => ({ ...gap, isPartial: true }));
     }
     const isThere = places.some(({ gateways }) => gateways.includes(only));
-    return [gapAt(isThere ? [only] : [], "no request passes it here") ?? []].flat();
+    return [gapAt(isThere ? [only] : [], "no request passes through it here") ?? []].flat();
   };
 }
 

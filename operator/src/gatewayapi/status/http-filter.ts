@@ -217,7 +217,7 @@ export function createFilterStatuses(
     const atRunTime = [
       ...keysConditions(view, inputs.providers),
       ...ofDatabases(key, view),
-      ...stopConditions("HTTPFilter", filter, "the request is answered 500", inputs),
+      ...stopConditions("HTTPFilter", filter, "the request gets 500", inputs),
     ];
     const gaps = refused ? [] : gapsIn(own, filter);
     const notices = gaps.filter(({ isWarning }) => isWarning);
@@ -251,7 +251,7 @@ function withGaps(condition: DesiredCondition, gaps: readonly Gap[]): DesiredCon
 }
 
 const refilled =
-  "any edit of a route on its port, in any namespace, refills its buckets; a localRateLimit keeps its count";
+  "any edit of a route on its port, in any namespace, resets this limit's token buckets; use localRateLimit, which keeps its count";
 
 function opaqueWarnings(view: FilterView): readonly Problem[] {
   if (view.kind !== "valid" || view.typed) return [];
@@ -267,7 +267,7 @@ const servicesOf = ({ backends }: Targets): readonly string[] => [...new Set(bac
 /** Warns of the selectors that choose nothing, since a label may be misspelled. */
 function idleSelectors(filter: HTTPFilter, { backends, parents, places, lost }: Targets): readonly Problem[] {
   const used = new Set([...backends, ...parents, ...places, ...lost].map(({ field }) => field));
-  const open = isMeantToGuard(filter.spec) ? "; the requests that it is meant to guard stay open" : "";
+  const open = isMeantToGuard(filter.spec) ? "; the requests that it is meant to guard stay unprotected" : "";
   return (filter.spec.targetSelectors ?? []).flatMap(({ kind }, index) => {
     const field = `spec.targetSelectors[${index}]`;
     const what = kind.endsWith("Route") ? `${kind} that is attached` : kind;
@@ -316,5 +316,5 @@ function consequence(filter: HTTPFilter, all: Targets): string {
       (target) => isReached(target) && carriesConnections(parseRouteKey(target.route).kind),
     ) ||
     filter.spec.targetSelectors?.some(({ kind }) => carriesConnections(kind));
-  return `; requests to ${targets} are answered 500${hasConnections ? ", and clients of TCP, TLS and UDP are refused" : ""}`;
+  return `; requests to ${targets} get 500${hasConnections ? ", and clients of TCP, TLS and UDP are refused" : ""}`;
 }

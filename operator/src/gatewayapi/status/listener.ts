@@ -109,7 +109,9 @@ function programmedCondition(
   { placement, state, refusal }: ListenerSurroundings,
 ): DesiredCondition {
   const { conditions } = listener;
-  const held = listener.closesHost ? `; no other listener serves ${listener.hostname}, because it has guards here` : "";
+  const held = listener.closesHost
+    ? `; no other listener serves ${listener.hostname}, because this listener has guards for that host`
+    : "";
   const isNot = (reason: string, message: string) => repeats(ListenerConditionProgrammed, reason, message + held);
   const conflict = conditions.find(({ type, status }) => type === ListenerConditionConflicted && status === "True");
   if (conflict !== undefined) return isNot(conflict.reason, conflict.message);

@@ -18,7 +18,7 @@ export function createLostExceptions(graph: Graph, store: Store, hosts: Table<Vi
     const lost = losing(`${object.kind} ${keyOf(object)}`);
     const found = [...new Set(lost.flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
     if (found.length === 0) return missingRoutesOf(object, store);
-    const message = `an exception does not hold for ${listed(found)}, where a rewrite, or another namespace's header such as X-Original-URL, may lead to what the filter guards; remove that header, or move the open requests to a route that rewrites only to their own paths, and name it in except.routes`;
+    const message = `an exception is ignored for ${listed(found)}, because a rewrite, or a header such as X-Original-URL that another namespace sets, could lead to a guarded path; remove that header, or move the exempt requests to a route that rewrites only to exempt paths, and list that route in except.routes`;
     return [{ reason: "no-effect", message, isWarning: true }, ...missingRoutesOf(object, store)];
   };
 }

@@ -12,7 +12,7 @@ import type { Ancestors } from "./backend-tls.ts";
 
 const plaintextAllowed = warningOf(
   "plaintext-allowed",
-  "clients without mTLS skip the Service's filters, and can claim any identity in x-forwarded-client-cert; remove it once all clients have moved",
+  "clients without mTLS skip the Service's filters, and can claim any identity in x-forwarded-client-cert; remove this setting once all clients use mTLS",
   "spec.mtls.plaintext",
 );
 
@@ -39,7 +39,7 @@ export function createCallerWarnings(
       .map((gateway) => ({
         reason: "caller-refused",
         field: "spec.mtls.callers",
-        message: `Gateway ${gateway} has a route to port ${port} of ${describeBackend(service)}, but is not listed, so its requests get 403`,
+        message: `Gateway ${gateway} has a route to port ${port} of ${describeBackend(service)}, but is not listed in callers, so its requests get 403`,
       }));
   }
 

@@ -40,7 +40,7 @@ export function createMtlsCondition(
       });
       const [onHost, rivalled] = [pods.find(({ isOnHost }) => isOnHost), pods.find(({ rival }) => rival)];
       const problems = [
-        onHost && problem("NotEnforced", `Pod ${onHost.name} is in its node's network, where mTLS cannot be enforced`),
+        onHost && problem("NotEnforced", `Pod ${onHost.name} uses the host network, where mTLS cannot be enforced`),
         rivalled && problem("Conflicted", `${describePort(rivalled)} is not served: ${rivalled.rival}`),
       ];
       return {
@@ -67,14 +67,14 @@ export function createMtlsCondition(
     const imported = { service: formatBackendName({ kind: "ServiceImport", key: service }), port };
     const exists = inputs.store.objects.ServiceImport.get(service)?.spec?.ports.some((each) => each.port === port);
     return refusesPlaintext && exists && wanted.get(enrolledPortKey(imported)) === undefined
-      ? [problem("NotEnforced", `${describePort(imported)} has no mtls, so the pods refuse calls through it`)]
+      ? [problem("NotEnforced", `${describePort(imported)} has no mtls, so the pods refuse calls through that port`)]
       : [];
   }
 
   function sharedWithOperator(port: EnrolledPort): readonly Problem[] {
     const { adsPort } = inputs.settings;
     const numbers = [port.targetPort, ...(portPods.get(enrolledPortKey(port))?.numbers ?? [])];
-    const message = `a new pod takes plaintext on port ${adsPort} until the kubelet has reported it, because the operator's pods use that number too; choose another targetPort`;
+    const message = `a new pod accepts plaintext on port ${adsPort} until the kubelet has reported it, because the operator's pods use the same port number; choose another targetPort`;
     return port.refusesPlaintext && numbers.some((each) => each === adsPort) ? [problem("NotEnforced", message)] : [];
   }
 
@@ -138,11 +138,12 @@ export function createMtlsCondition(
 
 const problem = (reason: string, message: string): Problem => ({ reason, field: "spec.mtls", message });
 
-const openPods = "its pods are open: any client reaches them without mTLS, and passes neither callers nor filters";
+const openPods =
+  "its pods are unprotected: any client can reach them without mTLS, and bypasses the callers check and the filters";
 
 const notHeld = problem(
   "NotEnforced",
-  "the operator watches only some namespaces, so a new pod takes plaintext until the kubelet has reported it",
+  "the operator watches only some namespaces, so a new pod accepts plaintext until the kubelet has reported it",
 );
 
 const describePort = ({ service, port }: Pick<EnrolledPort, "service" | "port">) =>
@@ -153,7 +154,7 @@ export const describeLeaving = (port: EnrolledPort): string =>
   `${describePort(port)} is leaving mTLS: ${port.step === "receiving" ? "callers are moving to plaintext" : "nodes are admitting plaintext again"}`;
 
 function gapIn(report: NodeReport | undefined, port: EnrolledPort): string | undefined {
-  if (report === undefined) return "no pod of the mesh has reported, so the pods there may be open";
+  if (report === undefined) return "the mesh's pod has not reported, so the pods there may be unprotected";
   if (report.problem !== undefined) return report.problem;
   const key = enrolledPortKey(port);
   const target = report.targets.find((each) => each.port === key);
@@ -161,7 +162,7 @@ function gapIn(report: NodeReport | undefined, port: EnrolledPort): string | und
     return "the rules are not in effect yet";
   if (target === undefined) return `the test has not reached ${describePort(port)} yet`;
   if (target.failure === "open")
-    return `a pod can connect directly to ${describePort(port)}; gatewright doctor looks for the cause`;
+    return `a pod can connect directly to ${describePort(port)}; run gatewright doctor to find the cause`;
   return target.failure && `a pod cannot connect to ${describePort(port)} with mTLS`;
 }
 
@@ -169,7 +170,7 @@ function summaryOf(ports: readonly EnrolledPort[]): string {
   const { own = [], imported = [] } = Object.groupBy(ports, ({ isImported }) => (isImported ? "imported" : "own"));
   const raw = ports.filter(({ carries }) => carries === "connections");
   const enforcement = own.some(({ refusesPlaintext }) => !refusesPlaintext)
-    ? "the mesh and Gateways use mTLS; plaintext is allowed, and passes neither callers nor filters"
+    ? "the mesh and Gateways use mTLS; plaintext is allowed, and bypasses the callers check and the filters"
     : "the nodes of all pods enforce mTLS";
   const imports = listed([...new Set(imported.map(({ service }) => describeBackend(service)))]);
   return [

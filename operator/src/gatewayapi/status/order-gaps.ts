@@ -99,7 +99,7 @@ function gapsOf(host: VirtualHost): readonly Gap[] {
 const overtaken = (route: Route): readonly Gap[] =>
   overtakingIn(route).flatMap(({ first, second: { filter }, effect }) => {
     if (filter?.origin === undefined || (first.filter && traitsOf(first.filter).limit === "global")) return [];
-    const message = `it runs before ${first.title} for ${nameOf(route.origin)}, ${movedLogin}, so ${effect}`;
+    const message = `this filter runs before ${first.title} for ${nameOf(route.origin)}, ${movedLogin}, so ${effect}`;
     return warning(filter, ["overtakes", message], "filter-order");
   });
 
@@ -107,7 +107,7 @@ const overtaken = (route: Route): readonly Gap[] =>
 function delaying(host: VirtualHost, route: Route): readonly Gap[] {
   const backends = backendsOf(route);
   if (!backends.some(({ members }) => members)) return [];
-  const message = `while it waits for its server for ${nameOf(route.origin)}, ${missedStandby}`;
+  const message = `while this filter waits for its server for ${nameOf(route.origin)}, ${missedStandby}`;
 
   return waysOf(host, route).flatMap((way, index) => {
     const [all, backend] = [sequenceOf(way), backends[index]];
@@ -160,7 +160,7 @@ function unknownClaims(
   isWarning: boolean,
   others: readonly RequestFilter[],
 ): readonly Gap[] {
-  const message = `no jwt or oidc runs before it for ${place}, so the claims are never known there, and those requests are answered 500${keyHint(others)}`;
+  const message = `no jwt or oidc runs before this filter for ${place}, so it has no claims to check, and those requests get 500${keyHint(others)}`;
   const problem = { reason: HTTPFilterReasonClaimsUnknown, message, ...(isWarning && { isWarning }) };
   return origin ? [{ about: keyOfOrigin(origin), kind: `closed ${isWarning}`, problem }] : [];
 }
@@ -175,10 +175,10 @@ type Position = {
 
 type Warnings = Generator<FilterWarning>;
 
-/** The kind of login without which a limit cannot tell its clients apart. */
+/** The kind of authentication filter without which a limit cannot tell its clients apart. */
 function missingLogin(limit: RequestFilter, others: readonly RequestFilter[]): string | undefined {
   const traits = traitsOf(limit);
-  if (!others.some(authenticates)) return "login";
+  if (!others.some(authenticates)) return "authentication filter";
   if (needs(traits, "claims") && !settlesClaims(others, limit)) return "jwt or oidc";
   const hasClient = others.some((each) => traitsOf(each).provides === "client");
   return needs(traits, "client") && !hasClient ? "apiKeyAuth" : undefined;
@@ -190,14 +190,14 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
   if (decidesByClaims(traits) && !settlesClaims([...earlier, ...list], filter))
     yield [
       "claims",
-      `no jwt or oidc runs before it for ${nameOf(origin)}, so the claims are never known there${keyHint([...earlier, ...list])}`,
+      `no jwt or oidc runs before this filter for ${nameOf(origin)}, so it has no claims to check${keyHint([...earlier, ...list])}`,
     ];
   const missing = countsByIdentity(traits) && missingLogin(filter, [...earlier, ...list]);
   if (missing) {
     const hint = needs(traits, "claims") ? keyHint([...earlier, ...list]) : "";
     yield [
       "identity",
-      `no ${missing} runs before it for ${nameOf(origin)}, so all those requests count together${hint}`,
+      `no ${missing} runs before this filter for ${nameOf(origin)}, so all those requests share one counter${hint}`,
     ];
   }
   // A rule's status already reports a wrong order among the filters that it lists.
@@ -207,11 +207,11 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
   );
   if (header === undefined) return;
   const effect = isRepeatable(filter)
-    ? "so it runs again behind that login, and requests must pass both times"
-    : "so a client can choose its count";
+    ? "so this filter runs again after authentication, and requests must pass both times"
+    : "so a client can choose which counter it uses";
   yield [
     "header",
-    `it sees ${header} as the client sent it: for ${nameOf(origin)}, a login sets it only later, ${effect}; attach both at the same place, with the login first`,
+    `this filter sees ${header} as the client sent it: for ${nameOf(origin)}, an authentication filter sets the header only later, ${effect}; attach both at the same place, with the authentication filter first`,
   ];
 }
 
@@ -226,7 +226,7 @@ function* unwrittenMetadata(guard: RequestFilter, position: Position, { origin }
   for (const entry of missingMetadata(guard, before)) {
     const after = [...position.list.slice(position.index + 1), ...position.later];
     const writer = after.find((each) => setsMetadata(each, entry));
-    const missing = `it decides by ${formatEntry(entry)}, which is never set there: for ${nameOf(origin)},`;
+    const missing = `this filter depends on ${formatEntry(entry)}, which is not set when it runs: for ${nameOf(origin)},`;
     if (writer !== undefined)
       yield [
         "missing-metadata",
@@ -241,19 +241,25 @@ function* missedCounts(filter: RequestFilter, position: Position, { action, orig
   const { list, index, later, isOfListener } = position;
   const traits = traitsOf(filter);
   if (traits.limit === "local" && filter.isEarly)
-    yield ["early", `edits of routes reset its count of failed logins for ${nameOf(origin)}, ${movedLogin}`];
+    yield [
+      "early",
+      `route edits reset this limit's count of failed authentication attempts for ${nameOf(origin)}, ${movedLogin}`,
+    ];
   if (traits.limit !== "global") return;
   const rest = list.slice(index + 1);
   if (isOfListener && isRateLimit(traits) && rest.some(authenticates)) return;
   const answers = action.kind === "redirect" ? "redirects" : "direct responses";
   if (action.kind !== "forward" && (!isOfListener || later.some(authenticates)))
-    yield [action.kind, `it does not count the ${answers} of ${nameOf(origin)}: only requests for a backend count`];
+    yield [
+      action.kind,
+      `this limit does not count the ${answers} of ${nameOf(origin)}: only requests for a backend count`,
+    ];
   const logins = [...rest, ...later].filter(authenticates);
   if (!isOfListener && isRateLimit(traits) && logins.some(({ isEarly }) => isEarly))
-    yield ["guesses", `it does not count the failed logins of ${nameOf(origin)}, ${movedLogin}`];
+    yield ["guesses", `this limit does not count failed authentication attempts for ${nameOf(origin)}, ${movedLogin}`];
 }
 
-const movedLogin = "because a TrafficExtension of phase AUTHZ moves the login ahead";
+const movedLogin = "because a TrafficExtension of phase AUTHZ makes authentication run earlier";
 
 /**
  * Returns a function that adds a problem to a route's rules if some of them answer 500 on a host: because a guard gets
@@ -266,7 +272,7 @@ export function createClosedRules(graph: Graph, hosts: Table<VirtualHost>) {
         .filter(lacksClaims)
         .map((guard) => ({
           about: routeKeyOf(route.origin),
-          message: `${route.origin.field ?? "spec.rules"}: HTTPFilter ${keyOfOrigin(guard.origin)} decides by claims, and no jwt or oidc runs before it; its requests are answered 500`,
+          message: `${route.origin.field ?? "spec.rules"}: HTTPFilter ${keyOfOrigin(guard.origin)} needs JWT claims, but no jwt or oidc runs before it; the rule's requests get 500`,
         })),
     ),
   );

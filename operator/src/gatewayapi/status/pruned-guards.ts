@@ -68,7 +68,7 @@ export function prunedGuardWarning(
     );
     const target = `${kind} ${[metadata.namespace, metadata.name].filter(Boolean).join("/")}`;
     return {
-      message: `${target} is kept from pruning and this guard is not, so a wrong sync can leave it without the guard`,
+      message: `${target} is protected from pruning but this guard is not, so a faulty sync can delete the guard and keep its target`,
       remedy: `give the guard and its Secrets the same annotations (${annotations.join("; ")})`,
     };
   }

@@ -60,7 +60,7 @@ export function createServicePolicyStatuses(
 const resolvedRefs = (lost: readonly Problem[]): DesiredCondition =>
   verdict(
     "ResolvedRefs",
-    joinProblems(lost.map((each) => ({ ...each, message: `${each.message}; the standby is left out` }))),
+    joinProblems(lost.map((each) => ({ ...each, message: `${each.message}; the standby is ignored` }))),
   );
 
 const notAllowed = (key: string, { className }: BackendLimits): DesiredCondition =>
@@ -68,7 +68,7 @@ const notAllowed = (key: string, { className }: BackendLimits): DesiredCondition
     reason: "NotAllowed",
     field: "spec.unverifiedTLS",
     subject: { kind: "ServicePolicy", key, trouble: "not-allowed" },
-    message: `the MeshConfig of ${describeClass(className)} does not set backends.unverifiedTLS to Allow; requests are answered 500, or go to a standby if there is one`,
+    message: `the MeshConfig of ${describeClass(className)} does not set backends.unverifiedTLS to Allow; requests get 500, or go to a standby if there is one`,
   });
 
 /**

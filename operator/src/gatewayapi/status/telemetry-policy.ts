@@ -55,6 +55,6 @@ function conditionsAt(policy: XTelemetryPolicy, gateway: string, view: Telemetry
 
 const otherTargets = ({ spec }: XTelemetryPolicy): readonly Problem[] =>
   spec.targetRefs.flatMap((ref, index) => {
-    const message = `has no effect: ${formatKind(ref)} is no Gateway`;
+    const message = `has no effect: ${formatKind(ref)} is not a Gateway`;
     return isGateway(ref) ? [] : { reason: "no-effect", field: `spec.targetRefs[${index}]`, message };
   });

@@ -52,7 +52,7 @@ export function createUnusedSettings(graph: Graph, inputs: Inputs): UnusedSettin
         .toSorted()
         .flatMap((key) => {
           const lost = lostProtections(configs.get(key)?.spec, mesh?.spec).join(", ");
-          const message = `MeshConfig ${mesh?.metadata.name} lacks ${lost} of MeshConfig ${key}, which is not in use; copy that, or delete the unused one`;
+          const message = `MeshConfig ${mesh?.metadata.name} lacks ${lost} of MeshConfig ${key}, which is not in use; copy the missing settings, or delete the unused MeshConfig`;
           return lost === "" ? [] : warningOf("dropped-protection", message, "spec.parametersRef");
         }),
   };

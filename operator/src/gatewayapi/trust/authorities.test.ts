@@ -136,7 +136,7 @@ describe("createAuthorities()", () => {
       ref("a"),
       configMap("a", { "ca.crt": one.certificate + ofUnknownVersion }),
       "invalid",
-      /^ConfigMap infra\/a: certificate 2 of ca\.crt is of an unknown version$/,
+      /^ConfigMap infra\/a: certificate 2 of ca\.crt has an unknown version$/,
     ],
     "another kind": [
       ref("a", { kind: "Pod" }),

@@ -300,7 +300,7 @@ function viewOf(reading: CertificatesReading, lists: string | undefined, stray: 
       warningForBackends: "its revocation lists apply only to clients, so a backend's revoked certificate is accepted",
     }),
     ...(hasPrivateKey && {
-      warning: "it contains a private key, which everybody who may read the object can use",
+      warning: "it contains a private key, which anyone who can read the object can use",
     }),
   };
 }

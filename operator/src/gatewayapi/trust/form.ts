@@ -10,9 +10,9 @@ export function formProblem({ raw }: X509Certificate): string | undefined {
   const [certificate] = derElements(raw);
   const [toBeSigned] = derElements(certificate?.content);
   const fields = derElements(toBeSigned?.content);
-  if (fields.length <= validityIndex) return "is not in DER";
+  if (fields.length <= validityIndex) return "is not DER-encoded";
   const version = versionOf(fields);
-  if (version > 3) return "is of an unknown version";
+  if (version > 3) return "has an unknown version";
   if (version < 3 && fields.some(({ tag }) => tag === extensionsTag))
     return `is of version ${version} and has extensions`;
   const validity = fields[(fields[0]?.tag === versionTag ? 1 : 0) + validityIndex];

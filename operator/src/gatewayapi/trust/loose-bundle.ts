@@ -47,5 +47,5 @@ export const faultsOfBundle = (bundle: string): readonly string[] =>
   certificatesIn(bundle)
     .map(read)
     .flatMap((each, index) =>
-      typeof each === "string" ? `certificate ${index + 1} ${each}, so Envoy does not get it` : [],
+      typeof each === "string" ? `certificate ${index + 1} ${each}, so it is not sent to Envoy` : [],
     );

@@ -35,7 +35,7 @@ describe("readRevocationLists()", () => {
   for (const [name, message] of [
     ["deltaList", /is a delta list/],
     ["indirectList", /is indirect/],
-    ["listOfSomeReasons", /only for some reasons/],
+    ["listOfSomeReasons", /only some revocation reasons/],
     ["unknown", /has a critical extension/],
   ] as const)
     it(`rejects what Envoy cannot apply: ${name}`, () =>
@@ -51,7 +51,7 @@ describe("readRevocationLists()", () => {
     };
     assert.equal(
       readingWith(extensions.signsOnlyCertificates()),
-      "list 1 of ca.crl is of a CA whose key usage lacks cRLSign",
+      "list 1 of ca.crl is from a CA whose key usage lacks cRLSign",
     );
     assert.equal(typeof readingWith(extensions.signsCertificatesAndLists()), "object");
   });
@@ -100,7 +100,7 @@ describe("revocationOf()", () => {
 
   it("warns of a CA whose list is signed by the other key of its name", () => {
     const { warnings } = outcomeOf([issuer, makeCertificate({ dnsNames: ["ca"], authority: true })], pem);
-    assert.match(warnings.join(), /no ca.crl has a list of "CN=ca"/);
+    assert.match(warnings.join(), /no ca.crl has a revocation list from "CN=ca"/);
   });
 
   it("checks the chain only if each CA names the distribution point of the list that is for it", () => {

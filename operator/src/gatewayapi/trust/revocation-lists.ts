@@ -80,10 +80,10 @@ function signerAmong(
   const signers = issuers.filter(hasSigned);
   if (signers.length === 0)
     return issuers.every((each) => keyOf(each)?.asymmetricKeyType === "rsa-pss")
-      ? "is of a CA with a key of the type RSA-PSS, which Envoy cannot use"
+      ? "is from a CA with an RSA-PSS key, which Envoy cannot use"
       : "is not signed by the CA that it names";
   const signer = signers.find(maySignLists);
-  return signer ? { signer: namesOf(signer).key } : "is of a CA whose key usage lacks cRLSign";
+  return signer ? { signer: namesOf(signer).key } : "is from a CA whose key usage lacks cRLSign";
 }
 
 /** Envoy loads a list whose dates have an offset from UTC, but then rejects every client of its CA. */

@@ -35,7 +35,7 @@ export function scopeOf(ofList: Extensions, ofEntries: readonly Extensions[]): L
   const stated = derElements(value?.content);
   const has = (tag: number) => stated.some((each) => each.tag === tag && each.content[0] !== 0);
   if (stated.some(({ tag }) => tag === tags.reasons) || has(tags.indirect))
-    return "is indirect, or only for some reasons: Envoy needs a complete list of the CA";
+    return "is indirect, or covers only some revocation reasons: Envoy needs the CA's complete list";
   const unknown = [...ofList].flatMap(([id, each]) => (id === ids.scope || id === ids.keyId ? [] : each));
   if ([...unknown, ...ofEntries.flatMap((each) => [...each.values()])].some(({ isCritical }) => isCritical))
     return "has a critical extension that Envoy does not know";

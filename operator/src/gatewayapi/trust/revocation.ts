@@ -55,7 +55,7 @@ export function revocationOf(authorities: readonly NamedAuthority[], lists: read
     scope: withList.length > 0 && uncovered.length === 0 ? "chain" : "leaf",
     warnings: [
       withoutList.length > 0 &&
-        `no ${listsField} has a list of ${titles(withoutList)}, so the certificates that it has issued to clients are rejected`,
+        `no ${listsField} has a revocation list from ${titles(withoutList)}, so client certificates from that CA are rejected`,
       couldRevokeAuthority &&
         uncovered.length > 0 &&
         `revoked intermediate CAs are still accepted: the issuer of ${titles(uncovered)} is missing, or has no list whose scope includes that certificate`,

@@ -13,9 +13,9 @@ export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
     const detour = detours.find(({ paths }) => paths === undefined) ?? detours.find(({ isSettled }) => !isSettled);
     if (detour === undefined) continue;
     const closed =
-      detour.remedy === "refuse" ? "so it answers 403 to these requests" : "so these requests need that guard";
+      detour.remedy === "refuse" ? "so it returns 403 for these requests" : "so these requests need that guard";
     const effect = detour.paths ? closed : "and serves them without that guard";
-    const message = `it can rewrite paths to those that ${formatOrigin(detour.past.route.origin)} guards at the same backend, ${effect}; give these paths a rule with that guard, or narrow the rewrite`;
+    const message = `this rule can rewrite requests to paths that ${formatOrigin(detour.past.route.origin)} guards at the same backend, ${effect}; give these paths a rule with that guard, or narrow the rewrite`;
     yield warn(origin, warningOf("guarded-rewrite", message, origin.field));
   }
 }

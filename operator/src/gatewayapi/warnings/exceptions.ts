@@ -56,14 +56,14 @@ export function createExceptionWarnings(
       .flatMap((parent) => guards?.accessAt(routeKey(kind, key), parent) ?? [])
       .find((each) => each.kind === "excepted");
     if (open)
-      yield `${kind} ${key} has no guard of its own in spec.rules[${open.rule}], so strangers reach its backends; give it one, or ${label}`;
+      yield `${kind} ${key} has no guard of its own in spec.rules[${open.rule}], so unauthenticated clients reach its backends; give it a guard, or ${label}`;
     const hosts = parents.flatMap(({ listeners }) => listeners.flatMap((each) => each.hosts));
     if (
       route.metadata.namespace !== metadata.namespace &&
       !route.spec.hostnames?.length &&
       hosts.some((host) => host.startsWith("*"))
     )
-      yield `${kind} ${key} of another namespace has no hostnames, so it can take paths such as /login of the guarded hosts; add hostnames to this exception`;
+      yield `${kind} ${key} of another namespace has no hostnames, so it can capture paths such as /login on the guarded hosts; add hostnames to this exception`;
   }
 
   /** The virtual hosts that get requests for a hostname, among those on which the filter has such exceptions. */
@@ -106,7 +106,7 @@ export function createExceptionWarnings(
     );
     const names = [...new Set(opened.map(({ origin }) => exceptedRouteKey(origin)))].toSorted();
     if (names.length > 0)
-      yield `strangers who ask for ${hostname} reach routes that do not name it: ${listed(names)}; give each its own hostnames, or ${label}`;
+      yield `unauthenticated requests for ${hostname} reach routes that do not list that hostname: ${listed(names)}; give each its own hostnames, or ${label}`;
   }
 
   return function* (filter: Excepting): Generator<Problem> {

@@ -84,11 +84,11 @@ function neverApplies(rule: Rule, taking: readonly Rule[], rivals: readonly Rule
   const names = listed(takers.map((taker) => nameOf(taker, route)));
   const cause =
     route.match.path.kind === "prefix" && takers.some(({ match }) => match.path.kind === "regex") ? byExpression : "";
-  const message = `it never applies: ${names} ${takers.length === 1 ? "takes" : "take"} all its requests${guard ? `, without ${titleOf(guard)}` : ""}${cause}`;
+  const message = `this match never applies: ${names} ${takers.length === 1 ? "takes" : "take"} all its requests${guard ? `, without ${titleOf(guard)}` : ""}${cause}`;
   return warningOf(isShadowed ? "shadowed-rule" : "hidden-rule", message, fieldOf(route));
 }
 
-const byExpression = "; regular expressions precede all prefixes, so write this path as a longer expression";
+const byExpression = "; regex matches take precedence over all prefixes, so write this path as a longer regex";
 
 /** These cases keep the name `shadowed-rule`, for which apps with `strict: true` fail. */
 const takesAllPaths = ({ match }: Route): boolean =>

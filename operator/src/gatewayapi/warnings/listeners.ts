@@ -93,7 +93,7 @@ export function createListenerWarnings(
       for (const route of routes) {
         const redirect = isForChallenges(route) ? undefined : redirectBehind(route, at);
         if (redirect === undefined) continue;
-        const message = `the route is served over plain HTTP at listener ${at.listener}, where it precedes the redirect of ${exceptedRouteKey(redirect)}; ${attachOnlyTo(secure)}`;
+        const message = `the route is served over plain HTTP at listener ${at.listener}, where it takes precedence over the redirect of ${exceptedRouteKey(redirect)}; ${attachOnlyTo(secure)}`;
         yield warningOf("skipped-redirect", message, "spec.parentRefs");
         for (const { origin } of passwordsOf({ filters: loginsAt(parent, at) }, route))
           yield warningOf(
@@ -115,7 +115,7 @@ export function createListenerWarnings(
         const safe = listeners.find(isSet);
         const open = safe && listeners.find((at) => !isSet(at) && hostsReaching(route, at).length > 0);
         if (safe === undefined || open === undefined) continue;
-        const message = `it matches ${name}, which a filter sets at listener ${safe.listener}, but any client can send at listener ${open.listener}; ${attachOnlyTo(safe)}`;
+        const message = `the rule matches on ${name}, which a filter sets at listener ${safe.listener}, but which any client can send at listener ${open.listener}; ${attachOnlyTo(safe)}`;
         yield warningOf("open-at-listener", message, route.origin.field);
       }
   }
@@ -142,13 +142,13 @@ export function createListenerWarnings(
       // Who names the listeners one by one has chosen them.
       const guarded = overHttps ?? own.find(isGuarded);
       if (guarded) {
-        const message = `has a guard at listener ${guarded.listener} of Gateway ${parent.gateway}, but strangers reach its backends ${overHttps ? "over plain HTTP " : ""}at listener ${open.listener}; ${attachOnlyTo(guarded)}, or guard both listeners, or ${declare}`;
+        const message = `has a guard at listener ${guarded.listener} of Gateway ${parent.gateway}, but unauthenticated clients reach its backends ${overHttps ? "over plain HTTP " : ""}at listener ${open.listener}; ${attachOnlyTo(guarded)}, or guard both listeners, or ${declare}`;
         yield warningOf(overHttps ? "open-over-http" : "open-at-listener", message, field);
       }
       for (const { origin } of credentialsOf(route))
         yield warningOf(
           "open-credential",
-          `has no guard, so strangers use the backend with the credential of HTTPFilter ${keyOfOrigin(origin)}; add a guard, or ${declare}`,
+          `has no guard, so unauthenticated clients can use the backend with the credential of HTTPFilter ${keyOfOrigin(origin)}; add a guard, or ${declare}`,
           field,
         );
     }

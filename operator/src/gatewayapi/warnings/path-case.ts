@@ -13,7 +13,7 @@ export function* unexpectedCases(host: VirtualHost): Generator<HostWarning> {
       const code = isOf(lua, filter) && !onlyChanges(filter) ? filter.config.inlineCode : "";
       const comparesPath = code.includes(":path") && !/lower|upper/.test(code);
       if (!comparesPath && !(asksServer(filter) && pathChangeOf(route))) continue;
-      const message = `paths.case is Insensitive, so ${formatOrigin(route.origin)} also takes ${value.toUpperCase()}, and the ${comparesPath ? "script" : "authorization server"} sees that spelling; let it compare paths in lower case`;
+      const message = `paths.case is Insensitive, so ${formatOrigin(route.origin)} also matches ${value.toUpperCase()}, and the ${comparesPath ? "script" : "authorization server"} sees the path as it was sent; make its path comparisons case-insensitive`;
       yield warn(filter.origin ?? route.origin, warningOf("path-case", message));
     }
   }

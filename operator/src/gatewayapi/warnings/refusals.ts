@@ -49,13 +49,16 @@ export function* refusedChallenges(host: VirtualHost): Generator<HostWarning> {
       const effect = `so no certificate is issued or renewed; add {path: {value: ${challenges}}} to the filter's except`;
       yield warn(
         guard.origin,
-        warningOf("refused-challenge", `it refuses the ACME challenges of ${formatOrigin(route.origin)}, ${effect}`),
+        warningOf(
+          "refused-challenge",
+          `this filter refuses the ACME challenges of ${formatOrigin(route.origin)}, ${effect}`,
+        ),
       );
       yield warn(
         route.origin,
         warningOf(
           "refused-challenge",
-          `HTTPFilter ${keyOfOrigin(guard.origin)} refuses its challenges, ${effect}`,
+          `HTTPFilter ${keyOfOrigin(guard.origin)} refuses this route's ACME challenges, ${effect}`,
           route.origin.field,
         ),
       );
@@ -79,7 +82,7 @@ export function* refusedPreflights(host: VirtualHost): Generator<HostWarning> {
       !effectsOf(login, circumstances).cases.some(({ shown }) => shown === preflight);
     const first = wayOf(host, route).listener.find((each) => isCors(each) || refuses(each));
     if (first === undefined || isCors(first)) continue;
-    const message = `its CORS policy cannot answer preflights, which have no credentials: the listener's login, HTTPFilter ${keyOfOrigin(first.origin)}, refuses them first; give the listener a cors filter before that login`;
+    const message = `the rule's CORS policy cannot answer preflights, which have no credentials: the listener's authentication filter, HTTPFilter ${keyOfOrigin(first.origin)}, refuses them first; give the listener a cors filter before that filter`;
     yield warn(route.origin, warningOf("refused-preflight", message, route.origin.field));
   }
 }
@@ -110,7 +113,7 @@ function* refusalsOnWay(filters: Filters, { match, origin }: Route): Generator<H
       );
     };
     if (!login?.except?.some(isRefused)) continue;
-    const message = `requests to ${formatOrigin(origin)} that skip HTTPFilter ${keyOfOrigin(login.origin)} have no claims, so it refuses them; give it the same exceptions`;
+    const message = `requests to ${formatOrigin(origin)} that skip HTTPFilter ${keyOfOrigin(login.origin)} have no claims, so this filter refuses them; give both filters the same exceptions`;
     yield warn(policy.origin, warningOf("futile-exception", message));
   }
 }

@@ -78,8 +78,8 @@ const pages = (more: object) => ({ errorPages: { backendRef, statuses: [404], ..
 rejects("typed forms", (spec: object) => [ours("HTTPFilter", spec)], [
   [rewrite("/(?!a)", "/"), "pathRewrite.pattern: RE2 rejects it"],
   [rewrite("a)(b", "/"), "pathRewrite.pattern: RE2"],
-  [rewrite("/(a)", "/$2"), "replacement: the pattern has no group $2"],
-  [rewrite("/", "/$uri"), "replacement: $u is not a group"],
+  [rewrite("/(a)", "/$2"), "replacement: the pattern has no capture group $2"],
+  [rewrite("/", "/$uri"), "replacement: $u is not a capture group"],
   [rewrite("/", "/?a"), 'replacement: "/?a" is not an absolute path'],
   [answer({ status: 101 }), "directResponse.status: "],
   [answer({ status: 204, body: "a" }), "body: a response of 204 cannot have a body"],
@@ -240,7 +240,7 @@ rejects("tls.options", (options: object) => [gateway(listenerWith(options))], [
   [{ "client-ca": "tls" }, '"tls" is not a reference'],
   [{ "client-ca": "Secret/other/ca" }, "ReferenceGrant"],
   [{ "client-certificate": "Required" }, "needs gatewright.dev/client-ca"],
-  [{ clientca: "Secret/tls" }, "is not an option"],
+  [{ clientca: "Secret/tls" }, "is not a known option"],
 ]);
 
 const frontend = { default: { validation: { caCertificateRefs: [{ group: "", kind: "Secret", name: "tls" }] } } };

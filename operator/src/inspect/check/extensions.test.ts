@@ -181,7 +181,7 @@ spec:
     findingsOf(app, backend, extension("x", { phase, backendRefs: [{ name: "authz", port: 80 }], ...script }));
 
   for (const [code, expected] of [
-    [`local json = require("cjson")`, /line 2: module cjson is not available to extensions, so .* answered 500/],
+    [`local json = require("cjson")`, /line 2: module cjson is not available to extensions, so .* gets 500/],
     [`require "ffi"`, /module ffi is not available/],
     [`io.open("/key")`, /io is not available/],
     [`dofile("/key")`, /dofile is not available/],
@@ -193,7 +193,7 @@ spec:
     ],
     [`local to = "authz"\nhandle:httpCall(to, {}, "", 1)`, /line 3: cluster authz is not in/],
     [`handle:streamInfo():filterState():set("envoy.a", "b", "c")`, /filter state envoy.a is reserved/],
-    [`for chunk in handle:bodyChunks() do end`, /lets the request go on to the backend/],
+    [`for chunk in handle:bodyChunks() do end`, /lets the request continue to the backend/],
   ] as const)
     it(`names the mistake in ${JSON.stringify(code)}`, () => assertOnly(ofScript(onRequest(code)), expected));
 
@@ -212,7 +212,7 @@ spec:
   });
 
   it("says what an error does outside of guards, and that a script has no hook", () => {
-    assertOnly(ofScript(onRequest("io.read()"), "STATS"), /so the script ends there/);
+    assertOnly(ofScript(onRequest("io.read()"), "STATS"), /so the script stops at this line/);
     for (const inlineCode of ["function envoy_on_requests(h) end", "local function envoy_on_request(h) end"])
       assertOnly(ofScript({ lua: { inlineCode } }), /defines neither/);
   });

@@ -148,7 +148,7 @@ describe("check: filters in the fixed order", () => {
       ["office", "login"],
       /login runs before HTTPFilter office.* its server also gets the requests that HTTPFilter office refuses/,
     ],
-    [["office", "token"], /token runs before HTTPFilter office.* a request that both refuse gets its answer/],
+    [["office", "token"], /token runs before HTTPFilter office.* a request that both refuse gets its response/],
     [["role", "login"], /login runs before HTTPFilter role.* sees x-role as the client sent it$/],
     [["modifier", "admins"], /admins runs before RequestHeaderModifier.* sees x-role as the client sent it$/],
     [["admins", "role"], /so HTTPFilter admins sees x-role as HTTPFilter role leaves it$/],
@@ -188,8 +188,8 @@ describe("check: filters that are to run as written", () => {
     [["login", "whole"], /whole must get the whole body/],
     [["login", "cors"], /preflight requests skip HTTPFilter login/],
     [["rewrite", "office"], /sees the path as the client sent it/],
-    [["redirect", "office"], /can refuse requests that RequestRedirect would answer/],
-    [["store", "token"], /can refuse requests that HTTPFilter store would answer/],
+    [["redirect", "office"], /can refuse requests that RequestRedirect would respond to/],
+    [["store", "token"], /can refuse requests that HTTPFilter store would respond to/],
   ];
   for (const [written, expected] of refused)
     it(`refuses ${written.join(", ")}, and serves the opposite order`, () => {

@@ -56,7 +56,12 @@ describe("check of countries and networks", () => {
     ["a code that no database has", countries, allowing({ countries: ["DE", "UK"] }), /countries\[1\].*write GB/],
     ["a header that Envoy sets", countries, { geoIP: { countryHeader: "X_Forwarded_For" } }, /may not be X_Forwarded/],
     ["one header for both", countries, { geoIP: { countryHeader: "x-a", asnHeader: "X_A" } }, /must differ/],
-    ["a short interval", { countryDatabase: { url, refreshInterval: "5ms" } }, headers, /not a time from 1s to 504h/],
+    [
+      "a short interval",
+      { countryDatabase: { url, refreshInterval: "5ms" } },
+      headers,
+      /not a duration from 1s to 504h/,
+    ],
     ["another scheme", { countryDatabase: { url: "ftp://a.example/b" } }, headers, /countryDatabase.url/],
     [
       "an absent Secret",

@@ -43,7 +43,7 @@ describe("check: rate limits", () => {
 
   it("warns of a limit by identity without a login before it", () => {
     const expected = [
-      "warning spec: no login runs before it for HTTPRoute a/app, so all those requests count together",
+      "warning spec: no authentication filter runs before this filter for HTTPRoute a/app, so all those requests share one counter",
     ];
     assert.deepEqual(findings(byClaim, { backendRefs, filters: [ref("limit")] }), expected);
     assert.deepEqual(findings({ ...byClaim, ...onGateway }, { backendRefs, filters: [ref("login")] }), expected);
@@ -52,7 +52,7 @@ describe("check: rate limits", () => {
   it("warns of a limit behind a login that does not tell what it counts by", () => {
     const rule = { backendRefs, filters: [ref("login"), ref("limit")] };
     const warning = (login: string) => [
-      `warning spec: no ${login} runs before it for HTTPRoute a/app, so all those requests count together`,
+      `warning spec: no ${login} runs before this filter for HTTPRoute a/app, so all those requests share one counter`,
     ];
     const asking = { forwardAuth: { backendRef: backendRefs[0] } };
     assert.deepEqual(findings(byClaim, rule, asking), warning("jwt or oidc"));
@@ -69,7 +69,10 @@ describe("check: rate limits", () => {
   it("advises a prefix for IPv6 until a limit by address has one", () => {
     const found = (limit: object) => findings({ ...limit, ...onGateway }, { backendRefs }).join();
     const global = (keys: object) => found({ globalRateLimit: { requests: 1, keys } });
-    assert.match(found({ localRateLimit: { requests: 1, perClient: {} } }), /perClient: each IPv6 address has a count/);
+    assert.match(
+      found({ localRateLimit: { requests: 1, perClient: {} } }),
+      /perClient: each IPv6 address is counted separately/,
+    );
     assert.match(global({ clientAddress: true }), /^warning spec.globalRateLimit.keys: each IPv6/);
     assert.equal(global({ clientAddress: true, ipv6PrefixLength: 128 }), "");
     assert.equal(

@@ -30,7 +30,7 @@ describe("destinations behind a forward proxy", () => {
     ["https://[fe80::1]", { proxiedHosts: ["*"] }, /is a link-local address/],
     ["https://unknown.metadata.goog.", { proxiedHosts: ["*"] }, /metadata service/],
     ["https://unknown.localdomain", {}, /the forward proxy itself/],
-    ["https://10.0.0.1", blocking, /the administrator refuses/],
+    ["https://10.0.0.1", blocking, /the administrator has blocked/],
     ["https://known.example", blocking, /^proxy gets 192/],
     ["https://unknown.example", blocking, /add unknown.example to spec.modules.fetch.proxiedHosts/],
     ["https://unknown.example", { ...blocking, proxiedHosts: [".example"] }, /^proxy gets the host/],

@@ -153,7 +153,7 @@ describe("review()", () => {
       {
         reason: "FieldValueInvalid",
         field: `${where}[1].remove`,
-        message: '"a b" is not the name of a header',
+        message: '"a b" is not a valid header name',
       },
     ];
     assert.deepEqual(answer, {

@@ -138,7 +138,7 @@ describe("createReconciler(): replicas", () => {
     assert.deepEqual(codes(), ["error", "lua"]);
     assert.match(
       leader.statusOf(`TrafficExtension ${rootNamespace}/guard`),
-      /Envoy rejected it at Gateway team-a\/gw, so there requests are answered 500: this image has no Lua/,
+      /Envoy rejected it at Gateway team-a\/gw, so there requests get 500: this image has no Lua/,
     );
     await toBoth(guard, 2);
     assert.deepEqual([codes(), [...follower.reconciler.quarantined.keys()]], [["lua", "lua"], []]);

@@ -161,7 +161,7 @@ describe("The statuses of a running reconciler", () => {
       assert.deepEqual(deployment(), { replicas: 3 });
       await apply(meshConfig("shop/own", "{proxy: {replicas: 3, autoscaling: {maxReplicas: 5}}}"));
       assert.equal(deployment()?.autoscaling?.maxReplicas, 5);
-      assert.match(conditionsOf("MeshConfig shop/own"), /spec.proxy.replicas: has no effect beside autoscaling/);
+      assert.match(conditionsOf("MeshConfig shop/own"), /spec.proxy.replicas: has no effect together with autoscaling/);
     });
 
     it("name the count of Envoys beside a DaemonSet, and its own count replaces the DaemonSet of its class", async () => {
@@ -171,7 +171,10 @@ describe("The statuses of a running reconciler", () => {
         withOwn,
       );
       assert.deepEqual(reconciler.ir.proxies.get("shop/gw")?.deployment, { kind: "Deployment", replicas: 3 });
-      assert.match(conditionsOf(`MeshConfig ${rootNamespace}/class`), /replicas: has no effect beside kind DaemonSet/);
+      assert.match(
+        conditionsOf(`MeshConfig ${rootNamespace}/class`),
+        /replicas: has no effect together with kind DaemonSet/,
+      );
     });
 
     for (const [ofClass, own] of [

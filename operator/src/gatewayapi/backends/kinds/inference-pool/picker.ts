@@ -31,11 +31,14 @@ export function translatePicker(pool: InferencePool, { store, resolveOwn }: Kind
     message: problem.message,
   });
   const ref = pickerRefOf(pool);
-  if (ref === undefined) return invalid({ message: 'only a Service of the group "" is supported as a picker' });
+  if (ref === undefined)
+    return invalid({ message: 'only a Service of the group "" is supported as an endpoint picker' });
   const key = objectKey(namespace, ref.name);
   const service = store.objects.Service.get(key)?.spec;
   if (service?.type === "ExternalName")
-    return invalid({ message: `Service ${key} is of type ExternalName, which a picker must not be` });
+    return invalid({
+      message: `Service ${key} is of type ExternalName, which is not supported for an endpoint picker`,
+    });
   const target = resolveOwn({ group: storedKinds[kind].group, kind, namespace }, ref, "picker", "grpc");
   if (target.kind === "unresolved") return invalid(target);
   const { cluster } = target;

@@ -42,7 +42,7 @@ function translatePool(key: string, pool: InferencePool, context: KindContext): 
 const noPicker: Problem = {
   reason: InferencePoolReasonEndpointPickerRefMissing,
   field: "spec.endpointPickerRef",
-  message: "a pool needs a picker; use a Service for pods that need none",
+  message: "an InferencePool needs an endpoint picker; if the pods need none, use a Service",
 };
 
 function bypassOf(key: string, pool: InferencePool, { bypasses }: KindContext): Problem | undefined {
