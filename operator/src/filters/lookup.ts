@@ -62,14 +62,14 @@ export const traitsOfName = (name: string): Traits => byName.get(name)?.traits ?
 export const traitsOf = ({ filter, config }: RequestFilter): Traits =>
   byName.get(filter)?.traitsFor?.(config) ?? traitsOfName(filter);
 
-/** Whether a filter may hold back a request or a response. */
+/** Whether a filter may pause a request or a response. */
 export const mayWait = (filter: RequestFilter): boolean => traitsOf(filter).isInstant !== true || asksForKeys(filter);
 
 /** The name of a filter in messages: the field of its typed form, or else the last part of its full name. */
 export const shortNameOf = (name: string): string =>
   byName.get(name)?.form?.field ?? name.slice(name.lastIndexOf(".") + 1);
 
-/** Whether the filter with this `shortNameOf` makes its rule answer in place of a backend. */
+/** Whether the filter with this `shortNameOf` makes its rule respond in place of a backend. */
 export const answersForRule = (shortName: string): boolean =>
   answeringFilters.some(({ name }) => shortNameOf(name) === shortName);
 
@@ -84,7 +84,7 @@ export const refusesWith = (shortName: string, details: string): boolean =>
 export const isReadable = (filter: RequestFilter): boolean =>
   !isEnvoyFilter(filter) || filter.config.typeUrl.endsWith(knownFilters.get(filter.filter)?.perRoute.typeName ?? "");
 
-/** Caches which headers each configuration uses. Translation asks for each route, and the answer takes decoding. */
+/** Caches which headers each configuration uses. Translation asks for each route, and each answer requires decoding. */
 const headerUses = new WeakMap<ExtensionConfig, HeaderUse | undefined>();
 
 export function headersOf(filter: RequestFilter): HeaderUse | undefined {
@@ -103,7 +103,7 @@ export function identityHeadersOf(filter: RequestFilter): readonly string[] {
 
 const readEntries = new WeakMap<Uint8Array, readonly MetadataEntry[]>();
 
-/** The metadata and filter state by which a guard decides, apart from claims. */
+/** The metadata and filter state that a guard checks, apart from claims. */
 export function metadataReadBy(filter: RequestFilter): readonly MetadataEntry[] {
   const schema = knownFilters.get(filter.filter)?.perRoute;
   if (!schema || !isEnvoyFilter(filter) || !isReadable(filter) || !traitsOf(filter).isGuard) return [];
@@ -157,7 +157,10 @@ export const cookiePrefixOf = (filter: RequestFilter): string | undefined =>
 
 export const urlOf = ({ filter, config }: RequestFilter): ServerUrl | undefined => byName.get(filter)?.urlOf?.(config);
 
-/** The latest builds of a configuration. All uses of an HTTPFilter share it, and seldom differ in anything else. */
+/**
+ * Caches the latest builds of a configuration. All uses of an HTTPFilter share its configuration, and seldom differ in
+ * anything else.
+ */
 const buildsOf = remembering((_config: object): { readonly use: RequestFilter; readonly built: Built }[] => []);
 const maxKeptBuilds = 16;
 
@@ -225,7 +228,7 @@ export const opaqueWarningsOf = (filter: RequestFilter): readonly OpaqueWarning[
   (isReadable(filter) ? byName.get(filter.filter)?.opaqueWarningsOf?.(filter.config) : undefined) ?? [];
 
 /**
- * The name in Envoy of a filter's final script. It has a slash, so that no virtual host takes it for an entry of the
+ * The name in Envoy of a filter's final script. It has a slash, so that no virtual host mistakes it for an entry of the
  * chain.
  */
 export const finalScriptName = (filter: string): string => `gatewright.${filter}/script`;

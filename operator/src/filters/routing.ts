@@ -8,13 +8,16 @@ export const keepsPath = (filter: RequestFilter): boolean =>
   (traitsOf(filter).isInstant ?? traitsOf(filter).keepsPath) === true;
 
 /**
- * Whether upgrades need other filters than ordinary requests. Envoy treats all that a client sends after an upgrade as
- * the body of its request, and a client sends nothing before the 101.
+ * Whether upgrades need different filters from ordinary requests. Envoy treats all that a client sends after an upgrade
+ * as the body of its request, and a client sends nothing before the 101.
  */
 export const treatsUpgradesApart = (filter: RequestFilter): boolean =>
   (traitsOf(filter).limitsBody ?? traitsOf(filter).readsBody) === true;
 
-/** The global limits of a listener that run before its login. They must count requests without a backend too. */
+/**
+ * The global limits of a listener that run before its authentication filter. They must count requests without a backend
+ * too.
+ */
 export function limitsBeforeLogin(filters: readonly RequestFilter[]): readonly RequestFilter[] {
   const login = filters.findLastIndex((filter) => traitsOf(filter).authenticates);
   return filters

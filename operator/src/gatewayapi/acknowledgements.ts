@@ -1,10 +1,11 @@
-// An annotation takes a warning out of what we say of its own object: docs/reference/commands/check.md#acknowledge-a-warning
+// An annotation suppresses a warning about the object that carries it:
+// docs/reference/commands/check.md#acknowledge-a-warning
 import { acknowledgeAnnotation, acknowledgedBy } from "@gatewright/crd-types/internal";
 import { checkRules, isWarningRule, type RuleId } from "../core/ir/index.ts";
 import { listed } from "./messages.ts";
 import { type Problem, warningOf } from "./problem.ts";
 
-/** The rules of the warnings whose reason is no rule of statuses. */
+/** The rule names for warnings whose reason is not itself a warning rule. */
 const rulesOfReasons: Readonly<Record<string, RuleId>> = {
   ClaimsUnknown: "ClaimsUnknown",
   OverlappingHostnames: "overlap",
@@ -22,10 +23,10 @@ const knownNames: ReadonlySet<string> = new Set([
   // The warnings that only apps have.
   ...`already-written bypassed-guard generated-name guard-order missing-weight no-https no-namespace several-ports
   shared-route unused-prefix`.split(/\s+/),
-  // A rule that a release has had moves here when it goes, since stored objects name it.
+  // When a released rule is removed, its name moves here, since stored objects may still acknowledge it.
 ]);
 
-/** Warns of the names in an object's annotation that acknowledge nothing. */
+/** Warns about the names in an object's annotation that acknowledge nothing. */
 export function unknownAcknowledgements(object: unknown): readonly Problem[] {
   const names = acknowledgedBy(object);
   const unknown = names.filter((name) => !knownNames.has(name));

@@ -37,7 +37,7 @@ export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
   const { GatewayClass, MeshConfig } = store.objects;
   const served = classesInUse && graph.index("servedClasses", store.objects.Gateway, classesThatServed);
 
-  /** Tools that render a chart cannot tell an installation from an upgrade, so the operator does. */
+  /** Tools that render a chart cannot tell an installation from an upgrade, so the operator decides that. */
   function isNew(name: string, { metadata, spec, status }: GatewayClass): boolean {
     if (!served || (spec.parametersRef && metadata.annotations?.[defaultsAnnotation] !== undefined)) return false;
     const kept = recall(inputs, "GatewayClass", name);
@@ -71,7 +71,7 @@ export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
   });
 }
 
-/** The class of a Gateway, if its status shows that an operator has served it, and not only refused it. */
+/** The class of a Gateway, if its status shows that an operator has served it, and has not merely rejected it. */
 export function classesThatServed({ spec, status }: Gateway): readonly string[] {
   const isRefused = status?.conditions?.some((each) => each.type === "Accepted" && each.status === "False");
   return status?.listeners && (!isRefused || status.addresses?.length) ? [spec.gatewayClassName] : [];
@@ -134,7 +134,10 @@ function versionCondition({ unavailable }: Inputs): DesiredCondition {
 
 type Last = { readonly config: MeshConfig; readonly defaults?: DefaultsName };
 
-/** The last valid MeshConfig or name stands in for an invalid one, so the other of the two can still be edited. */
+/**
+ * If the MeshConfig or the name of the defaults is invalid, its last valid value is used, so edits of the other one
+ * still apply.
+ */
 function viewOf(parameters: Parameters, named: string, last: () => Last | undefined, inputs: Inputs): ClassView {
   const { quarantine, settings } = inputs;
   const { mesh } = parameters.kind === "mesh" ? parameters : {};

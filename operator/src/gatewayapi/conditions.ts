@@ -43,7 +43,7 @@ export function saying<C extends Pick<DesiredCondition, "message" | "wording">>(
   return { ...condition, message: messageIn(wording), ...(hasWarnings && { wording }) };
 }
 
-/** Ends the message of a condition with a signature, whatever else is added or left out. */
+/** Ends the message of a condition with a signature, regardless of what else is added or omitted. */
 export function signed(condition: DesiredCondition, signature: string): DesiredCondition {
   const wording = { parts: condition.wording?.parts ?? [condition.message], signature };
   return { ...condition, message: messageIn(wording), wording };
@@ -77,7 +77,7 @@ export const reasonsOf = (conditions: readonly DesiredCondition[]): string =>
     .map(({ message }) => message)
     .join("; ");
 
-/** Converts conditions to their form in a status. `withAcknowledgements` removes the wording at the end. */
+/** Converts conditions to their form in a status. `withAcknowledgements` later removes the field `wording`. */
 export const observedAt = (generation: number, conditions: readonly DesiredCondition[]): readonly DesiredCondition[] =>
   conditions.map(({ type, status, reason, message, wording }) => ({
     type,
@@ -88,7 +88,7 @@ export const observedAt = (generation: number, conditions: readonly DesiredCondi
     ...(wording && { wording }),
   }));
 
-/** Gives rules the unresolved reference that `find` returns, unless they have one already. */
+/** Adds the unresolved reference that `find` returns to a route's rules, unless they already have one. */
 export function withUnresolved(
   rules: RulesView,
   find: () => Pick<Problem, "reason" | "message"> | undefined,

@@ -6,7 +6,7 @@ export type Enrolment = CapturedPort & {
   readonly portName: string;
   /** Set for a ServiceImport. This cluster only calls it, and the clusters that export it have the receivers. */
   readonly isImported?: true;
-  /** The key of the ServicePolicy that enrols the port. */
+  /** The key of the ServicePolicy that enables mTLS for the port. */
   readonly policy: string;
   readonly createdAt: string;
   readonly carries: Carried;
@@ -15,7 +15,7 @@ export type Enrolment = CapturedPort & {
   readonly labels: Readonly<Record<string, string>>;
   readonly callers: readonly CallerMatch[];
   readonly refusesPlaintext: boolean;
-  /** Set if the port is closed to everybody, and says why. */
+  /** Set if the port refuses all clients, and says why. */
   readonly problem?: Problem;
 };
 

@@ -1,4 +1,4 @@
-// What statuses say about the Envoys that are to apply an object.
+// What statuses say about the Envoys that should apply an object.
 import { configurationTraits, gatewayOf, nodesConfiguration } from "../core/ir/index.ts";
 import { isFalse, isTrue, repeats } from "./conditions.ts";
 import type { Inputs } from "./inputs.ts";
@@ -15,7 +15,8 @@ export function programmedOnNodes({
 }: Pick<Inputs, "meshNodes"> & Partial<Pick<Inputs, "proxyStates">>): DesiredCondition | undefined {
   const nodes = meshNodes?.get(nodesConfiguration);
   if (nodes === undefined) return undefined;
-  // Other faults of single nodes are left to the XMesh, since each would rewrite the status of every route of the mesh.
+  // Other faults of single nodes are reported only on the XMesh, since each fault would otherwise rewrite the status of
+  // every route of the mesh.
   const behind = proxyStates?.get(gatewayOf(nodesConfiguration))?.behind;
   const tooOld = behind?.reason === "EnvoyTooOld" ? `; ${behind.message}` : "";
   if (nodes.kind === "none")

@@ -28,11 +28,11 @@ export type Inputs = {
   readonly placements: Table<Placement, GatewayKey>;
   /** Whether the Envoys of each Gateway serve it. */
   readonly proxyStates: Table<ProxyState, GatewayKey>;
-  /** Listeners that Envoy refused, by `listenerKey` or `preferredListenersKey`. */
+  /** Listeners that Envoy rejected, by `listenerKey` or `preferredListenersKey`. */
   readonly refusedListeners: Table<Rejection>;
   /** Envoy's errors for rejected clusters, by name. */
   readonly refusedClusters?: Table<string>;
-  /** Objects whose configuration Envoy refused, by `quarantineKey`. They are left out until they change. */
+  /** Objects whose configuration Envoy rejected, by `quarantineKey`. They are left out until they change. */
   readonly quarantine: Table<Rejection>;
   /** Validates an HTTPFilter's configuration. `xds` provides it, because it has Envoy's rules. */
   readonly checkExtension: ExtensionCheck;
@@ -56,11 +56,11 @@ export type Inputs = {
   readonly enrolmentSteps?: Table<EnrolledPort>;
   /** What each node of the mesh says about mTLS, by its name. Only statuses read it. */
   readonly nodeReports?: Table<NodeReport>;
-  /** The last usable inputs, by `memoryKey`. Without it, nothing stands in for an unusable one. */
+  /** The last known good inputs, by `memoryKey`. Without this table, an unusable input has no fallback. */
   readonly memory?: Pick<Table<Kept>, "get">;
   /**
-   * The classes that serve Gateways, by name. With this table, these outlast their deletion, and each class outlasts the
-   * loss of its `parametersRef` and of the name of its defaults.
+   * The classes that serve Gateways, by name. With this table, such a class stays in effect after its deletion, and
+   * every class keeps its settings if it loses its `parametersRef` or the name of its defaults.
    */
   readonly classesInUse?: Table<unknown>;
   /** The extensions that each listener ran after the last round, by the listener's key. */
@@ -73,8 +73,8 @@ export type Inputs = {
    */
   readonly modules?: Table<ReadonlyMap<string, ModuleState>>;
   /**
-   * The keys of identity providers, by `providerStateKey`. Without this table, nothing is fetched and stand-ins take
-   * their place.
+   * The keys of identity providers, by `providerStateKey`. Without this table, nothing is fetched and placeholders are
+   * used.
    */
   readonly providers?: Table<ProviderState>;
   /** The state of each class's GeoIP databases, by `databaseKey`. Undefined if nothing is fetched. */
@@ -85,9 +85,12 @@ export type Inputs = {
   readonly sessionKeys?: Table<Sensitive>;
   /** The scripts that Envoys have stopped at a limit, by `scriptNameOf`. Only statuses read them. */
   readonly stoppedScripts?: Table<readonly ScriptStop[]>;
-  /** The proxies whose Envoys have lately started a crashed wasm plugin again, by its key. Only statuses read them. */
+  /**
+   * The proxies whose Envoys have recently restarted a crashed wasm plugin, by the plugin's key. Only statuses read
+   * them.
+   */
   readonly crashedPlugins?: Table<readonly string[]>;
-  /** Keys of TrafficExtensions whose download has outlasted the time for which we hold back other changes. */
+  /** Keys of TrafficExtensions whose download has exceeded the time for which we hold back other changes. */
   readonly slowModules?: Table<true>;
   /** Keys of TrafficExtensions whose last change a connected Envoy has yet to apply. */
   readonly unappliedExtensions?: Table<true>;
@@ -97,7 +100,7 @@ export type Inputs = {
 
 export type UnservedRule = { readonly gateway: string; readonly field: string; readonly message: string };
 
-/** The memory in its released form. */
+/** The last known good inputs, in the form that earlier releases export. */
 export type InEffect = {
   /** The MeshConfig in effect for each class, by class name. */
   readonly classes: Table<{ readonly mesh?: MeshConfig }>;
@@ -158,7 +161,7 @@ export type Settings = {
   readonly socketFolder?: string;
   /** The operator's forward proxy and CAs. Envoys use them too, for the servers that filters name by URL. */
   readonly outbound?: Outbound;
-  /** The key from which logins derive the keys of their sessions. Without it, they use their client secrets. */
+  /** The key from which OIDC filters derive their session keys. Without it, they use their client secrets. */
   readonly sessionKey?: Sensitive;
 };
 
@@ -207,7 +210,7 @@ export type EnvoyFaults = {
 
 export type ProxyState =
   | ({ readonly kind: "ready" } & EnvoyFaults)
-  /** The proxy is not ready yet, and `message` says what it waits for. Envoys may run all the same. */
+  /** The proxy is not ready yet, and `message` says what it waits for. Envoys may run nevertheless. */
   | ({ readonly kind: "pending"; readonly message: string; readonly hasReadyEnvoy?: true } & EnvoyFaults);
 
 export type MeshNodes =
@@ -229,7 +232,7 @@ export type Rejection = {
   readonly content: string;
 };
 
-/** The mark of an object's content that a `Rejection` carries. */
+/** Identifies the version of an object, as `Rejection.content` does. */
 export const contentOf = ({ metadata }: { readonly metadata: { readonly generation?: number } }): string =>
   String(metadata.generation ?? "");
 

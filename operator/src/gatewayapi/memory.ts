@@ -1,4 +1,5 @@
-// What stays in effect when the cluster loses it: docs/adr/0116-a-class-keeps-its-settings.md
+// The last known good inputs, which stay in effect when the cluster loses an object or it becomes invalid:
+// docs/adr/0116-a-class-keeps-its-settings.md
 import type { MeshConfig, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import type { DefaultsName } from "@gatewright/crd-types/internal";
@@ -11,7 +12,7 @@ export type UsableCertificate = {
   readonly kind: "usable";
   readonly certificate: TlsCertificate;
   readonly notBeforeMs: number;
-  /** When the certificate expires, or the intermediate CA `endingIssuer` in its chain, if that ends sooner. */
+  /** When the certificate expires, or the intermediate CA `endingIssuer` in its chain, if that expires sooner. */
   readonly notAfterMs: number;
   readonly endingIssuer?: string;
   /** The `uid` of the Secret. */
@@ -29,7 +30,7 @@ type KeptSettings = {
 } & (
   | {
       readonly kind: "GatewayClass" | "XMesh";
-      /** Without the named defaults. */
+      /** The settings, without the named defaults. */
       readonly config: MeshConfig;
       readonly defaults?: DefaultsName;
       readonly isNew?: true;
@@ -39,18 +40,21 @@ type KeptSettings = {
       readonly kind: "Gateway";
       readonly uid: string;
       readonly className: string;
-      /** With what it has inherited. Unknown if only a release that did not save it has served the Gateway. */
+      /**
+       * The settings, including those inherited from the class. Undefined if the Gateway was only served by a release
+       * that did not save them.
+       */
       readonly config?: MeshConfig;
-      /** What the Gateway's MeshConfig has stated, if that is less. */
+      /** The settings that the Gateway's MeshConfig itself had, if they differ from `config`. */
       readonly stated?: MeshConfigSpec;
     }
 );
 
-/** An entry of the memory: the last usable input of the object with this `key`. */
+/** An entry of the memory: the last known good input of the object with this `key`. */
 export type Kept = { readonly key: string } & (
   | KeptSettings
   | { readonly kind: "Secret"; readonly certificate: UsableCertificate }
-  /** A `Guard` has vanished with its CRD, and a `Spec` has fields that a CRD prunes. Their keys begin with a kind. */
+  /** A `Guard` was deleted with its CRD, and a `Spec` has fields that a CRD prunes. Their keys begin with a kind. */
   | { readonly kind: "Guard" | "Spec"; readonly change: Change }
 );
 
@@ -70,7 +74,7 @@ export function recall<K extends Kept["kind"]>(
   return isWanted(found) ? found : undefined;
 }
 
-/** A Gateway that was created again gets nothing from its predecessor. */
+/** A recreated Gateway inherits nothing from its predecessor. */
 export function recallGateway(inputs: Remembering, gateway: Gateway) {
   const kept = recall(inputs, "Gateway", keyOf(gateway));
   return kept?.uid === (gateway.metadata.uid ?? "") ? kept : undefined;
@@ -93,7 +97,7 @@ export function keptConfig({ metadata = {}, spec = {} }: Partial<MeshConfig> = {
 
 /**
  * Whether `one` is known to hold a later version of the same input. Replicas can remember different versions, because
- * one that lists a kind again, or has just started, never sees those in between.
+ * one that lists a kind again, or has just started, never sees the intermediate versions.
  */
 export function supersedes(one: Kept, other: Kept): boolean {
   if ("change" in one || "change" in other) return false;
@@ -101,11 +105,12 @@ export function supersedes(one: Kept, other: Kept): boolean {
   return other.kind === "Secret" && wasWrittenLater(one.certificate, other.certificate);
 }
 
-/** The dates of certificates do not count, since an owner may withdraw one by putting an older one back. */
+/** Certificate dates are ignored, since an owner may withdraw a certificate by restoring an older one. */
 function wasWrittenLater(one: UsableCertificate, other: UsableCertificate): boolean {
   if (one.uid !== other.uid || !one.revision || !other.revision) return false;
   if (one.revision !== other.revision) return one.revision > other.revision;
-  // After a restore of etcd, a revision can stand for two certificates. All replicas then choose the same.
+  // After a restore of etcd, a revision can belong to two different certificates. All replicas must then choose the
+  // same one.
   return one.certificate.certificateChain > other.certificate.certificateChain;
 }
 
@@ -120,7 +125,10 @@ function hasLaterSettings(one: KeptSettings, other: KeptSettings): boolean {
 const referencesOf = (kept: KeptSettings): string =>
   `${kept.config?.metadata.name} ${kept.kind === "Gateway" ? kept.className : kept.defaults}`;
 
-/** Notes when the owner moved to these settings. Its other edits keep the revision, so they cause no write of the copy. */
+/**
+ * Records when the owner switched to these settings. Its other edits keep the revision, so they cause no write of the
+ * saved copy.
+ */
 export function withRevision(next: KeptSettings, inputs: Remembering & { readonly store: Store }): KeptSettings {
   const before = recall(inputs, next.kind, next.key);
   const owner = inputs.store.objects[next.kind].get(next.key);
@@ -128,7 +136,7 @@ export function withRevision(next: KeptSettings, inputs: Remembering & { readonl
   return { ...next, ...parseRevision(hasMoved ? owner?.metadata.resourceVersion : before?.revision) };
 }
 
-/** A resourceVersion as a field of an entry. One that is no number cannot be compared, and is left out. */
+/** A resourceVersion as a field of an entry. A non-numeric one cannot be compared, and is left out. */
 export const parseRevision = (version: unknown): { readonly revision?: number } =>
   Number(version) > 0 ? { revision: Number(version) } : {};
 

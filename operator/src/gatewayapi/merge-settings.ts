@@ -13,13 +13,13 @@ export type Layers = {
 };
 
 export type MergedSettings = {
-  /** The settings of the class. For a Gateway, only those that it touches, each of which replaces the class's. */
+  /** The settings of the class. For a Gateway, only those that it sets, each of which replaces the class's. */
   readonly spec: MeshConfigSpec;
-  /** Why the layers cannot hold together, although each is valid by itself. */
+  /** Why the layers cannot be combined, although each is valid by itself. */
   readonly contradiction?: string;
 };
 
-/** Merges the layers, of which a later one wins. The CRD's rules judge the result. */
+/** Merges the layers, with later ones taking precedence. The CRD's rules validate the result. */
 export function mergeSettings({ defaults = "none", ofClass = {}, ofGateway }: Layers): MergedSettings {
   const named = yielding(namedDefaults[defaults], mergePatch(ofClass, ofGateway ?? {}));
   const base: MeshConfigSpec = fieldsOf(mergePatch(named, ofClass));
@@ -29,14 +29,16 @@ export function mergeSettings({ defaults = "none", ofClass = {}, ofGateway }: La
     : { spec: ofGateway };
 }
 
-/** An object can be older than a rule, so a rule counts only if no layer breaks it by itself. */
+/**
+ * An object can be older than a rule, so a violation is reported only if no single layer already violates that rule.
+ */
 function judged(spec: MeshConfigSpec, layers: readonly MeshConfigSpec[]): MergedSettings {
   if (layers.some((layer) => deepEqual(layer, spec))) return { spec };
   const contradiction = brokenRules(spec).find((rule) => !layers.flatMap(brokenRules).includes(rule));
   return { spec, ...(contradiction !== undefined && { contradiction }) };
 }
 
-/** An operator starts without the CEL library. */
+/** Loaded on first use, so that the operator starts without the CEL library. */
 const crdRules = loadOnUse<typeof CrdRules>("crd-rules", import.meta.url);
 
 const brokenRules = (spec: MeshConfigSpec): readonly string[] => [
@@ -52,11 +54,11 @@ const brokenRules = (spec: MeshConfigSpec): readonly string[] => [
 const amountIn = (spec: unknown, side: "requests" | "limits", name: string) =>
   parseQuantity(String(fieldAt(spec, "proxy", "resources", side, name))) ?? 0;
 
-/** A limit of 0 is none. */
+/** A limit of 0 means no limit. */
 const exceeds = (requesting: unknown, limiting: unknown, name: string): boolean =>
   amountIn(requesting, "requests", name) > (amountIn(limiting, "limits", name) || Number.POSITIVE_INFINITY);
 
-/** A set without the request or limit of memory that a stated one contradicts. */
+/** The named defaults without their memory request or limit, if that contradicts an explicit setting. */
 function yielding(named: MeshConfigSpec, stated: unknown): MeshConfigSpec {
   const without = (side: string) => fieldsOf(mergePatch(named, { proxy: { resources: { [side]: { memory: null } } } }));
   if (exceeds(stated, named, "memory")) return without("limits");
@@ -76,7 +78,7 @@ export function completed(own: MeshConfigSpec, ofClass: MeshConfigSpec): MeshCon
   );
 }
 
-/** The part of a class's settings that goes together with those of the Gateway. */
+/** The part of a class's settings that is compatible with the Gateway's, and so can be inherited. */
 function heritage({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: MeshConfigSpec): unknown {
   const { accessLog, tracing } = ofClass.telemetry ?? {};
   return {
@@ -93,7 +95,10 @@ function heritage({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: MeshCo
   };
 }
 
-/** Other proxies than the class's may pass on its header from any client, so the Gateway must name that itself. */
+/**
+ * If the Gateway trusts different proxies than its class, they may forward the class's header from any client. So
+ * the Gateway inherits the class's settings only if it names the same header itself.
+ */
 const trustHeritage = (own: TrustedProxies = {}, ofClass: TrustedProxies = {}) =>
   own.header !== undefined && own.header.toLowerCase() === ofClass.header?.toLowerCase() ? ofClass : {};
 

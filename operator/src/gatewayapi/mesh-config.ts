@@ -33,8 +33,8 @@ export const classFieldsOf = ({ spec = {} }: MeshConfig): readonly string[] => [
 ];
 
 /**
- * The fields of `proxy` that only a class may set. They give Envoy's pod rights, which any author of a Gateway could
- * otherwise obtain by letting the operator create that pod.
+ * The fields of `proxy` that only a class may set. They give privileges to Envoy's pod, which any author of a Gateway
+ * could otherwise obtain by letting the operator create that pod.
  */
 export const classFieldsOfProxy = [
   "serviceAccount",
@@ -151,7 +151,7 @@ export function effectivePart(mesh: MeshConfig, quarantine: Table<Rejection>): M
   return { ...mesh, spec: { ...spec, telemetry: { ...spec.telemetry, accessLog } } };
 }
 
-/** The part of a MeshConfig that is not in effect, although the rest is; undefined if all of it is. */
+/** The part of a MeshConfig that is not in effect, while the rest is; undefined if all of it is. */
 export const neglectedPart = (mesh: MeshConfig, quarantine: Table<Rejection>): Problem | undefined =>
   joinProblems([neglectedLog(mesh, quarantine) ?? [], strangeFilters(mesh), wrongValues(mesh)].flat());
 

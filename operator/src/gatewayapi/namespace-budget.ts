@@ -1,4 +1,5 @@
-// Reads what a class lets each namespace cost. A slip such as `128m` must neither close all routes nor lift a budget.
+// Reads the budget that a class gives each namespace. A typo such as `128m` must neither reject all routes nor remove
+// the limit.
 import { type MeshConfigSpec, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
 import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
 import type { Proxy } from "../core/ir/index.ts";
@@ -22,7 +23,7 @@ export function budgetOf(spec: MeshConfigSpec | undefined, size: Size): number |
   return isValid(stated) ? bytesOfSize(stated) : initialBudget(size);
 }
 
-/** What a class lets each namespace have in flight. */
+/** The class's limits on each namespace's requests in flight. */
 export function inFlightBudgetOf(spec: MeshConfigSpec | undefined): Pick<Proxy, "namespaceBudget"> {
   const [requests, bufferedBytes] = [spec?.namespaceBudget?.requests, budgetOf(spec, "bufferedBytes")];
   const namespaceBudget = { ...(requests && { requests }), ...(bufferedBytes && { bufferedBytes }) };

@@ -15,7 +15,7 @@ import {
 } from "../core/lib/index.ts";
 import { describeProblem, type Problem } from "./problem.ts";
 
-/** In an outline, a symbol stands for a field that no patch may set or remove. Its description says why. */
+/** In an outline, a symbol marks a field that no patch may set or remove. Its description says why. */
 const ours = Symbol("the operator relies on it");
 const use = (field: string) => Symbol(`use ${field}`);
 const allOurs = (...names: readonly string[]): Fields => Object.fromEntries(names.map((name) => [name, ours]));
@@ -65,7 +65,7 @@ const workload = {
   },
 };
 
-/** Any port that the patch names may be that of a listener, and so may a further one. */
+/** Any port that the patch names may be a listener's port, and so may a port that it does not name. */
 function service(patch: object) {
   const named = listOf(fieldAt(patch, "spec", "ports")).map(fieldsOf);
   const address = use("spec.addresses of the Gateway");
@@ -120,7 +120,7 @@ function breaches(outline: unknown, patched: unknown, path: readonly string[]): 
 
 const invalid = (field: string, message: string): Problem => ({ reason: MeshConfigReasonInvalid, field, message });
 
-/** Finds directives that we do not know, and items that cannot be merged for want of their key. */
+/** Finds directives that we do not know, and items that cannot be merged because they lack their key. */
 function malformed(value: unknown, field: string, isStrategic: boolean): readonly Problem[] {
   return Object.entries(fieldsOf(value)).flatMap(([name, each]) => {
     const at = `${field}.${name}`;
@@ -164,7 +164,7 @@ export function patchRefusal(patches: readonly ProxyPatch[] | undefined, kind: s
 
 const harmlessFields = /^(name|resources|imagePullPolicy|(liveness|readiness|startup)Probe)$/;
 
-/** Whether a patch may give Envoy's pod rights. Metadata, probes and resources do not. */
+/** Whether a patch may give privileges to Envoy's pod. Metadata, probes and resources do not. */
 export function givesRights({ kind, value }: ProxyPatch): boolean {
   const { containers, initContainers, ...others } = fieldsOf(fieldAt(value, "spec", "template", "spec"));
   const fields = [containers, initContainers].flatMap(listOf).flatMap((each) => Object.keys(fieldsOf(each)));

@@ -6,8 +6,8 @@ const otherKinds = ["GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
 export type RouteKindName = "HTTPRoute" | (typeof otherKinds)[number];
 
 /**
- * The `uid` of a Gateway or HTTPFilter that a command makes up because its files lack the real one. That one may have
- * guards, so its stand-in closes no rule. No object in a cluster can have this `uid`.
+ * The `uid` of a placeholder Gateway or HTTPFilter, which a command creates if its files lack the real object. The real
+ * object may have guards, so the placeholder makes no rule fail closed. No object in a cluster can have this `uid`.
  */
 export const standInUid = "stand-in";
 
@@ -48,5 +48,5 @@ export function createRouteObjects(graph: Graph, { objects }: Store): RouteObjec
   };
 }
 
-/** The label by which a route's author declares that strangers may reach its backends. */
+/** The label by which a route's author declares that unauthenticated clients may reach its backends. */
 export const publicLabel = "gatewright.dev/public";

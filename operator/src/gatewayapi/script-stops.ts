@@ -12,7 +12,10 @@ type Scripted = {
 const describeStop = ({ proxy, limit, limits }: ScriptStop): string =>
   `an Envoy of ${proxy} has stopped the script at ${limit === "memory" ? `${limits.memoryBytes / 2 ** 20} MiB of memory` : `${limits.instructions} instructions`}`;
 
-/** The condition of an object whose script Envoy has stopped since its last edit. `effect` is that on the request. */
+/**
+ * The condition of an object whose script Envoy has stopped since its last edit. `effect` describes what happens to the
+ * request.
+ */
 export function stopConditions(
   kind: string,
   { metadata: { namespace = "", name = "" }, spec }: Scripted,

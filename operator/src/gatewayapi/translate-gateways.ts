@@ -162,7 +162,7 @@ export function createGatewaySide(
     mesh,
     (view) => view.filters,
   );
-  // Enrolled ports come before backends, whose clusters they change.
+  // Ports with mTLS come before backends, whose clusters they change.
   const enrolments = createEnrolments(graph, inputs, mesh);
   const filterTargets = createFilterTargets(graph, inputs.store);
   const { readService, ...backends } = createBackendSide(graph, inputs, {

@@ -92,7 +92,7 @@ export type Translation = {
   readonly meshNodes: Table<MeshNode>;
   /** Keyed by name; only ours. */
   readonly xmeshes: Table<XMeshView>;
-  /** Which rules have guards, and which are closed for lack of one. */
+  /** Which rules have guards, and which fail closed for lack of one. */
   readonly guards?: RequiredGuards;
   /** What the routes of each namespace cost, and which do not fit. */
   readonly budgets?: Budgets;

@@ -1,5 +1,5 @@
-// Whatever has a field that we cannot read fails closed, because that field may be the one that protects it.
-// docs/adr/0046.
+// Any part of an object with a field that we cannot read fails closed, because that field may be the one that protects
+// it. docs/adr/0046.
 import { type MaybeUnread, type UnreadField, unreadFieldsOf } from "../core/store/index.ts";
 import { joinProblems, type Problem } from "./problem.ts";
 

@@ -29,7 +29,7 @@ import type { Answer } from "../filters/index.ts";
 import type { Problem, RouteRemark } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
 
-/** A condition before its writer has put `lastTransitionTime` on it. */
+/** A condition before its writer has added `lastTransitionTime`. */
 export type DesiredCondition = Omit<Condition, "lastTransitionTime"> & {
   /** The problem behind the message. Not written to the status. */
   readonly problem?: Problem;
@@ -39,7 +39,7 @@ export type DesiredCondition = Omit<Condition, "lastTransitionTime"> & {
   readonly wording?: Wording;
 };
 
-/** What a message is made of: sentences and lists of warnings, and what must end it. Not written to the status. */
+/** What a message is made of: sentences and lists of warnings, and its required ending. Not written to the status. */
 export type Wording = { readonly parts: readonly (string | readonly Problem[])[]; readonly signature?: string };
 
 /** A GatewayClass of ours, with its resolved parameters. By class name. */
@@ -129,7 +129,7 @@ export type ListenerView = {
   /** Set if the listener verifies clients by a CA that its own options name. */
   readonly hasOwnAuthority?: true;
   /**
-   * Set if the listener's request filters are invalid. It keeps its hosts and answers 500, so that no request bypasses
+   * Set if the listener's request filters are invalid. It keeps its hosts and returns 500, so that no request bypasses
    * them.
    */
   readonly blocked?: true;
@@ -219,13 +219,13 @@ export type GatewaySide = {
   readonly attachments: Table<AttachmentView>;
   /**
    * The hostnames of listeners, by `virtualHostKey`; the values are sets of `parentKey`s. Such a virtual host exists
-   * even without routes, and then answers 404, so a request for a listener's host never falls through to a wider one.
+   * even without routes, and then returns 404, so a request for a listener's host never falls through to a wider one.
    */
   readonly reservedHosts: Table<ReadonlySet<string>>;
   /**
    * The hosts that other HTTPS listeners of a port own, keyed by `virtualHostKey` in the route table of a listener that
-   * does not own them. Only the keys matter. A request for such a host came over the wrong connection, so it is
-   * answered 421, and the client opens another. https://gateway-api.sigs.k8s.io/geps/gep-3567/
+   * does not own them. Only the keys matter. A request for such a host came over the wrong connection, so it gets 421,
+   * and the client opens another. https://gateway-api.sigs.k8s.io/geps/gep-3567/
    */
   readonly misdirectedHosts: Table<ReadonlySet<string>>;
 };
@@ -246,7 +246,7 @@ export type RulesView = {
   readonly remarks?: readonly RouteRemark[];
   /** The HTTPFilters that target the route, or rules that it has. Never empty. */
   readonly targetedBy?: readonly TargetingFilter[];
-  /** Set if a guard names a rule that the route lacks. */
+  /** Set if a guard's `sectionName` matches no rule of the route. */
   readonly missesGuard?: true;
   /** The backends of a TCPRoute or TLSRoute. */
   readonly tcp?: TcpProxy;
@@ -259,8 +259,8 @@ export type RulesView = {
 };
 
 /**
- * What an HTTPFilter can do to TCP, TLS and UDP. A `list` decides by the client's address. Any other `guard` cannot be
- * enforced there. Filters that refuse nothing have the role `none`.
+ * What an HTTPFilter can do to TCP, TLS and UDP. A `list` allows or denies by the client's address. Any other `guard`
+ * cannot be enforced there. Filters that refuse nothing have the role `none`.
  */
 export type ConnectionRole = "list" | "guard" | "none";
 
@@ -274,7 +274,7 @@ export type TargetingFilter = {
   readonly rule?: string;
   /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
-  /** What runs in its place if it is unusable, and no guard. */
+  /** The fallback that runs if the filter is unusable and is not a guard. */
   readonly standIn?: RouteExtension;
 };
 
@@ -290,7 +290,10 @@ export type RuleView = {
   readonly name?: HTTPRouteRule["name"];
   /** One route for each match of the rule, with what is needed to put the routes of several objects in order. */
   readonly routes: readonly RankedRoute[];
-  /** The routes that close the invalid matches of a rule without guards, on hosts whose guard excepts other routes. */
+  /**
+   * The routes that refuse the requests of an unguarded rule's invalid matches. They are used on hosts whose guard
+   * exempts other routes.
+   */
   readonly reserves?: readonly RankedRoute[];
   /** The filters that a Gateway's class must allow. */
   readonly needs?: readonly RuleNeed[];
@@ -330,10 +333,10 @@ export type RuleNeed = FilterNeed & {
   readonly at: string;
   /**
    * What fails if the filter is not allowed: the requests to the backends that have it, or only the filter itself.
-   * Undefined: the whole rule answers 500.
+   * Undefined: the whole rule returns 500.
    */
   readonly costs?: "backend" | "filter";
-  /** What then runs in place of the filter. */
+  /** The fallback that runs if the filter is not allowed. */
   readonly standIn?: RouteExtension;
 };
 
@@ -434,10 +437,10 @@ export type ProviderUse = {
   readonly field: string;
   /** The provider's name, in a filter that has several providers. */
   readonly name?: string | undefined;
-  /** What to fetch. The name is released. */
+  /** What to fetch. The field keeps this name because a release exports it. */
   readonly order: WantedProvider;
   readonly backend?: { readonly key: string; readonly cluster: Cluster };
-  /** Where Envoy itself fetches the keys while no operator answers: at `backend`, or else at the host of the URL. */
+  /** Where Envoy itself fetches the keys while no operator responds: at `backend`, or else at the host of the URL. */
   readonly fallback?: { readonly key: string; readonly cluster: Cluster; readonly url: string };
   /** Why Envoy may not fetch the keys itself, if there is no `fallback`. */
   readonly noFallback?: string;
@@ -468,7 +471,7 @@ export type DesiredStatus = {
    * The problems behind the conditions, as data. Undefined for routes and BackendTLSPolicies, whose views have them.
    */
   readonly problems?: readonly Problem[];
-  /** Warnings that get an event, but are no mistake in the files, such as a guard whose routes do not exist yet. */
+  /** Warnings that get an event, but are not mistakes in the files, such as a guard whose routes do not exist yet. */
   readonly notices?: readonly Problem[];
 };
 

@@ -1,4 +1,4 @@
-/** How much Envoy takes in from the other side of a connection, and how it watches that side. Omitted fields have their defaults. */
+/** The buffers, flow-control windows and pings of a connection. Omitted fields have their defaults. */
 export type Buffers = {
   readonly connectionBytes?: number;
   readonly http2?: {

@@ -3,7 +3,7 @@ import { parseRouteTableKey, routeTableKey } from "./keys.ts";
 
 /** Connections that nodes capture on their way to a port of a Service. */
 export type CapturedConnections = {
-  /** The Service's addresses besides that of `Listener.bind`: the one of the other IP family. */
+  /** The Service's addresses besides `Listener.bind`: its address in the other IP family. */
   readonly furtherAddresses: readonly string[];
   /**
    * Namespaces whose pods have a `consumerChain`. The addresses of pods are not in the IR: each node gets those of its
@@ -25,7 +25,7 @@ export type CapturedConnections = {
 export type PodAddress = {
   readonly address: string;
   readonly namespace: string;
-  /** A mark that changes whenever the address may have moved to another network interface. */
+  /** A value that changes whenever the address may have moved to another network interface. */
   readonly incarnation: string;
 };
 
@@ -35,13 +35,13 @@ export const consumerChain = (namespace: string): string => `clients of ${namesp
 export const consumerOf = (chain: string): string | undefined => /^clients of (.*)/.exec(chain)?.[1];
 
 /**
- * Tells a node that a listener `isFiltered`: the default action of the listener's matcher then has this name. We do not
- * use the listener's metadata for that, because Envoy updates a matcher in place, but drains a listener whose metadata
- * change.
+ * The name of the default action of a listener's matcher if the listener `isFiltered`. The node reads the flag from
+ * there. We do not use the listener's metadata for that, because Envoy updates a matcher in place, but drains a
+ * listener whose metadata change.
  */
 export const filteredAction = "filtered";
 
-/** The cluster that sends connections to where they were going. It is part of what a node's Envoy starts with. */
+/** The cluster that sends connections to where they were going. It is in the bootstrap of a node's Envoy. */
 export const originalDestination = "original-destination";
 
 /**

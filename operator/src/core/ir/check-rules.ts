@@ -55,8 +55,8 @@ export const describeRule = (id: RuleId): string =>
   descriptions.get(id) ?? `The reason in the condition of the object's status: ${id}.`;
 
 /**
- * The rule of a finding for a condition's reason. A text that is not in CamelCase, as the Gateway API writes reasons,
- * gets `no-effect`.
+ * The rule of a finding for a condition's reason. The Gateway API writes reasons in CamelCase; any other text gets
+ * `no-effect`.
  */
 export const ruleOfReason = (reason: string): RuleId => (isReason(reason) ? reason : "no-effect");
 

@@ -22,7 +22,10 @@ export type ClientSettings = {
     | { readonly kind: "pods" };
   /** Whether connections begin with a header of the PROXY protocol. Undefined: none does. */
   readonly proxyProtocol?: "optional" | "required";
-  /** The ports on which a load balancer terminates TLS: those in the PROXY header, or else those of listeners. Never empty. */
+  /**
+   * The ports on which a load balancer terminates TLS: destination ports in the PROXY header or, without one, listener
+   * ports. Never empty.
+   */
   readonly httpsPorts?: readonly number[];
   /** The limit of connections for each filter chain. */
   readonly maxConnections?: number;
@@ -71,7 +74,7 @@ export type ClientSettings = {
   readonly paths?: KeptSlashes;
   readonly ignoresPathCase?: true;
   readonly sessionCookies?: SessionCookies;
-  /** Translation has already applied these to the Gateway's routes. */
+  /** Translation has already applied these defaults to the Gateway's routes. */
   readonly routeDefaults?: RouteDefaults;
 };
 

@@ -13,7 +13,7 @@ export type Cluster = {
     | { readonly kind: "eds" }
     /** The cluster never has endpoints, because connections to the backend are not allowed. */
     | { readonly kind: "none" }
-    /** For upgrade requests, such as WebSockets: each attempt of a request goes to the next of these clusters. */
+    /** For upgrade requests, such as WebSockets: each retry goes to the next of these clusters. */
     | { readonly kind: "attempts"; readonly clusters: readonly string[] }
     /** The cluster has no endpoints of its own: a request or connection goes to the first member that accepts it. */
     | { readonly kind: "failover"; readonly members: readonly FailoverMember[] }
@@ -28,8 +28,8 @@ export type Cluster = {
   readonly protocol: "http1" | "http2" | "websocket" | "tcp" | "udp";
   readonly connectTimeoutMs: number;
   /**
-   * Set if only rules with a `retry` of their own use the cluster. Any other cluster has the default retry policy,
-   * which Envoy would prefer to that of a route. Statistics and access logs call the cluster `statsName`.
+   * Set if only rules with a `retry` of their own use the cluster. Other clusters have the default retry policy, which
+   * would override a route's policy in Envoy. Statistics and access logs call the cluster `statsName`.
    */
   readonly ruleRetries?: { readonly statsName: string };
   /** Set if a rule with sessions uses the cluster. Draining endpoints then still get the requests of their sessions. */
@@ -74,7 +74,7 @@ export type Cluster = {
   readonly countsRounds?: true;
 };
 
-/** What one proxy adds to a cluster. `maxInFlight` limits its requests, or its TCP connections. */
+/** The limits that one proxy adds to a cluster. `maxInFlight` limits its requests, or its TCP connections. */
 export type ClusterBounds = Pick<Cluster, "countsRounds"> & { readonly maxInFlight?: number };
 
 /** A cluster with the bounds of one proxy. Its own circuit breakers stay if they are lower. */
@@ -87,7 +87,7 @@ export function withBounds(cluster: Cluster, { maxInFlight, ...rest }: ClusterBo
   return { ...cluster, ...rest, traffic: { ...cluster.traffic, limits } };
 }
 
-/** Is part of the name of each cluster whose server a filter names by URL. Only those can have a tunnel. */
+/** A marker in the name of each cluster whose server a filter names by URL. Only those clusters can have a tunnel. */
 export const urlMark = "|url";
 
 /** A forward proxy, and the CAs in PEM that verify it if it has TLS. */
@@ -153,19 +153,20 @@ export type EndpointAddress = {
   readonly address: string;
   readonly port: number;
   readonly zone?: string;
-  /** The topology hints: the zones and nodes whose clients should prefer it. Never empty. */
+  /** The topology hints: the zones and nodes whose clients should prefer this endpoint. Never empty. */
   readonly forZones?: readonly string[];
   readonly forNodes?: readonly string[];
   /** The relative weight. Either all endpoints have one, or none. */
   readonly weight?: number;
   /** The position in `priorities` of the cluster that this endpoint comes from. Default: 0. */
   readonly priority?: number;
-  /** Gets only requests of existing sessions, and only if the cluster keeps sessions. */
+  /** Set if the endpoint gets only requests of existing sessions, and only if the cluster keeps sessions. */
   readonly isDraining?: true;
 };
 
 /**
- * The name of a cluster in Envoy's statistics. Dots are replaced, because Envoy would take one for the end of the name.
+ * The name of a cluster in Envoy's statistics. Dots are replaced, because Envoy would treat a dot as the end of the
+ * name.
  */
 export const statsNameOf = ({ ruleRetries, name }: Cluster): string =>
   (ruleRetries?.statsName ?? name).replaceAll(".", "_");

@@ -1,7 +1,7 @@
-// Other code reads a trait, and never asks whether a configuration is the nodes'. Only what builds, publishes or
-// reports on that one may name `nodesConfiguration`; statuses and telemetry do, because the mesh has no Gateway object.
-// The mesh has a folder in each layer, since a single one would form import cycles with `gatewayapi` and `xds`. A
-// translation of its own would repeat routes, filters and policies.
+// Other code reads a trait, and never asks whether a configuration belongs to the mesh's nodes. Only code that builds,
+// publishes or reports on that configuration may name `nodesConfiguration`; statuses and telemetry do, because the mesh
+// has no Gateway object. The mesh has a folder in each layer, since a single folder would form import cycles with
+// `gatewayapi` and `xds`. A separate translation for the mesh would duplicate routes, filters and policies.
 import { type ConfigurationKey, type ConfigurationOwner, nodesConfiguration } from "./configuration.ts";
 
 /** How the Envoys of a Gateway differ from those of the mesh's nodes. Other code asks for a trait, not for the kind of its Envoys. */
@@ -27,7 +27,7 @@ export type ConfigurationTraits = {
   readonly discoversHosts: boolean;
   /** Whether the dashboard counts and shows the requests. */
   readonly isInDashboard: boolean;
-  /** Whether an agent may run beside Envoy, and so get pull secrets. */
+  /** Whether an agent may run beside Envoy, and so be given pull secrets. */
   readonly hasAgent: boolean;
   /** Whether only the installation decides what runs in the pods, so that we can trust their reports of a crash. */
   readonly isInstalled: boolean;

@@ -11,7 +11,10 @@ export type GatewayKey = string & { readonly [keyOf]?: "Gateway" };
  */
 export type ConfigurationKey = string & { readonly [keyOf]?: "configuration" };
 
-/** The object whose status reports rejections of the whole configuration. Nodes have no owner: their rejections concern a Service. */
+/**
+ * The object whose status reports rejections of the whole configuration. The mesh's configuration has no owner: its
+ * rejections concern a Service.
+ */
 export type ConfigurationOwner = {
   readonly kind: "Gateway" | "Nodes";
   readonly namespace: string;

@@ -2,7 +2,7 @@
 export type ExtensionConfig = {
   readonly typeUrl: string;
   readonly value: Uint8Array;
-  /** A request header to remove after the filter has read it, where Envoy's message has no field for that. */
+  /** A request header to remove after the filter has read it, if Envoy's configuration has no option for that. */
   readonly consumes?: string;
   /** The RE2 instructions of all regular expressions in the message, if they are many. */
   readonly regexProgramSize?: number;

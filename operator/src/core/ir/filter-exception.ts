@@ -2,35 +2,41 @@ import type { AddressRange } from "./address-ranges.ts";
 import type { Origin } from "./origin.ts";
 import type { PathMatch, RouteMatch } from "./route-match.ts";
 
-/** Requests that skip a filter: those that match all fields. Without fields, these are all requests. No list is empty. */
+/** Requests that skip a filter: those that match all fields. Without fields, all requests match. No list is empty. */
 export type FilterException = {
   /** In lower case. `*.example.com` matches any number of labels. */
   readonly hostnames?: readonly string[];
-  /** Matches only paths that every backend reads in the same way. */
+  /** Matches only paths that every backend interprets in the same way. */
   readonly path?: PathMatch;
   /** Set if the path is one of `oidc.publicPaths`. */
   readonly isPublicPath?: true;
   readonly methods?: readonly string[];
   readonly clients?: readonly AddressRange[];
-  /** The routes that must take the request, each as `exceptedRouteKey` names it. */
+  /** The request must match one of these routes, each as `exceptedRouteKey` names it. */
   readonly routes?: readonly string[];
-  /** Set on a listener if the exception has `routes` or `unless`. It then goes by the request's first route. */
+  /**
+   * Set on a listener if the exception has `routes` or `unless`. The exception then depends on the route that the
+   * request matches first.
+   */
   readonly isByRoute?: true;
-  /** The rules for which the exception does not hold, because they rewrite requests to something that is guarded. */
+  /** The rules on which the exception is ignored, because they rewrite requests to something that is guarded. */
   readonly unless?: readonly { readonly rule: Origin; readonly path: PathMatch }[];
-  /** Likewise, but for some requests of a rule. */
+  /** Like `unless`, but for only some requests of a rule. */
   readonly detours?: readonly ExceptedDetour[];
 };
 
-/** A regex that a header of the request must match, or must not. A missing header matches none. */
+/** A regex that a header of the request must match, or must not. A missing header matches no regex. */
 export type HeaderTest = { readonly header: string; readonly pattern: string; readonly isNegated?: boolean };
 
-/** The requests of a rule that pass all tests of a list in `guarded`, and of none in `open`. */
+/**
+ * The requests of a rule that a rewrite leads to guarded paths: those that pass all tests of some list in `guarded`,
+ * and of no list in `open`.
+ */
 export type ExceptedDetour = {
   readonly rule: Origin;
   readonly guarded: readonly (readonly HeaderTest[])[];
   readonly open: readonly (readonly HeaderTest[])[];
-  /** Their usual spelling. */
+  /** The paths of these requests in readable form. */
   readonly shown: Pick<RouteMatch, "path" | "method">;
 };
 

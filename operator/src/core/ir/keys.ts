@@ -7,7 +7,10 @@ import { parsePartName } from "./table-parts.ts";
 export const listenerKey = (proxy: ConfigurationKey, port: number, transport: "tcp" | "udp" | "quic" = "tcp"): string =>
   `${proxy}|${port}${transport === "tcp" ? "" : `|${transport}`}`;
 
-/** Among the keys of rejected listeners, this one stands for the preferred form of all listeners, which has split route tables. */
+/**
+ * A special key among those of rejected listeners. It stands for the preferred form of all listeners, which is the one
+ * with split route tables.
+ */
 export const preferredListenersKey = (proxy: ConfigurationKey): string => `${proxy}|preferred`;
 
 /** The name in Envoy of a Gateway's listener. `transport` is its protocol in lower case, and `tls` for HTTPS. */
@@ -25,20 +28,20 @@ export const routeTableKey = (proxy: ConfigurationKey, port: number, httpsListen
   httpsListener === undefined ? `${proxy}|${port}` : `${proxy}|${port}|${httpsListener}`;
 
 /**
- * The endings of a route table's name, which say how its hosts are delivered. They are short, because the name of each
+ * The suffixes of a route table's name, which say how its hosts are delivered. They are short, because the name of each
  * virtual host repeats one.
  */
 const marks = { inline: "+list", vhds: "+host" } as const;
 
 /**
- * The mark of VHDS in the route table names of earlier releases, whose filter chains read filters in another form.
- * Their other tables have no mark.
+ * The VHDS suffix in the route table names of earlier releases, whose filter chains read filters in another form. Their
+ * other tables have no suffix.
  */
 const earlierVhdsMark = "+vhds";
 
 /**
- * A route table's name in Envoy. Its suffix changes with the discovery mode, and differs from those of releases whose
- * routes carry filters in another form. After either change, Envoy thus warms a new table before it drops the old.
+ * A route table's name in Envoy. Its suffix changes with the discovery mode, and with the form in which a release's
+ * routes carry filters. So after either change, Envoy warms a new table before it drops the old one.
  */
 export const routeTableName = (key: string, discovery: "inline" | "vhds"): string => key + marks[discovery];
 
@@ -86,13 +89,16 @@ export function parseUseKey(key: string): { readonly proxy: ConfigurationKey; re
 /**
  * The `node.cluster` with which Envoys connect to an operator. An operator of an earlier release does not know the
  * suffix, so it rejects the Envoy, which keeps its configuration. That is intended: such an operator would send guards
- * in a form that this Envoy's filter chains ignore (docs/adr/0038-earlier-chains-keep-their-tables.md), or take a table's
- * lists of filters away from its hosts. The mesh has no such lists, and keeps its suffix.
+ * in a form that this Envoy's filter chains ignore (docs/adr/0038-earlier-chains-keep-their-tables.md), or remove the
+ * filter lists that a table's hosts refer to. The mesh has no such lists, and keeps its suffix.
  */
 export const nodeClusterOf = (key: ConfigurationKey): string =>
   `${key}@${key === nodesConfiguration ? "shared-entries" : "table-lists"}`;
 
-/** Whether all chains of an Envoy can run the lists of a route table, and no operator of an earlier release can get that Envoy. */
+/**
+ * Whether all filter chains of an Envoy can run a route table's shared filter lists, and no operator of an earlier
+ * release will accept that Envoy.
+ */
 export const runsTableLists = (nodeCluster: string): boolean => nodeCluster.endsWith("@table-lists");
 
 /** The inverse of `nodeClusterOf`. It also accepts Envoys of earlier releases, which have another suffix, or none. */

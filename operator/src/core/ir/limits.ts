@@ -10,8 +10,8 @@ export const maxHeaders = { count: 1_000, kibibytes: 128 } as const;
 export const defaultHeapBytes = 2 * 1024 ** 3;
 
 /**
- * The largest program (in RE2's instructions, as Envoy counts them) of a regular expression in a route. Envoy's own limit of
- * 100 refuses ordinary expressions; its runtime key `re2.max_program_size.error_level` has to be at least this.
+ * The largest program (in RE2's instructions, as Envoy counts them) of a regular expression in a route. Envoy's own
+ * limit of 100 rejects ordinary regexes; its runtime key `re2.max_program_size.error_level` has to be at least this.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-v3/type/matcher/v3/regex.proto
  */
 export const maxRegexProgramSize = 10_000;

@@ -22,8 +22,8 @@ export type Listener = {
   readonly filterChains: readonly FilterChain[];
   readonly udp?: UdpProxy;
   /**
-   * Set if the listener serves HTTP/3. `beside` names the TCP listener of its port, whose extensions and statistics of
-   * requests it shares.
+   * Set if the listener serves HTTP/3. `beside` names the TCP listener of its port, whose extensions and request
+   * statistics it shares.
    */
   readonly quic?: { readonly beside: string };
   readonly accessLog?: AccessLog;
@@ -38,8 +38,8 @@ export type Listener = {
   /** The TrafficExtensions of all the listener's filter chains, in the order in which they run. Never empty. */
   readonly extensions?: readonly TrafficExtension[];
   /**
-   * Set while the listener waits for the download of an extension's code: `long` if all those downloads are slow. Other
-   * changes are held back for the code only while this is `briefly`.
+   * Set while the listener waits for an extension's code to download: `long` if all those downloads are slow. Other
+   * changes wait for the code only while this is `briefly`.
    */
   readonly awaits?: "briefly" | "long";
 };
@@ -53,7 +53,7 @@ export const hasNetworkExtensions = (extensions: Listener["extensions"] = []): b
 
 export const fingerprintCommands = ["%TLS_JA3_FINGERPRINT%", "%TLS_JA4_FINGERPRINT%"];
 
-/** Whether Envoy computes the fingerprints of TLS clients, for which each handshake pays. */
+/** Whether Envoy computes TLS client fingerprints, which costs CPU in each handshake. */
 export function computesFingerprints({ clients, accessLog }: Pick<Listener, "clients" | "accessLog">): boolean {
   const formats = [accessLog?.format, ...Object.values(accessLog?.json ?? {})].join();
   return clients?.tlsFingerprints ?? fingerprintCommands.some((command) => formats.includes(command));
@@ -96,7 +96,10 @@ export type TcpProxy = {
   readonly addressLists?: readonly AddressList[];
 };
 
-/** Datagrams of one client go to one endpoint of the cluster, until it is silent for a while. Without a cluster they are dropped. */
+/**
+ * Datagrams of one client go to one endpoint of the cluster, until the client has been idle for a while. Without a
+ * cluster they are dropped.
+ */
 export type UdpProxy = { readonly cluster?: string } & Pick<TcpProxy, "addressLists">;
 
 export type DownstreamTls = {
@@ -110,7 +113,7 @@ export type DownstreamTls = {
 
 /** Validation of client certificates. */
 export type ClientValidation = {
-  /** CA certificates in PEM, never empty: clients need a certificate of one of them. Revocation lists may follow. */
+  /** CA certificates in PEM, never empty: clients need a certificate from one of them. Revocation lists may follow. */
   readonly authorities: string;
   /**
    * Set if `authorities` has revocation lists: whether they apply to a client's whole chain, or only to its own

@@ -24,7 +24,7 @@ export const reservedStatePrefixes: readonly string[] = ["envoy.", "gatewright."
 export const scriptNameOf = ({ kind, namespace, name }: Origin): string =>
   `${kind === "HTTPFilter" ? "httpfilter_" : ""}${namespace}.${name}`;
 
-/** Envoy stops a user's script after so many instructions in one run, or if it holds so much memory in one thread. */
+/** Envoy stops a user's script if it exceeds this many instructions in one run, or this much memory in one thread. */
 export type ScriptLimits = { readonly instructions: number; readonly memoryBytes: number };
 
 export const defaultScriptLimits: ScriptLimits = { instructions: 10_000_000, memoryBytes: 64 * 2 ** 20 };

@@ -3,7 +3,7 @@ import type { CapturedPort } from "./capture.ts";
 import { nodesConfiguration } from "./configuration.ts";
 import { routeTableKey } from "./keys.ts";
 
-/** Callers dial this port of a pod. The pod's node takes the connection. */
+/** Callers dial this port of a pod. The pod's node intercepts the connection. */
 export const meshPort = 15_002;
 
 /** In this header the caller's Envoy tells the receiver the address of its client. */
@@ -57,7 +57,7 @@ export function serverNameOf({ service, port }: CapturedPort, carries: Carried):
   return `${carries === "requests" ? "h" : "t"}${port}.${name}.${namespace}.mesh`;
 }
 
-/** How a cluster reaches an enrolled port. Its endpoints have `meshPort`. */
+/** How a cluster reaches a port with mTLS. Its endpoints have `meshPort`. */
 export type UpstreamMtls = MeshTrust & {
   readonly serverName: string;
   /** The SPIFFE ID that the receiver's certificate must have. */
@@ -68,7 +68,7 @@ export type UpstreamMtls = MeshTrust & {
 /** Matches SPIFFE IDs. */
 export type CallerMatch = { readonly kind: "exact" | "prefix"; readonly value: string };
 
-/** How a filter chain takes the connections for an enrolled port. */
+/** How a filter chain accepts the connections for a port with mTLS. */
 export type DownstreamMtls = MeshTrust & {
   readonly serviceId: string;
   /** The callers that may complete the handshake. If empty, nobody may. */
@@ -79,7 +79,10 @@ export type DownstreamMtls = MeshTrust & {
 export type AdmittedCallers = {
   readonly trustDomain: string;
   readonly matches: readonly CallerMatch[];
-  /** The host refuses all requests to the pods with these addresses, since its Service conflicts with another there. */
+  /**
+   * The host refuses all requests to the pods with these addresses, since its Service conflicts with another Service on
+   * those pods.
+   */
   readonly unservedPods?: readonly string[];
 };
 
@@ -105,8 +108,8 @@ export const receivedRouteTable = ({ service, port, targetPort }: ReceivedPort):
 export const isReceivedTable = (key: string): boolean => key.includes(":");
 
 /**
- * A port is enrolled in these steps, and leaves in the reverse order: serve/reconcile/enrolment-steps.ts
- * - `receiving`: the nodes of its pods take mTLS, and callers still send plain text.
+ * A port switches to mTLS in these steps, and switches back in the reverse order: serve/reconcile/enrolment-steps.ts
+ * - `receiving`: the nodes of its pods accept mTLS, and callers still send plain text.
  * - `calling`: callers use mTLS.
  * - `enforced`: nodes refuse plain text, unless the policy allows it.
  */
@@ -114,7 +117,7 @@ export const enrolmentSteps = ["receiving", "calling", "enforced"] as const;
 
 export type EnrolmentStep = (typeof enrolmentSteps)[number];
 
-/** The key of an enrolled port: `namespace/name|port`. */
+/** The key of a port with mTLS: `namespace/name|port`. */
 export const enrolledPortKey = ({ service, port }: CapturedPort): string => `${service}|${port}`;
 
 /**
@@ -137,11 +140,11 @@ export type MeshNode = {
 export type NodePod = {
   readonly address: string;
   readonly uid: string;
-  /** Tells apart the pods that have had this address, as in `PodAddress`. */
+  /** Distinguishes the pods that have had this address, as in `PodAddress`. */
   readonly incarnation: string;
   /** The SPIFFE ID with which the pod calls. Undefined if it has no identity. */
   readonly account?: string;
-  /** The pod's ports that belong to enrolled Services. Never empty. */
+  /** The pod's ports that belong to Services with mTLS. Never empty. */
   readonly ports?: readonly EnrolledPodPort[];
 };
 

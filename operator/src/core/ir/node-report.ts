@@ -12,7 +12,7 @@ export type NodeReport = {
   readonly isSettled: boolean;
   /** Why the node enforces nothing, or cannot tell. */
   readonly problem?: string;
-  /** What the testing pod dials: one pod for each enrolled port that has pods on the node. */
+  /** What the testing pod dials: one pod for each mTLS port that has pods on the node. */
   readonly targets: readonly DialTarget[];
 };
 

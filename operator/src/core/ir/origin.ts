@@ -19,7 +19,10 @@ export const keyOfOrigin = (origin: Origin | undefined): string => `${origin?.na
 export const formatOrigin = ({ kind, namespace, name, field }: Origin): string =>
   `${kind} ${namespace}/${name}${field === undefined ? "" : ` ${field}`}`;
 
-/** Names a route in a message. The mesh's default route of a port, `service:port`, is no object that users could find. */
+/**
+ * Names a route in a message. The mesh's default route of a port, `service:port`, is not an object that users could
+ * look up.
+ */
 export function describeRoute(kind: string, key: string): string {
   const [service, port] = key.split(":");
   if (port === undefined) return `${kind} ${key}`;

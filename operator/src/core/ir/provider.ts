@@ -22,7 +22,7 @@ export type Provider = {
 
 /** What to fetch for a provider, and how. */
 export type WantedProvider = {
-  /** Providers with the same id share their fetches and their last good keys. */
+  /** Providers with the same id share their fetches and their last known good keys. */
   readonly id: string;
   /** Set if the discovery document is needed. */
   readonly issuer?: string;

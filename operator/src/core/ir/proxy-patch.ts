@@ -1,6 +1,6 @@
 import { mergePatch } from "../lib/index.ts";
 
-/** A class's change of the objects of one kind that run its Envoys. */
+/** A class's patch for one kind of the objects that run its Envoys. */
 export type ProxyPatch = {
   /** The kind of the objects, or `TrialPod`. */
   readonly kind: string;

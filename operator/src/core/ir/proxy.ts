@@ -2,8 +2,8 @@ import type { ClientSettings } from "./client-settings.ts";
 import type { ProxyPatch } from "./proxy-patch.ts";
 
 /**
- * The set of Envoys that serve one Gateway. It has no assigned addresses: those are in its placement, which is derived
- * from it later.
+ * The set of Envoys that serve one Gateway. It has no assigned addresses: those are in its placement, which is computed
+ * later.
  */
 export type Proxy = {
   /** The fields from here to `className` are the Gateway's. */
@@ -36,7 +36,9 @@ export type Proxy = {
 export type ProxyPort = {
   readonly port: number;
   readonly protocol: "TCP" | "UDP";
-  /** Set for a UDP port that no listener names, and that serves HTTP/3 beside the TCP port of an HTTPS listener. */
+  /**
+   * Set for a UDP port that no listener names, and that serves HTTP/3 for the HTTPS listener with the same port number.
+   */
   readonly isForHttp3?: true;
 };
 

@@ -15,7 +15,7 @@ export type RequestFilter<Config = unknown> = {
   readonly except?: readonly FilterException[];
   /** Set by `seenFrom`, if the filter has other exceptions on other routes of its host: all of them. */
   readonly exceptOnHost?: readonly FilterException[];
-  /** Set for a filter that limits requests. Filters with the same `counter` share one count. */
+  /** Set for a filter that limits requests. Filters with the same `counter` share one counter. */
   readonly counter?: string;
   /**
    * Set for a rate limit: the names of the authenticating filters that the rule lists after it. The limit must run
@@ -24,18 +24,26 @@ export type RequestFilter<Config = unknown> = {
   readonly precedes?: readonly string[];
   /**
    * Set for a filter that may change any header: the headers that it must leave alone, because guards of the same
-   * requests vouch for them. Never empty.
+   * requests set them and backends trust them. Never empty.
    */
   readonly guardedHeaders?: readonly string[];
   /**
    * In a backend's `last` filters, marks those that belong to the Service. The others there belong to the backendRef.
    */
   readonly isOfService?: true;
-  /** Among the filters of a listener or a rule, marks those that target it or its parent. It lists the others. */
+  /**
+   * Among the filters of a listener or a rule, marks those that attach by targeting it or its parent. The others are
+   * listed in its `filters`.
+   */
   readonly isTargeting?: true;
-  /** Set for the second run of a guard, behind the login that sets a header by which it decides. */
+  /**
+   * Set for the second run of a guard, after the authentication filter that sets a header on which the guard depends.
+   */
   readonly isRepeated?: true;
-  /** Set for a policy that believes no certificate on this way: the namespace whose ListenerSet names the CA. */
+  /**
+   * Set for a policy that must trust no client certificate on this path. It is the namespace whose ListenerSet
+   * configures the CA.
+   */
   readonly distrusts?: string;
   /** Set for the credential of a backend's standby. */
   readonly isOfStandby?: true;
@@ -83,17 +91,17 @@ export type SessionPersistence = { readonly kind: "session"; readonly name: stri
     }
 );
 
-/** Filters for requests to one backend, in addition to the rule's. */
+/** Filters for requests to one backend, in addition to the rule's filters. */
 export type BackendFilters = {
-  /** The filters that run before the rule's, which therefore cannot change their input. */
+  /** The filters that run before the rule's filters, so the rule cannot change their input. */
   readonly first: readonly RequestFilter[];
-  /** The filters that run after the rule's, which therefore cannot undo their changes. */
+  /** The filters that run after the rule's filters, so the rule cannot undo their changes. */
   readonly last: readonly RequestFilter[];
 };
 
 /**
- * How many of a Service's filters may make a request wait. That many must fit into the slots of the filter chain beside
- * the filters of any rule.
+ * How many of a Service's filters may pause a request. That many must fit into the slots of the filter chain beside the
+ * filters of any rule.
  */
 export const maxWaitingOfService = 16;
 
@@ -106,7 +114,7 @@ const takesAll = (entry: FilterException): boolean => Object.keys(entry).length 
 export const isAlwaysSkipped = ({ except, exceptOnHost = except }: RequestFilter): boolean =>
   exceptOnHost?.some(takesAll) === true;
 
-/** A filter of a listener, with only the exceptions that hold for the requests of one rule. */
+/** A filter of a listener, with only the exceptions that apply to the requests of one rule. */
 export function seenFrom(rule: Origin, filter: RequestFilter): RequestFilter {
   if (!filter.except?.some(({ isByRoute }) => isByRoute)) return filter;
   const { except: exceptOnHost, ...rest } = filter;

@@ -10,22 +10,25 @@ export type RouteAction =
   | {
       readonly kind: "respond";
       readonly status: number;
-      /** The backends that the rule names and may use, each as `destinationsOf` names it. Left out if it names none. */
+      /**
+       * The permitted backends of a rule that fails closed, each as `destinationsOf` names it. Omitted if the rule
+       * names none.
+       */
       readonly standsFor?: readonly string[];
-      /** Set if an HTTPFilter states the response. Its headers are the route's. */
+      /** Set if an HTTPFilter defines the response. Its headers are the route's. */
       readonly answer?: {
         readonly filter: string;
         readonly origin: Origin;
         readonly body: string;
-        /** Set if the body is no text. */
+        /** Set if the body is binary. */
         readonly encoding?: "base64";
       };
     };
 
-/** Whether the action answers in place of a rule, without running any of the rule's filters. */
+/** Whether the action responds in place of a rule, without running any of the rule's filters. */
 export const isStandIn = (action: RouteAction): boolean => action.kind === "respond" && action.answer === undefined;
 
-/** Whether the action answers every request with an error. */
+/** Whether the action returns an error for every request. */
 export const isClosed = (action: RouteAction): boolean => action.kind === "respond" && action.status >= 400;
 
 export type ForwardAction = {
@@ -35,11 +38,12 @@ export type ForwardAction = {
    * sessions that it has.
    */
   readonly backends: readonly WeightedBackend[];
-  /**
-   * Set if some backends are invalid: their share of the requests (`weight` of `total`) is answered 500, or `status`.
-   */
+  /** Set if some backends are invalid: their share of the requests (`weight` of `total`) gets 500, or `status`. */
   readonly failing?: { readonly weight: number; readonly total: number; readonly status?: number };
-  /** The values whose hash chooses among the backends. If undefined, or if a request has none of them, chance does. */
+  /**
+   * The values whose hash chooses among the backends. If undefined, or if a request has none of them, the choice is
+   * random.
+   */
   readonly hashBy?: readonly HashSource[];
   readonly rewrite?: Rewrite;
   readonly mirrors: readonly Mirror[];
@@ -47,13 +51,16 @@ export type ForwardAction = {
   readonly requestTimeoutMs?: number;
   /** The timeout of one attempt, until its response is complete. 0 disables it. */
   readonly backendTimeoutMs?: number;
-  /** Limits silence in both directions. 0 disables it; undefined uses the listener's. */
+  /** The timeout without data in either direction. 0 disables it; undefined uses the listener's. */
   readonly idleTimeoutMs?: number;
-  /** The listener's idle timeout, if the route must state it. Envoy otherwise keeps that of the request's first route. */
+  /**
+   * The listener's idle timeout, if the route must set it explicitly. Otherwise Envoy keeps the timeout of the route
+   * that the request matched first.
+   */
   readonly listenerIdleTimeoutMs?: number;
   /** The rule's retries. If undefined, only requests that reached no endpoint are retried, on another one. */
   readonly retry?: RetryPolicy;
-  /** The settings that the rule has from the defaults of its Gateway. Never empty. */
+  /** The settings that the rule inherits from its Gateway's defaults. Never empty. */
   readonly inherited?: readonly ("timeouts" | "retry")[];
 };
 
@@ -71,7 +78,7 @@ export type WeightedBackend = {
   readonly primaryLabel?: string;
   /** Set if `cluster` has the endpoints of several backends, so that a request's session decides between them. */
   readonly isMerged?: true;
-  /** The destinations of these backends, if `cluster` is the rule's own. */
+  /** The destinations of the merged backends, if `cluster` is the rule's own. */
   readonly merges?: readonly string[];
   readonly weight: number;
   readonly requestHeaders?: HeaderChange;

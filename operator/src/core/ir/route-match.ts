@@ -5,7 +5,10 @@ export type RouteMatch = {
   readonly queryParams: readonly ValueMatch[];
   /** Keys of the request's filter state that must be `true`: the marks of the route's `skips`. Never empty. */
   readonly marks?: readonly string[];
-  /** Set if the match stands in for one that is invalid or too large. It then gives way to other teams' rules. */
+  /**
+   * Set if the match is a wider replacement for one that is invalid or too large. Other teams' rules then take
+   * precedence.
+   */
   readonly isWidened?: true;
 };
 
@@ -27,7 +30,7 @@ export type PathMatch =
    * slash.
    */
   | { readonly kind: "prefix"; readonly value: string }
-  /** An RE2 expression that must match the whole path. Its program is no larger than `maxRegexProgramSize`. */
+  /** An RE2 regex that must match the whole path. Its program is no larger than `maxRegexProgramSize`. */
   | { readonly kind: "regex"; readonly value: string };
 
 export type ValueMatch = { readonly name: string; readonly kind: "exact" | "regex"; readonly value: string };

@@ -31,7 +31,7 @@ export type VirtualHost = {
   readonly routeTable: string;
   /** `*`, `*.example.com` or `a.example.com`. */
   readonly host: string;
-  /** The routes in order of precedence: the first match wins. If there are none, every request is answered 404. */
+  /** The routes in order of precedence: the first match wins. If there are none, every request gets 404. */
   readonly routes: readonly Route[];
   /** The listener's filters, which run in this order before route selection. Never empty. */
   readonly filters?: readonly RequestFilter[];
@@ -42,7 +42,7 @@ export type VirtualHost = {
   readonly rerouting?: "early" | "late";
   /** Set if some of these extensions run even before the listener's filters. */
   readonly hasFirstExtension?: true;
-  /** Set if the exact paths and prefixes of HTTPRoutes also match in another case. */
+  /** Set if the exact paths and prefixes of HTTPRoutes are case-insensitive. */
   readonly ignoresCase?: true;
   /** The dynamic modules for which routes of this host have their own configuration. Never empty. */
   readonly modules?: readonly Pick<ModuleOverride, "extension" | "builds">[];
@@ -73,7 +73,10 @@ export type Route = {
   readonly extensionNamespaces?: readonly string[];
   /** Set in the copy of a route for the requests that skip some of its settings: the gates of these HTTPFilters. */
   readonly skips?: readonly RequestFilter[];
-  /** Set if the route answers 500 because its filters cannot run as written on this host. It says which must move. */
+  /**
+   * Set if the route returns 500 because its filters cannot run as written on this host. It says which filter must
+   * move.
+   */
   readonly misorder?: string;
   /** @deprecated Never set. Programs of 0.6.0 may read it. */
   readonly detours?: readonly { readonly past: Origin; readonly refused?: RouteMatch; readonly isSettled?: true }[];

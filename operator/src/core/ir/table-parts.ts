@@ -6,8 +6,8 @@ const letters = Array.from({ length: 16 }, (_, index) => String.fromCharCode(0x6
 export const partKeys: readonly string[] = letters.flatMap((first) => letters.map((second) => first + second));
 
 /**
- * The key of the part that serves a host. It is an FNV-1a hash that ignores case, dots and the port. The module in
- * `xds/split` computes the same for each request. Running Envoys keep that module, so the hash must never change.
+ * The key of the part that serves a host. It is an FNV-1a hash that ignores letter case, dots and the port. The module
+ * in `xds/split` computes the same for each request. Running Envoys keep that module, so the hash must never change.
  */
 export function partKeyOf(host: string): string {
   let hash = 0x811c9dc5;

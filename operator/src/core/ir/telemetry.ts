@@ -6,7 +6,7 @@ export type Telemetry = {
   readonly accessLog?: AccessLog;
   readonly tracing?: Tracing;
   readonly observation?: Observation;
-  /** Of each backend's responses, Envoy counts only the errors, and times none. */
+  /** Set if Envoy counts only the error responses of each backend, and records no latencies. */
   readonly countsOnlyErrors?: true;
 };
 
@@ -32,7 +32,7 @@ export type AccessLog = {
   readonly only?: {
     readonly errors?: true;
     readonly slowerThanMs?: number;
-    /** The beginnings of Envoy's names of routes, such as `demo/shop/`. */
+    /** Prefixes of Envoy route names, such as `demo/shop/`. */
     readonly routes?: readonly string[];
     readonly percent?: number;
   };
@@ -69,7 +69,10 @@ export type Observation = {
   readonly logPath?: string;
   /** The Envoys of Gateways also send the lines of failed and slow requests to the operator, for the dashboard. */
   readonly logsToOperator?: true;
-  /** Envoy also counts the responses that were cut, and tells the operator the flags, attempts and IDs of requests. */
+  /**
+   * Envoy also counts the responses that were truncated, and tells the operator the flags, attempts and IDs of
+   * requests.
+   */
   readonly hasDetails?: true;
   /** Envoy removes the series that have had no request for a while. */
   readonly dropsIdleMetrics?: true;

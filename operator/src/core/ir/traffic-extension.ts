@@ -24,8 +24,8 @@ export type TrafficExtension = {
   readonly skipKey?: string;
   readonly code: ExtensionCode;
   /**
-   * Set for a wasm plugin that states no fail strategy, which Envoy starts again after a crash. It is no part of `code`,
-   * since a change of that drains the connections of a network guard.
+   * Set for a wasm plugin that sets no fail strategy, which Envoy restarts after a crash. It is not part of `code`,
+   * since changing `code` drains the connections of a network guard.
    */
   readonly restarts?: true;
   /** Names of the clusters that the code may call. */
@@ -33,7 +33,7 @@ export type TrafficExtension = {
 };
 
 export type ExtensionCode =
-  /** `closesAt` is for a script that is no guard. A guard fails closed at any error. `config` is JSON. */
+  /** `closesAt` is for a script that is not a guard. A guard fails closed at any error. `config` is JSON. */
   | ({
       readonly kind: "lua";
       readonly source: string;
@@ -44,7 +44,7 @@ export type ExtensionCode =
   | NativeCode
   /** The first download has just started, and a new listener waits for it. */
   | { readonly kind: "pending" }
-  /** The code cannot run, so traffic passes, is denied, or is answered 500. */
+  /** The code cannot run, so traffic passes, is denied, or gets 500. */
   | { readonly kind: "allow" | "deny" | "error" };
 
 /** A module's file, which the operator has verified and serves to Envoys. */

@@ -41,7 +41,7 @@ export type Shedding = {
   readonly maxPercent: number;
 };
 
-/** The retries in progress may be `percent` of the requests in progress, or `minRetries` if that is more. */
+/** Concurrent retries are limited to `percent` of the active requests, or `minRetries` if that is more. */
 export type RetryBudget = { readonly percent: number; readonly minRetries: number };
 
 export type HashSource =

@@ -1,6 +1,6 @@
 /**
  * The warnings that both a status and `check` show, by the name of their rule in `check`. A new kind of warning needs a
- * new name: an app with `strict: true` fails for the old names, and must still synthesize.
+ * new name: an app with `strict: true` fails on warnings with existing names, and must keep synthesizing.
  */
 export const warningRules = {
   // Who passes a guard

@@ -12,7 +12,7 @@ type Listener = Pick<VirtualHost, "filters">;
 export type Way = {
   /** The filters of the Gateway, the ListenerSet and the listener. */
   readonly listener: Filters;
-  /** The Service's filters that check requests. They run before the rule's, which therefore cannot change their input. */
+  /** The Service's filters that check requests. They run before the rule's, so the rule cannot change their input. */
   readonly serviceChecks: Filters;
   readonly rule: Filters;
   readonly backendRef: Filters;
@@ -77,7 +77,7 @@ export const filtersOfBackend = (filters: BackendFilters | undefined): Filters =
 export const backendsOf = ({ action }: Pick<Route, "action">): readonly WeightedBackend[] =>
   action.kind === "forward" ? action.backends : [];
 
-/** The backend and its port, with which the names of all their clusters start. */
+/** The backend and its port. The names of all clusters for that port start with this. */
 export const destinationOf = ({ cluster }: Pick<WeightedBackend, "cluster">): string => cluster.split("|", 2).join("|");
 
 /** The backends to which a rule forwards, or would if it worked. Undefined if it names none. */
@@ -97,7 +97,10 @@ export const wayOf = (host: Listener, route: Route, backend?: BackendFilters): W
   ...listsOfBackend(backend),
 });
 
-/** The ways of a route's requests: one for each backend, or a single one if the rule answers by itself. */
+/**
+ * The filter lists that a route's requests can pass: one `Way` for each backend, or a single one if the rule responds
+ * itself.
+ */
 export const waysOf = (host: Listener, route: Route): readonly Way[] =>
   route.action.kind === "forward"
     ? route.action.backends.map(({ filters }) => wayOf(host, route, filters))

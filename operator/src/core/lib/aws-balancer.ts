@@ -1,4 +1,4 @@
-/** The fields of a Service that tell who provides its load balancer. */
+/** The fields of a Service that show who provides its load balancer. */
 type Balanced = {
   readonly metadata: { readonly name?: string; readonly annotations?: Readonly<Record<string, string>> };
   readonly spec?: {

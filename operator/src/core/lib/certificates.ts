@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { isDue, type Term } from "./tick.ts";
 
-/** The first `share` of a certificate's lifetime. */
+/** The period from the start of a certificate's validity until `share` of its lifetime has passed. */
 export function termOf(pem: string, share = 1): Term {
   const { validFromDate, validToDate } = new X509Certificate(pem);
   const fromMs = validFromDate.getTime();

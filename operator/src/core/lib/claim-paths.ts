@@ -1,4 +1,6 @@
-/** The most dot-separated parts for which all readings of a name are tried. Their number doubles with each part. */
+/**
+ * The most dot-separated parts for which all interpretations of a name are tried. Their number doubles with each part.
+ */
 const maxParts = 6;
 
 /**

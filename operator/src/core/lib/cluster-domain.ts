@@ -11,6 +11,8 @@ export async function findClusterDomain(resolverFile = "/etc/resolv.conf"): Prom
     .replace(/\.$/, "");
 }
 
-/** Completes a Service's name, `name.namespace.svc`, so that resolvers use no search path. Other names stay. */
+/**
+ * Completes a Service's name, `name.namespace.svc`, so that resolvers use no search path. Other names are unchanged.
+ */
 export const absoluteName = (name: string, clusterDomain: string | undefined): string =>
   clusterDomain !== undefined && name.endsWith(".svc") ? `${name}.${clusterDomain}.` : name;

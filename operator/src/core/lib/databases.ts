@@ -4,7 +4,7 @@ export const databaseKinds = ["country", "asn"] as const;
 export type DatabaseKind = (typeof databaseKinds)[number];
 
 /**
- * The name of the script that routes carry as a stand-in for a GeoIP lookup. Its filter is named `gatewright.geoip`.
+ * The name of the script that routes carry as a placeholder for a GeoIP lookup. Its filter is named `gatewright.geoip`.
  */
 export const lookupScript = "geoip";
 

@@ -3,7 +3,7 @@
 
 const notCached = "module not cached; background fetch in progress. SHA256: ";
 
-/** The error for a filter whose module Envoy lacks. It has started the download by then. */
+/** The error for a filter whose module Envoy does not have yet. Envoy has already started the download. */
 export const downloadError = (sha256: string): string => notCached + sha256;
 
 const underWay = new RegExp(`${notCached}([0-9a-f]{64})`, "g");
@@ -50,7 +50,10 @@ export const isConfigRejection = (error: string): boolean => error.includes("Fai
  */
 export const isBindFailure = (error: string): boolean => /cannot bind/i.test(error);
 
-/** The name of the script that has failed to load, if that is the error. Our sandbox starts each such error with it. */
+/**
+ * The name of the script that has failed to load, if that is the error. Our sandbox starts each such error with that
+ * name.
+ */
 export const failedScriptOf = (error: string): string | undefined => /^script load error: ([\w.-]+):/.exec(error)?.[1];
 
 /** Whether a script has reached one of its limits while it loaded: filters/lua/limits.lua */

@@ -1,15 +1,15 @@
 // Fetches things outside of the loop, retries, and keeps them fresh.
 //
 // Translation is pure, so it lists what it wants, and reads the results from a table of states.
-// `serve/reconcile/feeds.ts` connects both with this store, so a new kind of download needs a job and a `Supply`. Each
-// job keeps its own last good result, because the rules for using one differ: keys expire, and a module must still pass
-// the signature policy.
+// `serve/reconcile/feeds.ts` connects both sides to this store, so a new kind of download needs a job and a `Supply`.
+// Each job keeps its own last known good result, because the rules for using one differ: keys expire, and a module must
+// still pass the signature policy.
 import type { Clock } from "./clock.ts";
 import { growingPause, pause } from "./retry.ts";
 
 /** What an attempt says about the next one. */
 export type NextAttempt = {
-  /** The longest pause before the next attempt. Undefined: none comes until the job is woken. */
+  /** The longest pause before the next attempt. Undefined: no attempt is made until the job is woken. */
   readonly withinMs?: number;
   /** Set after a failure. The pause then grows with each failure in a row, but is at least `minPauseMs`. */
   readonly retry?: {
@@ -20,11 +20,11 @@ export type NextAttempt = {
   };
 };
 
-/** Fetches one thing, and holds what it has got. */
+/** Fetches one thing, and keeps the result. */
 export type FetchJob = {
   /** Makes one attempt. It must not reject. */
   readonly attempt: () => Promise<NextAttempt>;
-  /** If set, each attempt waits for it. */
+  /** If set, each attempt first waits for this to give it a turn. */
   readonly turn?: () => Promise<void>;
 };
 

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import type { Logger } from "./logger.ts";
 import { messageOf } from "./message-of.ts";
 
-/** Texts that outlast the process. Its functions do not throw. */
+/** Strings that are persisted across restarts. The functions do not throw. */
 type FileMemory = {
   readonly read: (id: string) => string | undefined;
-  /** The empty text removes the file. */
+  /** An empty string removes the file. */
   readonly write: (id: string, text: string) => void;
 };
 

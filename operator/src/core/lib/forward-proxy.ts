@@ -4,7 +4,7 @@ import { Sensitive } from "./sensitive.ts";
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** A company's proxy, through which servers outside of its network are reached. */
+/** A corporate proxy, through which external servers are reached. */
 export type ForwardProxy = {
   readonly kind: "proxy";
   readonly hostname: string;

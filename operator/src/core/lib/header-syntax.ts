@@ -31,7 +31,7 @@ export const isFraming = (headerName: string): boolean => framing.has(headerName
 
 /**
  * Returns the warning for a change of a header that Envoy manages itself, such as `Connection: keep-alive`, which
- * recipes for other proxies often set. Such a change is left out. Returns undefined for other headers, and for changes
+ * recipes for other proxies often set. Such a change is ignored. Returns undefined for other headers, and for changes
  * on which the author may rely: any change of `Content-Length`, and the removal of a request's `Upgrade`.
  */
 export function whyLeftOut(

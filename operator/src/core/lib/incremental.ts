@@ -70,8 +70,8 @@ export type DerivedOptions<V> = ValueOptions<V> & {
 };
 
 /**
- * Lets `change` set sources in the pause of an update, and computes what follows from it at once. An entry that the update
- * has yet to compute keeps its place, so the results may rest on old values until the update ends.
+ * Lets `change` set sources while an update is paused, and computes the consequences at once. Entries that the paused
+ * update has yet to compute stay queued, so the results may depend on old values until that update ends.
  */
 export type Overtake = (change: () => void) => void;
 
@@ -131,7 +131,7 @@ type Cell = {
   dependents: Few<Cell>;
   dependencies: Few<Cell>;
   /**
-   * The flags `isDue` and `isChanged`, plus `wanted` once for each table in `keysOf` that has this key. They are packed
+   * The flags `isDue` and `isChanged`, plus one `wanted` for each table in `keysOf` that has this key. They are packed
    * into one number, because there are many cells.
    */
   state: number;
@@ -153,14 +153,14 @@ type InternalTable = {
   readonly rank: number;
   readonly isDeferrable: boolean;
   /**
-   * Says by rank which tables of the graph have work; all its tables share this array. Of the hundreds of tables, most
-   * have none.
+   * Flags, by table rank, that say which tables have pending work. All tables of a graph share this array. There are
+   * hundreds of tables, and most have no work.
    */
   readonly busy: boolean[];
   readonly cells: Map<string, Cell>;
-  /** What `refresh` has to process: own cells, or for an index those of the table that it groups. */
+  /** What `refresh` has to process: the table's own cells or, for an index, the cells of the table that it groups. */
   due: Cell[];
-  /** Cells with new values that `indexes` have not got yet. */
+  /** Cells with new values that `indexes` have not processed yet. */
   changed: Cell[];
   readonly followers: InternalTable[];
   readonly indexes: InternalTable[];
@@ -439,7 +439,7 @@ function* keysIn({ cells }: InternalTable): Generator<string> {
   for (const [key, cell] of cells) if (cell.value !== undefined) yield key;
 }
 
-/** Reads only what the graph keeps for its updates, so that the ability to debug costs no memory. */
+/** Reads only what the graph keeps for its updates, so that debugging support costs no memory. */
 function inspectTable(table: InternalTable, all: readonly InternalTable[]): InspectedTable {
   const { name, kind, cells } = table;
   const membersAt = (key: string) => setOf((cells.get(key)?.value as Members | undefined) ?? new Set());

@@ -6,7 +6,7 @@ export type Outbound = {
   readonly proxyOf: (server: URL) => ProxyChoice;
   /** The trusted CAs, in PEM. */
   readonly authorities: () => string;
-  /** Whether the file of CAs in Envoy's image can stand for them. */
+  /** Whether the CA file in Envoy's image can be used in place of `authorities`. */
   readonly hasUsualAuthorities: boolean;
 };
 

@@ -26,7 +26,7 @@ export function parseQuantity(text: string): number | undefined {
   return number === undefined || unit === undefined ? undefined : Number(number) * unit;
 }
 
-/** A size for people, with three digits unless it has more before the point. */
+/** A human-readable size, with three significant digits, or more if the integer part is longer. */
 export function formatMebibytes(bytes: number): string {
   const size = bytes / 2 ** 20;
   return `${size < 100 ? Number(size.toPrecision(3)) : Math.round(size)} MiB`;

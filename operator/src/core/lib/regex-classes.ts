@@ -1,6 +1,6 @@
 /**
- * The names that Envoy's RE2 takes in `\p{…}`: the general categories and scripts of Unicode 15. Its port to JavaScript
- * knows more, such as `Alphabetic` and newer scripts.
+ * The names that Envoy's RE2 accepts in `\p{…}`: the general categories and scripts of Unicode 15. The JavaScript port
+ * of RE2 knows more, such as `Alphabetic` and newer scripts.
  */
 export const unicodeClasses: ReadonlySet<string> = new Set(
   `Any C Cc Cf Co Cs L Ll Lm Lo Lt Lu M Mc Me Mn N Nd Nl No P Pc Pd Pe Pf Pi Po Ps S Sc Sk Sm So Z Zl Zp Zs Adlam

@@ -1,5 +1,5 @@
-// A short expression can have a huge program, since RE2 writes out each counted repetition. These functions read only
-// the text, in linear time and whether it is valid or not, so they can judge an expression before it is compiled.
+// A short regex can compile to a huge program, since RE2 expands each counted repetition. These functions read only the
+// text, in linear time and even if it is invalid, so they can estimate the size before compiling.
 
 /** A quotation, an escape, a character class, the start of a group, a counted repetition, or a single character. */
 const token =
@@ -8,7 +8,9 @@ const token =
 /** Reading a Unicode class takes as long as compiling this many steps. */
 const stepsOfUnicodeClass = 100;
 
-/** About how many steps an expression has once its repetitions are written out. Compiling takes time for each. */
+/**
+ * The approximate number of steps in a regex after its repetitions are expanded. Compile time grows with this number.
+ */
 export function regexSteps(expression: string): number {
   const outer: number[] = [];
   let [steps, last] = [0, 0];
@@ -28,19 +30,19 @@ export function regexSteps(expression: string): number {
   return Math.max(expression.length, steps) + stepsOfUnicodeClass * (expression.match(/\\[pP]/g)?.length ?? 0);
 }
 
-/** An expression without counted repetitions that matches all that this one does. */
+/** A regex without counted repetitions that matches a superset of what this one matches. */
 export const withoutCounts = (expression: string): string =>
   expression.replaceAll(token, (text, least?: string) => (least === undefined ? text : least === "0" ? "*" : "+"));
 
-/** A larger expression is never compiled. This is far above what Envoy takes, since RE2 merges some steps. */
+/** A larger regex is never compiled. This is far above what Envoy accepts, since RE2 merges some steps. */
 export const maxCompiledSteps = 50_000;
 
 export const maxStepsOfObject = 100_000;
 
-/** Says why the expressions of one object are too large to be compiled, if they are. */
+/** Says why the regexes of one object are too large to be compiled, if they are. */
 export function expressionsProblem(expressions: Iterable<string>): string | undefined {
   const sizes = [...new Set(expressions)].map(regexSteps);
-  // One oversized expression is a mistake in its own field, and leaves room for the others.
+  // A single oversized regex is reported at its own field, and does not count against the others.
   if (sizes.reduce((sum, steps) => sum + Math.min(steps, maxCompiledSteps), 0) <= maxStepsOfObject) return undefined;
   return (
     `the regular expressions have about ${sizes.reduce((sum, steps) => sum + steps)} steps together, and one object ` +

@@ -3,8 +3,8 @@ const part =
   /\\Q[^]*?(?:\\E|$)|\\[xpP]\{[^}\\]*\}|\\x[0-9a-fA-F]{2}|\\[pP]\w|\\[0-7]{1,3}|\\[^]|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\[^]|[^\]\\])*\]|\(\?P?<[^>]*>|%[0-9a-fA-F]{2}(?![*+?{])|[^]/g;
 
 /**
- * Embeds a valid expression in a larger one so that it still matches the same: closes its quotations, removes the names
- * of its groups, which may not be unique, and its anchors.
+ * Embeds a valid regex in a larger one so that it still matches the same: closes its quotations, removes the names of
+ * its groups, which may not be unique, and its anchors.
  */
 export function embedRegex(expression: string): string {
   const inner = expression.replaceAll(part, (text) => {
@@ -17,13 +17,13 @@ export function embedRegex(expression: string): string {
 
 const anchors: ReadonlySet<string> = new Set(["^", "$", String.raw`\A`, String.raw`\z`]);
 
-/** Replaces each percent-encoded literal character of an expression, as in `/caf%C3%A9/.*`. */
+/** Replaces each percent-encoded literal character of a regex, as in `/caf%C3%A9/.*`. */
 export const mapEncoded = (expression: string, map: (encoded: string) => string): string =>
   expression.replaceAll(part, (text) => (text.length === 3 && text.startsWith("%") ? map(text) : text));
 
 export const regexTokens = (expression: string): readonly string[] => expression.match(part) ?? [];
 
-/** A text with which each match of the expression starts. It need not be the longest one. */
+/** A literal prefix of every match of the regex. It need not be the longest one. */
 export function literalPrefix(expression: string): string {
   let depth = 0;
   for (const token of regexTokens(expression)) {

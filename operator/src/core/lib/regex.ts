@@ -12,7 +12,7 @@ export type Regex =
       readonly programSize: number;
       /** The number of groups that a substitution can refer to. */
       readonly groups: number;
-      /** Whether the expression matches the whole text, as Envoy's matchers require. */
+      /** Whether the regex matches the whole text, as Envoy's matchers require. */
       readonly matches: (text: string) => boolean;
     }
   | { readonly kind: "invalid"; readonly message: string };
@@ -30,7 +30,10 @@ const portable = (tokens: readonly string[]): string =>
 
 type Facts = Omit<Extract<Regex, { kind: "regex" }>, "matches"> | Extract<Regex, { kind: "invalid" }>;
 
-/** What compiling has told of recent expressions, since each host of a route asks again. Programs are too large to keep. */
+/**
+ * Caches the compile results of recent regexes, since each host of a route asks again. The programs themselves are too
+ * large to keep.
+ */
 const known = { facts: new Map<string, Facts>(), characters: 0 };
 const maxKnownCharacters = 1_000_000;
 
@@ -82,7 +85,7 @@ const lastByte = 0xff;
 /** Matches a quotation or an escape, and captures the code of a character or the name of a Unicode class. */
 const escape = /\\(?:Q[^]*?(?:\\E|$)|x\{([0-9a-fA-F]+)\}|([0-7]{3})|[pP]\{\^?(\w+)\}|[^])/g;
 
-/** Finds the escapes that the library takes and Envoy's RE2 does not. */
+/** Finds the escapes that the library accepts and Envoy's RE2 does not. */
 function escapeProblem(pattern: string): string | undefined {
   for (const [text, hex = "0", octal = "0", name] of pattern.matchAll(escape)) {
     if (Math.max(Number.parseInt(hex, 16), Number.parseInt(octal, 8)) > lastByte)

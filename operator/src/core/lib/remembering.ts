@@ -1,4 +1,7 @@
-/** Runs `find` once for each object. Translation asks about a configuration for each route, and answers take decoding. */
+/**
+ * Memoizes `find` by object. Translation asks about a configuration for each route, and each answer requires decoding
+ * it.
+ */
 export function remembering<K extends WeakKey, V extends object>(find: (key: K) => V): (key: K) => V {
   const known = new WeakMap<K, V>();
   return (key) => {

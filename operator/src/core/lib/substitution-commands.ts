@@ -16,7 +16,7 @@ const optional = (pattern: RegExp, form: string): CommandForm => ({
   parameter: { pattern, required: false, form },
   length: false,
 });
-/** Envoy ignores a mask that is no number, and logs the whole address. */
+/** Envoy ignores a mask that is not a number, and logs the whole address. */
 const address = optional(/^(\d\d?|1[01]\d|12[0-8])$/, "the number of bits to keep, from 0 to 128");
 const header: CommandForm = {
   parameter: { pattern: /^:?[\w.-]+(\?:?[\w.-]+)?$/, required: true, form: "a header name" },

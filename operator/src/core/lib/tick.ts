@@ -1,5 +1,6 @@
-// The one clock for all that expires. A timer stands still while its machine sleeps, and does not follow a clock that is
-// corrected. So nothing waits for a date by a timer: its owner states a term, and each tick compares that with the wall clock.
+// The one clock for everything that expires. A timer stops while its machine sleeps, and does not follow corrections of
+// the system clock. So no code waits for a date with a timer. It states a validity period (a term), and each tick
+// compares that with the wall clock.
 import type { Clock } from "./clock.ts";
 
 export const tickMs = 10_000;
@@ -7,7 +8,7 @@ export const tickMs = 10_000;
 /** The times, in milliseconds since 1970, between which something needs no renewal. */
 export type Term = { readonly fromMs: number; readonly untilMs: number };
 
-/** Also true before the term, which has then begun by a clock that was ahead. */
+/** Also true before the term begins, which happens if it was computed while the clock was ahead. */
 export const isDue = ({ fromMs, untilMs }: Term, nowMs: number): boolean => nowMs < fromMs || nowMs >= untilMs;
 
 /** Runs `action` at each tick. Returns a function that stops it. */

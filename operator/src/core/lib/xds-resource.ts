@@ -5,8 +5,8 @@
 // of its own. One that selects a whole type visits all its resources when it changes.
 //
 // What depends on an Envoy's own files, such as modules and databases, is the job of `serve/relay`: only the process
-// beside that Envoy knows them, and it must wait for downloads. The relay does not do the rest, since it would have to
-// decode each response, and cannot ask for one resource again.
+// beside that Envoy knows them, and it must wait for downloads. The relay does not make the other adaptations, since it
+// would have to decode each response, and cannot ask for one resource again.
 
 /** The types of resources that Envoy gets over ADS. */
 export type ResourceType = "cluster" | "endpoint" | "secret" | "extension" | "listener" | "route" | "virtualHost";
@@ -38,8 +38,8 @@ export type Resource = {
    */
   readonly preferred?: Pick<Resource, "version" | "body"> & { readonly cannotLoad: RegExp };
   /**
-   * A smaller form of a route table or virtual host, in which lists of filters stand once in the table. `lists` are the
-   * IDs of those that a table has for its separate hosts, or of those that a host can use.
+   * A smaller form of a route table or virtual host, in which each filter list appears only once, in the table. `lists`
+   * has the IDs of the lists that a table provides for its VHDS hosts, or that a host can use.
    */
   readonly compact?: { readonly lists: readonly string[]; readonly bodyWith: (lists: readonly string[]) => Uint8Array };
   /** What the xDS builder tells the code that delivers modules about this resource. */
@@ -54,7 +54,7 @@ export type Resource = {
 /** A type of resources that Envoy subscribes to by collection, and whose members name route tables. */
 export type Collections = {
   readonly typeUrl: string;
-  /** The contents that a collection can have. A client gets the one whose route tables are published. */
+  /** The alternative contents that a collection can have. A client gets the one whose route tables are published. */
   readonly layoutsOf: (collection: string) => readonly CollectionLayout[];
   /** The collection that has a layout with this route table. */
   readonly collectionWith: (table: string) => string | undefined;
@@ -85,7 +85,7 @@ export type ResourceChange = {
   readonly resource: Resource | undefined;
 };
 
-/** Envoy's answer to resources that it was sent, or has from an earlier connection. */
+/** Envoy's ACK or NACK for resources that it was sent, or still has from an earlier connection. */
 export type Answer = {
   /** `refused` stands for a rejection, Envoy's NACK. */
   readonly kind: "accepted" | "refused";
@@ -100,7 +100,7 @@ export type Answer = {
 /** Whether the connected Envoys of a configuration can load the preferred form of its listeners. */
 export type Fallback = {
   readonly proxy: string;
-  /** The error of an Envoy that cannot; undefined if there is no such Envoy. */
+  /** The error of an Envoy that cannot load it; undefined if there is no such Envoy. */
   readonly error: string | undefined;
 };
 
@@ -118,7 +118,7 @@ export type Adaptation = {
   readonly apply: (shared: Resource) => Resource;
 };
 
-/** Bytes that follow those of a shared resource. Protobuf merges the two messages. */
+/** Bytes to append to a shared resource. Protobuf merges the two messages. */
 export type Amendment = Pick<Resource, "name" | "version" | "body"> & { readonly type: ResourceType };
 
 /** Appends bytes to one resource of a configuration. */

@@ -7,7 +7,7 @@ import type { Request } from "./request.ts";
 export type Effect = {
   /** What `explain` says of the filter. By default it is the filter's description. */
   readonly text?: string;
-  /** Set if the filter is certain to answer the request itself. */
+  /** Set if the filter is certain to respond to the request itself. */
   readonly response?: LocalResponse;
   readonly branches?: readonly { readonly on: Dependency; readonly text: string; readonly status?: number }[];
 };

@@ -2,7 +2,7 @@ import { type DescMessage, fromBinary, type MessageShape } from "@bufbuild/proto
 import { isReflectMessage, reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import type { Any } from "@bufbuild/protobuf/wkt";
 
-/** Ends a replay that meets something it cannot evaluate. The message names it. */
+/** Ends a replay that meets something it cannot evaluate. The message says what that is. */
 export class CannotSay extends Error {
   override readonly name = "CannotSay";
 }

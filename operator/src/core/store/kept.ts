@@ -1,9 +1,9 @@
-// The fields by which the source marks an object that the store has, although the cluster has lost it or a part of it.
+// The fields by which the source marks an object that the store keeps, although the cluster has lost all or part of it.
 // The API server prunes these fields, so no user can set them.
 import { fieldOf, isFields, listOf, textOf } from "../lib/index.ts";
 import type { StoredKind } from "./kinds.ts";
 
-/** What was deleted, and has taken a guard with it. */
+/** The kind of deletion that also removed a guard from the cluster. */
 export type KeptCause = "CRD" | "namespace";
 
 /** Why the store still has a guard that the cluster lacks. */
@@ -25,7 +25,9 @@ export const guardingKinds: readonly StoredKind[] = [
 ];
 
 const ofListeners = /\.(filters|tls)\b/;
-/** Guards target rules by name. A rule's own filters need no keeping: if one loses its settings, the rule answers 500. */
+/**
+ * Guards target rules by name. A rule's own filters need not be kept: if one loses its settings, the rule returns 500.
+ */
 const ofRules = /^spec\.rules\[\d+\]\.name$/;
 
 /** The kinds of which only some fields matter to guards. */
@@ -44,7 +46,7 @@ type Versioned = {
   readonly metadata: { readonly uid?: string; readonly generation?: number };
 };
 
-/** The fields that an object has lost although nobody has edited it, which would have raised its generation. */
+/** The fields that an object has lost without an edit. An edit would have raised its generation. */
 export function findPrunedFields(before: Versioned, after: Versioned): readonly string[] {
   const { uid, generation } = before.metadata;
   if (uid === undefined || generation === undefined) return [];

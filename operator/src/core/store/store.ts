@@ -55,8 +55,9 @@ export function watchChanges(store: Store): () => readonly Change[] {
 type Stored = { readonly metadata: { readonly resourceVersion?: string }; readonly status?: unknown };
 
 /**
- * Whether two versions of an object are the same to translation. Of a status, translation reads only which controllers
- * have entries, and whether a ServiceImport has slices. So our own writes of statuses cause no recomputation.
+ * Whether two versions of an object are the same to translation. From a status, translation reads only which
+ * controllers have entries, and whether a ServiceImport has slices. So our own writes of statuses cause no
+ * recomputation.
  */
 const differInWordsOnly = (left: Stored, right: Stored): boolean => deepEqual(essenceOf(left), essenceOf(right));
 

@@ -2,7 +2,10 @@
 export type UnreadField = {
   /** The path of the field, such as `spec.rules[0].retry`. */
   readonly field: string;
-  /** With `GuardsDeleted`, the source closes an object whose filters went with their CRD. Its status has that reason too. */
+  /**
+   * With `GuardsDeleted`, the source makes an object fail closed because its filters were deleted with their CRD. Its
+   * status has that reason too.
+   */
   readonly reason: "UnknownField" | "UnsupportedValue" | "GuardsDeleted";
   readonly message: string;
 };

@@ -16,7 +16,7 @@ import { plainValue, taggedValue } from "./yaml-words.ts";
 /** A message with its offset in the text. */
 export type OffsetMessage = { readonly message: string; readonly offset: number };
 
-/** The place of a value and of what it contains. */
+/** The position of a value and of its children. */
 export type Spot = {
   /** For a value in a mapping, the offset of its key. */
   readonly offset: number;
@@ -313,7 +313,7 @@ function set(into: Record<string, unknown>, key: string, value: unknown): void {
 }
 
 /**
- * The share of values that aliases may make up, as in kubectl: a few lines of them can expand to billions of values.
+ * The share of values that aliases may make up, as in kubectl: a few lines of aliases can expand to billions of values.
  */
 const allowedShare = (count: number): number =>
   count <= 400_000 ? 0.99 : count >= 4_000_000 ? 0.1 : 0.99 - (0.89 * (count - 400_000)) / 3_600_000;

@@ -9,7 +9,7 @@ import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { packAny } from "../../core/proto/index.ts";
 import { apiKeyClient, type NamedFilter } from "../kit/index.ts";
 
-/** The header that carries the client's name if the backend is not to get that name. */
+/** The header that carries the client's name if the name is not forwarded to the backend. */
 export const ownHeader = "x-gatewright-client";
 
 /**

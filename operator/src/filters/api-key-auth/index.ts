@@ -19,7 +19,10 @@ const helpersOf = ({ forwarding, keySources }: ApiKeyAuth): Partial<Prepared> =>
   hiddenParameters: forwarding?.hideCredentials ? keySources.flatMap(({ query }) => query || []) : [],
 });
 
-/** Envoy drops `Bearer ` from a header before it compares the rest, so a key that starts so is also needed without it. */
+/**
+ * Envoy drops `Bearer ` from a header before it compares the rest, so a key with that prefix must also be listed
+ * without it.
+ */
 function addBareKeys({ credentials, keySources }: ApiKeyAuth): void {
   if (keySources.every(({ header }) => header === "")) return;
   const known = new Set(credentials.map(({ key }) => key));

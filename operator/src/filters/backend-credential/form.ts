@@ -41,7 +41,7 @@ function problemOf({ header, oauth2 }: BackendCredential): FormProblem | undefin
 }
 
 /**
- * Reads a credential from a Secret, and demands one line of ASCII. Envoy sends it as it is, so a line break would add
+ * Reads a credential from a Secret, and requires one line of ASCII. Envoy sends it as it is, so a line break would add
  * headers.
  */
 function entryOf(values: ValueReader, ref: Parameters<ValueReader["text"]>[0], field: string): string {
@@ -60,7 +60,7 @@ function fromServer(oauth2: ClientCredentials, values: ValueReader): Credential 
     header: "authorization",
     secret: new Sensitive(secret),
     tokens: {
-      // The URL is normalized, because Envoy's parser takes fewer spellings than browsers do.
+      // The URL is normalized, because Envoy's parser accepts fewer forms than browsers do.
       tokenEndpoint: URL.parse(tokenEndpoint)?.href ?? tokenEndpoint,
       clientID,
       scopes,

@@ -1,15 +1,16 @@
 // The credential is added in the backend's cluster, after all filters of the route. An OAuth token is kept in a
 // separate Envoy cluster, so that it survives changes of the backend's clusters.
 //
-// A copy of the cluster has it, since mirrors and the calls of filters use the usual one without passing the guards. In
-// a route, the value would be part of the table and would reach a standby, and `credential_injector` crashes Envoy 1.40
-// there. Routes can read request headers during the response, so the header is hidden from all of them.
+// Only a copy of the backend's cluster adds the credential, since mirrors and filters call the original cluster without
+// passing the guards. If a route added it, the value would be part of the route table and would reach a standby, and
+// `credential_injector` crashes Envoy 1.40 there. Routes can read request headers during the response, so the header is
+// hidden from all routes.
 //
-// A new injector accepts requests before it has a token, and only Envoy knows when it has one, or why not. A script's
-// memory is one worker's, so it cannot bridge that time, and scripts that fetched tokens would each fetch their own.
-// Tokens from the operator would expire in its outage. Requests wait for the first token by calling an internal
-// listener, as Lua cannot sleep. After 10 s they get 503 at once, so that they cannot pile up. Envoy never asks again
-// after an unreadable 200, so a script rewrites the token server's answers.
+// A new injector accepts requests before it has a token, and only Envoy knows when it has one, or why not. A script
+// cannot bridge that time: its memory belongs to one worker, so each worker would fetch its own token. Tokens fetched
+// by the operator would expire while the operator is down. So requests wait for the first token by calling an internal
+// listener, as Lua cannot sleep. After 10 s they get 503 at once, so that they cannot pile up. Envoy never retries
+// after a 200 that it cannot parse, so a script rewrites the token server's responses.
 import { hash } from "node:crypto";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { CredentialInjectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/credential_injector/v3/credential_injector_pb";
@@ -75,7 +76,7 @@ const injectorOf = (filter: RequestFilter<Credential>): NamedFilter => ({
   typedConfig: packAny(CredentialInjectorSchema, {
     overwrite: true,
     credential: sourceOf(filter),
-    // A token's injector sees only the calls of our script, and the next filter answers them.
+    // The injector of a token sees only our script's calls, and the next filter responds to them.
     allowRequestWithoutCredential: filter.config.tokens !== undefined,
   }),
 });
@@ -86,10 +87,13 @@ const tokenAnswer = luaFiles("backend-credential/token-answer.lua");
 const handOutToken = luaFiles("backend-credential/hand-out-token.lua");
 const addToken = luaFiles("backend-credential/add-token.lua");
 
-/** The script that checks the answers of a token server, in that server's cluster. */
+/** The script that checks the responses of a token server, in that server's cluster. */
 export const buildTokenCheck = (): NamedFilter => buildScript("token_answer", tokenAnswer);
 
-/** Unlike other scripts, this one has a VM of its own, which is as old as its cluster. So it knows that cluster's age. */
+/**
+ * Unlike other scripts, this one has its own VM, which is created with its cluster. So the script knows the cluster's
+ * age.
+ */
 const buildHandOut = (): NamedFilter => ({
   name: "gatewright.hand_out_token",
   typedConfig: packAny(LuaSchema, {

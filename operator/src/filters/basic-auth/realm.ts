@@ -4,6 +4,9 @@ import { hash } from "node:crypto";
 
 export const defaultRealm = "Restricted";
 
-/** Each list of users gets its own realm, or two logins of a site would displace each other. Visitors do not see its name. */
+/**
+ * Each list of users gets its own realm. Otherwise browsers would overwrite the password of one `basicAuth` with that
+ * of another on the same site. The realm does not reveal the Secret's name.
+ */
 export const realmOf = (secretName: string, key: string): string =>
   `${defaultRealm} ${hash("sha256", `${secretName}/${key}`).slice(0, 6)}`;

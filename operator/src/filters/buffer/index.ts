@@ -12,8 +12,9 @@ import { connectionBufferBytes, envoyFilter, limitBody, type Traits } from "../k
 const traits: Traits = { keepsPath: true, limitsBody: true, needs: ["wholeBody"] };
 
 /**
- * A filter of an earlier list, such as a Service's login, can make the request wait. Envoy then reads the body until the
- * route's buffer is full, and would never read on. So that buffer must hold every body that this filter accepts.
+ * A filter of an earlier list, such as a Service's authentication filter, can pause the request. Envoy then reads the
+ * body until the route's buffer is full, and would never resume. So that buffer must hold every body that this filter
+ * accepts.
  */
 function traitsFor({ typeUrl, value }: ExtensionConfig): Traits {
   const { override } = typeUrl.endsWith(BufferPerRouteSchema.typeName) ? fromBinary(BufferPerRouteSchema, value) : {};
@@ -41,6 +42,6 @@ export const buffer = envoyFilter({
       ...(maxRequestBytes !== undefined && { leaders: [limitBody(maxRequestBytes)] }),
     };
   },
-  // The replay of `limitBody` tells of the limit.
+  // The replay of `limitBody` reports the limit.
   replay: passes,
 });

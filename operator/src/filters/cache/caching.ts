@@ -17,7 +17,7 @@ export type CacheSettings = {
 };
 
 /**
- * Whether a host may have a cache. In the mesh, a cache would answer pods that a NetworkPolicy keeps away from the
+ * Whether a host may have a cache. In the mesh, a cache would serve pods that a NetworkPolicy keeps away from the
  * backend.
  */
 export const mayCache = ({ proxy }: VirtualHost): boolean => configurationTraits(proxy).isAtEdge;
@@ -37,8 +37,8 @@ type Caching = {
 };
 
 /**
- * Whether a filter may change or remove a request's credentials. The cache runs after it, and so might take the request
- * for an anonymous one.
+ * Whether a filter may change or remove a request's credentials. The cache runs after it, and so might treat the
+ * request as anonymous.
  */
 function mayHideCredentials(filter: RequestFilter, { traitsOf, headersOf }: OtherFilters): boolean {
   const { changesAnyHeader, runsInCluster } = traitsOf(filter);
@@ -46,7 +46,10 @@ function mayHideCredentials(filter: RequestFilter, { traitsOf, headersOf }: Othe
   return (changesAnyHeader ?? removesUnnamed) === true || writes.some((name) => credentials.includes(name));
 }
 
-/** Whether the filter restricts what a cache stores, although some requests skip it. For these, it must not count. */
+/**
+ * Whether the filter restricts what a cache stores, although some requests skip it. The restriction must not apply to
+ * those requests.
+ */
 export function isSkippableObstacle(filter: RequestFilter, others: OtherFilters): boolean {
   const { authenticates, skipsOwnAnswers } = others.traitsOf(filter);
   return filter.except !== undefined && (authenticates ?? skipsOwnAnswers ?? mayHideCredentials(filter, others));

@@ -21,7 +21,7 @@ type CacheContext = JsonObject & {
   readonly namespace: string;
   /** A request with an unsafe method, such as POST, removes the entries of its URL that have this scope. */
   readonly scope: string;
-  /** An entry answers only requests with the same owner. See `ownerOf`. */
+  /** An entry is served only to requests with the same owner. See `ownerOf`. */
   readonly owner: string;
   /** The mark of the requests that skip the cache. */
   readonly skippedBy?: string;
@@ -33,7 +33,10 @@ type CacheContext = JsonObject & {
   readonly primary?: string;
   /** Whether a filter or extension may have replaced the credentials of a request by other headers. */
   readonly mayHaveLogin: boolean;
-  /** What replaces `bypass` and `mayHaveLogin`: the first entry whose filters, by their marks, a request has all skipped. */
+  /**
+   * Overrides of `bypass` and `mayHaveLogin` for requests that skip filters. The first entry applies for which the
+   * request has the marks of all listed filters.
+   */
   readonly whenSkipped?: { marks: string[]; bypass?: string; mayHaveLogin: boolean }[];
   /** In seconds. */
   readonly defaultTtl?: number;
@@ -91,7 +94,7 @@ export function cacheContextOf(
 
 /**
  * The owner of cache entries: a value that identifies the rule and the backend. It changes with everything that shapes
- * their requests and stored responses, but not with weights, timeouts or the keys of logins.
+ * their requests and stored responses, but not with weights, timeouts or the keys of authentication filters.
  */
 function ownerOf(
   others: OtherFilters,
@@ -102,7 +105,7 @@ function ownerOf(
   const { name, match, action, requestHeaders, responseHeaders, cors } = route;
   const { weight: _, filters: __, ...ofBackend } = backend;
   const shape = [
-    // A rule without a name is known by its index, which another rule gets if the two are swapped.
+    // A rule without a name is identified by its index, which passes to another rule if the two are swapped.
     [match.path, match.headers, match.queryParams],
     [requestHeaders, responseHeaders, cors !== undefined, action.kind === "forward" && action.rewrite, ofBackend],
     filters.flatMap((filter) => shapeOf(others, filter)),

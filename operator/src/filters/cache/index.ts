@@ -1,14 +1,14 @@
 // The `cache` filter. Envoy's own cache sends a miss to the cluster without the route's rewrites, timeouts and flow
 // control. So a script stores the responses instead.
 //
-// Envoy's key also lacks the rule, and behind an internal listener a miss would pass Envoy three times, still without
-// flow control. So we implement RFC 9111 ourselves, with a store in each worker, whose one Lua VM outlasts edits of
-// routes. A key starts with the rule and a hash of what changes its messages, so no rule or earlier setting shares a
-// response.
+// Envoy's key also lacks the rule, and with the cache behind an internal listener, a miss would pass Envoy three times,
+// still without flow control. So we implement RFC 9111 ourselves, with a store in each worker, whose one Lua VM
+// outlasts edits of routes. A key starts with the rule and a hash of what changes its messages, so responses are never
+// shared between rules, or across a change of settings.
 //
 // Sessions among several backends bypass the cache, since the route does not know the endpoint's backend. A hit is a
-// local reply, which `transform` skips, so its requests bypass it too. The mesh has none, since a hit would get around
-// a NetworkPolicy.
+// local reply, which `transform` skips, so requests with `transform` bypass the cache too. The mesh has no cache, since
+// a hit would bypass a NetworkPolicy.
 import type { Cache } from "@gatewright/crd-types/config/v1";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import { type Filter, luaFiles, typedForm } from "../kit/index.ts";
@@ -26,7 +26,7 @@ const settingsOf = ({ defaultTTL, afterLogin, version = "" }: Cache): CacheSetti
 
 const source = luaFiles("cache/fields.lua", "cache/rules.lua", "cache/store.lua", "cache/exchange.lua");
 
-/** The headers by which a backend keeps a response from other clients. */
+/** The headers by which a backend marks a response as not to be shared with other clients. */
 const originals = ["cache-control", "cdn-cache-control", "vary"];
 
 export const cache: Filter<CacheSettings, CacheLimits> = {

@@ -1,5 +1,5 @@
-// Warns of the headers about a client that filters add. They are not part of the key, because most responses do not depend
-// on them, and each value would need a copy.
+// Warns about headers with client details that filters add. They are not part of the cache key, because most responses
+// do not depend on them, and each value would need its own cached copy.
 import { describeRoute, keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
 import type { FilterWarning, OtherFilters, Passage } from "../kit/index.ts";
 import { cachingOf } from "./caching.ts";
@@ -11,7 +11,7 @@ export function unkeyedHeaders(
 ): FilterWarning | undefined {
   const { origin, action, responseHeaders: { set = [], add = [] } = {} } = route;
   const { filter, mayHaveLogin } = cachingOf(others, lists.flat()) ?? {};
-  // After a login, the cache shares only what is marked as public.
+  // For authenticated requests, the cache shares only what is marked as public.
   if (filter !== cache || mayHaveLogin || action.kind !== "forward" || origin.kind === "GRPCRoute") return undefined;
   const varying = [...set, ...add].flatMap(({ name, value }) =>
     name.toLowerCase() === "vary" ? value.toLowerCase().split(/[\s,]+/) : [],

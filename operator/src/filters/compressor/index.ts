@@ -21,8 +21,8 @@ function prepareCompressor(config: Compressor): Partial<Prepared> {
   limitEffort(config);
   const isZstd = config.compressorLibrary?.typedConfig?.typeUrl.endsWith(`/${ZstdCompressorSchema.typeName}`) === true;
   const common = config.responseDirectionConfig?.commonConfig;
-  // A response of unknown length is made to claim the length 0 (`kit/unknown-length.ts`). The compressor skips it only
-  // if the minimum is above that.
+  // A response of unknown length is given a fake length of 0 (`kit/unknown-length.ts`). The compressor skips it only if
+  // the minimum is above that.
   if (isZstd && common?.minContentLength === 0) common.minContentLength = 1;
   return {
     ...(isZstd && { needsLength: true }),

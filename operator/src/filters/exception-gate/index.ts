@@ -2,8 +2,9 @@ import type { RequestFilter } from "../../core/ir/index.ts";
 import { type Filter, gateName } from "../kit/index.ts";
 
 /**
- * Stands among a host's filters for an HTTPFilter that sets a property of a rule, and has that filter's exceptions. It
- * does nothing, but a request that skips it gets a mark, which selects a copy of the rule without the property.
+ * A placeholder among a host's filters for an HTTPFilter that sets a property of a rule. It has that filter's
+ * exceptions and does nothing else. A request that skips it gets a mark, which selects a copy of the rule without the
+ * property.
  */
 export const exceptionGate: Filter<string> = {
   name: gateName,

@@ -1,5 +1,5 @@
-// A TrafficExtension runs in a stage, which knows no hosts or routes. These two filters stand for it among the filters of
-// a request, and tell the stage by a mark whether to run it.
+// A TrafficExtension runs in a stage, which knows no hosts or routes. These two filters represent it among a request's
+// filters, and set a mark that tells the stage whether to run it.
 import type { Origin, RequestFilter } from "../../core/ir/index.ts";
 import { extensionGateName, type Filter, formatFilterState } from "../kit/index.ts";
 
@@ -9,7 +9,10 @@ export const anyMarkKey = "gatewright.route.extended";
 /** The key in filter state for one TrafficExtension, by the key of that object. */
 export const markKeyOf = (extension: string): string => `${anyMarkKey}.${extension}`;
 
-/** A Gateway runs a Service's extension only for the requests that have passed this: gatewayapi/extensions/of-services.ts */
+/**
+ * A Gateway runs a Service's extension only for the requests that have passed this filter:
+ * gatewayapi/extensions/of-services.ts
+ */
 export const extensionMark: Filter<{ readonly key: string; readonly isGuard: boolean }> = {
   name: "extensionMark",
   traits: { isInstant: true },
@@ -21,8 +24,8 @@ export const extensionMark: Filter<{ readonly key: string; readonly isGuard: boo
 };
 
 /**
- * Has the exceptions of a listener's extension, which does not run for the requests that skip this. `isFirst` is set for
- * the phase AUTHN, which precedes the listener's filters.
+ * Carries the exceptions of a listener's extension: a request that skips this filter also skips the extension.
+ * `isFirst` is set for the phase AUTHN, which precedes the listener's filters.
  */
 export const extensionGate: Filter<{ readonly isGuard: boolean; readonly isFirst: boolean }> = {
   name: extensionGateName,
@@ -32,7 +35,7 @@ export const extensionGate: Filter<{ readonly isGuard: boolean; readonly isFirst
   replays: {},
 };
 
-/** Stands for an extension where we judge who gets through it. */
+/** Represents an extension in the analysis of which clients can pass. */
 export const guardingGate = (origin: Origin, except: RequestFilter["except"]): RequestFilter => ({
   filter: extensionGateName,
   config: { isGuard: true, isFirst: false },

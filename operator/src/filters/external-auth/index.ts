@@ -63,8 +63,8 @@ export const externalAuth: Filter<ExternalAuth> = {
 };
 
 /**
- * The headers that the server gets from the client although it is also meant to set them, in any spelling. Credentials
- * are left out: they claim nothing that a backend would trust unchecked.
+ * The headers that the server is meant to set, but also receives from the client, under any variant of their names.
+ * Credentials are excluded, since no backend trusts them unchecked.
  */
 const claimedIn = ({ requestHeaders, responseHeaders }: ExternalAuth): readonly string[] =>
   requestHeaders.filter(
@@ -86,7 +86,7 @@ function buildExtAuthz(auth: ExternalAuth & Server): NamedFilter {
   const typedConfig = packAny(ExtAuthzSchema, {
     services: servicesOf(auth),
     transportApiVersion: ApiVersion.V3,
-    // If the server does not answer, the request is refused with 503.
+    // If the server does not respond, the request is refused with 503.
     statusOnError: { code: StatusCode.ServiceUnavailable },
     validateMutations: true,
     decoderHeaderMutationRules: mutationRules,

@@ -10,7 +10,7 @@ const hopSource = luaFiles("external-auth/hop-headers.lua");
 /**
  * `ext_authz` copies the headers `copied` from the server's response to the request, even those that the response's
  * `Connection` header marks as hop-by-hop. This script runs afterwards and removes the marked ones. It also removes the
- * headers `claimed`, which the server has got from the client, unless they now have the server's value.
+ * headers `claimed`, which the client has sent to the server, unless they now have the server's value.
  */
 export const removeUnverified = (copied: readonly string[], claimed: readonly string[] = []): readonly NamedFilter[] =>
   copied.length === 0
@@ -25,8 +25,8 @@ export const removeUnverified = (copied: readonly string[], claimed: readonly st
 const spellingsSource = luaFiles("external-auth/other-spellings.lua");
 
 /**
- * A gRPC server may set any header, so we cannot remove the client's spellings beforehand. This script removes them
- * afterwards.
+ * A gRPC server may set any header, so we cannot remove the client's variants of their names beforehand. This script
+ * removes them afterwards.
  */
 export const removeOtherSpellingsOfAny = (): NamedFilter => buildScript("other_spellings", spellingsSource);
 

@@ -1,18 +1,18 @@
 // Builds `ext_proc` for both the typed and the opaque form.
 //
 // By default, a processor could set `:path` and reach another rule's backend without that rule's guards. So the request
-// keeps its route, and Envoy ignores changes of the host, of framing, of forwarding headers and of a login's headers.
-// Failing instead would break the many processors that set `Content-Length`, whose wrong value can make a backend read
-// one request as two.
+// keeps its route, and Envoy ignores changes of the host, of framing, of forwarding headers and of the headers that
+// authentication sets. Failing instead would break the many processors that set `Content-Length`, whose wrong value can
+// make a backend read one request as two.
 //
-// `allowPathChange` does not work before a Service with guards, since we cannot know whether their servers have read
-// the path. Nor does it on a listener, where the new path would select a route without being normalized. An upgrade's
+// `allowPathChange` is not allowed for a Service with guards, since we cannot know whether their servers have read the
+// path. Nor is it allowed on a listener, where the new path would select a route without being normalized. An upgrade's
 // data is never complete, so a buffering processor gets none. If the backend declines the upgrade, we drop the body of
 // its response, which the processor has not seen.
 //
 // With `CONTINUE_AND_REPLACE`, Envoy lets a processor change the method despite the mutation rules. A script restores
-// it, for 4 % of the request's instructions. `header_mutation` cannot set `:method`, refusing the change would break
-// processors that work today, and a slot would cost every request. The script can go once Envoy applies its rules
+// it, at a cost of 4 % of the request's instructions. `header_mutation` cannot set `:method`, refusing the change would
+// break processors that work today, and a slot would cost every request. The script can go once Envoy applies its rules
 // there.
 import { clone } from "@bufbuild/protobuf";
 import {
@@ -78,7 +78,7 @@ export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, b
       formatFilterState({ "gatewright.processor.method": "%REQ(:method)%" }),
       ...(buffers(config) ? [buildScript("before_processor", beforeSource, context)] : []),
     ],
-    // `limitBody` answers 413 to a body that is too large. `ext_proc` alone would wait forever if the buffer has
+    // `limitBody` returns 413 for a body that is too large. `ext_proc` alone would wait forever if the buffer has
     // overflowed during an earlier filter, because Envoy then reads no more of the body.
     filters: [...(buffersRequest ? [limitBody(bufferBytes)] : []), confined(config)],
     ...(buffersRequest && { withoutBackend: [limitBody(connectionBufferBytes), confined(config)] }),

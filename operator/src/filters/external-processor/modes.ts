@@ -1,4 +1,4 @@
-// In its answer to headers, a server can ask for other processing modes. It may not ask for more of a body than is
+// In its reply to the headers, a server can ask for other processing modes. It may not ask for more of a body than is
 // configured, because the limits for bodies and upgrades follow from the configured modes.
 import { create } from "@bufbuild/protobuf";
 import {
@@ -8,7 +8,7 @@ import {
   ProcessingModeSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 
-/** The modes of a body, from the one that sends the server least to the one that sends it most. */
+/** The modes of a body, ordered by how much they send to the server. */
 const ranks: readonly BodyMode[] = [BodyMode.NONE, BodyMode.STREAMED, BodyMode.BUFFERED];
 
 const upTo = (mode: BodyMode): readonly BodyMode[] => ranks.slice(0, ranks.indexOf(mode) + 1);

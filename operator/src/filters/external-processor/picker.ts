@@ -6,9 +6,9 @@
 // from metadata, and accepts only its own endpoints. With `ORIGINAL_DST` and a header, a picker could name any address,
 // and so could a client while the picker is down.
 //
-// The standard picker has no certificate that could be verified, so unverified TLS needs no consent here. Envoy keeps
-// no copy of a streamed body, so `FailOpen` helps only once a health check has found the picker down. A pool without a
-// picker is refused, although conformance allows it, since nobody would notice the omission.
+// The standard picker has no certificate that could be verified, so unverified TLS needs no permission from the class
+// here. Envoy keeps no copy of a streamed body, so `FailOpen` helps only once a health check has found the picker down.
+// A pool without a picker is rejected, although conformance allows it, since nobody would notice the omission.
 import { create } from "@bufbuild/protobuf";
 import { ExternalProcessorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";
 import {
@@ -23,7 +23,7 @@ import { type Rewritten, showing } from "./rewritten-target.ts";
 
 /**
  * The metadata that the picker and Envoy exchange. Under `key`, the picker names the endpoints that it has chosen.
- * Under `servedKey`, Envoy tells the picker which endpoint has answered.
+ * Under `servedKey`, Envoy tells the picker which endpoint has responded.
  */
 export const pickedEndpoint = {
   namespace: "envoy.lb",

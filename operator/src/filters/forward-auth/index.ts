@@ -1,4 +1,4 @@
-// The Gateway API's ExternalAuth does not fit oauth2-proxy, which is called at a fixed path and answers 202. Error
+// The Gateway API's ExternalAuth does not fit oauth2-proxy, which is called at a fixed path and returns 202. Error
 // pages use a script too, because Envoy's `custom_response` routes the request again, and so runs the listener's guards
 // twice. Both scripts get their settings as data, so that these never become code and all routes share one Lua VM. Each
 // route still carries the script's text.

@@ -1,13 +1,13 @@
 // Each call to the service envoyproxy/ratelimit carries the limit, so the service needs no configuration file for it.
 //
-// Files or xDS for the service would be a second configuration, and it allows whatever matches none of its limits. The
-// price is that it keeps statistics for each descriptor until it restarts. A script replaces a request's values with
-// one digest: the service joins parts with `_`, so `a_b`, `c` would count as `a`, `b_c`; it fails on text that is not
-// UTF-8; and credentials stay out of its store.
+// Configuring the service by files or xDS would add a second configuration to keep in sync, and the service allows
+// requests that match none of its limits. The price is that the service keeps statistics for each descriptor until it
+// restarts. A script replaces a request's values with one digest: the service joins parts with `_`, so `a_b`, `c` would
+// count as `a`, `b_c`; it fails on text that is not UTF-8; and credentials stay out of its store.
 //
 // The service can add headers, so only the administrator chooses it. There is one for the installation, since a filter
 // is built once for all classes. All tenants share it, so requests pass by default while it is down. A missing Service
-// is no outage but a mistake, and answers 500.
+// is a misconfiguration and not an outage, so requests get 500.
 import { fromJson } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { GlobalRateLimit } from "@gatewright/crd-types/config/v1";

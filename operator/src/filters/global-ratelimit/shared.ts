@@ -8,7 +8,7 @@ export const traits = {
 } as const;
 
 /**
- * The first entry of each descriptor, which names the HTTPFilter. Two HTTPFilters never share a count: the service
+ * The first entry of each descriptor, which names the HTTPFilter. Two HTTPFilters never share a counter: the service
  * joins the entries with `_`, which no name of an object contains.
  */
 export const ownerEntry = ({ origin }: RequestFilter) => ({

@@ -1,5 +1,5 @@
-// Envoy skips a mutation whose value turns out empty, so the header that was to be overwritten would stay. That is why
-// each header is removed first.
+// Envoy skips a mutation whose value evaluates to an empty string, so the header that was to be overwritten would stay.
+// That is why each header is removed first.
 import type { HeaderMutation } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import {
@@ -33,7 +33,7 @@ export function prepareHeaderMutation({ mutations }: HeaderMutationPerRoute): Pr
   };
 }
 
-/** Whether a value comes from the client's certificate or own headers, or from what a filter has found out. */
+/** Whether a value comes from the client's certificate or headers, or from data that a filter has derived. */
 const describesClient = ({ action }: HeaderMutation): boolean =>
   action.case === "append" &&
   /%(?:DOWNSTREAM_PEER_|DYNAMIC_METADATA|FILTER_STATE|REQ\((?!:|host\)|x-request-id|x-forwarded-|x-envoy-))/i.test(
@@ -58,7 +58,7 @@ function replacing(mutations: readonly HeaderMutation[], read: "REQ" | "RESP"): 
     if (appendAction === Action.OVERWRITE_IF_EXISTS) return [write(key, value, true)];
     if (appendAction !== Action.OVERWRITE_IF_EXISTS_OR_ADD) return [mutation];
     const spellings = spellingsOf(key);
-    // Other spellings are removed only the first time, because an earlier mutation may have set one on purpose.
+    // Variants of the name are removed only the first time, because an earlier mutation may have set one on purpose.
     const removal = replaced.has(spellings) ? removeHeader(key) : removeFirst(key);
     replaced.add(spellings);
     const mayReadItself = value.includes("%") && spellingsOf(value).includes(spellings);

@@ -1,5 +1,5 @@
-// What remains of a filter that changes request headers while it cannot be used: the backend must still not get the
-// client's values. The configuration may be invalid, so it is read as plain JSON, in both of protobuf's spellings.
+// The fallback for an unusable filter that changes request headers: the backend must still not get the client's values.
+// The configuration may be invalid, so it is read as plain JSON, with field names in both camelCase and snake_case.
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { HeaderMutationPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
@@ -49,7 +49,7 @@ export function remainingRemoval(spec: HTTPFilterSpec): RequestFilter | undefine
     .map((name) => textOf(name).toLowerCase())
     .filter((name) => isToken(name) && name.length <= 256 && !isVital(name));
   if (names.length === 0) return undefined;
-  // Overwriting a header with nothing removes it in every spelling.
+  // Overwriting a header with nothing removes it under every variant of its name.
   const requestMutations = names.map((name) => writeHeader(name, "", Action.OVERWRITE_IF_EXISTS_OR_ADD));
   const { typeUrl, value } = packAny(HeaderMutationPerRouteSchema, { mutations: { requestMutations } });
   return { filter: headerMutation.name, config: { typeUrl, value } };

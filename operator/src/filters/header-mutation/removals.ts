@@ -24,8 +24,8 @@ function discards({ value: bytes }: ExtensionConfig, header: string): boolean {
 }
 
 /**
- * Warns a filter that was probably meant to remove a client's copy of a login's header. If the two have the same target,
- * their author has not chosen their order, and the removal comes last.
+ * Warns about a filter that was probably meant to remove a client's copy of a header that authentication sets. If both
+ * filters have the same target, their author has not chosen their order, and the removal runs last.
  */
 export function warnOfRemoval(
   filter: RequestFilter<ExtensionConfig>,

@@ -1,14 +1,14 @@
 // A token that the known keys do not verify is tried with new ones.
 //
-// Some providers, such as Dex, sign with a key as soon as they publish it. So each provider has a twin that fetches on
-// demand. It costs nothing while the key is known, checks issuer, audience and time first, and caches no tokens, which
-// would outlive a removed key. It can wait, so it needs a slot; before `AUTHZ` extensions there is none, and so no
-// twin.
+// Some providers, such as Dex, sign with a key as soon as they publish it. So each provider has a copy that fetches
+// keys on demand. The copy costs nothing while the key is known, checks issuer, audience and time first, and caches no
+// tokens, which would outlive a removed key. It can pause the request, so it needs a slot. There is no slot before
+// `AUTHZ` extensions, so there is no copy there.
 //
-// The twin asks the internal listener, which asks the operator, and the provider only after 4 s without an answer. Many
-// Envoys cannot reach the provider. And Envoy by itself neither shares a fetch nor caches a failure, so each forged
-// token would cause a call; it would also accept a shared secret from the key set. Learning of new keys from access
-// logs would leave the first tokens refused.
+// The copy calls the internal listener. That asks the operator first, because many Envoys cannot reach the provider,
+// and asks the provider only after 4 s without a response. Envoy by itself neither shares a fetch nor caches a failure,
+// so each forged token would cause a call; it would also accept a shared secret from the key set. Learning of new keys
+// from access logs would leave the first tokens refused.
 import { create, fromBinary } from "@bufbuild/protobuf";
 import {
   JwtAuthenticationSchema,
@@ -42,7 +42,7 @@ function withNewKeys({ config, keySources = [] }: RequestFilter<ExtensionConfig>
   return packAny(JwtAuthenticationSchema, message);
 }
 
-/** Lets the filter ask for unknown keys. It may then make a request wait, so it must be the last filter of its slot. */
+/** Lets the filter ask for unknown keys. It may then pause a request, so it must be the last filter of its slot. */
 export const askingForKeys = (jwt: KnownFilter): KnownFilter => ({
   ...jwt,
   build: (filter): Built => {

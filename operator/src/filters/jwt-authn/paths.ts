@@ -1,4 +1,4 @@
-// Path parameters must not lead a request past a rule that requires a token: access/spellings.ts.
+// Path parameters must not let a request bypass a rule that requires a token: access/spellings.ts.
 import { create, equals } from "@bufbuild/protobuf";
 import type { RouteMatch } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import {
@@ -20,8 +20,9 @@ import {
 } from "../kit/index.ts";
 
 /**
- * Makes the rules hold for a path both with and without its parameters (`;…`), and in any case. A path that matches a
- * rule in only one of these readings must also meet the requirements of the later rules that it may match.
+ * Makes the rules apply to a path both with and without its parameters (`;…`), and case-insensitively. A path that
+ * matches a rule in only one of these interpretations must also meet the requirements of the later rules that it may
+ * match.
  */
 export function coverJwtPaths(config: JwtAuthentication): JwtAuthentication {
   const all = config.rules.map((rule) => {

@@ -37,8 +37,8 @@ export function prepareJwt(config: JwtAuthentication): Prepared {
 const tokenCookies = luaFiles("jwt-authn/token-cookies.lua");
 
 /**
- * Expands an entry of `claimToHeaders` into one for each reading of the claim's name: a dot may mean nesting, or be
- * part of a key. Envoy itself would split `claimName` at each dot.
+ * Expands an entry of `claimToHeaders` into one for each interpretation of the claim's name: a dot may mean nesting, or
+ * be part of a key. Envoy itself would split `claimName` at each dot.
  */
 function inEachReading(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
   const { headerName, claimName } = copy;

@@ -1,10 +1,11 @@
 // A fixed response that a rule gives instead of calling a backend.
 //
-// It is the route's action, so that it comes after every guard. A filter would answer before the last stage of
+// It is the route's action, so that it comes after every guard. A filter would respond before the last stage of
 // extensions. The body is a `body_format`, since a plain `body` needs a higher limit in every route table, and is
-// small, since each match has a copy. It never comes from a Secret: a grant for a login must not let a route publish
-// one. A status from 400 often keeps clients out, so such a rule also matches paths with parameters. Envoy's CORS and
-// global limits skip routes that do not forward, so CORS gets routes of its own, and such a limit a warning.
+// small, since each match has a copy. It never comes from a Secret: a ReferenceGrant meant for authentication must not
+// let a route publish the Secret. A status of 400 or above is often meant to block clients, so such a rule also matches
+// paths with parameters. Envoy's CORS and global limits skip routes that do not forward, so CORS gets routes of its
+// own, and a global limit gets a warning.
 import type { DirectResponseActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Header, HeaderChange, RouteAction } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
@@ -12,14 +13,14 @@ import type { Init } from "../../core/proto/index.ts";
 export type Answer = {
   readonly status: number;
   readonly body: string;
-  /** Set if the body is no text. */
+  /** Set if the body is binary. */
   readonly encoding?: "base64";
   readonly headers: readonly Header[];
 };
 
 /**
- * The response headers of an answer, as changed by the rule's ResponseHeaderModifier, which applies as it would to a
- * backend's.
+ * The response headers of a direct response, as changed by the rule's ResponseHeaderModifier, which applies as it would
+ * to a backend's.
  */
 export function headersOfAnswer({ status, headers }: Answer, modifier?: HeaderChange): HeaderChange {
   const { set = [], add = [], remove = [] } = modifier ?? {};

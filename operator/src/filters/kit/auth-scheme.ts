@@ -1,5 +1,5 @@
-// A client may write the scheme of credentials in any case of letters
-// (https://www.rfc-editor.org/rfc/rfc9110#section-11.1), but Envoy's guards accept only one spelling, such as `Bearer`.
+// The authentication scheme is case-insensitive (https://www.rfc-editor.org/rfc/rfc9110#section-11.1), but Envoy's
+// guards accept only one spelling, such as `Bearer`.
 import { fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { NamedFilter } from "./filter.ts";

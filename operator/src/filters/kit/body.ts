@@ -6,15 +6,15 @@ import type { NamedFilter } from "./filter.ts";
 export const routeBufferBytes = 262_144;
 
 /**
- * The buffer size of a route to a backend with standbys. It must hold what a client sends until Envoy has turned to a
- * standby: xds/failover.ts
+ * The buffer size of a route to a backend with standbys. It must hold what a client sends until Envoy has failed over
+ * to a standby: xds/failover.ts
  */
 export const failoverBufferBytes = 2_097_152;
 
 /** The buffer of a client's connection, as Envoy recommends for an edge. A route without a backend cannot have a larger one. */
 export const connectionBufferBytes = 32_768;
 
-/** Answers 413 to a larger request, also if its body has arrived while an earlier filter waited. */
+/** Returns 413 for a larger request, even if its body has arrived while an earlier filter waited. */
 export const limitBody = (maxBytes: number): NamedFilter => ({
   name: "envoy.filters.http.body_size_limit",
   typedConfig: packAny(BodySizeLimitSchema, { maxRequestBytes: BigInt(maxBytes) }),

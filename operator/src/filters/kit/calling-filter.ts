@@ -1,10 +1,10 @@
 // The opaque form of Envoy's filters that call a server.
 //
-// It has the limits of the typed forms: we choose the cluster, and protect the headers of `fixed-headers.ts`. Users
-// write the filter's main configuration, because the one for routes lacks most settings. A field that would lift a
-// limit is rejected, and not silently overwritten. `ratelimit` has no mutation rules, so scripts restore the headers
-// after it. Its descriptors start with the HTTPFilter's name even at a tenant's own service, since we cannot know who
-// else uses that.
+// It has the same restrictions as the typed forms: we choose the cluster, and protect the headers of
+// `fixed-headers.ts`. Users write the filter's main configuration, because the one for routes lacks most settings. A
+// field that would lift a restriction is rejected, and not silently overwritten. `ratelimit` has no mutation rules, so
+// scripts restore the headers after it. Its descriptors start with the HTTPFilter's name even at a tenant's own
+// service, since we cannot know who else uses that service.
 import { clone, create, type DescMessage, fromBinary, type MessageShape } from "@bufbuild/protobuf";
 import { HeaderValueSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import {

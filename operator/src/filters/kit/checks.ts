@@ -1,4 +1,5 @@
-// Helpers for checks of what Envoy's code rejects beyond the rules of its API, and of what we do not support.
+// Helpers for two kinds of checks: of what Envoy's code rejects beyond its API's validation rules, and of what we do
+// not support.
 import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";
 import type { DataSource } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { ExtensionProblemReason } from "../../core/ir/index.ts";
@@ -33,8 +34,8 @@ export function checkCommands(text: string, fields: readonly string[], report: R
 }
 
 /**
- * Checks texts that Envoy puts into headers as they are, where a line break would begin another header. `values` has
- * them by the names of their fields.
+ * Checks texts that Envoy puts into headers as they are, where a line break would begin another header. `values` maps
+ * field names to these texts.
  */
 export function checkHeaderValues(values: Readonly<Record<string, string>>, report: Report): void {
   for (const [field, value] of Object.entries(values))

@@ -1,5 +1,6 @@
-// Browsers send a login's cookies to the whole host, and one login can serve many paths. So each rule of the host
-// without that login removes them. With `cookieDomain`, other hosts that do not use the login still pass them on.
+// Browsers send the cookies of an OIDC filter to the whole host, and one such filter can serve many paths. So each rule
+// of the host without that filter removes the cookies. With `cookieDomain`, other hosts that do not use the filter
+// still forward them.
 import type { NamedFilter } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 

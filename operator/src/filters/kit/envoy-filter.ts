@@ -38,7 +38,7 @@ export type KnownFilter = Filter<ExtensionConfig> & {
   readonly server?: {
     readonly transportOf: (typedConfig: object) => "http" | "grpc";
     /**
-     * Fills in a placeholder cluster for validation. Envoy's rules demand a cluster, but the author may not name one.
+     * Fills in a placeholder cluster for validation. Envoy's rules require a cluster, but the author may not name one.
      */
     readonly withStandIn: (config: Uint8Array) => Message;
   };

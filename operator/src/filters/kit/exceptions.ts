@@ -1,27 +1,27 @@
-// What all filters share for their `except`: docs/adr/0120-exceptions.md
+// The code for `except` that all filters share: docs/adr/0120-exceptions.md
 import { hash } from "node:crypto";
 import type { ExceptedDetour, FilterException, RequestFilter } from "../../core/ir/index.ts";
 import { escapeRegex, literalPrefix } from "../../core/lib/index.ts";
 import { fitsEnvoy } from "./path-parameters.ts";
 
 /**
- * The escapes that are safe in a path. Those of `#`, `%`, `.`, `/`, `;`, `?`, a backslash and control characters are
- * not, nor are overlong forms in UTF-8.
+ * The escapes that are safe in a path. Escapes of `#`, `%`, `.`, `/`, `;`, `?`, a backslash and control characters are
+ * unsafe, as are overlong UTF-8 forms.
  */
 const safeEscape = "%(?i:2[1246-9a-d]|3[0-9acde]|5[0-9abd-f]|7[0-9a-e]|c[2-9a-f]|[4689abd-f][0-9a-f])";
 
-/** Some servers remove dots and spaces from the end of a segment, so a segment needs another character. */
+/** Some servers remove dots and spaces from the end of a segment, so a segment must contain some other character. */
 const filler = String.raw`(?:\.|%20)`;
 const character = String.raw`(?:[^/?#;%\\. \t]|${safeEscape})`;
 
-/** Matches a path, with any query, that no backend reads as another path. */
+/** Matches a path, with any query, that no backend interprets as a different path. */
 export const unambiguousPath = String.raw`/(?:${filler}*${character}(?:${character}|${filler})*/)*(?:${filler}*${character}(?:${character}|${filler})*)?(?:\?.*)?`;
 
 const unambiguous = new RegExp(`^${unambiguousPath.replace(/\(\?i:/g, "(?:")}$`, "i");
 
 export const isUnambiguousPath = (path: string): boolean => unambiguous.test(path);
 
-/** A `%`, also after it has been encoded again and again. */
+/** Matches a `%`, even if it is percent-encoded several times. */
 const percent = "%(?:25)*";
 const separator = String.raw`(?:[/\\]|${percent}(?:2f|5c))`;
 const [dot, control] = [String.raw`(?:\.|${percent}2e)`, `${percent}[01][0-9a-f]`];
@@ -30,10 +30,14 @@ const dotSegment = `${separator}${blank}*${dot}(?:${dot}|${blank})*(?:${separato
 /** Overlong UTF-8, the `%u` of IIS, and escapes whose digits are escaped. */
 const oddEscape = `${percent}(?:c[01]|[ef]0${percent}8|u[0-9a-f]{4}|[0-9a-f]?${percent}(?:3[0-9]|[46][1-6]))`;
 
-/** Matches a path, with any query, in which a backend may find a dot segment. No other path leaves its prefix. */
+/**
+ * Matches a path, with any query, in which a backend may find a dot segment. Only such a path can escape its prefix.
+ */
 export const leavingPrefix = `(?i)[^?]*(?:${dotSegment}|${oddEscape}).*`;
 
-/** A pattern for the texts that are neither empty nor one of these methods, in any case. RE2 has no negation. */
+/**
+ * A pattern for the strings that are neither empty nor one of these methods (case-insensitive). RE2 has no negation.
+ */
 export const anyMethodBut = (methods: readonly string[]): string => `(?i)${anyBut(["", ...methods])}`;
 
 function anyBut(words: readonly string[]): string {
@@ -49,13 +53,13 @@ export const overridingHeaders = {
   method: ["x-http-method-override", "x-http-method", "x-method-override"],
 } as const;
 
-/** Those of `overridingHeaders` that name something on which one of the exceptions depends. */
+/** The `overridingHeaders` that override something on which one of the exceptions depends. */
 export const overridingHeadersOf = (entries: readonly FilterException[]): readonly string[] => [
   ...(entries.some(({ path }) => path) ? overridingHeaders.path : []),
   ...(entries.some(({ methods }) => methods) ? overridingHeaders.method : []),
 ];
 
-/** The start of the names of marks, and of the Envoy filters that set them. */
+/** The name prefix of marks (flags in filter state), and of the Envoy filters that set them. */
 export const markPrefix = "gatewright.except/";
 
 /** The metadata in which the shadow rules of a listener say whether a request skips the next filter. */
@@ -77,8 +81,8 @@ export const credentialName = "backendCredential";
 
 /**
  * The key of the filter state that is `true` if a request has skipped the filter. HTTPFilters cannot write it. It
- * differs for each list of exceptions, since these depend on the route. A gate has one list on a host, and a
- * credential's or an extension's mark is read in its cluster or stage, which all routes share.
+ * differs for each list of exceptions, since these depend on the route. Gates, credentials and extensions have a single
+ * key: a gate has one list on a host, and the other two are read in a cluster or stage that all routes share.
  */
 export function markOf({ filter, origin, except, exceptOnHost = except }: RequestFilter): string {
   if (filter === extensionGateName) return skipMarkOf(`${origin?.namespace}/${origin?.name}`);
@@ -91,17 +95,20 @@ export function markOf({ filter, origin, except, exceptOnHost = except }: Reques
 export const flagsNamespace = "gatewright.except";
 
 /**
- * The flag of an exception that goes by the route, as a key of metadata and of filter state. A route has it if it is among
- * the exception's `routes`. Without `routes`, a route has it if the exception does not hold for it.
+ * The flag of an exception that depends on the route, as a key of metadata and of filter state. A route has the flag if
+ * it is among the exception's `routes`. Without `routes`, a route has the flag if the exception is ignored on it.
  */
 export const flagOf = ({ routes, unless }: FilterException): string =>
   `${markPrefix}route-${hash("sha256", JSON.stringify([routes, unless])).slice(0, 12)}`;
 
-/** The flag of the routes that are made from the rule of a detour. */
+/** The flag of the routes that are made from a rule whose rewrite can reach guarded paths. */
 export const flagOfDetour = ({ rule }: ExceptedDetour): string =>
   `${markPrefix}rule-${hash("sha256", JSON.stringify(rule)).slice(0, 12)}`;
 
-/** A pattern for those ambiguous paths that a backend may read as one of an exception: they have its segments in order. */
+/**
+ * A pattern for the ambiguous paths that a backend may interpret as an exception's path: those that contain its
+ * segments in order.
+ */
 export function disguisesOf(entries: readonly FilterException[]): string {
   const paths = entries.flatMap(({ path }) => path ?? []);
   const starts = paths.map(({ kind, value }) => (kind === "regex" ? literalPrefix(value) : value));

@@ -17,20 +17,18 @@ export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
 
 /** The filters of Envoy that together do the work of one of our filters. */
 export type Built = {
-  /** The main filters. Only the last of them may make a request wait. */
+  /** The main filters. Only the last of them may pause a request. */
   readonly filters: readonly NamedFilter[];
-  /**
-   * `before` runs before `filters`, and `after` runs after them. Neither makes a request wait, except as stated below.
-   */
+  /** `before` runs before `filters`, and `after` runs after them. Neither pauses a request, except as stated below. */
   readonly before?: readonly NamedFilter[];
   readonly after?: readonly NamedFilter[];
   /**
-   * Set if the last filter of `before` (for `afterWaits`: of `after`) may make a request wait after all. That list then
-   * takes slots of its own.
+   * Set if the last filter of `before` (for `afterWaits`: of `after`) may pause a request. That list then takes slots
+   * of its own.
    */
   readonly beforeWaits?: true;
   readonly afterWaits?: true;
-  /** A filter that runs after all the others. It may make a request wait if `asksForKeys` is true. */
+  /** A filter that runs after all the others. It may pause a request if `asksForKeys` is true. */
   readonly last?: NamedFilter;
   /** Runs instead of `filters` for an upgrade, such as a WebSocket. Needs the trait `readsBody` or `limitsBody`. */
   readonly forUpgrades?: readonly NamedFilter[];
@@ -40,10 +38,10 @@ export type Built = {
 
 /** The request headers that a filter changes, and whether it may depend on one. Names are in lower case. */
 export type HeaderUse = {
-  /** For a login: the headers that carry its credentials. */
+  /** For an authentication filter: the headers that carry its credentials. */
   readonly schemes?: readonly { readonly header: string; readonly scheme: string }[];
   readonly writes: readonly string[];
-  /** The headers in which a filter that is no login tells the backend who or where the client is. */
+  /** The headers in which a filter other than an authentication filter tells the backend who or where the client is. */
   readonly describesClient?: readonly string[];
   /** Set if the filter also changes the query, or headers that its server chooses. */
   readonly writesUnnamed?: true;
@@ -59,7 +57,7 @@ export type MetadataEntry = { readonly namespace?: string; readonly key: string 
 export type FilterSecret = { readonly name: string; readonly value: Sensitive };
 
 /**
- * A path that a filter answers itself. `field` is its place in the HTTPFilter. `isVital` is set if the filter does not
+ * A path that a filter handles itself. `field` is its place in the HTTPFilter. `isVital` is set if the filter does not
  * work without it.
  */
 export type OwnPath = { readonly field: string; readonly path: string; readonly isVital?: true };
@@ -89,8 +87,8 @@ export type ClassSettings<Settings> = { readonly settings: Settings; readonly pr
 
 /**
  * A script that runs after all filters and extensions, for each backend for which `contextOf` returns a context. The
- * field `filter` of that context is the key of the HTTPFilter. If the backend has a `primaryLabel`, the script must remove
- * the response header `x-gatewright-backend`, which has the label of the endpoint that has answered.
+ * field `filter` of that context is the key of the HTTPFilter. If the backend has a `primaryLabel`, the script must
+ * remove the response header `x-gatewright-backend`, which has the label of the endpoint that has responded.
  */
 export type FinalScript = {
   readonly source: () => string;
@@ -103,7 +101,10 @@ export type FinalScript = {
   readonly originals?: readonly string[];
 };
 
-/** `keys` is equal for limits that count by the same keys, and empty for a limit of all requests. */
+/**
+ * `keys` is the same string for limits that count by the same keys, and empty for a limit that counts all requests
+ * together.
+ */
 export type Rate = { readonly perSecond: number; readonly burst: number; readonly keys: string };
 
 /** The lists of filters that the requests to one backend of a route pass, in order. */
@@ -138,8 +139,8 @@ export type Filter<Config = unknown, Settings = unknown> = {
   /** The filter's typed form in an HTTPFilter, if it has one. */
   readonly form?: Form;
   /**
-   * Reads the response of a filter that answers in place of a backend. Such a filter has no `form` and joins no list of
-   * filters, and its `name` is its field in the HTTPFilter.
+   * Reads the response of a filter that responds in place of a backend. Such a filter has no `form` and joins no list
+   * of filters, and its `name` is its field in the HTTPFilter.
    */
   answerIn?(spec: HTTPFilterSpec, values: ValueReader): Answer | FormProblem | undefined;
   /** Whether that response is an error, even if the filter is invalid. */
@@ -154,7 +155,7 @@ export type Filter<Config = unknown, Settings = unknown> = {
    * have too.
    */
   finalScriptOf?(host: VirtualHost, settings: Settings, others: OtherFilters): FinalScript | undefined;
-  /** Finds what is valid in the opaque form, but will not do what its author means. No message may quote a value. */
+  /** Finds what is valid in the opaque form, but will not do what its author intends. No message may quote a value. */
   opaqueWarningsOf?(config: Config): readonly OpaqueWarning[];
   /** Says why the filter does not do its job for these requests, if it does not. */
   remarkOn?(filter: RequestFilter<Config>, passage: Passage, others: OtherFilters): FilterWarning | undefined;
@@ -162,7 +163,7 @@ export type Filter<Config = unknown, Settings = unknown> = {
   buildInCluster?(filter: RequestFilter<Config>): NamedFilter;
   /** The secrets that `build` and `buildInCluster` name. */
   secretsOf?(filter: RequestFilter<Config>): readonly FilterSecret[];
-  /** The paths that the filter answers itself. Requests for them reach it even if its rule does not match them. */
+  /** The paths that the filter handles itself. Requests for them reach it even if its rule does not match them. */
   pathsOf?(filter: RequestFilter<Config>): readonly OwnPath[];
   /**
    * A server that the filter calls by URL. In `RequestFilter.servers`, it comes after the servers that the form refers
@@ -176,22 +177,25 @@ export type Filter<Config = unknown, Settings = unknown> = {
    */
   cookiePrefixOf?(filter: RequestFilter<Config>): string;
   /**
-   * The request headers that the filter writes and reads; by default none. This tells which headers belong to a login
-   * or a Service, and lets `check` warn where the order of filters matters.
+   * The request headers that the filter writes and reads; by default none. This tells which headers belong to an
+   * authentication filter or a Service, and lets `check` warn where the order of filters matters.
    */
   headersOf?(config: Config): HeaderUse;
   /** For an enforced limit: how many requests it allows, if that is known. */
   rateOf?(config: Config): Rate | undefined;
   /**
-   * For a login: the headers that are removed from a request which skips it, since backends trust them. Default: all
-   * that it writes.
+   * For an authentication filter: the headers that are removed from a request which skips it, since backends trust
+   * them. Default: all that it writes.
    */
   identityHeadersOf?(config: Config): readonly string[];
   /** The GeoIP databases that the filter looks up with `buildLookup`. The class must name them. */
   databasesOf?(config: Config): readonly DatabaseKind[];
   /** The metadata keys in which the filter leaves claims, or looks for them. Default: `claimsKey`. */
   claimKeysOf?(config: Config): readonly string[];
-  /** Whether the filter may write this entry before the request goes on. A guard that decides by it waits for that. */
+  /**
+   * Whether the filter may write this entry before the request continues. A guard that depends on the entry must run
+   * after this filter.
+   */
   setsMetadata?(config: Config, entry: MetadataEntry): boolean;
   /**
    * Matches the `RESPONSE_CODE_DETAILS` with which the filter refuses a request, so that the dashboard can name the

@@ -20,7 +20,7 @@ export function fixedHeadersOf(
   return { names: [...names, ...(changesPath ? [] : [":path"]), ...guarded], prefixes };
 }
 
-/** A regular expression that matches all spellings of the fixed headers. */
+/** A regular expression that matches all variants of the fixed headers' names. */
 export const patternOf = (fixed: FixedHeaders): string =>
   [...fixed.names.map(spellingsOf), ...fixed.prefixes.map((prefix) => `${spellingsOf(prefix)}.*`)].join("|");
 

@@ -6,7 +6,7 @@ import { mutatingRequest, removeOtherSpellings, spellingsOf } from "./spellings.
 
 /**
  * Builds a filter that runs before a guard, and removes what the client has sent in the headers that the guard sets. It
- * spares the very spellings that the guard reads, `Authorization`, `Host`, and the headers that frame the request.
+ * keeps the exact header names that the guard reads, `Authorization`, `Host`, and the headers that frame the request.
  */
 export function removeForgedHeaders({ sets, reads }: IdentityHeaders): readonly NamedFilter[] {
   const kept = new Set(["", "authorization", "host", ...framingHeaders].map(spellingsOf));

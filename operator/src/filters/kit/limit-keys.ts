@@ -21,7 +21,7 @@ export const digestNamespace = "gatewright.route.digests";
  */
 export function digestNameOf(keys: RateLimitKeys = {}): string {
   const { headers = [], claims = [], apiKeyClient: byClient } = keys;
-  // The names are sorted, so that an edit of their order keeps the counts.
+  // The names are sorted, so that an edit of their order does not reset the counters.
   const name = new URLSearchParams();
   for (const header of headers.map((each) => each.toLowerCase()).toSorted()) name.append("header", header);
   for (const claim of claims.toSorted()) name.append("claim", claim);
@@ -44,7 +44,7 @@ export const keysProblem = ({ clientAddress, ipv6PrefixLength }: RateLimitKeys =
 
 /**
  * The traits of a limit that counts by these digests: whether it needs the claims or the API key's client from an
- * earlier login.
+ * earlier authentication filter.
  */
 export function identityTraits(digestNames: readonly string[]): Traits {
   const hasPart = (part: string) => digestNames.some((name) => new URLSearchParams(name).has(part));

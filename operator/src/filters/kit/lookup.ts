@@ -1,10 +1,11 @@
 // Envoy rejects a whole route table that names a missing GeoIP database. So routes have a placeholder script, which is
 // replaced with the real lookup only for an Envoy that has the database.
 //
-// Envoy cannot download a database, so its agent does, and the mesh, which has none, has no lookups. The placeholder
-// answers 500 if a guard depends on it. The path is fixed and Envoy watches it: with a hash, as for modules, each
-// update would rebuild all tables. Ranges in `rbac` would be indexed again at each edit, and `geoip` in the chain would
-// cost every request and miss open connections. Statuses show whether the operator has a database, but not each agent.
+// Envoy cannot download a database, so its agent does, and the mesh, which has no agent, has no lookups. The
+// placeholder returns 500 if a guard depends on it. The path is fixed and Envoy watches it: with a hash, as for
+// modules, each update would rebuild all tables. Ranges in `rbac` would be indexed again at each edit, and `geoip` in
+// the chain would cost every request and miss open connections. Statuses show whether the operator has a database, but
+// not whether each agent has it.
 import { databaseKinds, type DatabaseKind, fieldsOf, type Lookup, lookupScript, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { NamedFilter } from "./filter.ts";
@@ -20,7 +21,7 @@ export const removeResults = (headers: Lookup["headers"]): NamedFilter => removi
 
 /**
  * The filters that look up the client's address. They first remove the headers for the results, because Envoy leaves a
- * header alone if it finds nothing. The last filter may make the request wait.
+ * header alone if it finds nothing. The last filter may pause the request.
  */
 export const buildLookup = (lookup: Lookup): readonly NamedFilter[] => [
   removeResults(lookup.headers),

@@ -27,7 +27,7 @@ export const removeHeader = (value: string): Mutation => ({ action: { case: "rem
 export const removeOnMatch = <const M extends Init<typeof StringMatcherSchema>>(keyMatcher: M) =>
   ({ action: { case: "removeOnMatch", value: { keyMatcher } } }) as const;
 
-/** Writes a header, unless the value turns out empty. */
+/** Writes a header, unless the value evaluates to an empty string. */
 export const writeHeader = (
   key: string,
   value: string,

@@ -1,4 +1,4 @@
-// What a filter stores with a request, and by which a later guard decides: dynamic metadata and filter state.
+// The data that a filter stores with a request, and that a later guard can check: dynamic metadata and filter state.
 import { type DescMessage, fromBinary, isMessage, type MessageShape } from "@bufbuild/protobuf";
 import { FilterStateMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/filter_state_pb";
 import { MetadataMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/metadata_pb";
@@ -15,8 +15,9 @@ export const formatEntry = ({ namespace, key }: MetadataEntry): string =>
 export const authorizationNamespace = "envoy.filters.http.ext_authz";
 
 /**
- * The entries by which a configuration of Envoy decides. Audited rules decide nothing, claims have rules of their own,
- * and the scripts that write into Gatewright's namespaces belong to the filter itself.
+ * The entries that an Envoy configuration checks. Three kinds are excluded: those of audited rules, which enforce
+ * nothing; claims, which are handled separately; and those in Gatewright's namespaces, which the filter's own scripts
+ * write.
  */
 export const entriesReadIn = (config: object): readonly MetadataEntry[] =>
   entriesIn(config).filter(({ namespace = "" }) => namespace !== claimsNamespace && !/^gatewright\b/.test(namespace));

@@ -1,8 +1,8 @@
-// Patterns for paths that a backend may read differently than Envoy. Servlet containers remove path parameters (`;…`)
-// from each segment, and then merge slashes: they serve `/;a/admin;b/users` as `/admin/users`. Many backends also read
-// `//` and `%2F` as one slash; a Gateway can be set to keep these, so we call them kept slashes. In this file,
-// "parameters" includes kept slashes. The patterns do not depend on that setting, because after a change of it, open
-// connections keep the old setting but get the new routes.
+// Patterns for paths that a backend may interpret differently than Envoy. Servlet containers remove path parameters
+// (`;…`) from each segment, and then merge slashes: they serve `/;a/admin;b/users` as `/admin/users`. Many backends
+// also read `//` and `%2F` as one slash; a Gateway can be set to keep these, so we call them kept slashes. In this
+// file, "parameters" includes kept slashes. The patterns do not depend on that setting, because after a change of it,
+// open connections keep the old setting but get the new routes.
 import type { RouteMatchSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { maxRegexProgramSize } from "../../core/ir/index.ts";
 import { escapeRegex, parseRegex, regexProblem, regexTokens } from "../../core/lib/index.ts";
@@ -50,7 +50,9 @@ export function ignoringParameters(pattern: string): string | undefined {
   return fitsEnvoy(result) ? result : undefined;
 }
 
-/** We stay 25 % below the limit: our sizes are estimates, and Envoy would reject a whole host for one pattern. */
+/**
+ * We stay 25 % below the limit: our sizes are estimates, and Envoy would reject a whole host because of one pattern.
+ */
 export const fitsEnvoy = (pattern: string): boolean =>
   (pattern.length < 1_000 && !pattern.includes("{")) || regexProblem(pattern, maxRegexProgramSize * 0.75) === undefined;
 
@@ -69,7 +71,7 @@ function convert(token: string): string {
 
 const delimiters = ["/", ";", "?"];
 
-/** The characters that a path can have when it is routed. Envoy percent-encodes all others before. */
+/** The characters that a path can have when it is routed. Envoy percent-encodes all others before routing. */
 const printable = Array.from({ length: 94 }, (_, index) => String.fromCodePoint(0x21 + index));
 
 function convertClass(token: string): string {

@@ -14,11 +14,14 @@ export const pathPattern = (path: string): string =>
     .map((part) => (hasLetteredCode(part) ? `%(?i:${part.slice(1)})` : escapeRegex(part)))
     .join("");
 
-/** A pattern of the paths that a match takes. Not for the prefix `/`. */
+/** A pattern of the paths that a match covers. Not for the prefix `/`. */
 export const wholePathPattern = ({ kind, value }: PathMatch): string =>
   kind === "regex" ? value : pathPattern(value) + (kind === "prefix" ? "(?:/.*)?" : "");
 
-/** Widens a pattern to paths in any case. A class takes the capitals of its lower-case letters, but not the reverse. */
+/**
+ * Makes a pattern case-insensitive. A character class gains the uppercase forms of its lowercase letters, but not the
+ * reverse.
+ */
 export function inAnyCase(pattern: string): string {
   if (/^\^?\(\?i\)/.test(pattern) || !/[a-z]/i.test(pattern)) return pattern;
   const widened = regexTokens(pattern).map(withCapitals).join("");
@@ -34,11 +37,11 @@ function withCapitals(token: string): string {
     letters.filter((letter) => regex.matches(own(letter)) && !regex.matches(other(letter)));
   const [small, capital] = [(letter: string) => letter, (letter: string) => letter.toUpperCase()];
   const added = only(small, capital).map(capital).join("");
-  // The flag does what we want for a class without capitals of its own, unless it is negated.
+  // The flag does what we want for a class without uppercase letters, unless it is negated.
   if (only(capital, small).length === 0 && (added === "" || !token.startsWith("[^"))) return token;
   return `(?-i:${token}${added && `|[${added}]`})`;
 }
 
-/** A match for the same paths in any case. */
+/** A case-insensitive match for the same paths. */
 export const pathInAnyCase = (path: PathMatch): PathMatch =>
   /[a-z]/i.test(path.value) ? { kind: "regex", value: inAnyCase(wholePathPattern(path)) } : path;

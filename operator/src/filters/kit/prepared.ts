@@ -14,7 +14,7 @@ export type Prepared = {
   readonly identityHeaders?: IdentityHeaders;
   /** Filters that never wait and run before this one, in a step of their own. */
   readonly before?: readonly NamedFilter[];
-  /** Set if the last filter of `before` may make a request wait after all. */
+  /** Set if the last filter of `before` may pause a request. */
   readonly beforeWaits?: true;
   /**
    * Filters that never wait and run after this one, in a step of their own. If this filter may wait, use these instead

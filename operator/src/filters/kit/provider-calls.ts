@@ -1,4 +1,4 @@
-// Envoy's calls for tokens and keys pass a listener of its own, which has no socket: xds/provider-calls.ts.
+// Envoy's calls for tokens and keys go through an internal listener, which has no socket: xds/provider-calls.ts.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { RemoteJwksSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import type { KeySource, RequestFilter } from "../../core/ir/index.ts";
@@ -36,7 +36,7 @@ function formatFallback({ cluster, url }: NonNullable<KeySource["fallback"]>): s
 }
 
 /**
- * Whether the filter makes a request wait for new keys if its token has an unknown key. A filter that runs before
+ * Whether the filter pauses a request to fetch new keys if its token has an unknown key. A filter that runs before
  * extensions of phase AUTHZ does not, because no filter may wait there.
  */
 export const asksForKeys = ({ keySources, isEarly }: RequestFilter): boolean =>

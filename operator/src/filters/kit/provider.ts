@@ -54,9 +54,10 @@ function isFetchable(text: string): boolean {
 }
 
 /**
- * The cache of verified tokens. With it, Envoy verifies the signature of a recent token only once, but its times,
- * issuer and audience always. New keys come with a new, empty cache. Each worker has one for each host, which takes a few
- * kilobytes for each token in it. A provider with remote keys must have none: its cache would outlast the removal of a key.
+ * The cache of verified tokens. With it, Envoy verifies the signature of a recent token only once, but always checks
+ * its times, issuer and audience. New keys come with a new, empty cache. Each worker has one for each host, which takes
+ * a few kilobytes for each token in it. A provider with remote keys must have none: its cache would outlast the removal
+ * of a key.
  */
 export const tokenCache = { jwtCacheSize: 512 };
 
@@ -68,7 +69,7 @@ const unusableKey = {
   y: "zjsi3SLhgazDHIRUBUs2igvb3wh1P8T0x5fsQRNmZlc",
 };
 
-/** Takes the place of a provider that has not been fetched. No token is valid with its keys. */
+/** A placeholder for a provider that has not been fetched. No token is valid with its keys. */
 export const standInProvider = ({ issuer, hasTenants }: ProviderRef): Provider => ({
   ...(hasTenants && { issuerOfTenants: `${issuer}/${tenantPlaceholder}` }),
   keys: JSON.stringify({ keys: [unusableKey] }),

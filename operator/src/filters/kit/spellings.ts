@@ -1,4 +1,5 @@
-// Many backends read `_` in the name of a header as `-`, as CGI does. PHP also reads `.` as `-`.
+// Many backends read `_` in the name of a header as `-`, as CGI does. This code calls such variants of a name its
+// spellings. PHP also reads `.` as `-`.
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { escapeRegex, framingHeaders } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
@@ -8,7 +9,7 @@ import { byRegex, type Mutation, removeOnMatch } from "./messages.ts";
 /** A pattern that matches all spellings of a header's name. Every spelling gives the same pattern. */
 export const spellingsOf = (name: string): string => escapeRegex(name.toLowerCase()).replaceAll(/[-_]|\\\./g, "[-_.]");
 
-/** The one spelling of a header's name that stands for all: in lower case, with `-` for `_` and `.`. */
+/** The canonical form of a header's name: in lower case, with `-` for `_` and `.`. */
 export const normalName = (name: string): string => name.toLowerCase().replaceAll(/[_.]/g, "-");
 
 const framing: ReadonlySet<string> = new Set(framingHeaders.map(spellingsOf));
@@ -16,7 +17,7 @@ const framing: ReadonlySet<string> = new Set(framingHeaders.map(spellingsOf));
 /** The Gateway API's limit for header names. Envoy would reject the pattern of a far longer one. */
 const maxNameLength = 256;
 
-/** A pattern for the spellings of a name that are not among `spared`, its other spellings. Undefined if none is left. */
+/** A pattern for the variants of a name that are not in `spared`. Undefined if there are none. */
 function spellingsBut(name: string, spared: readonly string[]): string | undefined {
   if (spared.length === 0) return spellingsOf(name);
   const at = name.search(/[-_.]/);
@@ -29,7 +30,7 @@ function spellingsBut(name: string, spared: readonly string[]): string | undefin
   return branches.length === 0 ? undefined : `${escapeRegex(name.slice(0, at))}(?:${branches.join("|")})`;
 }
 
-/** The header mutations that remove a header in each spelling that `spared` lacks. */
+/** The header mutations that remove a header under each variant of its name that is not in `spared`. */
 export function removeOtherSpellings(name: string, spared: readonly string[]) {
   const own = spared.flatMap((each) => (normalName(each) === normalName(name) ? each.toLowerCase() : []));
   if (own.length === 0) return [removeSpellings(name)];
@@ -37,7 +38,7 @@ export function removeOtherSpellings(name: string, spared: readonly string[]) {
   return regex === undefined ? [] : [removeOnMatch(byRegex(regex))];
 }
 
-/** A header mutation that removes a header in each spelling. */
+/** A header mutation that removes a header under each variant of its name. */
 export function removeSpellings(name: string) {
   const regex = spellingsOf(name);
   const isExact = !/[-_.]/.test(name) || name.length > maxNameLength || framing.has(regex);
@@ -57,5 +58,5 @@ export const mutatingResponse = (...responseMutations: Mutation[]): NamedFilter 
   typedConfig: packAny(HeaderMutationSchema, { mutations: { responseMutations } }),
 });
 
-/** The filter that removes these request headers in every spelling. */
+/** The filter that removes these request headers under every variant of their names. */
 export const removingHeaders = (names: readonly string[]): NamedFilter => mutatingRequest(names.map(removeSpellings));

@@ -1,7 +1,8 @@
 /**
  * What a filter can get only at some places in the order:
- * - `identity`: any login has run. `claims` and `client`: a login has run that provides them.
- * - `wholeBody`: no filter has made the request wait, so none of the body has gone by.
+ * - `identity`: any authentication filter has run. `claims` and `client`: an authentication filter that provides them
+ *   has run.
+ * - `wholeBody`: no filter has paused the request, so no part of the body has been missed.
  * - `finalRequest`: all other filters have run, so the request is the one that the backend will get.
  */
 export type Need = "identity" | "claims" | "client" | "wholeBody" | "finalRequest";
@@ -11,20 +12,21 @@ export type Need = "identity" | "claims" | "client" | "wholeBody" | "finalReques
  * name.
  */
 export type Traits = {
-  /** The filter never holds back a request or a response, but passes it on or answers it at once. */
+  /** The filter never pauses a request or a response: it forwards or responds at once. */
   readonly isInstant?: true;
   /**
-   * The filter may make a request wait, but never changes the path or the method. An instant filter never changes them
+   * The filter may pause a request, but never changes the path or the method. An instant filter never changes them
    * either.
    */
   readonly keepsPath?: true;
   /**
-   * The filter refuses or authenticates requests. If its configuration is invalid, what it should guard is not served.
+   * The filter refuses or authenticates requests. If its configuration is invalid, the traffic that it should guard
+   * fails closed.
    */
   readonly isGuard?: true;
-  /** The filter is no guard, but can be configured to refuse or throttle requests. */
+  /** The filter is not a guard, but can be configured to refuse or throttle requests. */
   readonly restricts?: true;
-  /** The filter is no guard, but sets a header by which guards and rules tell clients apart. */
+  /** The filter is not a guard, but sets a header by which guards and rules distinguish clients. */
   readonly tagsClients?: true;
   /** The filter verifies credentials. */
   readonly authenticates?: true;
@@ -34,18 +36,18 @@ export type Traits = {
    */
   readonly provides?: "claims" | "client" | "country";
   readonly needs?: readonly Need[];
-  /** The filter tells clients apart by their address or country alone, so it can run before logins. */
+  /** The filter distinguishes clients by their address or country alone, so it can run before authentication. */
   readonly isByAddress?: true;
   /** The request headers by whose values a guard decides or counts, each as `normalName` spells it. */
   readonly comparedHeaders?: readonly string[];
   /** The filter writes the metadata that its configuration names. */
   readonly writesMetadata?: true;
-  /** If no earlier filter provides claims, the filter fails open, as a policy does that denies by a claim. */
+  /** If no earlier filter provides claims, the filter fails open, like a policy that denies by a claim. */
   readonly opensWithoutClaims?: true;
   /**
-   * Where the filter counts requests. All routes of a rule share one instance of a `local` limit. That takes a slot of
-   * its own, so such a filter is never instant. A server counts for a `global` limit, which Envoy skips unless the
-   * route has a backend.
+   * Where the filter counts requests. All routes of a rule share one instance of a `local` limit. That instance needs
+   * its own slot, so such a filter is never instant. For a `global` limit a server counts, and Envoy skips the limit
+   * unless the route has a backend.
    */
   readonly limit?: "local" | "global";
   /** The filter changes what the backend or the client gets. */
@@ -90,10 +92,7 @@ export type Traits = {
    * headers. If its configuration is invalid, the backend is not served.
    */
   readonly runsInCluster?: true;
-  /**
-   * The filter answers with stored responses. So it runs after all other filters and extensions, wherever it is
-   * attached.
-   */
+  /** The filter serves stored responses. So it runs after all other filters and extensions, wherever it is attached. */
   readonly storesResponses?: true;
   /** The filter changes the responses of backends, but not those that Envoy sends by itself, such as stored ones. */
   readonly skipsOwnAnswers?: true;
@@ -114,15 +113,18 @@ export const vouchesForHeaders = ({ authenticates, provides }: Traits): boolean 
 /** Whether the filter lets a request pass, or refuses it, by the claims of its token. */
 export const decidesByClaims = (traits: Traits): boolean => traits.limit === undefined && needs(traits, "claims");
 
-/** Whether the filter is a limit with a count for each client that a login has identified. */
+/** Whether the filter is a limit with a counter for each authenticated client. */
 export const countsByIdentity = (traits: Traits): boolean => traits.limit !== undefined && traits.needs !== undefined;
 
-/** Whether the filter is an enforced rate limit that can run before a login. A limit that counts by identity cannot. */
+/**
+ * Whether the filter is an enforced rate limit that can run before authentication. A limit that counts by identity
+ * cannot.
+ */
 export const isRateLimit = (traits: Traits): boolean =>
   traits.limit !== undefined && traits.isGuard === true && !countsByIdentity(traits);
 
 /**
- * Whether the filter selects the route again for what it has found out about a request. It cannot be attached to a
+ * Whether the filter selects the route again based on what it has learned about a request. It cannot be attached to a
  * single backend: the request could go to another one, without passing that backend's filters.
  */
 export const needsOwnRoute = ({ reselectsRoute, changesMessages }: Traits): boolean =>

@@ -24,14 +24,14 @@ export type ValueReader = {
    * this method.
    */
   readonly reject?: (field: string, message: string) => void;
-  /** The operator's `sessionKey` setting, from which logins derive the keys of their sessions. */
+  /** The operator's `sessionKey` setting, from which OIDC filters derive the keys of their sessions. */
   readonly sessionKey?: Sensitive | undefined;
 };
 
 /** A wrong value in a typed form. `field` is its path, relative to the form. */
 export type FormProblem = { readonly field: string; readonly message: string };
 
-/** A valid value that will not do what its author means. `rule` is its name in `check`. */
+/** A valid value that will not do what its author intends. `rule` is its name in `check`. */
 export type FormWarning = FormProblem & { readonly rule?: WarningRule };
 
 /** A server that a filter calls. */
@@ -42,7 +42,7 @@ export type ServerRef = {
   readonly ref: BackendObjectReference | "rateLimitService";
   /** Default: `http`. */
   readonly transport?: "http" | "grpc";
-  /** Set for a server of error pages. Unlike with other servers of filters, clients get its responses. */
+  /** Set for a server of error pages. Its responses go to clients, unlike those of other servers that filters call. */
   readonly purpose?: "errorPages";
   /** @deprecated Use `purpose`. Programs of earlier releases read it. */
   readonly isForClients?: true;
@@ -61,7 +61,7 @@ export type TypedForm<
   readonly warnings?: (spec: Spec) => readonly FormWarning[];
   /** Builds the configuration: for one of Envoy's filters, its message as JSON. */
   readonly config: (spec: Spec, values: ValueReader) => Config;
-  /** The `consumes` of the filter's `ExtensionConfig`. The filter must never make a request wait. */
+  /** The `consumes` of the filter's `ExtensionConfig`. The filter must never pause a request. */
   readonly consumes?: (spec: Spec) => string | undefined;
   readonly servers?: (spec: Spec) => readonly ServerRef[];
   /**
@@ -111,7 +111,7 @@ function indexOf(key: string, names: readonly string[] = []): string {
   return String(names.findIndex((one) => one === name));
 }
 
-/** A typed form together with the values that one HTTPFilter states in it. */
+/** A typed form together with the values that one HTTPFilter sets in it. */
 export type StatedForm = {
   /** The field of the spec. */
   readonly field: string;

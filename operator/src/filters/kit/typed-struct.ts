@@ -1,5 +1,5 @@
 // Istio's users wrap a filter's configuration in a TypedStruct, which names its type in `type_url` and has its fields
-// below `value`. Envoy takes it for the message itself, and so do we, before any check.
+// below `value`. Envoy treats it as the message itself, and so do we, before any check.
 // https://github.com/cncf/xds/blob/main/xds/type/v3/typed_struct.proto
 import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { isFields } from "../../core/lib/index.ts";

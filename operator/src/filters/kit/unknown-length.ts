@@ -7,7 +7,7 @@ import { buildScript, luaFiles } from "./script.ts";
 import { mutatingResponse } from "./spellings.ts";
 
 /**
- * The length that such a response claims: zero, spelled so that it differs from a backend's own `Content-Length: 0`.
+ * The length that we give such a response: zero, spelled so that it differs from a backend's own `Content-Length: 0`.
  * The Lua script has the same constant.
  */
 const claimed = "000";

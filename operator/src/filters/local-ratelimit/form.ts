@@ -55,7 +55,7 @@ const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillIn
 
 type Entry = { readonly key: string; readonly action: object };
 
-/** The constant value of a descriptor entry whose only job is to leave out the exempt clients. */
+/** The constant value of a descriptor entry whose only job is to exclude the exempt clients. */
 export const anyClient = "any";
 
 function clientEntries({ exempt = [], ...prefix }: PerClientLimit): readonly Entry[] {

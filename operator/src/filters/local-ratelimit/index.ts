@@ -63,8 +63,8 @@ export const localRatelimit = envoyFilter({
 });
 
 /**
- * Whether the filter is a local limit that each edit of the route table refills. Other limits have a backstop against
- * that (a second limit that outlasts edits), but no backstop can reproduce how this one counts.
+ * Whether the filter is a local limit whose buckets are refilled by each edit of the route table. Other limits are
+ * protected by a backstop (a second limit that survives edits), but no backstop can reproduce how this one counts.
  */
 export function isRefilledByEdits(filter: RequestFilter): boolean {
   if (!isOf(localRatelimit, filter)) return false;

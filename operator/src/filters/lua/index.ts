@@ -1,7 +1,7 @@
-// An HTTPFilter has no `phase` that says whether its script guards. So a failing script refuses the request, which is
-// the lesser harm. It cannot move a request to another route, since no later check could tell which of the route's
-// filters have run. The JSON library is our own: one in C would be native code, and those in Lua limit neither size nor
-// depth.
+// An HTTPFilter has no `phase` that says whether its script is a guard. So a failing script refuses the request, which
+// is the lesser harm. The script cannot move a request to another route, since no later check could tell which of the
+// route's filters have run. The JSON library is our own: one in C would be native code, and those in Lua limit neither
+// size nor depth.
 import type { LuaScript } from "@gatewright/crd-types/config/v1";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { configText, type OwnLimits, scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
@@ -58,7 +58,7 @@ export const lua: Filter<LimitedScript, ClassLimits | undefined> = {
     servers: ({ backendRefs = [] }) => backendRefs.map((ref, index) => ({ field: `backendRefs[${index}]`, ref })),
     config: (spec) => spec,
   }),
-  // We see only the names that the script spells out.
+  // We see only the names that the script has as literals.
   setsMetadata: ({ inlineCode }, { namespace, key }) =>
     (namespace === undefined ? ["filterState", key] : ["dynamicMetadata", namespace, key]).every((word) =>
       inlineCode.includes(word),

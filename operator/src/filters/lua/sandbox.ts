@@ -41,7 +41,7 @@ local forgetNumbers
  * has loaded the script. `seal` limits calls to `clusters`, protects the filter state that selects routes and
  * addresses, and hides `__gc`, which runs a C++ destructor.
  *
- * An error at load time always starts with the script's name, by which the quarantine knows whom to leave out.
+ * An error at load time always starts with the script's name, by which the quarantine finds the object to exclude.
  */
 const sandbox = `
 local function calling(method)
@@ -108,8 +108,9 @@ const plainHooks = "envoy_on_request, envoy_on_response = loadScript()";
 /**
  * Lua that makes a script fail closed: at a limit, and if `closesAtError`, at any error. Envoy itself lets a request
  * pass after an error, and treats a yield outside of the script's own coroutines as an error. If the script `streams`
- * the body, the request has gone on before the error, so only its response can be withheld. The first
- * `envoy_on_request` stays in a worker in which the script fails to load, which Envoy notices only in its main thread.
+ * the body, the request has been forwarded before the error, so only its response can be withheld. The first
+ * `envoy_on_request` remains in effect in a worker where the script fails to load; Envoy notices such a failure only in
+ * its main thread.
  */
 const closingHooks = `
 local own, running = setmetatable({}, {__mode = "k"}), coroutine.running
@@ -181,9 +182,9 @@ local function limited(body, handle) body(handle) end
 local function meter() end`;
 
 /**
- * The library's patterns are linear, so it calls the string functions as they are before the limits replace them. It
- * also keeps long numbers. Its file can do neither itself: the bootstrap has it too, and a change there replaces every
- * Envoy.
+ * The JSON library's patterns run in linear time, so it uses the original string functions, not the versions with
+ * limits. It also preserves long numbers. Neither can be done in the library's file: the bootstrap includes that file,
+ * and changing it would replace every Envoy.
  */
 const json = () => `do
 local concat, gsub, match = table.concat, string.gsub, string.match
@@ -197,12 +198,15 @@ type Confinement = {
   readonly name: string;
   /** The clusters that the script may call, by the name that it uses for each. */
   readonly clusters: Readonly<Record<string, string>>;
-  /** Undefined if the request goes on whenever the script fails. */
+  /** Undefined if the request continues whenever the script fails. */
   readonly closesAt: ScriptClosure | undefined;
   /** The headers that the script cannot change. Set if the request must keep its route. */
   readonly fixedHeaders?: FixedHeaders;
   readonly own: OwnLimits;
-  /** What the script gets from `handle:filterContext()`, as JSON. It is no part of the text, so a change keeps the globals. */
+  /**
+   * What the script gets from `handle:filterContext()`, as JSON. It is not part of the text, so a change keeps the
+   * globals.
+   */
   readonly parameters?: string | undefined;
 };
 
@@ -213,7 +217,7 @@ export function sandboxed(source: string, confinement: Confinement) {
     `local clusters = ${tableOf(Object.entries(clusters))}`,
     `local source = ${quote(source)}`,
     globals,
-    // These two take the functions of `string` before the limits replace them.
+    // These two capture the functions of `string` before the limits replace them.
     ...(source.includes("json") ? [json()] : []),
     ...(fixed ? [isFixed()] : []),
     own.isExempt ? unlimited : limitedTo(own.limits ?? defaultScriptLimits, source),

@@ -9,7 +9,7 @@ export type Script =
 /** A script is invalid if Envoy cannot load it, as far as its text shows. */
 export function parseScript(source: string): Script {
   const script = parse(source);
-  // The parser takes `load[[…]]()` for two statements if the text has several lines, but not `load[[…]]._()`.
+  // The parser reads `load[[…]]()` as two statements if the text has several lines, but not `load[[…]]._()`.
   const isAmbiguous = script.kind === "invalid" && script.message.includes("ambiguous syntax");
   return isAmbiguous ? parse(source.replaceAll(/(?<=\]=*\])(?=[ \t]*\()/g, "._")) : script;
 }
@@ -17,7 +17,7 @@ export function parseScript(source: string): Script {
 function parse(source: string): Script {
   const nodes: Node[] = [];
   try {
-    // Non-ASCII characters become `_`, because LuaJIT takes them as letters and the parser does not.
+    // Non-ASCII characters become `_`, because LuaJIT treats them as letters and the parser does not.
     const chunk = luaparse.parse(source.replace(/^\uFEFF/, "").replaceAll(/\P{ASCII}/gu, "_"), {
       luaVersion: "LuaJIT",
       comments: false,
@@ -53,7 +53,7 @@ function loadFailure({ body }: Chunk, nodes: readonly Node[]): string | undefine
   return undefined;
 }
 
-/** The calls and lookups that a statement or an expression makes in any case. */
+/** The calls and lookups that a statement or an expression makes unconditionally. */
 function evaluatedIn(node: Node): readonly Node[] {
   if ("init" in node) return node.init.flatMap(evaluatedIn);
   if (node.type === "CallStatement") return evaluatedIn(node.expression);
@@ -187,7 +187,10 @@ const receiverOf = (node: Node): Node | undefined => calledMember(node)?.base;
 const literalOf = (node: Node | undefined) =>
   node?.type === "StringLiteral" ? /^["']([^\\]*)["']$/.exec(node.raw)?.[1] : undefined;
 
-/** Returns a function that gives the text of a literal without escapes, or of a variable that is set to one and to nothing else. */
+/**
+ * Returns a function that gives the text of a literal without escapes, or of a variable that is only ever assigned such
+ * a literal.
+ */
 function createTextReader(nodes: readonly Node[], targets: readonly Node[]) {
   const byName = Map.groupBy(targets, (target) => (target.type === "Identifier" ? target.name : ""));
   const values = new Map<Node | undefined, Node | undefined>(

@@ -39,7 +39,7 @@ export const stopsFilter = "version_over_";
 
 /** Finds the limits that this version of a script has reached, each with its line of the statistics for Prometheus. */
 export function stopsIn(lines: readonly string[], { proxy, name, source, limits }: RunningScript) {
-  // For the filters of a route, Envoy has the script's name in that of the metric.
+  // For the filters of a route, Envoy puts the script's name into the metric's name.
   const spellings = [`script="${name}"`, `_${name.replaceAll(/\W/g, "_")}_${stopsFilter}`];
   const own = lines.filter(
     (line) => spellings.some((each) => line.includes(each)) && line.endsWith(` ${scriptVersionOf(source, limits)}`),

@@ -20,8 +20,8 @@ export type Login = Pick<OIDC, "issuer" | "callbackPath" | "logoutPath" | "cooki
   readonly rootKey: Sensitive;
   readonly usesBasicAuth: boolean;
   /**
-   * Set if it is not known how the provider takes the client's secret. If the provider refuses the secret in the body,
-   * the call is repeated with Basic authentication.
+   * Set if it is not known how the provider accepts the client's secret. If the provider refuses the secret in the
+   * body, the call is repeated with Basic authentication.
    */
   readonly triesBasicAuth?: true;
   readonly scopes: readonly string[];
@@ -92,7 +92,7 @@ const problemsOf = (oidc: OIDC): readonly FormProblem[] => [
   }),
 ];
 
-/** Normalizes a URL, because Envoy's parser takes fewer spellings than browsers do. */
+/** Normalizes a URL, because Envoy's parser accepts fewer forms than browsers do. */
 const normal = (url: string): string => URL.parse(url)?.href ?? url;
 
 function tokenIssuersOf({ issuer, tenants }: OIDC, discovered = issuer): readonly string[] {

@@ -1,21 +1,20 @@
 // Envoy's `oauth2` logs in and keeps the session, and `jwt_authn` verifies its ID token.
 //
-// The steps around `oauth2` take 13 % of a logged-in request, and none can go:
+// The steps around `oauth2` take 13 % of a logged-in request, and none can be removed:
 // - `header_mutation` in place of the script could only remove all cookies, also the application's.
 // - Correcting only the responses to requests without a session would let a cache store refreshed cookies.
 // - Verifying the ID token only at the callback would keep sessions whose key is revoked, and leave filters without
 //   claims.
-// - Writing claims only if a filter reads them would hide them from logs and extensions, and one that denies by a claim
-//   would admit all.
-// - A script that expects one `Cookie` header would miss cookies.
-// Look again when `oauth2` can remove its own cookies.
+// - Writing claims only if a filter reads them would hide them from logs and extensions, and an extension that denies
+//   by a claim would admit everybody.
+// - A script that expects one `Cookie` header would miss cookies. Look again when `oauth2` can remove its own cookies.
 //
 // `oauth2` alone verifies no token, lets its cookies reach the backend, and runs only on its routes. So a script
 // removes the cookies, and the host gets routes for the callback and the logout, on which the rule's other filters do
-// not run. Each login's session key is an HMAC of its name, issuer, client and cookie domain. With one key for all, an
+// not run. Each filter's session key is an HMAC of its name, issuer, client and cookie domain. With one key for all, an
 // application's cookies would be valid for another. A key from the client secret would end all sessions at its
-// rotation, and a stored one would make a new login wait for the leader. The secrets come by SDS, so a new login takes
-// one round trip longer than other guards.
+// rotation, and a stored key would make a new filter wait for the leader. The secrets come by SDS, so a new OIDC filter
+// takes one round trip longer than other guards.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
   CookieConfig_SameSite,
@@ -50,7 +49,7 @@ const pathMatcher = (path: string) => ({ rule: { case: "path", value: exactly(pa
 
 /**
  * Matches requests that are not a browser's navigation, and so get no redirect to the login. Scripts, images and API
- * clients cannot follow it, and each attempt would leave cookies behind. A write would come back as a GET.
+ * clients cannot follow it, and each attempt would leave cookies behind. A POST would come back as a GET.
  */
 const noNavigation = [
   {
@@ -176,7 +175,8 @@ const source = luaFiles(
 function buildLoginScript(filter: RequestFilter<Login>): NamedFilter {
   const { cookieDomain, endSessionEndpoint } = filter.config;
   const [callback, logout] = pathsOf(filter);
-  // To read the context costs a request 1.5 %, so the prefix is in the code. It is a digest, and no text of a user.
+  // Reading the context would add 1.5 % to a request's cost, so the prefix is in the code. That is safe: it is a
+  // digest, not user input.
   const code = () => `local cookie_prefix = "${cookiePrefixOf(filter)}"\n${source()}`;
   return buildScript("login_answers", code, {
     filter: keyOf(filter),

@@ -3,7 +3,7 @@ import { type FilterReplay, headerOf, matchesAll, matchesString, splitPath, unpa
 import { navigatesBy } from "../kit/index.ts";
 import { idTokenHeader } from "./form.ts";
 
-/** The real cookies' names contain a hash, so a user who wants to see what lies behind a login sends this one. */
+/** The real cookies' names contain a hash, so users of `explain` send this cookie to simulate a session. */
 const standIn = "oidc-session=";
 
 /** What `explain` says of a login. It never verifies a session. */

@@ -1,14 +1,17 @@
-// `oauth2` writes the header `Cookie` anew: with the decrypted tokens, in another order, and without quotes. So
+// `oauth2` rewrites the header `Cookie`: with the decrypted tokens, in another order, and without quotes. So
 // `request.lua` sets the application's cookies aside in another header, which then replaces `Cookie`.
 import { mutatingRequest, type NamedFilter, removeHeader, writeHeader } from "../kit/index.ts";
 import { idTokenHeader } from "./form.ts";
 
-/** `request.lua` and `answers.lua` have this name too. */
+/** `request.lua` and `answers.lua` use the same header name. */
 const aside = "x-gatewright-cookies";
 
 export const restoredCookiesFilter = "gatewright.cookies";
 
-/** The other names that a backend may read as the ID token's header. To remove each is cheaper than to match a pattern. */
+/**
+ * The other names that a backend may read as the ID token's header. Removing each one is cheaper than matching a
+ * pattern.
+ */
 const otherSpellings = idTokenHeader
   .split("-")
   .reduce<readonly string[]>(

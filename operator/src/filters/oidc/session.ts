@@ -9,8 +9,8 @@ type LoginFilter = RequestFilter<Login>;
 export const keyOf = ({ origin }: LoginFilter): string => `${origin?.namespace}/${origin?.name}`;
 
 /**
- * What the sessions of a login belong to. With another provider, client or cookie domain, earlier sessions are not
- * valid.
+ * The values to which an OIDC filter's sessions are bound. If the provider, client or cookie domain changes, earlier
+ * sessions become invalid.
  */
 const identityOf = (filter: LoginFilter): string =>
   JSON.stringify([keyOf(filter), filter.config.issuer, filter.config.clientId, filter.config.cookieDomain]);
@@ -25,8 +25,8 @@ export const cookiePrefixOf = (filter: LoginFilter): string =>
 export const formEncoded = (text: string): string => encodeURIComponent(text.toWellFormed());
 
 /**
- * The SDS secrets of a login. Their names change with the provider and client, so that during an edit no provider gets
- * the secret of another.
+ * The SDS secrets of an OIDC filter. Their names change with the provider and client, so that during an edit no
+ * provider gets the secret of another.
  */
 export function secretsOf(filter: LoginFilter) {
   const { clientSecret, rootKey } = filter.config;

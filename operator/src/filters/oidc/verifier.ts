@@ -1,5 +1,5 @@
-// Bearer tokens are a field of the login, and no second filter. If passing either `oidc` or `jwt` were enough, a rule
-// could not require both, and a route could add a `jwt` to get around its Gateway's login.
+// Bearer tokens are a field of `oidc`, not a second filter. If passing either `oidc` or `jwt` were enough, a rule could
+// not require both, and a route could add a `jwt` to bypass its Gateway's authentication.
 import {
   JwtAuthenticationSchema,
   type JwtProviderSchema,

@@ -1,5 +1,5 @@
-// A login or a Service owns the request headers that it sets. Translation puts the filters of this file around the
-// filters of other teams, so that those cannot change such headers: docs/adr/0075.
+// An authentication filter or a Service owns the request headers that it sets. Translation puts the filters of this
+// file around the filters of other teams, so that those cannot change such headers: docs/adr/0075.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { Header, HeaderChange, RequestFilter } from "../../core/ir/index.ts";
 import { fieldsOf, textOf } from "../../core/lib/index.ts";
@@ -16,17 +16,17 @@ import {
   writeHeader,
 } from "../kit/index.ts";
 
-/** The prefix of the keys, in filter state or metadata, under which noted headers are kept. */
+/** The prefix of the keys, in filter state or metadata, under which saved headers are kept. */
 export const notesKey = "gatewright.route.fixed";
 
 export type Kept = {
-  /** Names this pair of a noting and a restoring filter, so that nested pairs keep separate notes. */
+  /** Names this pair of saving and restoring filters, so that nested pairs keep separate copies. */
   readonly place: "listener" | "early" | "extensions" | "service" | "route" | "authorization" | `server${number}`;
   /** The names of the headers, each as `normalName` spells it. */
   readonly names: readonly string[];
   /** The headers among `names` that the filters in between do not get. */
   readonly hidden?: readonly string[];
-  /** The headers among `names` that are not kept for a request which has all the marks that are listed for them. */
+  /** The headers among `names` that are not restored if the request has all the marks that are listed for them. */
   readonly yields?: Readonly<Record<string, readonly string[]>>;
   readonly restores?: true;
 };
@@ -75,7 +75,9 @@ const replay: FilterReplay = (config, request) => {
   return { text: `notes ${list(names)}${list(hidden) && `; the route's filters do not get ${list(hidden)}`}` };
 };
 
-/** Used in pairs: the first filter notes some headers in each spelling, and a later one restores them. */
+/**
+ * Used in pairs: the first filter saves some headers, under each variant of their names, and a later one restores them.
+ */
 export const keptHeaders: Filter<Kept> = {
   name: "keptHeaders",
   traits: { isInstant: true },

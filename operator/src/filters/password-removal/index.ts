@@ -33,7 +33,7 @@ const replayOfUsers: FilterReplay = (_, request) => {
   return { text: "removes the password if a skipped basicAuth with forwardPassword: false knows its user" };
 };
 
-/** With `users`, the passwords of other users stay. */
+/** With `users`, only the passwords of those users are removed. */
 export const passwordRemoval: Filter<{ readonly users?: readonly string[] }> = {
   name: "passwordRemoval",
   traits: { isInstant: true },

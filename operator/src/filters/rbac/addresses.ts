@@ -13,7 +13,7 @@ export function coverMappedAddresses(principal: Principal): void {
   const range = unmappedRange({ address: value.addressPrefix, prefixLength: value.prefixLen ?? 0 });
   if (range.address !== value.addressPrefix)
     [value.addressPrefix, value.prefixLen] = [range.address, range.prefixLength];
-  // No proxy reports the address of the connection itself.
+  // The address of the connection itself never comes from a proxy, so it needs no mapped form.
   const mapped = identifier.case === "directRemoteIp" ? undefined : mappedRange(range);
   if (mapped === undefined) return;
   const other = { case: identifier.case, value: { addressPrefix: mapped.address, prefixLen: mapped.prefixLength } };

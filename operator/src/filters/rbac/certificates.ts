@@ -1,5 +1,5 @@
-// Envoy's principal `authenticated` matches every TLS connection, and believes the names in a certificate that the
-// listener has accepted without verifying it. So we combine it with the principal that asks for the verification.
+// Envoy's principal `authenticated` matches every TLS connection, and trusts the names in a certificate that the
+// listener has accepted without verifying it. So we combine it with the principal that requires verification.
 import { create } from "@bufbuild/protobuf";
 import {
   type Principal,
@@ -30,7 +30,7 @@ export function requireVerification(principal: Principal): void {
 export const readsCertificates = (encoded: Uint8Array): boolean =>
   Buffer.from(encoded).includes("envoy.extensions.matching.common_inputs.ssl.");
 
-/** A `matcher` cannot ask for the verification. If it reads certificates, a filter before it refuses unverified ones. */
+/** A `matcher` cannot require verification. If it reads certificates, a filter before it refuses unverified ones. */
 export function refusingUnverified(encoded: Uint8Array): readonly NamedFilter[] {
   if (!readsCertificates(encoded)) return [];
   const ids = [

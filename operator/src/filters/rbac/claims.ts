@@ -8,7 +8,7 @@ import { claimsNamespace, type Traits } from "../kit/index.ts";
 const textOf = (message: unknown): string =>
   JSON.stringify(message, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
 
-/** Whether a configuration decides by claims, and what it does without them. */
+/** Whether a configuration checks claims, and what it does without them. */
 export const claimTraitsOf = remembering((bytes: Uint8Array): Traits => {
   if (!Buffer.from(bytes).includes(claimsNamespace)) return {};
   const { action, policies = {} } = fromBinary(RBACPerRouteSchema, bytes).rbac?.rules ?? {};

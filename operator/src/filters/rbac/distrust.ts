@@ -1,4 +1,4 @@
-// A team's own CA can sign any name, so the policies of other teams must not believe it.
+// A team's own CA can sign any name, so the policies of other teams must not trust it.
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
   type Principal,
@@ -12,7 +12,7 @@ import { remembering } from "../../core/lib/index.ts";
 import type { FilterWarning } from "../kit/index.ts";
 import { readsCertificates } from "./certificates.ts";
 
-/** The parts of a principal by which a certificate gets a client through. */
+/** The parts of a principal that admit a client because of its certificate. */
 function admitting(principal: Principal, denies: boolean): readonly Principal[] {
   const { identifier: id } = principal;
   if (id.case === "notId") return admitting(id.value, !denies);
@@ -24,7 +24,7 @@ const withoutCertificates = remembering((config: ExtensionConfig): ExtensionConf
   const message = fromBinary(RBACPerRouteSchema, config.value);
   const { rbac } = message;
   if (rbac?.matcher && readsCertificates(config.value)) {
-    // A matcher does not tell which of its tests admit, so it admits nobody.
+    // We cannot tell which tests of a matcher admit clients, so we remove it, and it admits nobody.
     delete rbac.matcher;
     rbac.rules = create(RBACSchema);
   } else {
@@ -39,7 +39,7 @@ const withoutCertificates = remembering((config: ExtensionConfig): ExtensionConf
   return { ...config, value: toBinary(RBACPerRouteSchema, message) };
 });
 
-/** A filter that admits nobody for a certificate. Undefined if it never does. */
+/** A copy of the filter that admits nobody because of a certificate. Undefined if the filter never did. */
 export function distrustingCertificates(filter: RequestFilter<ExtensionConfig>): RequestFilter | undefined {
   const config = filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName)
     ? withoutCertificates(filter.config)

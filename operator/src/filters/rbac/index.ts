@@ -16,7 +16,7 @@ import { subjectTraitsOf } from "./subjects.ts";
 import { opaqueWarningsOf } from "./warnings.ts";
 
 const traits = { isInstant: true, isGuard: true } as const;
-/** The traits of `rbac` with a GeoIP lookup. It is not instant, because the lookup makes the request wait. */
+/** The traits of `rbac` with a GeoIP lookup. It is not instant, because the lookup pauses the request. */
 const withLookup = { keepsPath: true, isGuard: true } as const;
 
 const databasesOf = ({ value }: { readonly value: Uint8Array }) => databasesIn(resultsReadBy(value));

@@ -1,4 +1,4 @@
-// Policies must hold for a path both with and without its parameters: access/spellings.ts.
+// Policies must apply to a path both with and without its parameters: access/spellings.ts.
 import { create } from "@bufbuild/protobuf";
 import {
   type Permission,
@@ -15,8 +15,8 @@ import { coverMappedAddresses } from "./addresses.ts";
 import { requireVerification } from "./certificates.ts";
 
 /**
- * Changes `config` so that a rule that denies matches a path if it does so with or without the parameters (`;…`) or in
- * any case, while a rule that allows matches only if it does so both ways.
+ * Changes `config` to cover path variants. A deny rule then matches if the path matches with or without its parameters
+ * (`;…`), case-insensitively. An allow rule matches only if the path matches both with and without them.
  */
 export function coverRbacPaths(config: RBAC): void {
   for (const rules of [config.rules, config.shadowRules]) {

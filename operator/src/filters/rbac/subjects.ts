@@ -1,4 +1,4 @@
-// Finds out by what an `rbac` filter decides, since that gives it its place among the other filters.
+// Finds out what an `rbac` filter checks, which determines its position among the other filters.
 import { fromBinary, isMessage } from "@bufbuild/protobuf";
 import { AnySchema, anyUnpack } from "@bufbuild/protobuf/wkt";
 import { PermissionSchema, PrincipalSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
@@ -15,7 +15,7 @@ type Subject =
 
 const addresses = new Set(["remoteIp", "sourceIp", "directRemoteIp"]);
 
-/** The kinds of principals and permissions that say nothing of who the client is, or that have parts of their own. */
+/** The kinds of principals and permissions that say nothing of who the client is, or that only combine others. */
 const neutral =
   /^(any|(and|or)(Ids|Rules)|not(Id|Rule)|header|urlPath|uriTemplate|destination\w+|requestedServerName)$/;
 

@@ -1,4 +1,4 @@
-// Finds the policies that are valid, but miss requests that their authors mean.
+// Finds the policies that are valid, but miss requests that their authors intend to match.
 import { fromBinary } from "@bufbuild/protobuf";
 import type { RBACPolicy } from "@gatewright/crd-types/config/v1";
 import { type Permission, type Principal, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
@@ -39,7 +39,7 @@ export const starsIn = (policies: readonly RBACPolicy[]): readonly FormWarning[]
 
 const partOf = (node: Permission | Principal) => ("rule" in node ? node.rule : node.identifier);
 
-/** A test of a policy. `denies` says whether a request that meets it is nearer to being refused. */
+/** A test of a policy. `denies` says whether matching the test counts towards refusing a request. */
 type Leaf = { readonly part: ReturnType<typeof partOf>; readonly denies: boolean };
 
 function leavesOf(node: Permission | Principal, denies: boolean): readonly Leaf[] {
@@ -88,7 +88,7 @@ function hasStar({ part }: Leaf): boolean {
   );
 }
 
-/** A search for the character, by `contains`, may be meant as it is written. */
+/** A `contains` match for `*` may be meant literally. */
 function isStarred(matcher: StringMatcher | undefined): boolean {
   const { case: by, value } = matcher?.matchPattern ?? {};
   return by !== "contains" && typeof value === "string" && value.includes("*");
@@ -99,7 +99,7 @@ function namesPath({ name, headerMatchSpecifier: wanted }: HeaderMatcher): boole
   if (name !== ":path" || wanted.case !== "stringMatch") return false;
   const { matchPattern: pattern } = wanted.value;
   const text = pattern.case === "safeRegex" ? pattern.value.regex : pattern.value;
-  // No parameter can stand within a single segment.
+  // A path parameter cannot break up a match that lies within a single segment.
   if (pattern.case === "contains" && /^\/?[^/]*$/.test(pattern.value)) return false;
   return typeof text === "string" && text !== "/" && !text.includes("=");
 }

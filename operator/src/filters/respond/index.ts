@@ -4,7 +4,7 @@ import type { RequestFilter } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import type { Filter, NamedFilter } from "../kit/index.ts";
 
-/** Answers every request that has all of `headers`. */
+/** Responds to every request that has all of `headers`. */
 export const buildRespond = (
   { status }: { readonly status: number },
   headers: Init<typeof HTTPFaultSchema>["headers"] = [],
@@ -19,7 +19,7 @@ export const buildRespond = (
   }),
 });
 
-/** Answers every request with one status. It takes the place of filters that cannot be used. */
+/** Returns one status for every request. It replaces filters that cannot be used. */
 export const respond: Filter<{ readonly status: number }> = {
   name: "respond",
   refusals: /^fault_filter_abort$/,

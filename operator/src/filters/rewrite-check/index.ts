@@ -1,6 +1,7 @@
 // Refuses a request whose `pathRewrite` would create a dot segment, as `/thumbs/$1` does with `../admin`. The router
 // rewrites after all filters, and does not normalize the result. So `header_to_metadata` makes the same substitution in
-// advance, for a script to judge. CEL could make it too, but would compile the pattern for each request.
+// advance, so that a script can check the result. CEL could make it too, but would compile the pattern for each
+// request.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
 import { textOf } from "../../core/lib/index.ts";

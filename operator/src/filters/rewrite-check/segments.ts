@@ -1,6 +1,7 @@
-// Recognizes the usual rewrites, which only move whole segments of a normalized path, so that they pay for no check.
+// Recognizes the usual rewrites, which only move whole segments of a normalized path, so that they need no check at run
+// time.
 
-/** Matches a literal segment, or a group that takes exactly one segment. */
+/** Matches a literal segment, or a group that captures exactly one segment. */
 const segment = String.raw`/(?:[\w-]+|\((?:\[\^/\]|\\[dw]|\[0-9\])\+\))`;
 
 /** Matches the ways to capture the rest of a path: `/(.*)`, `(/.*)`, and the `(/|$)(.*)` of ingress-nginx. */

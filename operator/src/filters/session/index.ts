@@ -39,7 +39,7 @@ export const sessionEndpoint = { namespace: "gatewright.route.session", key: "en
 const endpointSource = luaFiles("session/endpoint.lua");
 
 /**
- * A script that notes a session's endpoint in metadata. Envoy's own filter for sessions works neither in a composite
+ * A script that records a session's endpoint in metadata. Envoy's own filter for sessions works neither in a composite
  * cluster nor for a second attempt.
  */
 export const noteSessionEndpoint = ({ carrier, name }: SessionPersistence): NamedFilter =>

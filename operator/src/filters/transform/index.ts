@@ -37,8 +37,8 @@ const readsResponse = (transformation: Transformation): boolean =>
   formatsIn(toBinary(TransformationSchema, transformation)).includes("%RESPONSE_BODY(");
 
 /**
- * The field by which a transformation writes a body's numbers anew. A header that is just one member is left out,
- * because `clean-headers.lua` corrects it.
+ * The field of a transformation that re-serializes a body's numbers. A header that copies just one member does not
+ * count, because `clean-headers.lua` corrects it.
  */
 function numbersWrittenBy({ bodyTransformation: body, headersMutations }: Transformation): string | undefined {
   if (body?.action === BodyAction.MERGE) return "bodyTransformation.action: MERGE writes each number of the body";
@@ -57,8 +57,8 @@ const cleanSource = luaFiles("transform/clean-headers.lua");
 type Transformations = Readonly<Record<"request" | "response", Transformation | undefined>>;
 
 /**
- * The script on one side of the filter. It prepares the message that has the filter still ahead, and cleans the other one,
- * since responses pass filters from last to first.
+ * The script on one side of the filter. Responses pass filters in reverse order, so each script prepares the message
+ * that has not reached the filter yet, and cleans the one that has.
  */
 function cleaning(place: "before" | "after", transformations: Transformations) {
   const [ahead, behind] = place === "before" ? (["request", "response"] as const) : (["response", "request"] as const);

@@ -1,10 +1,11 @@
-// A backend is a port of an object, such as a Service. Tables need a text as their key; only this file writes and reads it.
+// A backend is a port of an object, such as a Service. Tables need a string as their key; only this file formats and
+// parses that string.
 import { urlMark } from "../../core/ir/index.ts";
 import { type BackendObject, formatBackendName, parseBackendName } from "../backend-objects.ts";
 
 export type BackendId = BackendObject & { readonly port: number };
 
-/** The port number that we use if a reference states no port, because its backend has only one, as an XBackend does. */
+/** The port number that we use if a reference gives no port, because its backend has only one, as an XBackend does. */
 export const onlyPort = 0;
 
 /**

@@ -32,12 +32,12 @@ export type BackendView =
       readonly guard?: string;
       /** Set if `guard` is the key of a TrafficExtension instead. */
       readonly guardKind?: "TrafficExtension";
-      /** The keys of the TrafficExtensions of this port that ask to run at Gateways. Never empty. */
+      /** The keys of the TrafficExtensions of this port that opt in to running at Gateways. Never empty. */
       readonly extensions?: readonly string[];
       /** Set if the traffic that rules forward to this backend needs further clusters, for credentials or standbys. */
       readonly forwarded?: Forwarded;
       /**
-       * Set if this transport forwards connections, and some standbys are left out because they take only HTTP
+       * Set if this transport forwards connections, and some standbys are left out because they accept only HTTP
        * requests.
        */
       readonly lacksStandbys?: true;
@@ -55,7 +55,10 @@ export type EnrolledBackend = {
    * filters. `exporter`: it is in another cluster, and runs the filters of the Service there.
    */
   readonly receiver?: "own" | "exporter";
-  /** Set if the port's `callers` name a node. A node uses that identity for the calls of filters from any namespace. */
+  /**
+   * Set if the port's `callers` name a node. That matters because a node uses its identity for the calls of filters
+   * from any namespace.
+   */
   readonly admitsNodes?: true;
   /** The cluster that the port would have without mTLS. */
   readonly plain: Cluster;
@@ -96,7 +99,10 @@ export type EndpointsSource = PortSource & {
   readonly selector?: Selector;
   /** The ports of each pod. Default: `targetPort`. */
   readonly podPorts?: readonly number[];
-  /** The IP of a ServiceImport, or a cluster IP. With `isOnly` it is always used, and otherwise only while there is no EndpointSlice. */
+  /**
+   * The IP of a ServiceImport, or a cluster IP. With `isOnly` it is always used; otherwise only while there is no
+   * EndpointSlice.
+   */
   readonly imported?: { readonly address: string; readonly port: number; readonly isOnly: boolean };
 };
 
@@ -176,7 +182,10 @@ export function translateBackend(
   return atClusterIp(view, spec, service, number) ?? withAffinity(service, transport, view);
 }
 
-/** The backend with the Service's cluster IP in place of its endpoints, if its policy asks for that and it has one. */
+/**
+ * The backend with the Service's cluster IP in place of its endpoints, if its policy asks for that and the Service has
+ * a cluster IP.
+ */
 function atClusterIp(
   view: BackendView,
   spec: ServicePolicySpec | undefined,
@@ -192,7 +201,10 @@ function atClusterIp(
   };
 }
 
-/** We do not hash by address unasked: behind a load balancer that hides its clients, few pods would get all requests. */
+/**
+ * We do not turn `sessionAffinity` into a hash of the client's address: behind a load balancer that hides client
+ * addresses, a few pods would get all requests.
+ */
 const withAffinity = ({ spec }: Service, transport: BackendTransport, view: BackendView): BackendView =>
   spec?.sessionAffinity === "ClientIP" &&
   transport !== "udp" &&
@@ -252,8 +264,7 @@ const clusterOf = (
 });
 
 /**
- * A backend with the TLS of its policy. Without a usable CA there is no connection to the backend: requests are
- * answered 503.
+ * A backend with the TLS of its policy. Without a usable CA there is no connection to the backend: requests get 503.
  */
 function secured(cluster: Cluster, endpoints: EndpointsSource, policy: TlsPolicy | undefined): BackendView {
   const view = { kind: "service", cluster, endpoints } as const;

@@ -1,4 +1,5 @@
-// Another kind of backend can lead to the pods of a guarded Service. It is served only if the same guards target it.
+// A backend of another kind can lead to the pods of a guarded Service. Such a backend is served only if the same guards
+// target it.
 //
 // Inheriting the guards, or leaving out the guarded pods, would leave a gap: Envoy applies endpoints and routes at
 // different times, so a pod would get unguarded requests in between. We watch an XBackend's pods ourselves, and so list
@@ -16,7 +17,7 @@ export type BackendGuard = {
   /** Default: HTTPFilter. */
   readonly kind?: "TrafficExtension";
   readonly port?: string;
-  /** Set if the guard keeps no client out, as is the case for a body limit. */
+  /** Set if the guard blocks no client, like a body limit. */
   readonly admitsAll?: true;
 };
 

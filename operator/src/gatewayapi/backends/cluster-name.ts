@@ -1,5 +1,5 @@
-// A cluster's name: its backend, then marks for its protocol, then the client certificate. It names no route, so routes share the cluster,
-// and an edit of a route never renames it.
+// A cluster's name: its backend, then markers for its protocol, then the client certificate. It names no route, so
+// routes share the cluster, and an edit of a route never renames it.
 import { hash } from "node:crypto";
 import { objectKey } from "../../core/store/index.ts";
 import { type BackendId, filterOfUrlBackend, formatBackendKey, parseBackendKey } from "./backend-id.ts";
@@ -108,12 +108,12 @@ export const forNamespace = (cluster: string, namespace: string): string =>
 
 const bufferMark = "buffer-";
 
-/** The rules of one namespace whose filters can buffer so many bytes of a request. */
+/** The rules of one namespace whose filters can buffer this many bytes of a request. */
 export type BufferUse = { readonly namespace: string; readonly bytes: number };
 
 /**
- * Names the variant of a cluster in which only the requests of these rules count. It may follow `withRuleRetries` and
- * `upgradeClustersOf`, and gives the same name as before them.
+ * Names the variant of a cluster that counts only the requests of these rules. It may be applied before or after
+ * `withRuleRetries` and `upgradeClustersOf`, with the same result.
  */
 export function withBuffer(cluster: string, { namespace, bytes }: BufferUse): string {
   const { port, marks } = parseClusterName(cluster);

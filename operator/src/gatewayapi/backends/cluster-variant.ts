@@ -1,6 +1,6 @@
-// An upgrade tries HTTP/1.1 first, because a failure there ends only its own connection, and over HTTP/2 one that
-// others share. Envoy's sessions work neither in a composite cluster nor for a second attempt. So a script reads the
-// endpoint from the cookie, and thereby depends on Envoy's format for it.
+// An upgrade tries HTTP/1.1 first: a failure there closes only its own connection, while over HTTP/2 it closes one that
+// other requests share. Envoy's session persistence works neither in a composite cluster nor for a retry. So a script
+// reads the endpoint from the cookie, and therefore depends on Envoy's cookie format.
 import { type Cluster, hostOf } from "../../core/ir/index.ts";
 import {
   type ClusterVariant,
@@ -61,7 +61,7 @@ const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Clu
 });
 
 /**
- * Builds the cluster for upgrade requests, such as WebSockets. Most servers take them only over HTTP/1.1, but some
+ * Builds the cluster for upgrade requests, such as WebSockets. Most servers accept them only over HTTP/1.1, but some
  * speak only HTTP/2. So Envoy tries HTTP/1.1, HTTP/2, and HTTP/1.1 again. If an HTTP/1.1 server refuses the upgrade,
  * the third attempt lets the client see that refusal instead of the HTTP/2 error.
  */

@@ -35,8 +35,8 @@ export function portSource(
 }
 
 /**
- * Finds the port of a slice for a Service's port. Usually both have the same name. They do not in a handwritten slice
- * without names, nor between the renaming of a port and the update of its slices.
+ * Finds the port of a slice for a Service's port. Usually both have the same name. The names differ in a handwritten
+ * slice without names, and after a port is renamed until its slices are updated.
  */
 export function findPort(ports: readonly EndpointPort[], source: PortSource): number | undefined {
   const { portName, targetPort, otherPorts = [] } = source;
@@ -49,7 +49,7 @@ export function findPort(ports: readonly EndpointPort[], source: PortSource): nu
   const free = usable.filter((each) => !otherPorts.some((other) => isFor(each, other)));
   if (targetPort === undefined) return renamedAmong(free, usable, source)?.port;
   const numbered = free.find(({ port }) => port === targetPort);
-  // If our name stands beside the number of another port, it was that port's name until now.
+  // If our port's name appears with another port's number, the name has just moved from that port.
   const hasMoved = otherPorts.some((other) => other.targetPort === named?.port);
   return (named === undefined || hasMoved ? (numbered ?? named) : named)?.port;
 }
@@ -57,7 +57,10 @@ export function findPort(ports: readonly EndpointPort[], source: PortSource): nu
 const isFor = ({ name, port }: EndpointPort, { portName, targetPort = port }: Target): boolean =>
   (name ?? "") === portName && port === targetPort;
 
-/** A slice does not say which named `targetPort` a port stands for. So this finds only a port that no other can claim. */
+/**
+ * A slice does not say which named `targetPort` a port corresponds to. So this finds a port only if no other Service
+ * port could match it.
+ */
 function renamedAmong(
   free: readonly EndpointPort[],
   all: readonly EndpointPort[],

@@ -67,7 +67,7 @@ export function membersFor(members: readonly FailoverMember[], variant: string):
 const connectCheck: HealthCheck = { intervalMs: 1_000, timeoutMs: 2_000, unhealthyThreshold: 2, healthyThreshold: 3 };
 
 /**
- * Outlier detection that ejects an endpoint at its first failure. Envoy's TCP proxy picks a member by health alone, so
+ * Outlier detection that ejects an endpoint on its first failure. Envoy's TCP proxy picks a member by health alone, so
  * without the ejection its next attempt would go to the member that has just failed.
  */
 const atFirstFailure = { errors: 1, ejectionMs: 1_000, maxPercent: 100 };

@@ -1,20 +1,23 @@
 // Envoy counts failures and open requests for a whole cluster, whichever route has sent them. So another namespace gets
 // a copy of each cluster that acts on such counts.
 //
-// Otherwise its route with a timeout of 1 ms could eject the owner's endpoints. Envoy cannot count timeouts apart from
-// failed connections, and rewrites, headers and mirrors cause failures too. With a copy for each route, clusters and
-// health checks would multiply, and a limit would lose its meaning.
+// Otherwise, that namespace's route with a timeout of 1 ms could eject the owner's endpoints. Envoy cannot count
+// timeouts separately from failed connections, and rewrites, headers and mirrors cause failures too. With a copy for
+// each route, clusters and health checks would multiply, and a limit would lose its meaning.
 import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
 import { backendOfCluster, type BufferUse, forNamespace, withBuffer } from "./cluster-name.ts";
 
-/** Whether a buffer counts against a budget. Any request can take the default window of an HTTP/2 stream. */
+/**
+ * Whether a buffer counts against a budget. A buffer up to the default HTTP/2 stream window does not, since any request
+ * can use that much.
+ */
 export const isLargeBuffer = (bytes: number): boolean => bytes > 2 ** 19;
 
 /** What each request to a cluster can buffer by the cluster's own settings. */
 export const ownBufferBytes = ({ traffic: { buffers } = {} }: Cluster): number =>
   Math.max(buffers?.connectionBytes ?? 0, buffers?.http2?.initialStreamWindowSize ?? 0);
 
-/** Whether what happens to one request can make the cluster refuse another, or send it elsewhere. */
+/** Whether the outcome of one request can make the cluster refuse another, or send it elsewhere. */
 export function countsRequests(cluster: Cluster): boolean {
   const { outliers, limits, shedding, retryBudget } = cluster.traffic ?? {};
   return (outliers ?? limits ?? shedding ?? retryBudget) !== undefined || isLargeBuffer(ownBufferBytes(cluster));
@@ -23,7 +26,10 @@ export function countsRequests(cluster: Cluster): boolean {
 const needsCopy = (member: FailoverMember, namespace: string): boolean =>
   member.countsRequests === true && backendOfCluster(member.cluster)?.key.startsWith(`${namespace}/`) !== true;
 
-/** A copy of a cluster under another name. That of a failover cluster tries the copies of the members that `need` one. */
+/**
+ * A copy of a cluster under another name. The copy of a failover cluster tries the copies of the members that `need`
+ * one.
+ */
 function copyOf(
   cluster: Cluster,
   rename: (name: string) => string,
@@ -46,7 +52,10 @@ export const copyFor = (cluster: Cluster, namespace: string): Cluster =>
     (member) => needsCopy(member, namespace),
   );
 
-/** The copy for the rules that have a large buffer, whose requests alone count against the budget for it. */
+/**
+ * The copy of a cluster for the rules that have a large buffer, so that only their requests count against the buffer
+ * budget.
+ */
 export const copyForBuffer = (cluster: Cluster, use: BufferUse): Cluster =>
   copyOf(
     cluster,

@@ -41,7 +41,7 @@ type Rule =
 
 const rules: Readonly<Record<Purpose, Rule>> = {
   requests: { access: "guarded" },
-  // This counts as guarded, because `routes/failover.ts` demands that the primary has all guards of its standby.
+  // This counts as guarded, because `routes/failover.ts` requires that the primary has all guards of its standby.
   standby: { access: "guarded" },
   connections: { access: "granted", traffic: "connections" },
   // The grant that lets connections reach the primary need not cover its standby.
@@ -91,7 +91,7 @@ const withoutMtls: Partial<Record<Purpose, string>> = {
   provider: "the operator, which fetches the keys, has no identity in the mesh",
 };
 
-/** Why an enrolled port cannot be used in this way; undefined: it can. */
+/** Why a port with mTLS cannot be used in this way; undefined: it can. */
 export function mtlsRefusalOf(
   { purpose, from, backend }: Pick<GuardedUse, "purpose" | "from" | "backend">,
   { policy, admitsNodes }: EnrolledBackend,

@@ -33,7 +33,10 @@ export type Resolve = (
   transport?: BackendTransport,
 ) => ResolvedBackend | Unresolved;
 
-/** The resolver for all that Envoy connects to: backends of rules, mirrors, and the servers of filters and extensions. */
+/**
+ * The resolver for everything that Envoy connects to: backends of rules, mirrors, and the servers of filters and
+ * extensions.
+ */
 export const resolverFor =
   (from: GrantFrom, grants: Grants, read: (key: string) => BackendView | undefined): Resolve =>
   (ref, purpose, transport) => {

@@ -15,7 +15,7 @@ export function podSelectorOf(object: StoredKinds[BackendKind]): Selector | unde
   return labels && { namespace: object.metadata.namespace ?? "", labels };
 }
 
-/** A key that is equal for equal selectors. */
+/** A key that identifies a selector by its content. */
 export const selectorKey = ({ namespace, labels }: Selector): string => keyFor(namespace, namesIn(labels), labels);
 
 const keyFor = (namespace: string, names: readonly string[], labels: Labels): string =>

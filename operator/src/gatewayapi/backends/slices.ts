@@ -17,7 +17,7 @@ export const members = <V>(keys: ReadonlySet<string> | undefined, table: Table<V
   [...(keys ?? [])].toSorted().flatMap((key) => table.get(key) ?? []);
 
 /**
- * The backend's EndpointSlices. For a backend that is reached at its own IP, it returns a made-up slice with that
+ * The backend's EndpointSlices. For a backend that is reached at its own IP, it returns a synthetic slice with that
  * address instead.
  */
 export function slicesOrImported(

@@ -6,7 +6,7 @@ import { definitionOf } from "./kinds/list.ts";
 
 /**
  * Indexes the references in backends' own TLS settings, with an index for each kind. Services are skipped: they have no
- * such settings, and are many.
+ * such settings, and there are many of them.
  */
 export const indexTlsRefs = (
   graph: Graph,

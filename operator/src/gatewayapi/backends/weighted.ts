@@ -37,7 +37,7 @@ export function weighAddresses(
 
 /**
  * Lists the endpoints of a primary and its standbys, each once, with its backend's position as the priority. Topology
- * hints are left out, since Envoy's priorities would be needed to express them too.
+ * hints are left out, since they would also need Envoy's priorities.
  */
 export function rankAddresses(backends: readonly (readonly EndpointAddress[])[]): readonly EndpointAddress[] {
   const ranked = new Map<string, EndpointAddress>();

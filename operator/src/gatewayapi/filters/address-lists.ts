@@ -1,8 +1,9 @@
-// What HTTPFilters do to TCP, TLS and UDP.
+// How HTTPFilters apply to TCP, TLS and UDP.
 //
-// Another guard on a whole Gateway leaves these listeners open and says so, because Gateways with a login and a TCP
-// port are common. We do not apply only the address policies of a mixed `rbac`, since an `ALLOW` by claims would then
-// close these ports. The mesh chooses its chains by namespace and not by ranges, so it closes a route that has a list.
+// Only address lists can be enforced there. Any other guard on a whole Gateway leaves these listeners unprotected and
+// reports that, because Gateways with both authentication and a TCP port are common. We do not apply only the address
+// policies of a mixed `rbac`, since an `ALLOW` by claims would then block these ports. The mesh selects filter chains
+// by namespace and not by address range, so a mesh route with an address list fails closed.
 import type { HTTPFilterSpec, RBAC } from "@gatewright/crd-types/config/v1";
 import { type AddressList, type FilterException, originAt, parseRanges } from "../../core/ir/index.ts";
 import { fieldOf } from "../../core/lib/index.ts";
@@ -19,7 +20,10 @@ const needsRequest = (policy: unknown): boolean =>
     ["spiffeId", "namespace", "countries", "asns", "claim"].some((field) => fieldOf(principal, field) !== undefined),
   );
 
-/** The role of an HTTPFilter, valid or not. An `rbac` is a `list` unless it is known to need more than an address. */
+/**
+ * The role of an HTTPFilter, valid or not. An `rbac` is a `list` (an IP allowlist or denylist) unless it is known to
+ * need more than an address.
+ */
 export function connectionRoleOf(spec: HTTPFilterSpec): ConnectionRole {
   const { rbac } = spec;
   if (!isMeantToGuard(spec) || rbac?.mode === "AUDIT" || rbac?.mode === "MODE_AUDIT") return "none";
@@ -28,10 +32,10 @@ export function connectionRoleOf(spec: HTTPFilterSpec): ConnectionRole {
   return itemsOf(rbac, "policies").some(needsRequest) ? "guard" : "list";
 }
 
-/** Why a route with an address list is closed in the mesh. */
+/** Why a route with an address list fails closed in the mesh. */
 export const notInMesh = "the mesh does not enforce IP allowlists or denylists";
 
-/** The start of each message about a filter that is no `list`. */
+/** The start of each message about a filter that is not a `list`. */
 export const onlyLists = "TCP, TLS and UDP support only an enforcing rbac whose policies use only principals with cidr";
 
 const everybody = ["0.0.0.0/0", "::/0"];
@@ -52,7 +56,9 @@ export const translateAddressList = (
 
 export type ConnectionGuard = { readonly list: AddressList; readonly problem?: Problem };
 
-/** The list by which a guard decides about connections. If it has none, the result admits nobody, and says why. */
+/**
+ * The address list that a guard applies to connections. If the guard has none, the result admits nobody, and says why.
+ */
 export function guardConnections(key: string, view: FilterView | undefined): ConnectionGuard {
   const origin = originAt("HTTPFilter", key);
   if (view?.kind === "valid" && view.addressList) return { list: { origin, ...view.addressList } };

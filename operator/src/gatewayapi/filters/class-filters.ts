@@ -49,7 +49,7 @@ export const createClassFilters = (
     },
   });
 
-/** What an HTTPFilter needs of a class. Undefined if every class can serve it. */
+/** What an HTTPFilter requires from a class. Undefined if every class can serve it. */
 export function needOf(key: string, view: FilterView): FilterNeed | undefined {
   if (view.kind !== "valid") return undefined;
   const { filter, config, typed } = view;

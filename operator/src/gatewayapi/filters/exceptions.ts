@@ -11,7 +11,10 @@ import { type FormProblem, ignoringParameters, isUnambiguousPath } from "../../f
 
 type Stated = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
 
-/** The requests that skip an HTTPFilter or a TrafficExtension, or the first mistake among them. The paths of `oidc.publicPaths` are such requests too. */
+/**
+ * The requests that skip an HTTPFilter or a TrafficExtension, or the first mistake in the exceptions. The paths of
+ * `oidc.publicPaths` are such requests too.
+ */
 export function translateExceptions(
   spec: Pick<HTTPFilterSpec, "except" | "oidc">,
   namespace = "",

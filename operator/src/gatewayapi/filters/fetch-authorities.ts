@@ -10,7 +10,9 @@ export type FetchAuthorities = () => string;
 
 export type FilterInputs = Inputs & { readonly fetchAuthorities?: FetchAuthorities };
 
-/** An HTTPFilter belongs to no class, so the CAs of all classes count, as they do for the operator's own fetches. */
+/**
+ * An HTTPFilter belongs to no class, so the CAs of all classes are trusted, as they are for the operator's own fetches.
+ */
 export function createFetchAuthorities(graph: Graph, classes: Table<ClassView>): FetchAuthorities {
   const statedBy = (view: ClassView | undefined) => view?.mesh?.spec?.modules?.fetch?.caCertificates ?? "";
   const joined = graph.map("fetchAuthorities", {

@@ -88,7 +88,7 @@ const invalid = (reason: string, ...problems: readonly Omit<Problem, "reason">[]
   problems,
 });
 
-/** Validates an HTTPFilter by itself, whichever classes allow it. */
+/** Validates an HTTPFilter by itself, regardless of which classes allow it. */
 export function translateFilter({ metadata, spec }: HTTPFilter, check: ExtensionCheck, values: ValueNotes): FilterView {
   const form = parseForm(spec, values);
   // An unresolved reference is reported alone, because it would cause misleading follow-up errors.

@@ -61,7 +61,7 @@ export const carriesConnections = (kind: string): boolean => connectionKinds.som
 export const routeKindOf = ({ group = "", kind }: Partial<TargetRef>): (typeof routeKinds)[number] | undefined =>
   group === "" || group === GroupName ? routeKinds.find((each) => each === kind) : undefined;
 
-/** What an HTTPFilter names and selects, each with the field that has it. */
+/** The targets and selectors of an HTTPFilter, each with its field path. */
 export const placesOf = ({ targetRefs = [], targetSelectors = [] }: HTTPFilterSpec) => [
   ...targetRefs.map((ref) => ({ field: "spec.targetRefs", ...placeOf(ref) })),
   ...targetSelectors.map(({ kind }) => ({ field: "spec.targetSelectors", ...placeOf({ group: "", kind, name: "" }) })),
@@ -88,7 +88,7 @@ export const isInbound = ({ scope }: HTTPFilterSpec): boolean => scope === "SCOP
 export const filterNameOf = (spec: HTTPFilterSpec): string | undefined =>
   spec.filter ?? typedForms(spec)[0]?.filter ?? builtInFieldsOf(spec)[0];
 
-/** The mistakes in an HTTPFilter's typed form that leave it valid. */
+/** Warnings about an HTTPFilter's typed form: mistakes that do not make it invalid. */
 export const formWarnings = (spec: HTTPFilterSpec): readonly Problem[] =>
   typedForms(spec).flatMap((form) =>
     form.warnings().map(({ field, message, rule }) => ({

@@ -58,17 +58,17 @@ export const isMeantToRestrict = (spec: HTTPFilterSpec): boolean => isMeantTo(re
 export const isMeantAsCredential = (spec: HTTPFilterSpec): boolean =>
   typedForms(spec).some(({ filter }) => traitsOfName(filter).runsInCluster);
 
-/** Whether an HTTPFilter, valid or not, is meant to keep some or all clients from a backend. */
+/** Whether an HTTPFilter, valid or not, is meant to block some or all clients from a backend. */
 export const isMeantToKeepOut = (spec: HTTPFilterSpec): boolean =>
   isMeantToRestrict(spec) || answeringFilters.some((filter) => filter.refusesIn?.(spec));
 
-/** Whether the targets of an HTTPFilter answer 500 while it cannot be used. */
+/** Whether the targets of an HTTPFilter return 500 while it cannot be used. */
 export const failsClosed = (spec: HTTPFilterSpec): boolean =>
   isMeantTo(({ isGuard, tagsClients }) => (isGuard ?? tagsClients) === true, spec) ||
   isMeantToKeepOut(spec) ||
   removesByPattern(spec);
 
-/** What runs at the targets of an HTTPFilter that cannot be used, unless it fails closed. */
+/** The fallback that runs at the targets of an unusable HTTPFilter, unless it fails closed. */
 export function standInOf(key: string, spec: HTTPFilterSpec): { readonly standIn?: RouteExtension } {
   const removal = remainingRemoval(spec);
   return removal ? { standIn: { ...removal, origin: originAt("HTTPFilter", key) } } : {};

@@ -1,4 +1,4 @@
-// The servers from which Envoy itself fetches an identity provider's new key if no operator answers.
+// The servers from which Envoy itself fetches an identity provider's new key if no operator responds.
 //
 // Envoy gets only a URL at which the operator has found keys, and only one that a route could reach too. Filters with
 // equal settings share a cluster, since each would load its own copy of the CAs.

@@ -9,7 +9,7 @@ import { minPauseMsOf, namespaceIfFetching, providersOf } from "./providers.ts";
 const maxProviders = 100;
 
 /**
- * Makes those filters invalid that exceed their namespace's limit of providers. Older filters go first, so a new one
+ * Invalidates the filters that exceed their namespace's limit of providers. Older filters have priority, so a new one
  * never breaks one that works.
  */
 export function withinProviderLimits(

@@ -90,7 +90,8 @@ function useOf(ref: ProviderRef, field: string, values: ValueNotes, sources: Sou
   const backend = target && { key: formatBackendKey(target.backend), cluster: target.cluster };
   const what = { ...(usesDiscovery(ref) && { issuer }), ...(keysURL !== undefined && { keysUrl: keysURL }) };
   // The id includes the backend and the CA, so that keys fetched through one tenant's Service or CA are never shared
-  // with other tenants. The CA counts by its reference, not by its content, so that the keys outlast its renewal.
+  // with other tenants. The CA is identified by its reference, not by its content, so that the keys survive its
+  // renewal.
   const trust = caFrom && [caFrom.kind, caFrom.namespace ?? sources.namespace, caFrom.name, caFrom.key];
   const id = hash("sha256", JSON.stringify([what, backend?.key, trust])).slice(0, 32);
   const wanted = { id, ...what, ...(authorities !== undefined && { authorities }), ...keyTimesOf(ref) };

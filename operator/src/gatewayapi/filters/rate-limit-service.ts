@@ -6,8 +6,8 @@ import type { Problem } from "../problem.ts";
 import type { ClassView } from "../views.ts";
 
 /**
- * Returns the Service that keeps the counts of all global limits. A table that calls this function is recomputed when
- * the result changes.
+ * Returns the Service that stores the counters of all global limits. A table that calls this function is recomputed
+ * when the result changes.
  */
 export type RateLimitService = () => BackendObjectReference & {
   readonly namespace: string;
@@ -19,7 +19,7 @@ export type RateLimitService = () => BackendObjectReference & {
 export const defaultRateLimitService = (namespace: string) => ({ namespace, name: "gatewright-ratelimit", port: 8081 });
 
 /**
- * Finds the rate limit service. An HTTPFilter has one count for all its Gateways, so the installation has a single
+ * Finds the rate limit service. An HTTPFilter has one counter for all its Gateways, so the installation has a single
  * service: of the classes that name one, the alphabetically first decides.
  */
 export function createRateLimitService(graph: Graph, classes: Table<ClassView>, namespace: string): RateLimitService {
@@ -39,7 +39,7 @@ export function createRateLimitService(graph: Graph, classes: Table<ClassView>, 
   };
 }
 
-/** Reports a MeshConfig that names another rate limit service than the one that the installation uses. */
+/** Reports a MeshConfig that names a different rate limit service from the one that the installation uses. */
 export function unusedServiceProblem({ spec }: MeshConfig, service?: RateLimitService): Problem | undefined {
   const stated = spec?.rateLimitService;
   const used = stated && service?.();

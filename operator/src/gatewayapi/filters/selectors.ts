@@ -27,7 +27,10 @@ export function selectorProblem({ targetSelectors = [] }: HTTPFilterSpec): FormP
   return undefined;
 }
 
-/** Whether a selector chooses an object with these labels. A malformed condition holds, so that an invalid guard closes its targets. */
+/**
+ * Whether a selector chooses an object with these labels. A malformed condition matches, so that the targets of an
+ * invalid guard fail closed.
+ */
 export const selects = (
   { matchLabels = {}, matchExpressions = [] }: TargetSelector,
   labels: Readonly<Record<string, string>> = {},
@@ -45,7 +48,7 @@ export function createSelectors(
   const selecting = graph.index("selectingFilters", filters, ({ spec }, key) =>
     (spec.targetSelectors ?? []).map(({ kind }) => `${kind} ${namespaceOf(key)}`),
   );
-  // A table of the selectors alone, so that an edit of a filter's configuration matches no labels again.
+  // A table of the selectors alone, so that an edit of a filter's configuration does not repeat the label matching.
   const selectors = graph.map("selectorsOfKind", {
     from: selecting,
     compute: (keys, scope) =>

@@ -22,7 +22,7 @@ export type ServiceFilter = {
   readonly ports?: readonly number[];
   /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
-  /** What runs in its place if it is unusable, and no guard. */
+  /** The fallback that runs if the filter is unusable and is not a guard. */
   readonly standIn?: RouteExtension;
   /**
    * Set for a credential, which runs in the backend's cluster. As with a guard, requests must not be served without it.
@@ -36,9 +36,9 @@ export type ServiceFilter = {
 };
 
 export type ServiceFilters = {
-  /** The filters, oldest first. Invalid ones are omitted, unless they are guards or credentials, or have a stand-in. */
+  /** The filters, oldest first. Invalid ones are omitted, unless they are guards or credentials, or have a fallback. */
   readonly filters: readonly ServiceFilter[];
-  /** Keys of HTTPFilters without effect, with the reason in words. */
+  /** Keys of HTTPFilters that have no effect, each with the reason. */
   readonly conflicts: ReadonlyMap<string, string>;
 };
 

@@ -1,12 +1,12 @@
 // Joins what HTTPFilters name in `targetRefs` with what they select by labels.
 //
-// Targets exist because users cannot edit the routes of charts, and filters of listeners are experimental and miss
-// ListenerSets. A route's translation looks its filters up, so both reach Envoy in one resource. A webhook that wrote
-// references into routes would fight with charts and GitOps. The filters run before those that the rule lists, so that
-// its author cannot change a request before the guard sees it.
+// Targets exist because users cannot edit the routes of charts, and filters of listeners are experimental and do not
+// cover ListenerSets. A route's translation looks its filters up, so both reach Envoy in one resource. A webhook that
+// wrote references into routes would fight with charts and GitOps. The filters run before those that the rule lists, so
+// that its author cannot change a request before the guard sees it.
 //
-// Selectors stay in their namespace, or whoever labels a route could attach another team's filter with its Secrets. A
-// guard's invalid selector closes all objects of its kind, since we cannot know which were meant.
+// Selectors stay in their namespace, or whoever labels a route could attach another team's filter with its Secrets. If
+// a guard's selector is invalid, all objects of its kind fail closed, since we cannot know which were meant.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";
@@ -24,7 +24,10 @@ export type FilterTargets = {
   readonly atBackend: Table<readonly { readonly filter: string; readonly port?: string }[]>;
   /** The selectors that choose each Gateway or ListenerSet, by `parentKey`. */
   readonly selectingParent: Table<readonly Selection[]>;
-  /** The HTTPFilters that target a route or its rules, sorted by key. The argument is a `routeKey`. A route for connections gets only guards. */
+  /**
+   * The HTTPFilters that target a route or its rules, sorted by key. The argument is a `routeKey`. A TCP, TLS or UDP
+   * route gets only guards.
+   */
   readonly atRoute: (route: string) => readonly TargetingFilter[];
   readonly backendsOf: (filter: HTTPFilter) => readonly FilterTarget[];
   readonly parentsOf: (filter: HTTPFilter) => readonly ParentTarget[];
@@ -109,7 +112,8 @@ function createRouteTargets(
       ? [namespaceOf(key)]
       : [],
   );
-  // The routes of other namespaces depend on this entry alone, which changes only with the first and the last filter.
+  // Routes in namespaces without such filters depend only on this entry, which changes only when the first filter is
+  // added or the last is removed.
   const hasAny = graph.join<true>("namespacesWithRouteTargets", { keysOf: [inNamespace], compute: () => true });
   const specOf = (filter: string) => filters.get(filter)?.spec ?? {};
 

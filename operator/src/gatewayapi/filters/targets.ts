@@ -93,7 +93,10 @@ export const routeTargetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilte
 
 export const hasTargets = ({ spec }: Pick<HTTPFilter, "spec">): boolean => placesOf(spec).length > 0;
 
-/** Adds to the problem of a guard's target which requests stay open. The problems of other filters stay as they are. */
+/**
+ * Extends the problem of a guard's target to say which requests stay unprotected. The problems of other filters are
+ * unchanged.
+ */
 export function withOpenRequests({ metadata: { namespace = "" }, spec }: HTTPFilter, problem: Problem): Problem {
   if (!isMeantToGuard(spec)) return problem;
   const ref = spec.targetRefs?.find((_, index) => problem.field?.startsWith(`spec.targetRefs[${index}]`));
@@ -143,7 +146,9 @@ export function unfitTargets({ spec }: HTTPFilter): readonly Problem[] {
     }));
 }
 
-/** Why a filter cannot have any effect on its targets, whichever Services exist. Undefined if it can have one. */
+/**
+ * Why a filter cannot have any effect on its targets, regardless of which Services exist. Undefined if it can have one.
+ */
 export function misplacement(filter: HTTPFilter): Problem | undefined {
   const field = "spec.targetRefs";
   const places = placesOf(filter.spec);

@@ -5,7 +5,7 @@ import type { FilterView } from "../views.ts";
 import type { FilterInputs } from "./fetch-authorities.ts";
 import { providersOf } from "./providers.ts";
 
-/** When the CAs next change by which Envoy verifies the servers that an HTTPFilter calls by URL. */
+/** The next time at which the trusted CAs change for the servers that an HTTPFilter calls by URL. */
 export const createUrlDeadlines = (
   graph: Graph,
   { clock, settings, fetchAuthorities }: FilterInputs,

@@ -61,7 +61,10 @@ const tlsTo = (hostname: string, pem: string | undefined): UpstreamTls => ({
   subjectAltNames: [{ kind: "dns", value: hostname }],
 });
 
-/** The CAs that the operator trusts, if Envoy's image may lack one of them. A forward proxy may sign all certificates. */
+/**
+ * The CAs that the operator trusts, if Envoy's image may lack one of them. For example, a TLS-intercepting forward
+ * proxy signs all certificates with its own CA.
+ */
 function operatorTrust(
   { settings: { outbound }, fetchAuthorities }: FilterInputs,
   proxy: ProxyChoice,

@@ -46,7 +46,7 @@ export function validateFilter(
 }
 
 /**
- * A reader of values that reads nothing, and only notes the fields that ask for one. Secrets and ConfigMaps can be
+ * A reader of values that reads nothing, and only records the fields that ask for one. Secrets and ConfigMaps can be
  * created or changed later, so only the filter's status reports their problems.
  */
 const unreadValues = (fields: Set<string>): ValueNotes => ({

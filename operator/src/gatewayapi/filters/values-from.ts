@@ -16,7 +16,7 @@ export function withValues(
   for (const [index, source] of valuesFrom.entries()) {
     const at = `spec.valuesFrom[${index}]`;
     const [steps, text] = [stepsOfField(source.field), values.text(source, at)];
-    // JSON has bytes in base64. An entry that is in base64 already stays as it is.
+    // JSON encodes bytes as base64. An entry that is in base64 already stays as it is.
     const isRaw = /[^\w\s+/=-]/.test(text) && leadsToBytes(copy, steps);
     const message = fillField(copy, "typedConfig", steps, isRaw ? values.text(source, at, "base64") : text);
     if (message !== undefined) return { field: `${at}.field`, message: `${source.field} ${message}` };

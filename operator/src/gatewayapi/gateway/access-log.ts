@@ -6,7 +6,10 @@ import { accessLogProblem } from "../mesh-config.ts";
 
 const defaultPath = "/dev/stdout";
 
-/** The line in place of an invalid format. It has nothing about the client, which that format may have been meant to hide. */
+/**
+ * The log format that replaces an invalid one. It has no client details, since the invalid format may have been meant
+ * to omit them.
+ */
 const fallback = { format: '[%START_TIME%] %RESPONSE_CODE% %RESPONSE_FLAGS% "%ROUTE_NAME%"', json: undefined };
 
 /** The access log, if any. The path in the settings overrides the class's MeshConfig, which also sets the format. */

@@ -70,8 +70,8 @@ export function requestedAddresses({ addresses = [] }: Gateway["spec"]): readonl
 }
 
 /**
- * Makes up addresses for a Gateway whose placement is not known, as if every supported request were met. `any` is the
- * IP address for a Gateway that requests none, or for its first request of an IP address without a value.
+ * Invents addresses for a Gateway whose placement is not known, as if every supported request were met. `any` is the IP
+ * address for a Gateway that requests none, or for its first request of an IP address without a value.
  */
 export function assumedAddresses(
   { addresses: entries = [] }: Gateway["spec"],

@@ -1,12 +1,13 @@
 // One assigned address is enough for `Programmed`, because one late address must not make the others unreachable. Where
-// GEP-5093 contradicts the conformance suite or the released types, we follow these: clients compare reasons with their
-// constants, so the reason is `AddressesAssigned` and not the GEP's `Assigned`.
+// GEP-5093 contradicts the conformance suite or the released types, we follow the suite and the types: clients compare
+// reasons with their constants, so the reason is `AddressesAssigned` and not the GEP's `Assigned`.
 //
 // Further addresses get further Services. A Service can ask for only one static address, the API server rejects the
-// whole Service if it cannot assign it, and `clusterIP` is immutable. So a wrong address costs only its entry, and we
-// need not read ServiceCIDRs, which older clusters lack. We never use `externalIPs`, by which a Gateway's author could
-// take over the traffic of others (CVE-2020-8554). A load balancer's cluster IP counts only for an entry with
-// `routability: Cluster`, or else a Gateway that waits for its load balancer would look programmed.
+// whole Service if it cannot assign it, and `clusterIP` is immutable. With a Service for each, a wrong address affects
+// only its own entry, and we need not read ServiceCIDRs, which older clusters lack. We never use `externalIPs`, by
+// which a Gateway's author could take over the traffic of others (CVE-2020-8554). A load balancer's cluster IP counts
+// only for an entry with `routability: Cluster`, or else a Gateway that waits for its load balancer would look
+// programmed.
 import {
   type Gateway,
   GatewayConditionAddressesAssigned,
@@ -72,7 +73,7 @@ export function addressOutcome(
       message: words,
     }),
     // A Gateway that gets only some of its addresses is still programmed (GEP-5093), unless a missing one is a static
-    // address that cannot be used, as the conformance test `GatewayStaticAddresses` demands.
+    // address that cannot be used, as the conformance test `GatewayStaticAddresses` requires.
     ...(isNone
       ? { problem: { reason: GatewayReasonAddressNotAssigned, message: words } }
       : unusable.length > 0 && {

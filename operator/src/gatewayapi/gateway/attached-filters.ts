@@ -1,8 +1,9 @@
 // HTTPFilters that target a Gateway, a ListenerSet or one listener. They run before the listener's own filters, and so
 // before a route is selected.
 //
-// Merged into routes, a Gateway's guard could be replaced by a route, since the most specific setting wins in Envoy. A
-// `sectionName` that matches no listener closes no listener, or removing one listener would take the others down.
+// If a Gateway's guard were merged into routes, a route could replace it, since the most specific setting wins in
+// Envoy. A `sectionName` that matches no listener makes no listener fail closed; otherwise removing one listener would
+// take the others down.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { RouteExtension } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
@@ -15,12 +16,12 @@ export type AttachedFilter = {
   readonly key: string;
   /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
-  /** What runs in its place if it is unusable, and no guard. */
+  /** The fallback that runs if the filter is unusable and is not a guard. */
   readonly standIn?: RouteExtension;
   readonly role?: ConnectionRole;
   /** Set if the filter names the listener itself. */
   readonly namesListener?: true;
-  /** The target as a text. A rate limit counts all requests of one target together. */
+  /** The target as a string. A rate limit counts all requests of one target together. */
   readonly target: string;
 };
 

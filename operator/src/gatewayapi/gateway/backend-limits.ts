@@ -67,7 +67,7 @@ export const backendsWithin = (
   },
 });
 
-/** Whether a Gateway's class denies it a cluster, by `useKey`. */
+/** Whether a Gateway's class forbids a cluster, by `useKey`. */
 export function isDeniedCluster(
   key: string,
   limits: Table<BackendLimits, GatewayKey>,

@@ -22,7 +22,7 @@ export function resolveCertificates(
   grants: Grants,
   { certificates, ages, lapsed }: CertificateTables,
 ): ListenerCertificates {
-  // Of the certificates for a name and key type, Envoy presents the first, even if that has expired.
+  // Among the certificates for one name and key type, Envoy presents the first, even if it has expired.
   const [valid, others] = [new Set<string>(), new Set<string>()];
   const problems: Problem[] = [];
   const warnings: Problem[] = [];

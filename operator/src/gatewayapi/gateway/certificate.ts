@@ -71,7 +71,7 @@ function readKey(text: string | undefined): Key {
   return { kind: "key", key };
 }
 
-/** Such a key has the version 1 in PKCS #1, and Envoy reads only the version 0. */
+/** A multi-prime RSA key has version 1 in PKCS #1, and Envoy reads only version 0. */
 function hasMorePrimes(key: KeyObject): boolean {
   if (key.asymmetricKeyType !== "rsa") return false;
   const [version] = derElements(derElements(key.export({ type: "pkcs1", format: "der" }))[0]?.content);

@@ -56,13 +56,13 @@ export function createCertificates(
       const secret = Secret.get(key);
       const view = secret && parseTlsSecret(secret);
       if (view?.kind !== "unusable") return view;
-      // A Secret that is written in two steps, or wrongly, must not take its hosts down. One that was created again
-      // gets nothing from its predecessor, since deleting a Secret is how its owner ends the use of a key.
+      // A Secret that is written in two steps, or wrongly, must not take its hosts down. A recreated Secret does not
+      // inherit its predecessor's certificate, since deleting a Secret is how its owner ends the use of a key.
       const last = recall(inputs, "Secret", key)?.certificate;
       return last !== undefined && last.uid === secret?.metadata.uid ? { ...last, fault: view.message } : view;
     },
   });
-  // Only these tables read the time, so that its passing recomputes a referrer only if a result changes.
+  // Only these tables read the time, so that the passing of time recomputes a referrer only if a result changes.
   const byTime = <T>(name: string, compute: (view: UsableCertificate, nowMs: number) => T | undefined) =>
     graph.map(name, {
       from: certificates,
@@ -84,7 +84,7 @@ export function createCertificates(
   };
 }
 
-/** Clients of ACME and cert-manager renew well before the last sixth of a lifetime, however short that is. */
+/** ACME clients and cert-manager renew well before the last sixth of a certificate's lifetime, however short it is. */
 const warningTimeOf = ({ notBeforeMs, notAfterMs, endingIssuer }: UsableCertificate): number =>
   notAfterMs - Math.min(warningMs, endingIssuer === undefined ? Math.floor((notAfterMs - notBeforeMs) / 6) : Infinity);
 

@@ -1,8 +1,8 @@
 import type { X509Certificate } from "node:crypto";
 
 /**
- * Orders a chain as TLS 1.2 demands: the leaf first, and each certificate before its issuer. Those that are no issuers
- * come last, as they were written. https://www.rfc-editor.org/rfc/rfc5246#section-7.4.2
+ * Orders a chain as TLS 1.2 requires: the leaf first, and each certificate before its issuer. Certificates that are not
+ * issuers come last, in their written order. https://www.rfc-editor.org/rfc/rfc5246#section-7.4.2
  */
 export function orderChain(leaf: X509Certificate, all: readonly X509Certificate[]): readonly X509Certificate[] {
   const others = all.filter((each) => each !== leaf);
@@ -14,8 +14,8 @@ export function orderChain(leaf: X509Certificate, all: readonly X509Certificate[
 }
 
 /**
- * The certificate with which a chain expires: the leaf, or an intermediate CA on its path that ends sooner. Of several
- * copies of a CA, the last to end counts. A root does not, since peers use their own copy.
+ * The certificate with which a chain expires: the leaf, or an intermediate CA on its path that expires sooner. Of
+ * several copies of a CA, the last to expire counts. A root does not count, since peers use their own copy.
  */
 export function firstToExpire(leaf: X509Certificate, all: readonly X509Certificate[]): X509Certificate {
   const byEnd = (left: X509Certificate, right: X509Certificate) => Number(left.validToDate) - Number(right.validToDate);

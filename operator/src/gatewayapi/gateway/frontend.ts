@@ -140,7 +140,8 @@ const refsOf = (validation: OverlaidValidation, namespace: string, field: string
 
 const authorityReasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
   "unknown-kind": ListenerReasonInvalidCACertificateKind,
-  // GEP-5075 prescribes this reason of BackendTLSPolicy for listeners too, which have none for a kind that is absent.
+  // GEP-5075 prescribes this reason of BackendTLSPolicy for listeners too, which have no reason of their own for an
+  // absent kind.
   "absent-kind": BackendTLSPolicyReasonInvalidKind,
   "not-permitted": ListenerReasonRefNotPermitted,
   invalid: ListenerReasonInvalidCACertificateRef,

@@ -16,7 +16,7 @@ export type GatewayTlsView = {
   readonly clientCertificate?: string;
   /** Why the reference to the client certificate is not resolved. */
   readonly problem?: Problem;
-  /** About the dates of the client certificate. */
+  /** Warnings about the validity period of the client certificate. */
   readonly warnings?: readonly Problem[];
   /**
    * The Gateway's fields, outside of its listeners, that we cannot read. They may be TLS settings of another release,

@@ -195,7 +195,10 @@ export function doubledName(listeners: readonly { readonly name: string }[]): st
   return doubled === undefined ? undefined : `several listeners have the name ${doubled}`;
 }
 
-/** The condition `Accepted` of a Gateway or ListenerSet. With some idle listeners, it is true if another one `counts`. */
+/**
+ * The condition `Accepted` of a Gateway or ListenerSet. If some listeners are not served, it is still true as long as
+ * another one `counts`.
+ */
 export function acceptedCondition(
   problem: Problem | undefined,
   listeners: readonly ListenerView[],

@@ -3,7 +3,7 @@ import { standInUid } from "../route-objects.ts";
 import type { GuardRequirement } from "../views.ts";
 import type { ClientSources } from "./client-settings.ts";
 
-/** The Gateways that require guards, by key. A Gateway can add the requirement, but not lift that of its class. */
+/** The Gateways that require guards, by key. A Gateway can add the requirement, but cannot remove its class's. */
 export const createGuardRequirements = (
   graph: Graph,
   { own, classes, parameters }: ClientSources,
@@ -11,7 +11,7 @@ export const createGuardRequirements = (
   graph.map("guardRequirements", {
     from: own,
     compute: ({ metadata, spec: { gatewayClassName: className } }, key): GuardRequirement | undefined => {
-      // Nothing tells which guards the real Gateway has.
+      // This Gateway is a placeholder, and we cannot know which guards the real one has.
       if (metadata.uid === standInUid) return undefined;
       const stated = parameters.get(key);
       const isOwn = stated?.kind === "valid" && stated.requireGuards === true;

@@ -1,5 +1,6 @@
-// Whether a listener that cannot be served has a route that has or needs a guard, and that the wider listeners lack. Attachments and rules depend on the answer,
-// so this reads the routes as they are stored. Only such a listener asks, and so only its Gateway depends on routes.
+// Decides whether a listener that cannot be served has a route that has or needs a guard, and that the wider listeners
+// lack. Attachments and rules depend on the result, so this reads the stored routes directly. It runs only for such
+// listeners, so only their Gateways depend on routes.
 import type { BackendObjectReference, HTTPRouteFilter, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { type Graph, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
@@ -79,7 +80,7 @@ export function createGuardedRoutes(
     listeners.flatMap(({ port, hostname }) => (hostname.startsWith("*") ? `${gateway} ${port} ${hostname}` : [])),
   );
 
-  /** The listeners that may get the host of this one, if it gives way. */
+  /** The listeners that would receive this listener's host if this listener did not reserve it. */
   const widerThan = ({ port, hostname }: CheckedListener, gateway: string) =>
     widerHostnames(hostname).flatMap((host) =>
       [...(wildcards.get(`${gateway} ${port} ${host}`) ?? [])].flatMap((parent) =>

@@ -1,13 +1,13 @@
 // Decides which listeners serve HTTP/3.
 //
 // The QUIC listener has copies of the port's chains, which name the same tables, stages and secrets, so an edit reaches
-// both protocols at once. QUIC has no PROXY header, and network filters do not see its data, so listeners with those
-// get none. A UDP listener keeps its port, since a setting of the class must not take it from a Gateway. `alt-svc` is
-// in the route table, whose changes drain nothing. UDP joins the Gateway's load balancer where it can, because a second
-// one costs money and has another address.
+// both protocols at once. QUIC has no PROXY header, and network filters do not see its data, so listeners that need
+// either get no HTTP/3. A UDP listener keeps its port, since a setting of the class must not take it from a Gateway.
+// `alt-svc` is in the route table, whose changes drain nothing. UDP joins the Gateway's load balancer where it can,
+// because a second one costs money and has another address.
 //
-// Envoy's QUIC rejects an Ed25519 certificate, and then for TCP too. A draining QUIC chain still names its Secret, so
-// such certificates are sent under a name of their own.
+// Envoy's QUIC rejects an Ed25519 certificate, and the rejection also affects TCP. A draining QUIC chain still names
+// its Secret, so such certificates are sent under a name of their own.
 import { ListenerReasonPortUnavailable, ListenerReasonProtocolConflict } from "@gatewright/crd-types/gateway/v1";
 import {
   ed25519Mark,

@@ -1,8 +1,9 @@
-// Bounds what each namespace has in flight: docs/reference/budgets.md
+// Limits each namespace's requests in flight and their buffers: docs/reference/budgets.md
 //
 // Envoy counts requests only by cluster, and bytes not at all. So a namespace's budget is divided among its clusters,
 // whose circuit breakers cost a request nothing, and a request counts as the largest buffer that it can fill. Rules
-// whose filters have large buffers use clusters of their own (`routes/defaults.ts`), so other requests do not count.
+// whose filters have large buffers use clusters of their own (`routes/defaults.ts`), so other requests do not count
+// against the buffer budget.
 import {
   type Cluster,
   type ClusterBounds,
@@ -27,7 +28,7 @@ import { createLoopFinder } from "./loops.ts";
 export type InFlight = {
   /** By `useKey`. */
   readonly bounds: Table<ClusterBounds>;
-  /** What the large buffers of an HTTPFilter or a backend cost it. The argument is as in `Service shop/cart`. */
+  /** Warnings about the large buffers of an HTTPFilter or a backend. The argument has the form `Service shop/cart`. */
   readonly warningsOf: (owner: string) => readonly Problem[];
 };
 
@@ -40,7 +41,7 @@ type RequestBuffer = { readonly owner: string; readonly bytes: number };
 
 /** What one proxy's use of a cluster needs. */
 type Demand = {
-  /** The `useKey` of the namespace that pays. */
+  /** The `useKey` of the namespace that is charged. */
   readonly account: string;
   readonly isCounted: boolean;
   /** The buffers that are larger than usual. */
@@ -52,7 +53,9 @@ type Demand = {
 
 type InFlightSettings = Table<Pick<Proxy, "ports" | "namespaceBudget">>;
 
-/** A table of their own, so that other edits of a Gateway reach neither its clusters nor its rules. */
+/**
+ * These settings have their own table, so that other edits of a Gateway recompute neither its clusters nor its rules.
+ */
 export const createInFlightSettings = (graph: Graph, proxies: Ir["proxies"]): InFlightSettings =>
   graph.map("inFlightSettings", {
     from: proxies,
@@ -68,7 +71,7 @@ export function createInFlight(
   const budgetAt = (use: string) => proxies.get(gatewayOf(parseUseKey(use).proxy))?.namespaceBudget ?? {};
   const mayLoop = createLoopFinder(inputs, { ...ir, proxies });
 
-  // The keys have all that matters, so a further host for the same backend changes no demand.
+  // The keys contain everything that matters, so another host for the same backend changes no demand.
   const ruleBuffers = graph.index("ruleBuffers", ir.virtualHosts, ({ proxy, routes }) =>
     routes
       .flatMap(forwardsOf)
@@ -85,7 +88,7 @@ export function createInFlight(
       return { owner, bytes: Number(bytes) };
     });
   }
-  /** The servers that filters call have no share, since they may work for all namespaces. */
+  /** The servers that filters call get no share of a budget, since they may serve all namespaces. */
   const isBackend = (name: string, hosts: ReadonlySet<string>) =>
     hosts.values().some((key) =>
       ir.virtualHosts
@@ -118,7 +121,10 @@ export function createInFlight(
     },
   });
 
-  /** Into how many shares each namespace's budget is divided. Rounding keeps a new backend from changing all others. */
+  /**
+   * The number of shares into which each namespace's budget is divided. It is rounded, so that a new backend does not
+   * change all the others.
+   */
   const sharesOf = (name: string, takes: (demand: Demand) => boolean) =>
     graph.map(`${name}Shares`, {
       from: graph.index(`${name}Takers`, demands, (demand) => (takes(demand) ? [demand.account] : [])),
@@ -127,7 +133,7 @@ export function createInFlight(
   const requestShares = sharesOf("request", ({ isCounted }) => isCounted);
   const bufferShares = sharesOf("buffer", ({ buffers }) => buffers.length > 0);
 
-  // Further sizes must not give a namespace more than the backend's owner allows.
+  // Using several buffer sizes must not give a namespace more requests than the backend's owner allows.
   const sizes = graph.index("bufferSizes", demands, ({ breaker }) =>
     breaker ? [`${breaker.group}\n${breaker.bytes}`] : [],
   );

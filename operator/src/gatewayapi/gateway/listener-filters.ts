@@ -48,7 +48,7 @@ export type CheckedFilters = {
   readonly refusal?: Problem;
   /** Why the listener's references are not resolved. */
   readonly unresolved?: Problem;
-  /** The swaps of filters that can change an answer. */
+  /** The filters that run out of their written order, where that can change a response. */
   readonly swaps?: readonly Problem[];
 };
 
@@ -138,8 +138,8 @@ const hasOwnGuard = (attached: readonly AttachedFilter[], { gateway }: Owner): b
   attached.some(({ isGuard, target }) => isGuard && target !== parentKey("Gateway", gateway));
 
 /**
- * The guards of a TCP, TLS or UDP listener. A guard for requests closes such a listener only if it names it: on a whole
- * Gateway, it is meant for the HTTP listeners.
+ * The guards of a TCP, TLS or UDP listener. An HTTP-only guard makes such a listener fail closed only if it names the
+ * listener. On a whole Gateway, the guard is meant for the HTTP listeners.
  */
 function checkConnectionGuards(
   all: readonly AttachedFilter[],
@@ -178,7 +178,7 @@ function problemsOfOrder(
 
 /**
  * Blocks a listener if one of its guards checks token claims, but no `jwt` or `oidc` filter runs before it. The guard's
- * stand-in stays in the list of filters, so that the guard's own status can report the problem.
+ * replacement stays in the list of filters, so that the guard's own status can report the problem.
  */
 function closedByClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters, "blocked" | "unresolved"> {
   const guard = requests.find(lacksClaims)?.origin;
@@ -226,7 +226,10 @@ function checkExtension(ref: LocalObjectReference, at: string, context: Context)
   return "reason" in filter ? refused(at, filter) : { kind: "filter", filter };
 }
 
-/** The filter as a listener runs it, or why it cannot. `counter` names the requests that count together in a limit. */
+/**
+ * The filter as a listener runs it, or why it cannot. `counter` identifies the requests that share a rate limit
+ * counter.
+ */
 function usable(target: FoundFilter, counter: string, { allowed }: Context): RequestFilter | Problem {
   if (target.kind === "setting")
     return { reason: invalidFilter, message: `${target.form} is supported on rules, not on listeners` };
@@ -256,7 +259,7 @@ function checkAttached(attached: AttachedFilter, context: Context): CheckedAttac
 const runningFor = ({ filter, standIn }: CheckedAttached): RequestFilter | [] =>
   filter ?? (standIn ? { ...standIn, isTargeting: true } : []);
 
-/** An unusable guard closes the listener. Its own status has the details. */
+/** If a guard is unusable, the listener fails closed. The guard's own status has the details. */
 const unusableGuard = ({ key, isGuard, filter }: CheckedAttached): Problem | [] =>
   isGuard && filter === undefined
     ? unusableFilter(key, `HTTPFilter ${key}, which guards the listener, cannot be used; requests get 500`)

@@ -62,8 +62,9 @@ export function viewListener(checked: CheckedListener, around: Surroundings): Li
 }
 
 /**
- * Whether a listener that cannot be served still holds its host, so that a listener with a wider hostname does not serve
- * that host without its guards, or those of its routes. A listener that has lost its port to another protocol does not.
+ * Whether a listener that cannot be served still reserves its host, so that a listener with a wider hostname does not
+ * serve that host without its guards, or those of its routes. A listener that has lost its port to another protocol
+ * does not.
  */
 const closesHost = (
   { isGuarded, claims, hostname }: CheckedListener,

@@ -154,7 +154,7 @@ const isGuarded = (
 
 /**
  * The TLS problem that keeps a listener from being served. Invalid `tls.options` do not count for HTTPS: that listener
- * keeps its hosts and answers 500, since a wider listener would otherwise serve them without the options.
+ * keeps its hosts and returns 500, since a wider listener would otherwise serve them without the options.
  */
 const tlsProblem = ({ refusal, invalid }: ListenerTls, protocol: string): Problem | undefined =>
   refusal ?? (isHttp(protocol) ? undefined : invalid);

@@ -1,5 +1,5 @@
-// Finds the backends that may lead back to their own Gateway. Only their requests pay for counting rounds. Such a backend
-// is no mistake by itself: a rule may rewrite the host, and pass the Gateway a second time.
+// Finds the backends that may lead back to their own Gateway. Only their requests get the loop counter, which has a
+// cost. Such a backend is not a mistake in itself: a rule may rewrite the host, and pass the Gateway a second time.
 import { type Cluster, type Ir, keyOfOrigin, membersOf, type Proxy } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
@@ -39,9 +39,10 @@ export function createLoopFinder(
       destinations.filter((each) =>
         ports.some(({ port }) => each.port === port || each.port === placement.bind(port).port),
       );
-    // A name or an address may be that of a load balancer before the Gateway, so the port decides.
+    // A name or an address may belong to a load balancer in front of the Gateway, so the port decides.
     if (cluster.protocol !== "tcp") return at(proxies.get(gateway)?.ports).length > 0;
-    // Connections carry no count, and can only be limited. So they must lead to the very listener that they come from.
+    // A TCP connection cannot carry a loop counter, so we can only limit the number of connections. We do that only if
+    // they lead back to the same listener.
     return at([...users].flatMap((key) => listeners.get(key) ?? [])).some(
       ({ address, isEnvoy }) => isEnvoy ?? placement.addresses.some(({ value }) => value === address),
     );

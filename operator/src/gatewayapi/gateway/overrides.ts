@@ -1,4 +1,4 @@
-// Which protections are lost where settings take the place of others: docs/reference/meshconfig.md
+// Finds the protections that are lost when one MeshConfig replaces or overrides another: docs/reference/meshconfig.md
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { switchedOff } from "@gatewright/crd-types/internal";
 import { deepEqual, fieldAt, fieldOf, fieldsOf, removedFields } from "../../core/lib/index.ts";
@@ -23,7 +23,7 @@ const protectionsOfClass = [
   /^(extensionFilters\.(allowed|ordering)|trafficExtensions\.atGateways)$/,
 ];
 
-/** Nothing is lost where the class only states one of these defaults, or allows more than they do. */
+/** Nothing is lost if the class only sets one of these defaults, or allows more than they do. */
 const harmless: Readonly<Record<string, readonly unknown[]>> = {
   "clients.tls.minVersion": ["1.0", "1.1", "1.2"],
   "clients.tls.sessionResumption": ["Enabled"],
@@ -63,7 +63,7 @@ function replacedProtections(own: MeshConfigSpec, ofClass: MeshConfigSpec): read
   ];
 }
 
-/** Warns of each protection of the class that a Gateway's MeshConfig, `key`, drops without saying so. */
+/** Warns of each protection of the class that a Gateway's MeshConfig, `key`, drops implicitly. */
 export function droppedProtections(key: string, own: MeshConfigSpec, ofClass: MeshConfigSpec = {}): readonly Problem[] {
   const drops = (fields: readonly string[], remedy: string) =>
     warningOf(
@@ -75,7 +75,7 @@ export function droppedProtections(key: string, own: MeshConfigSpec, ofClass: Me
   const ranges = "proxy.service.loadBalancerSourceRanges";
   const opensNodes = own.proxy?.service?.type === "NodePort" && fieldAt(ofClass, ...ranges.split(".")) !== undefined;
   const others = replaced.filter((field) => !(opensNodes && field === ranges));
-  // The CRD of earlier releases has filled in both versions, so a stored 1.2 may be nobody's choice.
+  // The CRD of earlier releases defaulted both versions, so a stored 1.2 may not be the user's choice.
   const { minVersion, maxVersion } = fieldsOf(own.clients?.tls);
   const lowersTls =
     minVersion === "1.2" && maxVersion === "1.3" && fieldOf(ofClass.clients?.tls, "minVersion") === "1.3";

@@ -36,9 +36,11 @@ export type GatewayParameters =
       readonly warnings?: readonly Problem[];
       /** The MeshConfig, with what it inherits from that of the class. */
       readonly config?: MeshConfig;
-      /** What the MeshConfig states, if that is less. */
+      /** The settings that the MeshConfig itself has, if they differ from `config`. */
       readonly stated?: MeshConfigSpec;
-      /** Why the parameters that the Gateway names are unusable. These are then its last valid ones. */
+      /**
+       * Why the parameters that the Gateway names are unusable. The other fields then hold its last valid parameters.
+       */
       readonly problem?: Problem;
     }
   | { readonly kind: "invalid"; readonly problem: Problem };
@@ -61,7 +63,7 @@ export function createParameters(
       if (stated?.kind !== "invalid") return stated;
       const { config, stated: last = config?.spec } = recallGateway(inputs, gateway) ?? {};
       if (config === undefined) return stated;
-      // The Gateway inherits from its class as that is now, unless the two contradict each other.
+      // The Gateway inherits from its class's current settings, unless the two contradict each other.
       const { spec, contradiction } = mergedWith(classes.get(gateway.spec.gatewayClassName), last);
       return { ...parametersOf(contradiction ? config : { ...config, spec }, last), problem: stated.problem };
     },

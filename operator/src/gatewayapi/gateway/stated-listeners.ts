@@ -13,7 +13,7 @@ import { type CheckedListener, checkListener } from "./listener.ts";
 import type { FilterTables } from "./listener-filters.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 
-/** The listeners that one object states, each checked by itself. By `parentKey`. */
+/** The listeners that one object declares, each checked by itself. By `parentKey`. */
 export type StatedListeners = {
   /** The key of the Gateway that serves the listeners. */
   readonly gateway: string;

@@ -75,7 +75,8 @@ export function createCapturedListeners(
       const chain = (name: string, client?: string): FilterChain => {
         const route = routesIn(key, client ?? own).find(isTcpRoute);
         const tcp = route === undefined ? undefined : rules.get(route)?.tcp;
-        // These chains are not chosen by ranges of addresses, so a route with a guard is closed. The guard's status says so.
+        // These chains are not selected by address range, so a route with a guard fails closed. The guard's status says
+        // so.
         if (tcp !== undefined)
           return { name, serverNames: [], tcp: tcp.addressLists ? { backends: [], failingWeight: 0 } : tcp };
         const routeTable = capturedRouteTable({ service, port }, client);

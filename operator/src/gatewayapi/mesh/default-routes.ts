@@ -41,9 +41,9 @@ type RoutedPorts = {
 };
 
 /**
- * Adds a default route for each port that has filters or is enrolled, and has no route from the Service's own
- * namespace. The route forwards everything to that same port, so filters and mTLS apply as they do for any backend. Its
- * name is `service:port`, which no stored route can have.
+ * Adds a default route for each port that has filters or mTLS, and has no route from the Service's own namespace. The
+ * route forwards everything to that same port, so filters and mTLS apply as they do for any backend. Its name is
+ * `service:port`, which no stored route can have.
  */
 export function withDefaultRoutes(
   graph: Graph,

@@ -18,7 +18,7 @@ export function createMeshRoutes(
   graph: Graph,
   inputs: Pick<Inputs, "store" | "settings">,
   mesh: Table<MeshView>,
-  /** The enrolled ports, by Service key. */
+  /** The ports with mTLS, by Service key. */
   enrolled: Table<readonly EnrolledPort[]> = graph.source("noEnrolledPorts"),
   targets: FilterTargets = createFilterTargets(graph, inputs.store),
 ): { readonly routeObjects: RouteObjects; readonly services: ServiceParents; readonly filteredPorts: FilteredPorts } {

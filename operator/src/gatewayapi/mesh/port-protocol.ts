@@ -14,7 +14,7 @@ const otherNames: ReadonlySet<string> = new Set(
   ),
 );
 
-/** Whether a port takes HTTP requests in plain text. Undefined if the Service does not say. */
+/** Whether a port accepts HTTP requests in plain text. Undefined if the Service does not say. */
 export function carriesRequests({ appProtocol = "", name = "", port }: ServicePort): boolean | undefined {
   if (appProtocol !== "") return parseAppProtocol(appProtocol) !== undefined;
   const first = prefixOf(name);
@@ -27,7 +27,9 @@ export function carriesRequests({ appProtocol = "", name = "", port }: ServicePo
 export const carriesTls = ({ appProtocol = "", name = "", port }: ServicePort): boolean =>
   ["tls", "https", "wss", "kubernetes.io/wss"].includes(prefixOf(appProtocol || name)) || port === 443 || port === 8443;
 
-/** Whether only its name says that a port speaks HTTP/2. gRPC-Web works over HTTP/1.1. */
+/**
+ * Whether a port's name, and nothing else, says that it speaks HTTP/2. gRPC-Web does not count: it works over HTTP/1.1.
+ */
 export const isNamedHttp2 = ({ appProtocol = "", name = "" }: ServicePort): boolean =>
   appProtocol === "" && ["http2", "h2c", "grpc"].includes(prefixOf(name)) && !name.startsWith("grpc-web");
 

@@ -29,7 +29,7 @@ type ParentSources = {
   readonly claims: PortClaims;
   /** The ports with HTTPFilters, by Service key. */
   readonly filtered: Table<readonly ServicePort[]>;
-  /** The enrolled ports, by Service key. */
+  /** The ports with mTLS, by Service key. */
   readonly enrolled: Table<readonly EnrolledPort[]>;
 };
 
@@ -38,7 +38,7 @@ export function createServiceParents(
   { mesh, claims, filtered, enrolled }: ParentSources,
 ): ServiceParents {
   /**
-   * Says what keeps a route from attaching to a port, as the start of a sentence that goes on with "precedence".
+   * Says what keeps a route from attaching to a port, as the start of a sentence that continues with "precedence".
    * Usually that is another route. A TCPRoute or TLSRoute also yields to the port's HTTPFilters, which it would bypass.
    */
   function rivalAt(service: string, { port }: ServicePort, { kind, namespace, name }: RouteName): string | undefined {

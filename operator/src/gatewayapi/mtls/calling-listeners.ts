@@ -17,8 +17,8 @@ import type { Enrolments } from "./enrolments.ts";
 type Sources = { readonly virtualHosts: Table<VirtualHost>; readonly clusters: Table<Cluster> };
 
 /**
- * Sets `identifiesPods` on each captured filter chain that leads to an enrolled port, so that it finds out which pod is
- * calling. Other chains stay as they are, because a change drains their connections. An enrolled port also stays
+ * Sets `identifiesPods` on each captured filter chain that leads to a port with mTLS, so that it finds out which pod is
+ * calling. Other chains stay as they are, because a change drains their connections. A port with mTLS also stays
  * captured while Envoy is down, since its pods would refuse a direct connection.
  */
 export function withCallerIdentity(
@@ -28,8 +28,8 @@ export function withCallerIdentity(
   { virtualHosts, clusters }: Sources,
 ): Table<Listener> {
   /**
-   * Whether a cluster leads to an enrolled port. This is true from the first step of enrolment on, so that connections
-   * whose pod was not identified have drained by the time the routes switch to mTLS.
+   * Whether a cluster leads to a port with mTLS. This is true from the first step of the switch to mTLS, so that
+   * connections whose pod was not identified have drained by the time the routes switch to mTLS.
    */
   function isEnrolled(cluster: string): boolean {
     if (!cluster.includes("|")) return false;

@@ -12,13 +12,13 @@ export type EnrolledPod = {
   /** Whether the pod uses the host's network, where packet rules cannot tell its traffic from the node's. */
   readonly isOnHost: boolean;
   /**
-   * The pod's enrolled ports, at least one. If `rival` is set, it says why the pod's port is not served for that
+   * The pod's ports with mTLS, at least one. If `rival` is set, it says why the pod's port is not served for that
    * Service.
    */
   readonly ports: readonly (EnrolledPodPort & { readonly rival?: string })[];
 };
 
-/** The pods that enrolled Services select, by their keys. */
+/** The pods that Services with mTLS select, by their keys. */
 export type EnrolledPods = Table<EnrolledPod>;
 
 type Claim = { readonly enrolled: EnrolledPort; readonly targetPort: number; readonly guards: readonly string[] };

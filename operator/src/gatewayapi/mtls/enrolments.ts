@@ -17,14 +17,14 @@ import { unreadProblem } from "../unread.ts";
 import { createMeshTrust } from "./trust.ts";
 
 export type Enrolments = {
-  /** The ports that policies ask to enrol, by `enrolledPortKey`. */
+  /** The ports that policies want to switch to mTLS, by `enrolledPortKey`. */
   readonly wanted: Table<Enrolment>;
-  /** The ports that are enrolled now, including those that are still switching back from mTLS, by `enrolledPortKey`. */
+  /** The ports that use mTLS now, including those that are still switching back from mTLS, by `enrolledPortKey`. */
   readonly ports: Table<EnrolledPort>;
   /** The values of `ports`, by the name of their backend. */
   readonly portsOf: Table<readonly EnrolledPort[]>;
   /**
-   * The trust domain and roots, under the key `nodesConfiguration`, while the mesh is enabled and has an enrolled port.
+   * The trust domain and roots, under the key `nodesConfiguration`, while the mesh is enabled and has a port with mTLS.
    */
   readonly trust: Table<MeshTrust>;
 };
@@ -117,8 +117,8 @@ const noMesh: Problem = {
 };
 
 /**
- * Says why a port cannot be enrolled. A Service needs a selector, by which nodes find its pods: an EndpointSlice comes
- * too late to protect a new pod, and its author could claim any pod.
+ * Says why a port cannot use mTLS. A Service needs a selector, by which nodes find its pods: an EndpointSlice comes too
+ * late to protect a new pod, and its author could claim any pod.
  */
 function unsupported(service: string, object: Service, { port, targetPort }: ServicePort): Problem | undefined {
   const invalid = (why: string) => ({

@@ -6,7 +6,7 @@ import type { Inputs } from "../inputs.ts";
 import { accountOf, addressesOf, type EnrolledPods } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
-/** What each node needs for mTLS, by its name. Empty while no port is enrolled. */
+/** What each node needs for mTLS, by its name. Empty while no port uses mTLS. */
 export function createMeshNodes(
   graph: Graph,
   { store: { objects }, settings }: Inputs,

@@ -1,13 +1,13 @@
-// An enrolled port as its callers see it.
+// A port with mTLS, as its callers see it.
 //
 // A ServiceImport with `mtls` sets up only the caller, with the server name and identity of a local Service, so the
 // exporting cluster enforces its own guards. Exported filters would need their Secrets, and would rely on each
 // importer. The importer cannot see the guards, so it assumes some: it caches nothing, and protects forwarding headers.
 // It needs a policy of its own, since it may have no such Service.
 //
-// The import's IP is not captured, because its author could name anybody's. Clusters share one trust domain, or else
-// Envoy would need roots, and each list of callers an entry, for each. Their steps are not coordinated, so the exporter
-// must allow plain text until all importers have switched.
+// The import's IP is not captured, because its author could name any address. Clusters share one trust domain.
+// Otherwise Envoy would need roots for each cluster, and each list of callers an entry for each. Clusters do not
+// coordinate their switch to mTLS, so the exporter must allow plain text until all importers have switched.
 import {
   type Cluster,
   enrolledPortKey,
@@ -22,7 +22,7 @@ import { type BackendReader, type BackendView, type Bypasses, overMtls, parseBac
 import { type EnrolledPort, isFilteredByReceiver } from "../enrolment.ts";
 import type { Enrolments } from "./enrolments.ts";
 
-/** Gives enrolled ports a cluster that calls their receivers. */
+/** Gives ports with mTLS a cluster that calls their receivers. */
 export const withMtls =
   (read: BackendReader, { ports, trust }: Enrolments): BackendReader =>
   (key) => {

@@ -139,7 +139,7 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Sourc
   const chainName = ({ chain }: Receiver) => chain.name;
   const chains = partsOf("receivingChains", chainName, ({ chain }) => chain);
   const allChains = graph.index("allReceivingChains", chains, () => [receiverKey]);
-  // The node learns its pods from this listener, so it exists as soon as any port is enrolled.
+  // The node learns its pods from this listener, so it exists as soon as any port uses mTLS.
   const needed = graph.index("receiverKey", trust, () => [receiverKey]);
   return {
     listener: graph.join<Listener>("receivingListener", {

@@ -59,7 +59,7 @@ export const knownAttributes: ReadonlyMap<string, AttributeValue> = new Map([
 ]);
 
 /**
- * The attributes that every span has: those that OpenTelemetry asks of a server's span, except the query, which may
+ * The attributes that every span has: those that OpenTelemetry requires of a server span, except the query, which may
  * hold credentials.
  */
 const usualKeys =

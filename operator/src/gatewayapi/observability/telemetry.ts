@@ -1,12 +1,12 @@
 // What the Envoys of each Gateway, and those of the mesh, report.
 //
-// Envoy's stats access logger counts requests, because a `stat_prefix` would miss Envoy's own answers, such as a
+// Envoy's stats access logger counts requests, because a `stat_prefix` would miss Envoy's local replies, such as a
 // guard's 403. Its counters have one label with the route's name, which the PodMonitor splits: Envoy extracts no
 // further labels from such a statistic, and computing them would cost each request.
 //
 // No metric's name contains an object's name, since `a.b` and `a-b` would collide and Prometheus would reject the whole
-// scrape. Regular expressions move names into labels. For clusters they would cost too much, so their names have `_`
-// for each dot, which Envoy's built-in rule needs. The operator reports expiring certificates, because Prometheus
+// scrape. Regular expressions move names into labels. For clusters, regexes would cost too much, so cluster names have
+// `_` for each dot, which Envoy's built-in rule needs. The operator reports expiring certificates, because Prometheus
 // cannot reach an Envoy in the host's network.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { XTelemetryPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
@@ -141,7 +141,7 @@ function translate(
   };
 }
 
-/** The MeshConfigs that have an access log. There are none if the first that mentions it switches it off. */
+/** The MeshConfigs that have an access log. Empty if the first one that mentions the log disables it. */
 function withLogs(configs: readonly MeshConfig[]): readonly MeshConfig[] {
   const stating = configs.filter(({ spec }) => spec?.telemetry?.accessLog);
   const enabled = stating.filter(({ spec }) => spec?.telemetry?.accessLog?.enabled !== false);

@@ -34,8 +34,8 @@ function canShareSlot(filter: RequestFilter): boolean {
 }
 
 /**
- * The index of the first filter that depends on one which cannot run early, or `Infinity`. If it ran early itself, it
- * would get the client's own copy of a header of `geoIP`, or no metadata.
+ * The index of the first filter that depends on a filter that cannot run early, or `Infinity`. If it ran early itself,
+ * it would get the client's own copy of a header of `geoIP`, or no metadata.
  */
 function firstLateReader(filters: readonly RequestFilter[]): number {
   const lookups = filters.filter((filter) => traitsOf(filter).provides === "country");

@@ -1,15 +1,18 @@
-// Nothing that a client sends may stand for a header that a login sets: docs/reference/filter-laws.md
+// A client must never be able to forge a header that an authentication filter sets: docs/reference/filter-laws.md
 import type { Filters, RequestFilter } from "../../core/ir/index.ts";
 import { identityHeadersOf, normalName, traitsOf } from "../../filters/index.ts";
 
-/** A login may replace these headers, but a guard before it means the client's own. */
+/**
+ * An authentication filter may replace these headers, but a guard that runs before it is meant to see the client's
+ * values.
+ */
 const credentials = new Set(["authorization", "cookie"]);
 
 const namesOf = (login: RequestFilter): readonly string[] => identityHeadersOf(login).map(normalName);
 
 /**
- * A header by which `guard` decides, and which `login` sets although none of the `earlier` filters has. If the guard
- * runs before that login, it gets the client's own copy.
+ * A header that `guard` checks, and that `login` sets but none of the `earlier` filters does. If the guard runs before
+ * `login`, it sees the client's value.
  */
 export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earlier: Filters): string | undefined {
   const { comparedHeaders } = traitsOf(guard);
@@ -24,17 +27,17 @@ export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earl
   );
 }
 
-/** Whether a second run of the guard has no other effect than its verdict. A limit would count twice. */
+/** Whether a second run of the guard has no side effects. A limit would count twice. */
 export const isRepeatable = (guard: RequestFilter): boolean => traitsOf(guard).limit === undefined;
 
-/** The guards among `earlier` that have decided by the client's own copy of a header which `login`, the next filter, sets. */
+/** The guards among `earlier` that have checked the client's value of a header that `login`, the next filter, sets. */
 const misledBefore = (login: RequestFilter, earlier: Filters): Filters =>
   earlier.filter((guard) => !guard.isRepeated && isRepeatable(guard) && forgeableHeader(guard, login, earlier));
 
 /**
- * A guard cannot always wait for the login that sets its header: the login may belong to a later list, and so to another
- * owner. Such a guard runs a second time, so that a forged header gets nobody in. This repeats each misled guard that
- * `isOwn` accepts, behind the last login of the list that sets one of its headers.
+ * A guard cannot always run after the authentication filter that sets its header: that filter may belong to a later
+ * list, and so to another owner. Such a guard runs a second time, so that a forged header admits nobody. This repeats
+ * each such guard that `isOwn` accepts, after the last authentication filter of the list that sets one of its headers.
  */
 export function withSecondVerdicts(
   list: Filters,

@@ -1,12 +1,12 @@
-// A guard that decides by metadata or filter state needs the filter that writes it to run first. Otherwise a policy
-// that denies by it would admit everybody.
+// A guard that checks metadata or filter state needs the filter that writes it to run first. Otherwise a policy that
+// denies by it would admit everybody.
 import type { Filters, RequestFilter } from "../../core/ir/index.ts";
 import { type MetadataEntry, metadataReadBy, setsMetadata } from "../../filters/index.ts";
 
-/** The entries by which `guard` decides, and which none of the `earlier` filters writes. */
+/** The entries that `guard` checks, and that none of the `earlier` filters writes. */
 export const missingMetadata = (guard: RequestFilter, earlier: Filters): readonly MetadataEntry[] =>
   metadataReadBy(guard).filter((entry) => !earlier.some((each) => setsMetadata(each, entry)));
 
-/** An entry that `guard` would lack if it ran behind the `earlier` filters, but before `writer`. */
+/** An entry that `guard` would lack if it ran after the `earlier` filters, but before `writer`. */
 export const awaitedMetadata = (guard: RequestFilter, writer: RequestFilter, earlier: Filters) =>
   missingMetadata(guard, earlier).find((entry) => setsMetadata(writer, entry));

@@ -44,9 +44,9 @@ export type OrderContext = {
 };
 
 /**
- * Returns the filters in the order in which they run. It ranks them, and then moves each to where it gets what it needs.
- * With `ordering: AsWritten`, the written filters keep their order wherever Envoy can run them so. The caller refuses a
- * list for which `obstaclesIn` finds that this is not enough.
+ * Returns the filters in the order in which they run. It ranks them, and then moves each to where it gets what it
+ * needs. With `ordering: AsWritten`, the written filters keep their order wherever Envoy can run them that way. The
+ * caller rejects a list for which `obstaclesIn` finds that this is not enough.
  */
 export function orderFilters(lists: FilterLists, { place, settings, before = [] }: OrderContext): Filters {
   const { inherited = [], targeting = [] } = lists;
@@ -68,24 +68,27 @@ export function orderFilters(lists: FilterLists, { place, settings, before = [] 
   );
   const own = afterTheirInputs(ranked, [...before, ...first], (filter) => unlisted.includes(filter), stays);
   const all = byNeeds([...first, ...own], stays);
-  // Behind the listener's filters, CORS has an entry of its own at the start of Envoy's chain.
+  // CORS has its own entry at the start of Envoy's chain, directly after the listener's filters.
   return place === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);
 }
 
-/** Notes in each rate limit the logins that are written after it, since it must count their failed attempts. */
+/**
+ * Records in each rate limit the authentication filters that are written after it, since it must count their failed
+ * attempts.
+ */
 const notingLogins = (filters: Filters): Filters =>
   filters.map((filter, index) => {
     const logins = isRateLimit(traitsOf(filter)) ? filters.slice(index + 1).filter(authenticates) : [];
     return logins.length === 0 ? filter : { ...filter, precedes: logins.map((login) => login.filter) };
   });
 
-/** Moves some of the first `count` filters behind the others of these. */
+/** Moves some of the first `count` filters to the end of that group. */
 function movedToEnd<F>(filters: readonly F[], moves: (filter: F) => boolean, count = filters.length): readonly F[] {
   const head = filters.slice(0, count);
   return [...head.filter((filter) => !moves(filter)), ...head.filter(moves), ...filters.slice(count)];
 }
 
-/** Moves guards behind the filters of their list that provide the metadata, headers or claims by which they decide. */
+/** Moves guards after the filters of their list that provide the metadata, headers or claims that they check. */
 function afterTheirInputs(filters: Filters, before: Filters, isUnlisted: Test, stays: Test): Filters {
   const withMetadata = afterWriters(
     filters,
@@ -97,7 +100,7 @@ function afterTheirInputs(filters: Filters, before: Filters, isUnlisted: Test, s
   return afterTheirClaims(afterWriters(withMetadata, before, isUnlisted, forgeableHeader), before, stays);
 }
 
-/** Moves each guard that `moves` behind the last filter of its list from which it `awaits` something. */
+/** Moves each guard that `moves` after the last filter of its list from which it `awaits` something. */
 function afterWriters(
   filters: Filters,
   before: Filters,
@@ -114,9 +117,9 @@ function afterWriters(
 }
 
 /**
- * Moves each guard that decides by claims behind the first of `filters` that provides them. It never moves behind a
- * later owner's login, because that owner could then choose the claims. A guard that gets none, and would then let
- * everybody pass, is replaced by a stand-in.
+ * Moves each guard that checks claims after the first of `filters` that provides them. It never moves after a later
+ * owner's authentication filter, because that owner could then choose the claims. A guard that gets no claims, and
+ * would then admit everybody, is replaced by a filter that refuses all requests.
  */
 export function afterTheirClaims<F extends RequestFilter>(
   filters: readonly F[],
@@ -132,11 +135,11 @@ export function afterTheirClaims<F extends RequestFilter>(
   return movedToEnd(closed, (each) => isGuard(each) && !stays(each), Math.max(...waiting.map(loginOf)) + 1);
 }
 
-/** Moves the filters that need a login or the whole body to where they get it. */
+/** Moves the filters that need authentication or the whole body to a position where they get it. */
 export const byNeeds = (filters: Filters, stays: Test = () => false): Filters =>
   withBodyFirst(afterTheirLogins(filters, stays), stays);
 
-/** Moves the limits that count by who the client is behind all logins. */
+/** Moves the limits that count by client identity after all authentication filters. */
 const afterTheirLogins = (filters: Filters, stays: Test): Filters =>
   movedToEnd(
     filters,
@@ -144,7 +147,7 @@ const afterTheirLogins = (filters: Filters, stays: Test): Filters =>
     filters.findLastIndex(authenticates) + 1,
   );
 
-/** Moves the filters that need the whole body ahead of all others that may make a request wait. */
+/** Moves the filters that need the whole body ahead of all others that may pause a request. */
 function withBodyFirst(filters: Filters, stays: Test): Filters {
   const needsBody = (filter: RequestFilter) => needs(traitsOf(filter), "wholeBody");
   const start = filters.findIndex((filter) => (stays(filter) ? holdsRequests : mayWait)(filter) && !needsBody(filter));
@@ -153,9 +156,9 @@ function withBodyFirst(filters: Filters, stays: Test): Filters {
 }
 
 /**
- * Moves a listener's global limits behind its other filters, if these may change a request's route. Such a limit counts
- * only requests whose route has a backend. One before a login stays, because it must count failed attempts. With
- * `ordering: AsWritten` all stay, and `xds` gives them a temporary route.
+ * Moves a listener's global limits after its other filters, if these may change a request's route. Such a limit counts
+ * only requests whose route has a backend. A limit before an authentication filter stays, because it must count failed
+ * attempts. With `ordering: AsWritten` all stay, and `xds` gives them a temporary route.
  */
 export function withLimitsAfterRouting(host: VirtualHost, settingsOf: () => OrderContext["settings"]): VirtualHost {
   const { filters = [] } = host;

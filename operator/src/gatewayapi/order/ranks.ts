@@ -1,12 +1,12 @@
-// The fixed order, for filters that nobody has listed, and for all filters of rules in a class with `ordering: Fixed`.
-// Stored objects rely on each detail of it, so test/golden/filter-order records it.
+// The fixed order, for filters that have no written order, and for all filters of rules in a class with
+// `ordering: Fixed`. Stored objects rely on each detail of it, so test/golden/filter-order records it.
 import type { Filters, RequestFilter } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { isLoginServer, isRateLimit, needs, needsOwnRoute, traitsOf } from "../../filters/index.ts";
 
 /**
  * Sorts filters by `rankOf`, then by the class's `order`, with those that it does not list last, and then by name. A
- * rate limit stays before the logins that are written after it.
+ * rate limit stays before the authentication filters that are written after it.
  */
 export function byRank(filters: Filters, order: readonly string[]): Filters {
   const placeOf = ({ filter }: RequestFilter) => (order.includes(filter) ? order.indexOf(filter) : order.length);
@@ -45,8 +45,8 @@ function groupOf(filter: RequestFilter): number {
 }
 
 /**
- * Sorts targeting filters into their four phases: by address, logins, by identity, and changes. Those that concern the
- * responses of guards, or that select the route again, stay ahead of all.
+ * Sorts targeting filters into their four phases: checks by address, authentication, checks by identity, and changes.
+ * Those that concern the responses of guards, or that select the route again, stay ahead of all.
  */
 export const byPhase = (ranked: Filters): Filters => ranked.toSorted((left, right) => phaseOf(left) - phaseOf(right));
 
@@ -59,8 +59,8 @@ function phaseOf(filter: RequestFilter): number {
 }
 
 /**
- * Sorts the filters of a rule. Error pages come first, the last one outermost. The logins that ask a server follow as
- * they are written, with the rate limits that are written before them, but after the lookup of the country.
+ * Sorts the filters of a rule. Error pages come first, the last one outermost. The authentication filters that call a
+ * server follow in their written order, with the rate limits that are written before them, but after the GeoIP lookup.
  */
 export function byRankOfRule(filters: Filters, order: readonly string[]): Filters {
   const last = filters.findLastIndex(isLoginServer);

@@ -1,4 +1,4 @@
-// Says what it means for two filters to run in the opposite order than they are written.
+// Describes the effect when two filters run in the opposite of their written order.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import {
   formatEntry,
@@ -23,7 +23,7 @@ const named = ({ title }: WrittenFilter, filter: RequestFilter): Named => ({ tit
 const writesOf = (filter: RequestFilter): readonly string[] => headersOf(filter)?.writes ?? [];
 const reads = (filter: RequestFilter, header: string): boolean => headersOf(filter)?.reads(header) === true;
 
-/** Whether part of a body may go by while the filter holds the request. A local rate limit decides at once. */
+/** Whether part of a body may be missed while the filter pauses the request. A local rate limit decides at once. */
 export function holdsRequests(filter: RequestFilter): boolean {
   const { limit, isGuard } = traitsOf(filter);
   return mayWait(filter) && !(limit === "local" && isGuard);
@@ -55,8 +55,9 @@ function identityNeedOf(reader: Named, login: Named, earlier: readonly RequestFi
 }
 
 /**
- * A guard must not decide by a header that a later filter vouches for, since it would get the client's own copy. A
- * script may prepare a login's credentials, and one login may come before another, so these are exempt.
+ * A guard must not check a header that a later filter sets as trusted, since it would see the client's value. There are
+ * two exemptions: a script may prepare credentials for authentication, and one authentication filter may precede
+ * another.
  */
 function headerNeedOf(reader: Named, writer: Named, earlier: readonly RequestFilter[]): string | undefined {
   const { isGuard, authenticates, changesMessages } = reader.traits;
@@ -70,7 +71,7 @@ function headerNeedOf(reader: Named, writer: Named, earlier: readonly RequestFil
 const mayAnswer = ({ isGuard, restricts, limitsBody }: Traits): boolean =>
   (isGuard ?? restricts ?? limitsBody) === true;
 
-/** What changes if `second` runs before `first`. Undefined if no client, backend or server can tell. */
+/** What changes if `second` runs before `first`. Undefined if no client, backend or server can observe a difference. */
 export function effectOf(first: WrittenFilter, second: WrittenFilter): string | undefined {
   if (second.does === "cors" || (second.filter && traitsOf(second.filter).isCors))
     return first.filter && mayAnswer(traitsOf(first.filter)) ? `preflight requests skip ${first.title}` : undefined;
@@ -81,7 +82,7 @@ export function effectOf(first: WrittenFilter, second: WrittenFilter): string | 
   return effectOnAnswers(one, other) ?? effectOnHeaders(one, other) ?? effectOnBodies(one, other);
 }
 
-/** The effect on what Envoy does after all filters: it changes the request, or answers in place of the backend. */
+/** The effect on what Envoy does after all filters: it changes the request, or responds in place of the backend. */
 function effectOnForwarding({ title, does, headers = [] }: WrittenFilter, { filter, traits }: Named) {
   if (does === "cors") return undefined;
   if (does !== "change") return mayAnswer(traits) ? `it can refuse requests that ${title} would respond to` : undefined;
@@ -115,7 +116,7 @@ function effectOnHeaders(first: Named, second: Named): string | undefined {
   if (missed !== undefined) return `it sees ${missed} as the client sent it`;
   const changed = writesOf(second.filter).find((header) => uses(first, header));
   if (changed !== undefined) return `${first.title} sees ${changed} as ${second.title} leaves it`;
-  // Neither a script nor metadata has names that we know, so we assume that a guard may depend on them.
+  // We do not know which names a script or metadata uses, so we assume that a guard may depend on them.
   const informs = (writer: Named, { filter, traits }: Named) =>
     (writer.traits.changesAnyHeader &&
       writer.traits.changesMessages &&

@@ -5,7 +5,7 @@ import type { Remark } from "../problem.ts";
 import type { WrittenFilter } from "../views.ts";
 import { effectOf, needOf } from "./swaps.ts";
 
-/** The entry of a list for a filter. */
+/** The list entry that describes a filter. */
 export const writtenAs = (filter: RequestFilter, field: string): WrittenFilter => ({
   title: filter.origin ? `HTTPFilter ${filter.origin.name}` : filter.servers ? "ExternalAuth" : filter.filter,
   field,
@@ -15,14 +15,17 @@ export const writtenAs = (filter: RequestFilter, field: string): WrittenFilter =
 /** Ordering copies filters, but not these parts of them. */
 const identityOf = ({ origin, config }: RequestFilter): unknown => origin ?? config;
 
-/** The position of an entry among the `running` filters. What is no such filter runs before or after all of them. */
+/**
+ * The position of an entry among the `running` filters. An entry that is not among them runs before or after all of
+ * them.
+ */
 function turnOf({ filter, does }: WrittenFilter, running: Filters): number {
   if (filter === undefined) return does === "cors" ? -1 : Infinity;
   const turn = running.findIndex((each) => identityOf(each) === identityOf(filter));
   return traitsOf(filter).storesResponses ? Infinity : turn;
 }
 
-/** Each two entries in their written order, with the reason for the opposite order, if there is one. */
+/** Every pair of entries in written order, with the reason why they must run in the opposite order, if there is one. */
 function pairsOf(written: readonly WrittenFilter[], running: Filters) {
   const turns = written.map((each) => turnOf(each, running));
   const own = new Set(written.flatMap(({ filter }) => (filter ? [identityOf(filter)] : [])));
@@ -37,7 +40,7 @@ function pairsOf(written: readonly WrittenFilter[], running: Filters) {
   );
 }
 
-/** Describes each swap that can change an answer, at the later of its two filters. */
+/** Describes each swap that can change a response, at the later of its two filters. */
 export const swapsIn = (written: readonly WrittenFilter[], running: Filters): readonly Remark[] =>
   pairsOf(written, running).flatMap(({ first, second, isSwapped, need }) => {
     const effect = isSwapped ? effectOf(first, second) : undefined;
@@ -47,8 +50,8 @@ export const swapsIn = (written: readonly WrittenFilter[], running: Filters): re
   });
 
 /**
- * Says which filters must move before a list can run as it is written. A swap that nobody can tell is no obstacle,
- * except on a listener, where the Gateway API forbids all.
+ * Says which filters must move before a list can run as it is written. A swap without observable effect is allowed,
+ * except on a listener, where the Gateway API forbids any reordering.
  */
 export function obstaclesIn(written: readonly WrittenFilter[], running: Filters, isOfListener = false) {
   const remarks = pairsOf(written, running).flatMap(({ first, second, isSwapped, need }): Remark | [] => {
@@ -57,6 +60,6 @@ export function obstaclesIn(written: readonly WrittenFilter[], running: Filters,
     const why = need ?? (effect ? `it can only run first, so ${effect}` : isForbidden && "it can only run first");
     return why ? { field: second.field, message: `move ${second.title} before ${first.title}: ${why}` } : [];
   });
-  // The first remark about a filter names the place that also settles the others.
+  // Keep only the first remark about each filter: the move that it suggests also resolves the others.
   return remarks.filter(({ field }, index) => remarks.findIndex((each) => each.field === field) === index);
 }

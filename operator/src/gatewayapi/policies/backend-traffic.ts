@@ -94,8 +94,8 @@ function translateTraffic(policy: XBackendTrafficPolicy, backend: string): Backe
 }
 
 /**
- * Translates a retry budget. Envoy's minimum is a number of concurrent retries, not a rate. Allowing the retries of one
- * second at once gives the stated rate, if a retry takes a second or less.
+ * Translates a retry budget. Envoy's minimum is a number of concurrent retries, not a rate. Allowing one second's worth
+ * of retries at once gives the configured rate, if a retry takes a second or less.
  */
 function translateBudget({ budget = {}, minRetryRate = {} }: RetryConstraint): RetryBudget {
   const { count = 10, interval = "1s" } = minRetryRate;

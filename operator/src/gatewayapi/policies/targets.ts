@@ -37,7 +37,7 @@ export type PolicyTargets = {
 
 export type StatedTarget = { readonly target: string; readonly field: string };
 
-/** The backends that a policy targets. Targets that are no backends are ignored. */
+/** The backends that a policy targets. Targets that are not backends are ignored. */
 export function statedTargets({ kind, metadata: { namespace = "" }, spec }: Policy): readonly StatedTarget[] {
   const refs: readonly { group?: string; kind?: string; name: string; sectionName?: string }[] = spec.targetRefs;
   return refs.flatMap(({ sectionName = "", ...ref }, index) => {

@@ -1,4 +1,5 @@
-// Finds the headers that the filters of a Service, and the logins of a listener, add to a request: docs/adr/0075.
+// Finds the headers that the filters of a Service, and the authentication filters of a listener, add to a request:
+// docs/adr/0075.
 import {
   backendsOf,
   filtersOfRule,

@@ -22,7 +22,7 @@ export const disallowancesOf = ({ rules }: RulesView, filters: ClassFilters | un
   );
 
 /**
- * Returns the rules as a Gateway of one class sees them: with added problems where that class does not allow their
+ * Returns the rules as they apply at a Gateway of one class: with added problems where that class does not allow their
  * filters or their order, and with warnings where it changes that order.
  */
 export function rulesWhere(filters: ClassFilters | undefined, stated: RulesView): RulesView {

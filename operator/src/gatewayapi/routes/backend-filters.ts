@@ -85,7 +85,7 @@ export function bypassOfGuard(
   );
 }
 
-/** What runs for a filter where the class lacks these needs: the filter itself, its stand-in, or nothing. */
+/** What runs for a filter if the class does not meet these needs: the filter itself, its fallback, or nothing. */
 export function inPlaceOf<F extends RequestFilter>(filter: F, missing: readonly RuleNeed[]): readonly F[] {
   const need = missing.find(({ key }) => key === keyOfOrigin(filter.origin));
   if (need === undefined) return [filter];

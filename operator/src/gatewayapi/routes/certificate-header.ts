@@ -1,5 +1,5 @@
-// Backends trust the header in which a Gateway names a client's certificate. So it is protected like the header of a
-// login, wherever a request can reach another namespace: docs/adr/0075.
+// Backends trust the header in which a Gateway names a client's certificate. So it is protected like a header that an
+// authentication filter sets, wherever a request can reach another namespace: docs/adr/0075.
 import {
   backendsOf,
   checksOf,
@@ -37,7 +37,10 @@ export const reachesOthers = (route: Route): boolean =>
 export const changesCertificateHeader = (route: Route): boolean =>
   changedByAuthor(route).includes(certificateHeader) && reachesOthers(route);
 
-/** Finds, by its route table, the namespace of a ListenerSet that names a CA and belongs to another team than its Gateway. */
+/**
+ * Finds, by its route table, the namespace of a ListenerSet that configures a CA and belongs to another team than its
+ * Gateway.
+ */
 export function createTenantAuthorities(graph: Graph, groups: Table<ListenerGroup>) {
   const sets = graph.index("tenantAuthorities", groups, ({ gateway, namespace, listeners }) =>
     namespace === namespaceOf(gateway)
@@ -54,7 +57,7 @@ const removal = { filter: headerModifier.name, config: { set: [], add: [], remov
 
 /**
  * A team's own CA can sign any name. So the header reaches only the backends of that team, and those of a team that has
- * attached its own route to the listener. A cluster that merges backends for sessions does not tell whose they are.
+ * attached its own route to the listener. A cluster that merges backends for sessions does not show who owns them.
  */
 export function withoutTenantCertificate(route: Route, tenant: string | undefined): Route {
   const { action, origin } = route;
@@ -70,7 +73,7 @@ export function withoutTenantCertificate(route: Route, tenant: string | undefine
   return { ...route, action: { ...action, backends, mirrors } };
 }
 
-/** For the same reason, the policies of the Gateway and of other teams' Services admit nobody by such a certificate. */
+/** For the same reason, the policies of the Gateway and of other teams' Services do not trust such a certificate. */
 export function distrustingTenant(host: VirtualHost, tenantOf: () => string | undefined): VirtualHost {
   const hasChecks = (route: Route) => backendsOf(route).some((backend) => checksOf(backend).length > 0);
   const tenant = host.filters || host.routes.some(hasChecks) ? tenantOf() : undefined;

@@ -1,4 +1,4 @@
-// A guard must not decide by claims that another team has chosen: gatewayapi/order/claims.ts
+// A guard must not rely on claims that another team has chosen: gatewayapi/order/claims.ts
 import { backendsOf, checksOf, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { claimsNamespace, decidesByClaims, isEnvoyFilter, traitsOf } from "../../filters/index.ts";
 import { foreignTo, titleOf } from "./additions.ts";
@@ -12,7 +12,7 @@ function mayWriteClaims(filter: RequestFilter): boolean {
 }
 
 /**
- * Describes the guards that would decide by claims which another team has chosen. The filters `ofSet` belong to a
+ * Describes the guards that would rely on claims which another team has chosen. The filters `ofSet` belong to a
  * ListenerSet in another namespace than its Gateway, and run before the guards of Services. A Service's guards may rely
  * on their claims only if the Service's owner has written the route.
  */

@@ -59,7 +59,7 @@ export const serversAskedBy = (filters: readonly RequestFilter[]): readonly stri
   filters.flatMap(({ servers = [] }) => servers.map(({ cluster }) => cluster));
 
 /**
- * Names of the clusters from which Envoy itself fetches an identity provider's new keys while no operator answers. The
+ * Names of the clusters from which Envoy itself fetches an identity provider's new keys while no operator responds. The
  * filters also work without these clusters.
  */
 export const keyServersOf = (filters: readonly RequestFilter[]): readonly string[] =>

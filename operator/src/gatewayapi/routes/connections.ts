@@ -15,7 +15,7 @@ import { isMet, missedRules, targetedBy } from "./targeting.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 
-/** Routes that forward connections rather than requests. */
+/** A route that forwards connections rather than requests. */
 export type ConnectionRoute = Exclude<RouteObject, { kind: HttpRouteKind }>;
 
 /**
@@ -102,7 +102,7 @@ function datagrams(
   };
 }
 
-/** Adds the guards that target a route for connections. One that cannot be enforced admits nobody. */
+/** Adds the guards that target a route for connections. A guard that cannot be enforced admits nobody. */
 export function withConnectionGuards(
   view: RulesView,
   { object: { spec } }: ConnectionRoute,

@@ -29,7 +29,7 @@ export const translateRouteDefaults = ({ http, grpc }: api.RouteDefaults): Route
 });
 
 function translateRuleDefaults(stated: api.RuleDefaults): RuleDefaults {
-  // The schema refuses all that this report could get.
+  // The schema already rejects everything that this report could receive.
   const report = createRuleReport(0);
   const timeouts = translateTimeouts(stated.timeouts, report);
   const retry = translateRetry(stated.retry, report);
@@ -57,7 +57,7 @@ export const createRouteDefaults = (
     },
   });
 
-/** Gives a route the defaults for which it has nothing of its own. Apply it before `presentingRoute`. */
+/** Gives a route the defaults for the settings that it lacks. Apply it before `presentingRoute`. */
 export function withDefaults(route: Route, defaults: RouteDefaults | undefined): Route {
   const ofKind = defaults?.[route.origin.kind];
   if (ofKind === undefined) return route;
@@ -65,7 +65,10 @@ export function withDefaults(route: Route, defaults: RouteDefaults | undefined):
   return ofKind.countsBuffers ? countedApart(own) : own;
 }
 
-/** Envoy counts requests only by cluster. So those that can fill a filter's large buffer get a variant of it. */
+/**
+ * Envoy counts requests only by cluster. So requests that can fill a filter's large buffer use a variant of the
+ * cluster.
+ */
 function countedApart(route: Route): Route {
   const { action, origin } = route;
   if (action.kind !== "forward") return route;
@@ -83,7 +86,8 @@ function countedApart(route: Route): Route {
 
 /**
  * Envoy retries a request only while its body fits into the route's buffer, and it reads a few times before it learns
- * that an endpoint refuses connections. So the buffer holds as many reads as it does with the default size of a read.
+ * that an endpoint refuses connections. So the buffer grows with the read size, to hold the same number of reads as by
+ * default.
  */
 function withBufferFor(route: Route, { connectionBytes }: RuleDefaults): Route {
   if (connectionBytes === undefined || route.action.kind !== "forward") return route;
@@ -94,7 +98,7 @@ function withBufferFor(route: Route, { connectionBytes }: RuleDefaults): Route {
 function inheriting(route: Route, ofKind: RuleDefaults): Route {
   const { action } = route;
   if (action.kind !== "forward") return route;
-  // An idle timeout counts too: it marks a rule for streams, and is the only timeout that a GRPCRoute can state.
+  // An idle timeout counts too: it marks a rule for streams, and is the only timeout that a GRPCRoute can set.
   const hasTimeouts = (action.requestTimeoutMs ?? action.backendTimeoutMs ?? action.idleTimeoutMs) !== undefined;
   const timeouts = hasTimeouts ? undefined : ofKind.timeouts;
   const retry = action.retry ? undefined : ofKind.retry;

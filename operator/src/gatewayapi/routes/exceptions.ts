@@ -1,4 +1,4 @@
-// Fits the exceptions of filters to a host and its rules: docs/adr/0120-exceptions.md
+// Adapts the exceptions of filters to a host and its rules: docs/adr/0120-exceptions.md
 import { createExceptionLimits, overlap, routesReachedBy, takesAll, withDetours } from "../../access/index.ts";
 import {
   configurationTraits,
@@ -18,7 +18,7 @@ import { withCorsCopies } from "./skipped-settings.ts";
 
 const hasExceptions = ({ except }: RequestFilter): boolean => except !== undefined;
 
-/** Fits the exceptions of all filters, or of those that are `isNew` since the last time. */
+/** Adapts the exceptions of all filters, or only of those that were added since the last pass (`isNew`). */
 export function withFittedExceptions(host: VirtualHost, isNew?: (filter: RequestFilter) => boolean): VirtualHost {
   const { filters, routes } = host;
   const isConcerned = (route: Route) => filtersOfRoute(route).some(hasExceptions);
@@ -35,7 +35,10 @@ export function withFittedExceptions(host: VirtualHost, isNew?: (filter: Request
   });
 }
 
-/** Adds the gates of the host's routes to its filters, and drops the copies of routes that no request can take there. */
+/**
+ * Adds the gates of the host's routes to its filters, and drops the copies of routes that no request can match on this
+ * host.
+ */
 export function withGates(host: VirtualHost): VirtualHost {
   if (!host.routes.some(({ skips }) => skips)) return host;
   const fitted = createFitting(host);
@@ -50,7 +53,10 @@ export function withGates(host: VirtualHost): VirtualHost {
   return { ...host, routes, ...(gates.size > 0 && { filters: [...first, ...filters, ...last] }) };
 }
 
-/** Returns a function for a filter with the exceptions that can apply on this host, and on a route if it is not the listener's. */
+/**
+ * Returns a function that reduces a filter's exceptions to those that can apply on this host and, unless it is the
+ * listener's filter, on one route.
+ */
 function createFitting(host: VirtualHost) {
   const opensMore = createExceptionLimits(host);
   return <F extends RequestFilter>(filter: F, route?: Route): F => {
@@ -72,16 +78,19 @@ function createFitting(host: VirtualHost) {
   };
 }
 
-/** Leaves out the `routes`, which the route decides. Undefined if they do not name it. */
+/** Removes an exception's `routes`, since the route is known here. Undefined if they do not include this route. */
 const atRoute = ({ routes, ...rest }: FilterException, { origin }: Route): FilterException | undefined =>
   routes === undefined || routes.includes(exceptedRouteKey(origin)) ? rest : undefined;
 
-/** Narrows `routes` to those of the host, and leaves them out if they take all its requests. Undefined if it has none. */
+/**
+ * Narrows an exception's `routes` to those of the host, and removes the field if they cover all its requests. Undefined
+ * if the host has none of them.
+ */
 function amongRoutes(entry: FilterException, host: VirtualHost): FilterException | undefined {
   const { routes: stated, ...rest } = entry;
   if (stated === undefined) return entry;
   const named = host.routes.filter(({ origin }) => holdsFor(entry, origin));
-  // A route's own login answers its callback in a route of its own.
+  // A route's OIDC filter handles its callback in a separate route.
   const logins = named.flatMap(filtersOfRoute).filter((filter) => pathsOf(filter).length > 0);
   const routes = [...new Set([...named, ...logins].flatMap(({ origin }) => (origin ? exceptedRouteKey(origin) : [])))];
   if (routes.length === 0) return undefined;
@@ -90,7 +99,10 @@ function amongRoutes(entry: FilterException, host: VirtualHost): FilterException
   return takeAll ? rest : { ...rest, routes };
 }
 
-/** Leaves out the hostnames that the virtual host already decides. Undefined if the entry matches none of its requests. */
+/**
+ * Removes the hostnames from an exception if the virtual host already implies them. Undefined if the exception matches
+ * none of the host's requests.
+ */
 function atHost(entry: FilterException, { host, proxy }: VirtualHost): FilterException | undefined {
   const { hostnames, ...rest } = entry;
   if (hostnames === undefined) return entry;

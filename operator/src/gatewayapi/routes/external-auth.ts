@@ -53,7 +53,10 @@ export function translateExternalAuth(
   return { kind: "filter", filter: { filter: externalAuth.name, config, servers: [serverAt(target.cluster)] } };
 }
 
-/** A name may have a `*`, but people mean it as a wildcard. Returns the places of such names, with the warning for each. */
+/**
+ * `*` is valid in a header name, but users mean it as a wildcard. Returns the fields of such names, with the warning
+ * for each.
+ */
 export function starredHeaders(auth: HTTPExternalAuthFilter): readonly { field: string; message: string }[] {
   const transport = transportOfAuth(auth);
   const { allowedHeaders = [], allowedResponseHeaders = [] }: HTTPExternalAuthFilter["http"] = auth[transport] ?? {};

@@ -1,4 +1,4 @@
-// Which standbys may take the requests of a backend.
+// Which standbys may receive the requests of a backend.
 //
 // Filters run in the route, before Envoy chooses a member. So a standby is left out if it has a filter that the primary
 // lacks, or would get data that is meant for the primary. Running its guards for all requests would refuse clients
@@ -178,8 +178,8 @@ const isSame = (left: BackendId, right: BackendId): boolean =>
   (left.port === right.port || left.port === onlyPort || right.port === onlyPort);
 
 /**
- * Says why a standby's filters do not fit those of its primary, if so. They must fit because a request has passed the
- * primary's filters before Envoy picks a backend. Only credentials are added afterwards.
+ * Says why a standby's filters do not fit those of its primary, or undefined if they do. They must fit because a
+ * request has passed the primary's filters before Envoy picks a backend. Only credentials are added afterwards.
  */
 function mismatch(
   ofPrimary: readonly ServiceFilter[],

@@ -39,14 +39,14 @@ export type Filters = {
   readonly path?: PathChange;
   readonly idleTimeoutMs?: number;
   readonly overrides?: readonly ModuleOverride[];
-  /** The gates of the settings that some requests skip. */
+  /** The gates (placeholder filters with exceptions) of the settings that some requests skip. */
   readonly gates?: readonly RequestFilter[];
   readonly mirrors: readonly Mirror[];
   /** The HTTPFilters that target the rule, and then ExternalAuth and the HTTPFilters that it lists, in their written order. */
   readonly requests: readonly RequestFilter[];
   /** What the Gateway's class must allow. */
   readonly needs: readonly RuleNeed[];
-  /** Whether the rule answers 500, because a filter that must not be left out cannot be resolved. */
+  /** Whether the rule returns 500, because a filter that must not be left out cannot be resolved. */
   readonly blocked: boolean;
 };
 
@@ -83,7 +83,7 @@ export type FilterContext = {
   readonly matches: readonly HTTPRouteMatch[];
   readonly references: References;
   readonly report: RuleReport;
-  /** The HTTPFilters that target the rule. `target` names the requests that count together in a limit. */
+  /** The HTTPFilters that target the rule. `target` identifies the requests that share a rate limit counter. */
   readonly targeting?: readonly (TargetingFilter & { readonly target: string })[];
   /** The gates of the settings to leave out. */
   readonly skips?: readonly RequestFilter[];
@@ -136,7 +136,10 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
   return withRedirectPath(collected, field, report);
 }
 
-/** What one filter has added to those collected. Mirrors and changes of responses do not depend on their place in the list. */
+/**
+ * The entries that one filter has added to the collected filters. Mirrors and response changes do not depend on their
+ * position in the list.
+ */
 function entriesOf(
   { type, extensionRef }: HTTPRouteFilter,
   field: string,
@@ -223,7 +226,10 @@ function block(collected: Collected, problem: Unresolved, field: string, report:
   report.unresolve(field, problem);
 }
 
-/** Adds a filter that targets the rule. If it is unusable, a guard closes the rule, and any other filter is left out. */
+/**
+ * Adds a filter that targets the rule. An unusable guard makes the rule fail closed; any other unusable filter is left
+ * out.
+ */
 function attach(
   { filter, isGuard, standIn, target }: TargetingFilter & { readonly target: string },
   collected: Collected,
@@ -249,7 +255,7 @@ function attach(
   block(collected, { ...found, message }, "", context.report);
 }
 
-/** `counted` names the requests that count together in a limit. */
+/** `counted` identifies the requests that share a rate limit counter. */
 function add(
   target: FoundFilter,
   field: string,

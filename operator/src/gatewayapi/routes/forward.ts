@@ -48,7 +48,7 @@ export type Forwarding = {
 
 type Share = {
   readonly weight: number;
-  /** The backend of this share. Undefined if it is invalid, and then the share's requests are answered 500. */
+  /** The backend of this share. Undefined if it is invalid, and then the share's requests get 500. */
   readonly backend?: WeightedBackend;
   readonly candidate?: Candidate;
   readonly path?: PathChange;
@@ -57,7 +57,7 @@ type Share = {
 
 /**
  * Builds the action that forwards to a rule's backends by weight. If no valid backend has a weight above zero, requests
- * are answered 500, except those of existing sessions.
+ * get 500, except those of existing sessions.
  */
 export function translateForward(rule: HTTPRouteRule, filters: Filters, context: RuleContext): Forwarding {
   const { report, unavailable, sessionOwner } = context;
@@ -134,7 +134,7 @@ function tellDelayedFailover(
     report.remark("filters", `while ExternalAuth waits for its server, ${missedStandby}`);
 }
 
-/** The sessions of a rule choose its backend themselves. */
+/** With session persistence, the session chooses the backend, so no hash is needed. */
 function hashOf(shares: readonly Share[], { sessionOwner, report }: RuleContext): Pick<ForwardAction, "hashBy"> {
   const candidates = sessionOwner === undefined ? shares.flatMap(({ candidate }) => candidate ?? []) : [];
   const hashBy = hashOfBackends(candidates, report);
@@ -187,7 +187,7 @@ function clusterOf(target: FoundBackend, field: string, { sessionOwner, report, 
   return forSessions ?? cluster;
 }
 
-/** How a route can tell which of a primary and its standbys takes a request. */
+/** How a route can tell which of a primary and its standbys receives a request. */
 function standbysIn({ endpoints, priorities }: Cluster): Pick<WeightedBackend, "primaryLabel" | "isMerged"> {
   if (priorities !== undefined) return { isMerged: true };
   const [primary] = endpoints.kind === "failover" ? endpoints.members : [];

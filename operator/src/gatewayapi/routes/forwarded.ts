@@ -24,8 +24,8 @@ export function carrying(cluster: Cluster, filters: readonly ServiceFilter[]): C
 }
 
 /**
- * Adds the `usable` standbys to a backend that takes connections. `ofRequests` are the standbys that the same backend
- * has for HTTP requests; if one of them is not usable here, the result has `lacksStandbys`.
+ * Adds the `usable` standbys to a backend that accepts raw connections. `ofRequests` are the standbys that the same
+ * backend has for HTTP requests; if one of them is not usable here, the result has `lacksStandbys`.
  */
 function forConnections(
   view: BackendView & { readonly kind: "service" },
@@ -52,7 +52,7 @@ function authenticating(view: BackendView & { readonly kind: "service" }, filter
   };
 }
 
-/** For collectors, which get their credentials, but have no standbys. */
+/** Adds only credentials. This is for collectors, which have no standbys. */
 export const withOwnCredentials =
   (read: BackendReader, serviceFilters: Table<ServiceFilters>): BackendReader =>
   (key) => {

@@ -1,6 +1,6 @@
 // With mTLS, a Service's guards run at the receiver, after the filters of routes. These guards may rely on the headers
 // in which Envoy says who the client is. So if a rule leads to another namespace's receiver, its changes of these
-// headers are undone, as for the headers of a login: docs/adr/0075.
+// headers are undone, as for the headers that authentication sets: docs/adr/0075.
 import { backendsOf, isGuardedLater, type Route } from "../../core/ir/index.ts";
 import { namespaceOfCluster } from "../backends/index.ts";
 import { changedByAuthor } from "./additions.ts";

@@ -41,8 +41,8 @@ export function translateGrpcMethod(
   if (type !== "Exact" && type !== "RegularExpression")
     return report.refuse(`${field}.type`, `${JSON.stringify(type)} is not supported`);
   const problemOf = type === "Exact" ? nameProblem : expressionProblem;
-  // Validate service and method separately: two invalid expressions might combine into a valid one with another
-  // meaning. An empty service or method matches everything.
+  // Validate service and method separately: two invalid regexes might combine into a valid one with another meaning. An
+  // empty service or method matches everything.
   const problems = Object.entries({ service, method }).flatMap(([name, text]) => {
     const problem = text === "" ? undefined : problemOf(text, name);
     return problem === undefined ? [] : [[`${field}.${name}`, problem] as const];
@@ -68,7 +68,7 @@ export const regexPath = (service: string, method: string): PathMatch => ({
 
 const expressionProblem = (text: string): string | undefined => regexProblem(text, maxRegexProgramSize);
 
-/** Why the API server would refuse the name of a gRPC service or method, if it would. */
+/** Why the API server would reject the name of a gRPC service or method, if it would. */
 function nameProblem(text: string, kind: string): string | undefined {
   const form = kind === "service" ? /^\.?[a-z_][a-z_0-9]*(\.[a-z_][a-z_0-9]*)*$/i : /^[a-z_][a-z_0-9]*$/i;
   return form.test(text) ? undefined : `${JSON.stringify(text)} is not a valid ${kind} name`;

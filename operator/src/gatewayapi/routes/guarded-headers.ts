@@ -47,9 +47,9 @@ export const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): read
 ];
 
 /**
- * Protects the headers that logins and Services set. Filters that may change any header get a list of `guardedHeaders`
- * to leave alone, and the changes of all other filters are undone. It works on a virtual host, because only there are
- * the filters of listener, rule and Services known together.
+ * Protects the headers that authentication filters and Services set. Filters that may change any header get a list of
+ * `guardedHeaders` to leave alone, and the changes of all other filters are undone. It works on a virtual host, because
+ * only there are the filters of listener, rule and Services known together.
  */
 export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: boolean): VirtualHost {
   const { filters, proxy } = host;
@@ -80,9 +80,9 @@ function inRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route
   const guard = guarding([...identityHeadersOf([...ofListener, ...all]), ...path]);
   return mapBackends(mapRuleFilters(route, guard), (backend) => {
     const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
-    // If the Service is in another namespace than the route, a login of the route must not keep the Service's filters
-    // from setting a header. So only the headers of the listener's and the Service's own logins are protected from
-    // them.
+    // If the Service is in another namespace than the route, the route's authentication filter must not keep the
+    // Service's filters from setting a header. So only the headers of the listener's and the Service's own
+    // authentication filters are protected from them.
     const isForeign = foreignTo(route.origin.namespace, serviceChanges).length > 0;
     const ofService = isForeign ? guarding([...identityHeadersOf([...ofListener, ...serviceChecks]), ...path]) : guard;
     return withLists(backend, {

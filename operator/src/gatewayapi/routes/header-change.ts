@@ -34,7 +34,8 @@ export function translateHeaderChange(
     }
     const name = stated.toLowerCase();
     const owner = owners.get(name);
-    // If a name occurs twice in one list, in any case, the first entry counts. In two lists, the actions contradict.
+    // If a name occurs twice in one list, compared case-insensitively, the first entry counts. In two lists, the
+    // actions contradict.
     if (owner === list) return false;
     if (owner !== undefined) report.refuse(at, `${stated} is already in ${owner}: a header can have only one action`);
     else if (!isToken(name)) report.refuse(at, `${JSON.stringify(stated)} is not a valid header name`);

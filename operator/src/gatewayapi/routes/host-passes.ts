@@ -25,7 +25,7 @@ export type HostContext = {
   readonly cookies: Parameters<typeof settleCookie>[2];
   readonly defaults: RouteDefaults | undefined;
   readonly forwardsCertificates: boolean;
-  /** The namespace of the ListenerSet, if it is a tenant's and names the CA of the host's clients. */
+  /** The namespace of the ListenerSet, if it is a tenant's and configures the CA for the host's clients. */
   readonly tenantWithAuthority: () => string | undefined;
   readonly idleMs: () => number | undefined;
   readonly settings: () => ClassFilters | undefined;

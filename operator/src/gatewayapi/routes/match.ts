@@ -76,7 +76,7 @@ function translatePath(
   }
 }
 
-/** What the API server would refuse in an exact path or a prefix. */
+/** What the API server would reject in an exact path or a prefix. */
 function pathProblem(value: string): string | undefined {
   if (!value.startsWith("/")) return "does not start with a slash";
   if (value.length > 1024) return "is longer than 1024 characters";

@@ -1,5 +1,5 @@
-// The guards that name a listener or a port which their target lacks, as after a renaming. Any of the target's sections may
-// be the one that was meant.
+// Finds the guards whose `sectionName` matches no listener or port of their target, as after a rename. The guard may
+// have been meant for any of the target's sections.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { backendsOf } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";

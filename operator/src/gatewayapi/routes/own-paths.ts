@@ -1,5 +1,5 @@
-// A login answers some paths itself, such as its callback. Requests for these paths must reach the login even if its
-// rule does not match them.
+// An OIDC filter handles some paths itself, such as its callback. Requests for these paths must reach the filter even
+// if its rule does not match them.
 import {
   bareRoute,
   filtersOfRoute,
@@ -17,7 +17,7 @@ import { coversPaths } from "../../access/index.ts";
 import type { Contender } from "./precedence.ts";
 
 /**
- * A Service's filter gets routes for the paths that it answers only if they are below this prefix, because the
+ * A Service's filter gets routes for the paths that it handles only if they are below this prefix, because the
  * Service's owner does not own the hostnames on which these routes appear.
  */
 const sharedPrefix = "/oauth2/";
@@ -29,7 +29,7 @@ const takes = ({ match }: Route, value: string): boolean =>
   matchesByPathAlone(match) && coversPaths(match.path, { kind: "exact", value });
 
 /**
- * The rank of the route for a path that a filter answers: before all rules with the same hostname, but after those with
+ * The rank of the route for a path that a filter handles: before all rules with the same hostname, but after those with
  * a more specific one.
  */
 const rank = {
@@ -46,7 +46,7 @@ const byAge = (left: Contender, right: Contender): number =>
   compareText(left.createdAt, right.createdAt) || compareText(left.key, right.key);
 
 /**
- * Adds a route for each path that a filter answers itself, such as a login's callback. The route has only that filter,
+ * Adds a route for each path that a filter handles itself, such as an OIDC callback. The route has only that filter,
  * and no backend. If several filters claim a path, the more specific hostname gets it, and then the older claim. A
  * claim is as old as the younger of its route and its HTTPFilter, whose creation time `createdAtOf` returns.
  */
@@ -68,8 +68,8 @@ export function withOwnPaths(
           claims.set(path, claim);
       }
   if (claims.size === 0) return contenders;
-  // A rule that matches the path exactly takes it from the filter if the rule is older. A rule of the same namespace
-  // takes it whatever its age, since its author presumably means to.
+  // A rule that matches the path exactly wins over the filter if the rule is older. A rule of the same namespace wins
+  // regardless of its age, since its author presumably intends that.
   const outranks = (rule: Contender, claim: Contender, path: string) =>
     takesExactly(rule.route, path) &&
     rule.statedHost === claim.statedHost &&
@@ -84,7 +84,7 @@ function routeTo(filter: RequestFilter, path: string, { origin }: Route): Route 
   return bareRoute(place, { kind: "respond", status: 404 }, [filter]);
 }
 
-/** A path that an HTTPFilter should answer, but that does not reach it. `filter` is the HTTPFilter's key. */
+/** A path that an HTTPFilter should handle, but that does not reach it. `filter` is the HTTPFilter's key. */
 export type LostPath = {
   readonly filter: string;
   readonly field: string;
@@ -92,7 +92,7 @@ export type LostPath = {
   readonly isVital: boolean;
 };
 
-/** The paths of a host that do not reach the filters that should answer them. */
+/** The paths of a host that do not reach the filters that should handle them. */
 export function lostPathsOf({ host, routes, filters: ofListener = [] }: VirtualHost): readonly LostPath[] {
   const owners = [...ofListener, ...routes.flatMap(filtersOfRoute)].filter((each) => pathsOf(each).length > 0);
   return [...new Map(owners.map((owner) => [keyOfOrigin(owner.origin), owner]))].flatMap(([filter, owner]) =>

@@ -1,6 +1,6 @@
-// The headers of a Service's filters and of a listener's logins stay as these filters have set them, whatever a route
-// does. This works on a virtual host, because only there are the filters of listener, rule and Services known together.
-// docs/adr/0075.
+// The headers of a Service's filters and of a listener's authentication filters stay as these filters have set them,
+// whatever a route does. This works on a virtual host, because only there are the filters of listener, rule and
+// Services known together. docs/adr/0075.
 import {
   backendsOf,
   filtersOfRule,
@@ -29,8 +29,8 @@ import { withUsersOfListener } from "./service-logins.ts";
 import { clientHeaders, keptAmong } from "./skipped-logins.ts";
 
 /**
- * Keeps a route from changing the headers of its Services' filters and of the listener's logins. `ofListener` names the
- * latter, and `logins` are those logins.
+ * Keeps a route from changing the headers of its Services' filters and of the listener's authentication filters.
+ * `logins` are those filters, and `ofListener` names their headers.
  */
 export function withOwnedHeaders(
   stated: Route,
@@ -61,7 +61,7 @@ function enclosing(
   const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
   const { namespace } = route.origin;
   const hasLateGuard = foreignTo(namespace, serviceChanges).some((filter) => restrictsAccess(traitsOf(filter)));
-  // A Service's script or processor may decide by Envoy's own headers, and it runs after the route's filters.
+  // A Service's script or processor may rely on Envoy's own headers, and it runs after the route's filters.
   const ofGuards = [...additionsOf(serviceChecks).named.keys(), ...(hasLateGuard ? clientHeaders : [])];
   const ofAuthor = filtersOfAuthor(route, backend);
   const kept = keptAmong([...new Set([...ofListener, ...ofGuards])], [...logins, ...serviceChecks], ofAuthor, route);
@@ -72,8 +72,9 @@ function enclosing(
 }
 
 /**
- * Makes sure that a login server gets the headers of the listener's login unchanged by the route's earlier filters. With
- * a ReferenceGrant, a route may call another team's authorization server, which may rely on those headers.
+ * Makes sure that an authorization server gets the listener's authentication headers unchanged by the route's earlier
+ * filters. With a ReferenceGrant, a route may call another team's authorization server, which may rely on those
+ * headers.
  */
 function withTrueAuthorization(route: Route, names: readonly string[], logins: readonly RequestFilter[]): Route {
   if (names.length === 0) return route;
@@ -88,7 +89,7 @@ function withTrueAuthorization(route: Route, names: readonly string[], logins: r
   );
 }
 
-/** Puts `restore` before each login that asks a server, from the index `start` on. */
+/** Puts `restore` before each authentication filter that calls a server, from the index `start` on. */
 const beforeServers = (restore: RequestFilter, filters: readonly RequestFilter[], start: number) =>
   filters.flatMap((filter, at) => (at >= start && isLoginServer(filter) ? [restore, filter] : [filter]));
 
@@ -126,7 +127,7 @@ export const loginHeadersOf = (filters: readonly RequestFilter[] = []): readonly
 
 /**
  * Keeps the filters of a ListenerSet in another namespace, which run after the Gateway's filters, from changing the
- * headers that the Gateway's logins set. `namespace` is the Gateway's.
+ * headers that the Gateway's authentication filters set. `namespace` is the Gateway's.
  */
 export function keepingGatewayHeaders(
   filters: readonly RequestFilter[],

@@ -1,5 +1,5 @@
 // An endpoint picker gets a request as the model server will get it. Envoy's router makes a rule's changes only after
-// all filters, so `owned-headers.ts` turns header modifiers into filters, and this file tells pickers of rewrites.
+// all filters, so `owned-headers.ts` turns header modifiers into filters, and this file passes rewrites to pickers.
 import {
   filtersOfBackend,
   listsOfBackend,

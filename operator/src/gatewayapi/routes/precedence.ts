@@ -32,7 +32,7 @@ const criteria = [
   ["place", (left, right) => left.rank.rule - right.rank.rule || left.rank.match - right.rank.match],
 ] as const satisfies readonly (readonly [string, (left: Standing, right: Standing) => number])[];
 
-/** All that precedence depends on. */
+/** All the values that precedence depends on. */
 export type Standing = Omit<Contender, "route">;
 
 export function comparePrecedence(left: Standing, right: Standing): number {
@@ -48,7 +48,7 @@ export const decidingCriterion = (left: Standing, right: Standing): (typeof crit
   criteria.find(([, compare]) => compare(left, right) !== 0)?.[0] ?? "place";
 
 /**
- * Sorts routes by precedence. A GRPCRoute that matches all methods would also take plain HTTP requests. So if an
+ * Sorts routes by precedence. A GRPCRoute that matches all methods would also match plain HTTP requests. So if an
  * HTTPRoute for the same hostname follows it, it is restricted to gRPC calls.
  */
 export function inOrder(contenders: readonly Contender[]): readonly Route[] {

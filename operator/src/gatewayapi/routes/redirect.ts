@@ -66,7 +66,7 @@ function translateTarget(
 
 /**
  * Also encodes the ASCII characters that no part of a URL may have, and a `%` that starts no escape. Clients differ in
- * what they make of them. https://www.rfc-editor.org/rfc/rfc3986#appendix-A
+ * how they interpret these. https://www.rfc-editor.org/rfc/rfc3986#appendix-A
  */
 const encodedForLocation = (text: string): string =>
   encodedForUrl(text.replaceAll(/["#<>\\^`{|}]|%(?![\da-f]{2})/gi, encodeURIComponent));
@@ -87,7 +87,8 @@ export type ListenerFacts = {
 /** A listener for plain HTTP as its clients see it, if a load balancer may terminate their TLS. */
 export function plainListener(port: number, { httpsPorts, proxyProtocol }: ClientSettings = {}): ListenerFacts {
   if (httpsPorts?.includes(port)) return { port, scheme: "https" };
-  // Each PROXY header may name another port. With the default one, a redirect keeps the scheme and port of its request.
+  // Each PROXY header may name another port. With the scheme's default port, a redirect keeps the scheme and port of
+  // its request.
   return { port: httpsPorts && proxyProtocol ? defaultPorts.http : port, scheme: "http" };
 }
 
@@ -101,7 +102,7 @@ export function settleRedirect(route: Route, listener: ListenerFacts): Route {
   const scheme = action.scheme ?? listener.scheme;
   const port = stated ?? (action.scheme === undefined ? listener.port : defaultPorts[scheme]);
   const isOwn = port === defaultPorts[scheme];
-  // Set if the redirect states neither port nor scheme. On a default port it then names no port, so that a client that
+  // Set if the redirect sets neither port nor scheme. On a default port it then names no port, so that a client that
   // reached the listener through port translation keeps the port that it used.
   const isRequests = stated === undefined && action.scheme === undefined;
   const settled = listener.hasForwardingClients ? { ...action, scheme } : action;

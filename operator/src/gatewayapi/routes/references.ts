@@ -54,7 +54,7 @@ export type FoundBackend = {
   readonly session?: SessionPersistence;
   readonly losesAffinity?: true;
   readonly picker?: Picker;
-  /** The keys of the Service's TrafficExtensions that ask to run at Gateways. */
+  /** The keys of the Service's TrafficExtensions that opt in to running at Gateways. */
   readonly extensions?: readonly string[];
   /** The filters that the Service's owner applies to all requests. */
   readonly filters?: readonly ServiceFilter[];
@@ -64,7 +64,7 @@ export type FoundBackend = {
   readonly failover?: Cluster;
   /** Replaces `failover` for rules with sessions. Set only if some standby has the same settings as the primary. */
   readonly forSessions?: Cluster;
-  /** Set if some of the backend's standbys take no connections. */
+  /** Set if some of the backend's standbys do not accept raw connections. */
   readonly lacksStandbys?: true;
 };
 

@@ -21,7 +21,7 @@ export type RuleProblems = {
 export type RuleReport = RuleProblems & {
   /** The path of a rule's field in its object. */
   readonly place: (field: string) => string;
-  /** `field` is relative to the rule: `filters[0].requestRedirect.path`. A refused part translates to undefined. */
+  /** `field` is relative to the rule: `filters[0].requestRedirect.path`. A rejected part translates to undefined. */
   readonly refuse: (field: string, message: string, reason?: RejectionReason) => undefined;
   readonly unresolve: (field: string, problem: Problem) => void;
   readonly remark: (field: string, message: string, rule?: WarningRule) => void;

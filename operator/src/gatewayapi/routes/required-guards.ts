@@ -1,4 +1,4 @@
-// Closes the rules that lack a guard, at the Gateways that require one: docs/reference/require-guards.md
+// Makes the rules that lack a guard fail closed, at the Gateways that require one: docs/reference/require-guards.md
 import { keyOfOrigin } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
@@ -18,7 +18,7 @@ import {
 } from "./route-access.ts";
 import { unavailableTo, withheld } from "./unavailable.ts";
 
-/** A rule that is closed at the listeners with these route tables. */
+/** A rule that fails closed at the listeners with these route tables. */
 export type Closure = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
 
 export type RequiredGuards = {
@@ -28,13 +28,13 @@ export type RequiredGuards = {
   readonly listeners: Table<unknown>;
   /** An entry changes when the declared guards among a Gateway's TrafficExtensions do. Keyed by `parentKey`. */
   readonly extensions?: Table<unknown>;
-  /** Judges a route whether or not its Gateway requires guards. */
+  /** Evaluates a route's access, whether or not its Gateway requires guards. */
   readonly accessAt: AccessReader;
-  /** The closed rules of a route at a parent. */
+  /** The rules of a route that fail closed at a parent. */
   readonly closuresAt: (routeKey: string, parent: ParentView) => readonly Closure[];
   /** The warnings about a route at a parent. */
   readonly remarksAt?: (routeKey: string, parent: ParentView) => readonly RouteRemark[];
-  /** The indexes of the rules of a route that are closed at a host. */
+  /** The indexes of the rules of a route that fail closed at a host. */
   readonly closedAt: (routeKey: string, routeTable: string, host: string) => readonly number[];
   /** Adds the closed rules to what the route's status says for a parent. */
   readonly withClosures: (routeKey: string, parent: ParentView, view: RulesView) => RulesView;
@@ -84,7 +84,10 @@ export function createRequiredGuards(
       return (targetRefs ?? targetSelectors) !== undefined;
     });
 
-  /** A rule that lists its guard answers 500 without it. One that is only targeted would count as public. */
+  /**
+   * A rule that lists its guard returns 500 if the guard is deleted. A rule that a guard only targets would become
+   * public.
+   */
   function remarksOf(route: string, all: readonly RuleAccess[]): readonly RouteRemark[] {
     if (!all.some(({ kind }) => kind === "declared")) return [];
     if (sources.routeObjects.get(route)?.object.metadata.labels?.[publicLabel] !== "true") return [];
@@ -137,6 +140,9 @@ function effectOn(route: string): string {
   return kind === "UDPRoute" ? "its datagrams are dropped there" : "its connections are closed there";
 }
 
-/** The routes of a closed rule. It keeps its matches, also the invalid ones, so that no wider rule gets its requests. */
+/**
+ * The routes of a rule that fails closed. It keeps its matches, even the invalid ones, so that no wider rule gets its
+ * requests.
+ */
 export const closedRoutes = ({ routes, reserves = [] }: RuleView): readonly RankedRoute[] =>
   [...routes, ...reserves].flatMap(({ route, rank }) => (route.skips ? [] : { route: withheld(route), rank }));

@@ -1,4 +1,5 @@
-// Whether strangers reach the backends of a route's rules at its listeners, and whether its author has declared that.
+// Whether unauthenticated clients reach the backends of a route's rules at its listeners, and whether its author has
+// declared that as intended.
 import {
   backendsOf,
   checksOf,
@@ -47,13 +48,16 @@ export type RuleAccess = {
 } & (
   | /** `declared`: no guard, but the rule is public, solves a challenge, or shows strangers a page. `no-backend`: the rule forwards nothing. */
   { readonly kind: "guarded" | "declared" | "no-backend" }
-  /** The rule's only guards except its whole route. */
+  /** The rule has guards, but each of them exempts its whole route. */
   | { readonly kind: "excepted" }
   /** `remarks` say why the filters on its way do not count. */
   | { readonly kind: "unguarded"; readonly remarks: readonly string[] }
 );
 
-/** Judges the rules of a route at each listener of a parent that serves it. Only premises depend on `network`. */
+/**
+ * Evaluates access to the rules of a route at each listener of a parent that serves it. Only premises depend on
+ * `network`.
+ */
 export type AccessReader = (routeKey: string, parent: ParentView, network?: Network) => readonly RuleAccess[];
 
 /** What a listener contributes to the guards of its routes. */
@@ -66,12 +70,12 @@ export type ListenerGuards = {
 
 /** A TrafficExtension of phase AUTHN or AUTHZ. `ofService` is its key, if it runs only for a Service. */
 export type ExtensionGuard = {
-  /** Whether its author has declared that it refuses strangers. */
+  /** Whether its author has declared that it refuses unauthenticated clients. */
   readonly isDeclared: boolean;
   readonly ports: readonly number[];
   readonly isForConnections: boolean;
   readonly ofService: string | undefined;
-  /** Set if it has exceptions. It is then judged as this filter. */
+  /** Set if it has exceptions. The analysis then uses this filter in its place. */
   readonly gate?: RequestFilter;
 };
 
@@ -135,7 +139,7 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
     if (view === undefined) return [];
     const { labels = {}, annotations = {} } = sources.routeObjects.get(routeKey)?.object.metadata ?? {};
     const publicRules = annotations[publicRulesAnnotation]?.split(",").map((name) => name.trim()) ?? [];
-    // If a guard names a rule that the route lacks, any rule may be the one that was meant.
+    // If a guard's `sectionName` matches no rule of the route, the guard may have been meant for any rule.
     const isWhole = view.missesGuard === undefined || sources.requirements.get(gateway) === undefined;
     const isPublic = isWhole && labels[publicLabel] === "true";
     const isDeclared = (rule: RuleView) =>
@@ -154,7 +158,8 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
         const isRequired = sources.requirements.get(gateway) !== undefined;
         const isIntact = !isRequired || sources.missedSection(parent, rule) === undefined;
         const isOpen = (isPublic && isIntact) || isDeclared(rule);
-        // The requests of an invalid match go on to other rules, and are sure to meet only the listener's guards there.
+        // The requests of an invalid match fall through to other rules, where only the listener's guards are certain to
+        // apply.
         const handedOn = isRequired ? rule.reserves?.flatMap(({ route }) => whoPasses(route, place)) : undefined;
         const mayBeExcepted = isWhole && isIntact;
         const access = handedOn
@@ -182,7 +187,9 @@ const judgeExtension = ({ isDeclared }: ExtensionGuard): Judgement =>
 const forwardingOf = ({ routes }: RuleView): readonly Route[] =>
   routes.map(({ route }) => route).filter((route) => backendsOf(route).length > 0);
 
-/** A rule with a `directResponse` forwards only the requests that skip it, so the response keeps all others out. */
+/**
+ * A rule with a `directResponse` forwards only the requests that skip it, so the response blocks all other requests.
+ */
 function ofRule(rule: RuleView, place: Place, isDeclared: boolean, mayBeExcepted: boolean) {
   const passagesWith = (counts: (gate: RequestFilter) => boolean) =>
     forwardingOf(rule).flatMap((route) => {
@@ -192,7 +199,8 @@ function ofRule(rule: RuleView, place: Place, isDeclared: boolean, mayBeExcepted
     });
   const statuses = rule.routes.flatMap(({ route: { action } }) => (action.kind === "respond" ? action.status : []));
   const refuses = statuses.every((status) => status >= 400 && status < 500);
-  // Another page, such as one for maintenance, is no guard: its exceptions by path declare nothing, and its end is no loss.
+  // Any other direct response, such as a maintenance page, is not a guard: its path exceptions declare nothing public,
+  // and removing it loses no protection.
   const showsPage = !refuses && passagesWith(exceptsOnlyClients).every(({ access }) => access === "guarded");
   return accessOf(
     passagesWith(() => refuses),
@@ -250,7 +258,7 @@ function remarkOn({ filter, effect, premises }: Passed): readonly string[] {
 /** cert-manager puts this label on the routes that it creates for HTTP-01 challenges. */
 const solverLabel = "acme.cert-manager.io/http01-solver";
 
-/** The solver's label opens only the path of challenges, so that it is no second way to declare a route public. */
+/** The solver's label exempts only the ACME challenge path, so that it cannot be used to declare a route public. */
 function solvesChallenge(route: Route): boolean {
   const { match, action } = route;
   return (

@@ -44,8 +44,8 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
 }
 
 /**
- * Says what becomes of the requests of dropped rules. An invalid match of a rule without guards takes none: they go on
- * to the remaining rules.
+ * Says what becomes of the requests of dropped rules. An invalid match of a rule without guards matches nothing, so its
+ * requests fall through to the remaining rules.
  */
 function insteadOf(dropped: readonly TranslatedRule[]): string {
   const [answer] = dropped.flatMap(({ routes }) => routes.map(({ route }) => route.action));

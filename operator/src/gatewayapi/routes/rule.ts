@@ -54,7 +54,7 @@ const matchAll: HTTPRouteMatch = {};
 const matchesOf = ({ matches = [] }: HTTPRouteRule): readonly HTTPRouteMatch[] =>
   matches.length === 0 ? [matchAll] : matches;
 
-/** Translates a rule. An invalid one, or one with a missing filter, must not let requests pass, so it answers 500. */
+/** Translates a rule. An invalid one, or one with a missing filter, must not let requests pass, so it returns 500. */
 export function translateRule(
   rule: HTTPRouteRule,
   place: RulePlace,
@@ -69,7 +69,7 @@ export function translateRule(
   const copies = combinationsOf(gates).map((skips) => ({ skips, ...translate(skips) }));
   const failing = copies.find(({ invalid }) => invalid.length > 0);
   if (failing) return { ...whole, invalid: failing.invalid, routes: failing.routes };
-  // Without its settings, the rule uses all of its other parts.
+  // The copy that skips all settings uses all of the rule's other parts.
   const { remarks, needs } = copies[0] ?? whole;
   const routes = copies.flatMap(({ skips, routes: own }) =>
     own.map(({ route, rank }) => ({ route: skipping(skips, route), rank })),
@@ -151,7 +151,10 @@ const keepsOut = (route: Route): boolean =>
   (isClosed(route.action) && !isStandIn(route.action)) ||
   filtersOfRoute(route).some((filter) => restrictsAccess(traitsOf(filter)));
 
-/** Adds the routes that stand for a rule's invalid matches. They take requests only where a guard would be lost. */
+/**
+ * Adds the routes that replace a rule's invalid matches. They match requests only where a guard would otherwise be
+ * bypassed.
+ */
 function withInvalidMatches(
   valid: readonly RankedRoute[],
   wider: readonly RankedRoute[],
@@ -174,7 +177,7 @@ const closedRoute = (
   return rankedRoute(match, index, rule, place, withBackendsOf(rule, place, references, closed), rank);
 };
 
-/** Notes in a rule that answers by itself which backends it names. A reference that is not permitted names none. */
+/** Records the backends of a rule that responds itself. References that are not permitted are ignored. */
 function withBackendsOf(
   rule: HTTPRouteRule,
   place: RulePlace,
@@ -191,7 +194,10 @@ function withBackendsOf(
   return { ...treatment, action: { ...action, standsFor } };
 }
 
-/** The filters that target a rule or its route, each once. One that the rule lists too runs only where it is listed. */
+/**
+ * The filters that target a rule or its route, each once. A filter that the rule also lists runs only where it is
+ * listed.
+ */
 function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RulePlace, all: readonly TargetingFilter[]) {
   if (all.length === 0) return [];
   const listed = (rule.filters ?? []).flatMap(({ extensionRef: ref }) => (ref?.kind === "HTTPFilter" ? ref.name : []));
@@ -202,7 +208,7 @@ function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RulePlace,
 }
 
 /**
- * The action of a rule that redirects or answers by itself. A direct response may have backendRefs beside it, so that
+ * The action of a rule that redirects or responds itself. A direct response may have backendRefs beside it, so that
  * users can add one during maintenance without removing their backends.
  */
 function ownActionOf(
@@ -249,7 +255,7 @@ export function failRule(
   });
 }
 
-/** A rule of a route whose expressions are too large to compile. Its matches get wider, and keep their ranks. */
+/** A rule of a route whose regexes are too large to compile. Its matches are widened, and keep their ranks. */
 export const refuseRule = (rule: HTTPRouteRule, place: RulePlace, references: References): readonly RankedRoute[] =>
   matchesOf(rule).map((stated: RequestMatch, index) => {
     const [small, large] = [withSmallExpressions(stated), expressionsOf(stated)];

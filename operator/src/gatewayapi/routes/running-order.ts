@@ -24,8 +24,9 @@ const isExtension = (filter: RequestFilter): filter is RouteExtension =>
 export const isSession = (filter: RequestFilter): boolean => isOf(sessionPersistence, filter);
 
 /**
- * Replaces the filters of a rule. Released programs read them from two fields of the route, so `filters` gets those up
- * to the last one that asks a server for a login or an error page, or that is no HTTPFilter. `session` follows it.
+ * Replaces the filters of a rule. Released programs read them from two fields of the route. So `filters` gets those up
+ * to the last one that calls a server for authentication or an error page, or that is not an HTTPFilter, followed by
+ * `session`.
  */
 export function withRuleFilters<R extends object>(
   rule: R,
@@ -54,7 +55,7 @@ export function inRunningOrder(route: Route, ofListener: Filters, settingsOf: ()
     isSession(filter) ? "session" : filter.isTargeting ? "targeting" : "written",
   );
   const stated = [...targeting, ...written];
-  // The rule's filters run for every backend, so they can rely only on a login that each Service has.
+  // The rule's filters run for every backend, so they can rely only on authentication that every Service has.
   const checks = backendsOf(route).map(checksOf);
   const isCommon = (guard: RequestFilter) => checks.every((own) => settlesClaims(own, guard));
   const ofServices = stated.filter((each) => decidesByClaims(traitsOf(each))).every(isCommon) ? checks.flat() : [];
@@ -79,8 +80,9 @@ export function inRunningOrder(route: Route, ofListener: Filters, settingsOf: ()
 }
 
 /**
- * The lists of a backend, with the guards that must run twice. A guard follows the login that has set its header, except
- * that of a Service: the rule's list serves all backends, so that guard is repeated among the Service's own last filters.
+ * The filter lists of a backend, with the guards that must run twice. A repeated guard follows the authentication
+ * filter that sets its header. A Service's guard is the exception: the rule's list serves all backends, so that guard
+ * is repeated among the Service's own last filters.
  */
 function withRepeatedGuards(way: Way): Omit<Way, "listener" | "rule"> {
   const { listener, serviceChecks, rule, backendRef, serviceChanges } = way;

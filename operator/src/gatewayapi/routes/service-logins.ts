@@ -1,5 +1,6 @@
-// A Service's login may replace the user that the Gateway's login has named, but only for the Service's own namespace.
-// The login servers, standbys and extensions of others rely on the Gateway's word: docs/adr/0075.
+// A Service's authentication filter may replace the user that the Gateway's has identified, but only for the Service's
+// own namespace. The authorization servers, standbys and extensions of other namespaces must see the Gateway's user:
+// docs/adr/0075.
 import {
   backendsOf,
   checksOf,
@@ -17,7 +18,9 @@ import { additionsOf, foreignTo, loginsIn, writesOf } from "./additions.ts";
 import { withRuleFilters } from "./running-order.ts";
 import { keptAmong } from "./skipped-logins.ts";
 
-/** Those of the headers `names` that `checks` set, although they belong to another namespace than one of `clusters`. */
+/**
+ * Those of the headers `names` that `checks` set, although they belong to a different namespace from one of `clusters`.
+ */
 const replacedFor = (clusters: readonly string[], checks: Filters, names: readonly string[]): readonly string[] =>
   names.filter((name) =>
     clusters
@@ -25,7 +28,10 @@ const replacedFor = (clusters: readonly string[], checks: Filters, names: readon
       .some((namespace) => additionsOf(foreignTo(namespace, checks)).named.has(name)),
   );
 
-/** Shows the headers `names` to the login servers and standbys of other namespaces as they were before a Service's checks. */
+/**
+ * Shows the headers `names` to the authorization servers and standbys of other namespaces as they were before a
+ * Service's checks.
+ */
 export function withUsersOfListener(route: Route, names: readonly string[]): Route {
   const all = backendsOf(route).flatMap(checksOf);
   if (!all.some((check) => writesOf(check).some((name) => names.includes(name)))) return route;
@@ -41,7 +47,7 @@ export function withUsersOfListener(route: Route, names: readonly string[]): Rou
       return [note, restoring(replaced), filter, restore];
     });
   const ofRule = aroundServers(filtersOfRule(route), () => all);
-  // The rule's list serves all backends, so each of them must take the notes that it restores.
+  // The rule's list serves all backends, so each of them must save the headers that this list restores.
   const isForAll = pairs > 0;
   return mapBackends(isForAll ? withRuleFilters(route, ofRule) : route, (backend) => {
     const [checks, before] = [checksOf(backend), pairs];
@@ -59,14 +65,15 @@ export function withUsersOfListener(route: Route, names: readonly string[]): Rou
 }
 
 /**
- * Shows the extensions of phase AUTHZ the user of the listener's logins, although a Service of another namespace has an
- * early login that sets the same header. The Service's user returns after these extensions.
+ * Shows the extensions of phase AUTHZ the user that the listener has authenticated, even if a Service of another
+ * namespace has an early authentication filter that sets the same header. The Service's user is restored after these
+ * extensions.
  */
 export function withUsersForExtensions(marked: Filters, ofListener: Filters, route: Route): Filters {
   const origin = marked.findLast(({ isEarly }) => isEarly)?.origin;
   if (origin === undefined) return marked;
   const asEarly = (filter: RequestFilter): RequestFilter => ({ ...filter, origin, isEarly: true });
-  // The notes of `withUsersOfListener` must stay ahead of the Service's logins.
+  // The filters with which `withUsersOfListener` saves headers must stay ahead of the Service's authentication filters.
   const checks = marked.map((filter, at) => (at === 0 && isOf(keptHeaders, filter) ? asEarly(filter) : filter));
   const { early = [], late = [] } = Object.groupBy(checks, ({ isEarly }) => (isEarly ? "early" : "late"));
   const logins = foreignTo(origin.namespace, loginsIn(ofListener));

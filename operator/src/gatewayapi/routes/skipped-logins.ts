@@ -1,5 +1,5 @@
-// A login owns the headers that it sets. For a request that skips it, a later login may name its own user there:
-// docs/reference/filter-laws.md
+// An authentication filter owns the headers that it sets. If a request skips it, a later authentication filter may put
+// its own user into them: docs/reference/filter-laws.md
 import { ownsGuarded } from "../../access/index.ts";
 import { backendsOf, type Filters, isAlwaysSkipped, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
@@ -11,12 +11,18 @@ import { forwardingHeaders } from "./forwarding-headers.ts";
 
 type Rule = Pick<Route, "action" | "filters" | "extensions"> & { readonly namespace: string };
 
-/** The headers in which Envoy says who the client is. No login owns them, so none can give them up. */
+/**
+ * The headers in which Envoy says who the client is. No authentication filter owns them, so skipping one never releases
+ * them.
+ */
 export const clientHeaders: readonly string[] = [...forwardingHeaders, certificateHeader];
 
 const isLogin = (filter: RequestFilter): boolean => vouchesForHeaders(traitsOf(filter));
 
-/** The logins of a rule that ask a server in another namespace, which may rely on the headers of earlier logins. */
+/**
+ * The authentication filters of a rule that call a server in another namespace. That server may rely on the headers of
+ * earlier authentication filters.
+ */
 const askingOthers = (rule: Rule): Filters =>
   backendsOf(rule)
     .flatMap((backend) => filtersOfAuthor(rule, backend))
@@ -26,8 +32,9 @@ const askingOthers = (rule: Rule): Filters =>
     );
 
 /**
- * Whether a rule's filter `later` may set the headers of `owner`, for the requests that skip `owner`. Another namespace's
- * server may name the user itself, but must not get one from the rule. `isForServers` asks about what servers get.
+ * Whether a rule's filter `later` may set the headers of `owner`, for the requests that skip `owner`. Another
+ * namespace's server may name the user itself, but must not get one from the rule. With `isForServers`, the question is
+ * about the headers that servers get.
  */
 export const takesOver = (owner: RequestFilter, later: RequestFilter, rule: Rule, isForServers = false): boolean =>
   owner.except !== undefined &&
@@ -39,7 +46,7 @@ export const takesOver = (owner: RequestFilter, later: RequestFilter, rule: Rule
 
 /**
  * Of the headers `names`, those that must be kept while the `later` filters run. `yields` has the marks of the `owners`
- * that a request must have skipped, before a later login may set a header.
+ * that a request must have skipped before a later authentication filter may set a header.
  */
 export function keptAmong(
   names: readonly string[],

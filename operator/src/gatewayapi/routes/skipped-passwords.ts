@@ -1,5 +1,6 @@
-// Browsers send a password to all paths of a host, also to those that skip its login. `forwardPassword: false` holds there
-// too. The removal comes last, so that other logins can read the header, and is left out if a later filter owns it.
+// Browsers send a password to all paths of a host, even to those that skip `basicAuth`. `forwardPassword: false`
+// applies there too. The removal runs last, so that other authentication filters can read the header, and is omitted if
+// a later filter owns the header.
 import { overlap, takesAll } from "../../access/index.ts";
 import {
   type Filters,
@@ -35,7 +36,10 @@ const ownsHeader = (filter: RequestFilter): boolean =>
   (isLoginServer(filter) && headersOf(filter)?.writesUnnamed === true) ||
   writesOf(filter).includes("authorization");
 
-/** The filters that run for some request to a host, and to the rules of each namespace. A browser has no other password. */
+/**
+ * The filters that run for some request to a host, and to the rules of each namespace. A browser can have a password
+ * only for these.
+ */
 const askingOn = remembering((host: VirtualHost) => {
   const keysOf = (filters: Filters, ...places: readonly string[]) =>
     filters.flatMap((each) => (isSkippedOnRule(each) ? [] : places.map((place) => keyOf(each, place))));
@@ -60,7 +64,7 @@ export function withoutSkippedPasswords(route: Route, host: VirtualHost): Route 
     const all = filtersOnWay(host, route, backend);
     const at = all.findLastIndex(isSkipped);
     if (at === -1 || all.slice(at + 1).some((each) => each.except === undefined && ownsHeader(each))) return backend;
-    // If only other teams' routes ask for the password, they must not cost the backend those of its own users.
+    // If only other teams' routes ask for the password, that must not remove the passwords of the backend's own users.
     const logins = all.filter(isSkipped).filter(isEnvoyFilter);
     const isShared = logins.some((each) => askingOn(host).has(keyOf(each, route.origin.namespace)));
     const removal = {

@@ -25,7 +25,10 @@ export const skipping = (skips: Filters, route: Route): Route => ({
   skips: [...(route.skips ?? []), ...skips],
 });
 
-/** Gives the listener's idle timeout to a copy that skips the rule's. Its requests start on the original, which has the rule's. */
+/**
+ * Gives the listener's idle timeout to a route copy that skips the rule's timeout. This is needed because its requests
+ * first match the original route, which has the rule's timeout.
+ */
 export function settleIdleTimeout(route: Route, ofListener: () => number | undefined): Route {
   const { action, skips } = route;
   if (action.kind !== "forward" || !skips?.some(({ config }) => config === "idleTimeout")) return route;
@@ -38,8 +41,8 @@ const gateOfCors = (filter: RequestFilter): RequestFilter | undefined => {
 };
 
 /**
- * A route after its copies for the requests that skip CORS filters. A route with too many of them stays as it is, and
- * is refused when it is built.
+ * A route, preceded by its copies for the requests that skip CORS filters. A route with too many such filters is left
+ * unchanged, and is rejected when it is built.
  */
 export function withCorsCopies(route: Route): readonly Route[] {
   const all = filtersOfRoute(route).flatMap((filter) => gateOfCors(filter) ?? []);
@@ -48,7 +51,10 @@ export function withCorsCopies(route: Route): readonly Route[] {
   return [...combinationsOf(gates).map((skips) => skipping(skips, withoutCors(skips, route))), withoutCors([], route)];
 }
 
-/** Removes the CORS filters that have these gates. The others lose their exceptions, since other copies take those requests. */
+/**
+ * Removes the CORS filters that have these gates. The others lose their exceptions, since other copies match those
+ * requests.
+ */
 function withoutCors(skips: Filters, route: Route): Route {
   const kept = <F extends RequestFilter>(list: readonly F[]): readonly F[] =>
     list.flatMap((filter) => {

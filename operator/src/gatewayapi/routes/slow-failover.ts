@@ -8,7 +8,7 @@ export const missedStandby = `${largeUpload} can get 503 instead of the standby 
 
 /**
  * Whether an upload can fill the route's buffer while `filter` waits for its server. Envoy then makes only one attempt.
- * `all` are the filters that the request passes. One that takes the whole body makes the buffer large enough.
+ * `all` are the filters that the request passes. One that buffers the whole body makes the buffer large enough.
  */
 export function delaysFailover(
   filter: RequestFilter,

@@ -14,7 +14,7 @@ type Setting = {
   readonly leavesGaps?: boolean;
 };
 
-/** A `moduleOverride` or a `buffer` may keep requests out, so neither gives way to another. */
+/** A `moduleOverride` or a `buffer` may refuse requests, so a more specific one never replaces it. */
 function settingOf(found: ReturnType<References["attached"]>): readonly Setting[] {
   if (found.kind === "unresolved") return [];
   if (found.kind === "setting")
@@ -32,9 +32,9 @@ const listedIn = (filter: HTTPRouteFilter, references: References): readonly Set
 ];
 
 /**
- * Leaves out the targeting filters that give way to a more specific setting, and puts the others in order of specificity.
+ * Leaves out the targeting filters that a more specific setting overrides, and puts the others in order of specificity.
  * `skips` has the gates of the settings that are absent from this copy of the rule. `gates` are those of the settings
- * that give way here, but apply in another copy.
+ * that are overridden here, but apply in another copy.
  */
 export function mostSpecificOf<T extends TargetingFilter>(
   targeting: readonly T[],

@@ -17,7 +17,7 @@ import type { Problem } from "../problem.ts";
 import type { GatewaySide } from "../views.ts";
 import type { RouteTables } from "./tables.ts";
 
-/** What becomes of a table that is large enough to be split, at a Gateway that asks for it. */
+/** The decision for a table that is large enough to be split, at a Gateway that asks for it. */
 export type SplitView = { readonly kind: "split" } | { readonly kind: "whole"; readonly problem: Problem };
 
 type Sources = Pick<RouteTables, "routeTables" | "virtualHostsOf"> & { readonly virtualHosts: Table<VirtualHost> };
@@ -34,7 +34,7 @@ const whole = (message: string): SplitView => ({
 
 const limitsOf = (host: VirtualHost) => filtersOfHost(host).filter(({ counter }) => counter !== undefined);
 
-/** The first text in sorted order, so that a message does not depend on the order of edits. */
+/** The first string in sorted order, so that a message does not depend on the order of edits. */
 const firstOf = (texts: ReadonlySet<string>): string =>
   texts.values().reduce((left, right) => (right < left ? right : left));
 
@@ -91,7 +91,7 @@ export function createSplitTables(
     );
   }
 
-  // Apart from the views, so that a new host does not repeat this search.
+  // This is separate from the views, so that a new host does not repeat this search.
   const obstacles = graph.map("obstaclesToSplitting", {
     from: routeTables,
     compute: (_, table) => {

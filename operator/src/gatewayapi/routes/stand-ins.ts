@@ -1,5 +1,5 @@
-// A route that is refused for its size must cost little, and yet no other rule may get its requests. So cheap routes that
-// answer 500 stand in for it: docs/reference/budgets.md#refused-routes
+// A route that is rejected for its size must cost little, and yet no other rule may get its requests. So cheap routes
+// that return 500, its stand-ins, replace it: docs/reference/budgets.md#refused-routes
 import { destinationsOf, type PathMatch, type ValueMatch } from "../../core/ir/index.ts";
 import { literalPrefix, regexSteps, withoutCounts } from "../../core/lib/index.ts";
 import type { RankedRoute, RulesView } from "../views.ts";
@@ -12,14 +12,14 @@ import { startingLike } from "./wider-match.ts";
 
 const maxSteps = { path: 200, value: 30 };
 
-/** A small expression that matches all that this one does, and little else. */
+/** A small regex that matches everything that this one does, and little else. */
 function smaller(expression: string, of: keyof typeof maxSteps): string {
   if (regexSteps(expression) <= maxSteps[of]) return expression;
   const looser = withoutCounts(expression);
   return regexSteps(looser) <= maxSteps[of] ? looser : of === "path" ? startingLike(expression) : ".*";
 }
 
-/** Whether a small expression takes little more than the one that it replaces. */
+/** Whether a small regex matches little more than the one that it replaces. */
 export const isCloseTo = (small: string, stated = ""): boolean => small === stated || small === withoutCounts(stated);
 
 const isExpression = (part: { readonly type?: string } | undefined) => part?.type === "RegularExpression";
@@ -34,7 +34,7 @@ export const expressionsOf = ({
   ...(isExpression(grpcMethod) ? [grpcMethod?.service ?? "", grpcMethod?.method ?? ""] : []),
 ];
 
-/** A match as its author has stated it, but with expressions that compile quickly. */
+/** A match as its author wrote it, but with regexes that compile quickly. */
 export function withSmallExpressions(match: RequestMatch): RequestMatch {
   const { path, grpcMethod, headers = [], queryParams = [] } = match;
   const { service = "", method = "" } = grpcMethod ?? {};

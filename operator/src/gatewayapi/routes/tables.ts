@@ -19,7 +19,7 @@ import { clusterNamesOf, keyServersOf, serversAskedBy } from "./clusters-of.ts";
  */
 const defaultVhdsThreshold = 0;
 
-/** The keys of the route tables that are served. Adding a listener to such a route table does not change this table. */
+/** The keys of the route tables that are served. Adding a listener to such a route table does not change the result. */
 export function createLiveTables(
   graph: Graph,
   groups: Table<ListenerGroup>,

@@ -15,7 +15,7 @@ export function targetedBy(
   return { ...(met.length > 0 && { targetedBy: met }), ...(missesGuard && { missesGuard }) };
 }
 
-/** Tells a route's author of the guards that name a rule which the route lacks, as after a renaming. */
+/** Warns a route's author about guards whose `sectionName` matches no rule of the route, as after a rename. */
 export const missedRules = (rules: readonly Named[], targeting: readonly TargetingFilter[]) =>
   targeting
     .filter((each) => each.isGuard && !isMet(each, rules))

@@ -14,11 +14,13 @@ export const unavailableTo = (kind: string): Unavailable => ({
   status: kind === "GRPCRoute" ? 503 : 500,
 });
 
-/** The action of a route that cannot be served. It keeps the route's backends, to which other rules must open no way. */
+/** The action of a route that cannot be served. It keeps the route's backends, which other rules must not expose. */
 export function closedAction(route: Pick<Route, "origin" | "action">, kind = route.origin.kind): Unavailable {
   const standsFor = destinationsOf(route);
   return { ...unavailableTo(kind), ...(standsFor && { standsFor }) };
 }
 
-/** Replaces a route by one that answers 500, because its requests must not bypass a filter that is missing or misplaced. */
+/**
+ * Replaces a route by one that returns 500, because its requests must not bypass a filter that is missing or misplaced.
+ */
 export const withheld = (route: Route): Route => bareRoute(route, closedAction(route));

@@ -60,7 +60,7 @@ export function createVirtualHosts(
     readonly receivedRules?: Table<ReceivedRule>;
     readonly guards?: Pick<RequiredGuards, "closedAt">;
     readonly routesOfHost?: Table<ReadonlySet<string>>;
-    /** What takes the place of a route that does not fit into its namespace's budget. */
+    /** The routes that replace a route that does not fit into its namespace's budget. */
     readonly standInsAt?: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
   },
   live: Table<unknown>,
@@ -112,7 +112,7 @@ export function createVirtualHosts(
     });
   }
 
-  /** The requests of an invalid match must not go on to a route that the listener's guard excepts. */
+  /** The requests of an invalid match must not fall through to a route that is exempt from the listener's guard. */
   const withReserves = (rule: RuleView, routeTable: string, host: string): RuleView =>
     rule.reserves && filtersOf(routeTable, host)?.some(exceptsRoutes)
       ? { ...rule, routes: [...rule.routes, ...rule.reserves] }
@@ -207,7 +207,7 @@ function mostSpecific({ parents }: AttachmentView, routeTable: string, host: str
   return found ?? host;
 }
 
-/** The route that answers 421 to a request that came on a connection for another listener of the port. */
+/** The route that returns 421 for a request that came on a connection for another listener of the port. */
 export function misdirected(proxy: ConfigurationKey): Route {
   const place = { name: `${proxy}/misdirected`, origin: parseConfigurationKey(proxy), match: everyRequest };
   return bareRoute(place, { kind: "respond", status: 421 });

@@ -6,13 +6,16 @@ import type { RequestMatch } from "./grpc.ts";
 import { rankOf, translateMatch } from "./match.ts";
 import { createRuleReport } from "./report.ts";
 
-/** A pattern for all texts that start as the matches of this expression do, as far as an invalid one tells. */
+/**
+ * A pattern for all strings with the same literal prefix as this regex, as far as that can be read from an invalid
+ * regex.
+ */
 export function startingLike(expression: string): string {
   const flag = /^\^?\(\?i\)/.exec(expression)?.[0] ?? "";
   return `${flag}${literalPrefix(expression.slice(flag.length)).slice(0, 256)}.*`;
 }
 
-/** A match with only the `isUsable` parts of the stated one, and the rank that its author has expected. */
+/** A match with only the `isUsable` parts of the original, and the rank that the original would have had. */
 export function widerMatch(stated: RequestMatch, isUsable: (match: RouteMatch) => boolean = () => true) {
   const { method, headers = [], queryParams = [], ...ofPath } = stated;
   const usable = (part: RequestMatch) => [translateMatch(part, "", createRuleReport(0)) ?? []].flat().find(isUsable);

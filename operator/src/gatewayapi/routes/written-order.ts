@@ -23,7 +23,7 @@ const earlyModifierIn = ({ place, entries }: WrittenList): WrittenFilter | undef
       place === "rule" && entry.isModifier && entries.slice(index + 1).some((later) => effectOf(entry, later)),
   );
 
-/** What a class with `ordering: AsWritten` makes of the lists of a rule and its backendRefs. */
+/** How a class with `ordering: AsWritten` runs the lists of a rule and its backendRefs. */
 export function writtenOrderOf(lists: readonly WrittenList[]): RuleView["order"] {
   if (lists.length === 0) return undefined;
   const obstacles = lists.flatMap((list) => {
@@ -50,11 +50,11 @@ export function withModifierAt(index: number, { requestHeaders, ...route }: Rout
 
 const asProblem = (remark: Remark): Problem => ({ reason: "IncompatibleFilters", ...remark });
 
-/** Why a class with these settings refuses the order of some rules. */
+/** Why a class with these settings rejects the order of some rules. */
 export const misordersOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Problem[] =>
   settings?.isAsWritten ? rules.flatMap(({ order }) => order?.obstacles.map(asProblem) ?? []) : [];
 
-/** The swaps by which a class with the fixed order can change the answers of these rules. */
+/** The reorderings by which a class with the fixed order can change the responses of these rules. */
 export const swapsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Remark[] =>
   settings?.isAsWritten
     ? []
@@ -82,8 +82,9 @@ export function withMisorders(view: RulesView, problems: readonly Problem[]): Ru
 }
 
 /**
- * The filters of a rule that a TrafficExtension of phase AUTHZ makes run ahead of others, if that can change an answer.
- * Each is listed once for each filter that it overtakes. Filters that target the rule have no written place to keep.
+ * The filters of a rule that a TrafficExtension of phase AUTHZ makes run ahead of others, if that can change a
+ * response. Each is listed once for each filter that it overtakes. Filters that target the rule have no written
+ * position to preserve.
  */
 export function overtakingIn(route: Route) {
   const filters = filtersOfRule(route);
@@ -99,7 +100,7 @@ export function overtakingIn(route: Route) {
   );
 }
 
-/** Closes the routes of a host whose filters cannot run as they are written, because of the host's extensions. */
+/** Makes a host's routes fail closed if the host's extensions keep their filters from running as written. */
 export function withoutOvertaking(host: VirtualHost, settingsOf: () => ClassFilters | undefined): VirtualHost {
   if (host.rerouting !== "early") return host;
   const routes = host.routes.map((route): Route => {

@@ -1,8 +1,9 @@
 // The condition by which an object names the HTTPFilters that target it: https://gateway-api.sigs.k8s.io/geps/gep-713/
 //
-// A Service gets none, which the GEP only recommends. RBAC cannot limit a right to the conditions, and whoever may write
-// `services/status` can give any Service a load balancer's address, and so draw that address's traffic (CVE-2020-8554).
-// An event would expire after an hour. So `explain` names a Service's filters, which are all in its own namespace.
+// A Service gets none, which the GEP only recommends. RBAC cannot limit write access to the conditions, and whoever may
+// write `services/status` can give any Service a load balancer's address, and so attract that address's traffic
+// (CVE-2020-8554). An event would expire after an hour. So `explain` names a Service's filters, which are all in its
+// own namespace.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { configurationTraits } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
@@ -18,7 +19,7 @@ const affected = "gatewright.dev/HTTPFilterAffected";
 const conditionOf = (type: string, sentences: readonly string[]): readonly DesiredCondition[] =>
   sentences.length === 0 ? [] : [isTrue(type, "Targeted", listed([...new Set(sentences)], "; "))];
 
-/** A route also has the condition without its domain, as it was released. */
+/** A route also gets the condition without the domain prefix, because an earlier release wrote it that way. */
 export function affectedConditions({ targetedBy = [] }: Pick<RulesView, "targetedBy">): readonly DesiredCondition[] {
   // Guards come first, since only the first few are named.
   const sentences = targetedBy
@@ -32,7 +33,7 @@ export function affectedConditions({ targetedBy = [] }: Pick<RulesView, "targete
 
 /**
  * Returns a function that lets a route's condition say when Envoys of its Gateway are behind. It names no Envoy, since
- * each would rewrite the statuses of all such routes.
+ * each change of an Envoy would then rewrite the statuses of all such routes.
  */
 export function createLagNotes(graph: Graph, states: Table<ProxyState>) {
   const lagging = graph.map("laggingGateways", {

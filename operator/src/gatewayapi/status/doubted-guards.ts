@@ -1,4 +1,5 @@
-// Warns a guard's author of a premise on which it rests, if no other guard keeps strangers out of a rule.
+// Warns a guard's author about an assumption (premise) that the guard relies on, if no other guard of a rule blocks
+// unauthenticated clients.
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { filtersOfRoute, keyOfOrigin, type WarningRule } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
@@ -19,7 +20,7 @@ export function createDoubtedGuards(
   graph: Graph,
   { attachments, clientSettings, guards, proxies, rules }: StatusSources,
 ): (filter: string, spec: HTTPFilterSpec) => readonly Problem[] {
-  // Indexes, so that other edits of a Gateway do not judge its routes again.
+  // These are indexes, so that other edits of a Gateway do not evaluate its routes again.
   const having = (name: string, trait: keyof Network) =>
     graph.index(name, proxies, (proxy, key) => (proxy.uid !== standInUid && networkOf({}, proxy)[trait] ? [key] : []));
   const [withNat, fenced] = [having("gatewaysWithSourceNat", "hasSourceNat"), having("fencedGateways", "isFenced")];
@@ -48,7 +49,7 @@ export function createDoubtedGuards(
     },
   });
   const routesOf = graph.index("routesOfDoubt", doubts, (own) => own.keys());
-  // Equal doubts of many routes count once, so that a further route does not change what a status reads.
+  // Equal warnings from many routes count once, so that another route does not change what a status reads.
   const distinct = graph.map("distinctDoubts", {
     from: routesOf,
     compute: ([route = ""], id) => doubts.get(route)?.get(id),

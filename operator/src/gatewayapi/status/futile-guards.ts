@@ -1,5 +1,5 @@
-// Guards add up, and run in an order that their authors may not expect. These warnings say where the result is surely not
-// what an author meant, and how to get that: docs/reference/filter-laws.md
+// Guards are cumulative, and run in an order that their authors may not expect. These warnings say where the result is
+// surely not what an author meant, and how to fix it: docs/reference/filter-laws.md
 import {
   describeRoute,
   type Filters,
@@ -21,7 +21,7 @@ const isLeft = ({ except = [] }: RequestFilter, { match }: Route): boolean =>
 const wayOut = (other: RequestFilter, { origin }: Route): string =>
   `to replace ${titleOf(other)} there, add {routes: [{name: ${origin.name}, namespace: ${origin.namespace}}]} to its except`;
 
-/** Warns a guard that was probably meant to replace one of the `earlier` ones. */
+/** Warns about a guard that was probably meant to replace one of the `earlier` ones. */
 export function* besideEarlierGuards(filter: RequestFilter, earlier: Filters, route: Route): Generator<FilterWarning> {
   const { authenticates, limit } = traitsOf(filter);
   if ((authenticates ?? limit) === undefined || isLeft(filter, route)) return;
@@ -41,7 +41,7 @@ export function* besideEarlierGuards(filter: RequestFilter, earlier: Filters, ro
   }
 }
 
-/** The header in which one login wants a password, and the other its own credentials. */
+/** The header in which one authentication filter expects a password, and the other expects its own credentials. */
 function sharedHeaderOf(one: RequestFilter, other: RequestFilter): string | undefined {
   const [own = [], others = []] = [one, other].map((login) => headersOf(login)?.schemes);
   const all = [...own, ...others];
@@ -56,7 +56,10 @@ function isLooser(limit: RequestFilter, other: RequestFilter): boolean {
   return [own.keys, ""].includes(outer.keys) && own.perSecond > outer.perSecond && own.burst >= outer.burst;
 }
 
-/** Warns a filter that decides by the client's address, if the fixed order puts it behind a login that has the same target. */
+/**
+ * Warns about a filter that checks the client's address, if the fixed order puts it after an authentication filter with
+ * the same target.
+ */
 export function* behindLogins(filter: RequestFilter, ofItsList: Filters, route: Route): Generator<FilterWarning> {
   const traits = traitsOf(filter);
   if (!traits.isByAddress || !(isRateLimit(traits) || restrictsAccess(traits)) || isAlwaysSkipped(filter)) return;

@@ -115,7 +115,7 @@ export function createFilterStatuses(
     const conflict = conflicts?.get(key);
     if (conflict === undefined) return [];
     const problem = conflictProblem(target, conflict);
-    // A guard that stays among the Service's filters closes the Service.
+    // A guard that stays among the Service's filters makes the Service fail closed.
     return [running.some((each) => each.key === key) ? problem : withOpenRequests(filter, problem)];
   };
 
@@ -264,7 +264,7 @@ function opaqueWarnings(view: FilterView): readonly Problem[] {
 
 const servicesOf = ({ backends }: Targets): readonly string[] => [...new Set(backends.map(({ service }) => service))];
 
-/** Warns of the selectors that choose nothing, since a label may be misspelled. */
+/** Warns about selectors that match nothing, since a label may be misspelled. */
 function idleSelectors(filter: HTTPFilter, { backends, parents, places, lost }: Targets): readonly Problem[] {
   const used = new Set([...backends, ...parents, ...places, ...lost].map(({ field }) => field));
   const open = isMeantToGuard(filter.spec) ? "; the requests that it is meant to guard stay unprotected" : "";

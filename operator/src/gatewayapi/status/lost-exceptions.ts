@@ -9,7 +9,10 @@ import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { indexFindings } from "./findings.ts";
 
-/** The warnings of exceptions that name a missing route, or do not hold for some rules because of their rewrites or headers. */
+/**
+ * The warnings about exceptions that name a missing route, or are ignored on some rules because of their rewrites or
+ * headers.
+ */
 export type LostExceptions = (object: HTTPFilter | TrafficExtension) => readonly Problem[];
 
 export function createLostExceptions(graph: Graph, store: Store, hosts: Table<VirtualHost>): LostExceptions {
@@ -48,8 +51,8 @@ const lostOn = (host: VirtualHost) =>
   );
 
 /**
- * Whether a path may match both. The guard takes every regular expression to match the excepted paths, but a rule that
- * gets none of them loses nothing by that.
+ * Whether a path may match both. The guard assumes that every regex matches the exempt paths, but a rule that matches
+ * none of them needs no warning.
  */
 function mayShare(one: PathMatch, other: PathMatch): boolean {
   if (one.kind !== "regex") return other.kind !== "regex" || mayShare(other, one);

@@ -6,7 +6,7 @@ import { lostPathsOf } from "../routes/index.ts";
 import { indexFindings } from "./findings.ts";
 
 /**
- * Returns a function that lists the paths that an HTTPFilter should answer but that do not reach it, at the first host
+ * Returns a function that lists the paths that an HTTPFilter should handle but that do not reach it, at the first host
  * that has any. With `isVital` it lists the paths without which the filter cannot work, and otherwise the rest.
  */
 export function createLostPaths(

@@ -41,7 +41,7 @@ export function createMeshGaps(
     return why === undefined ? lapseOf(target) : [{ reason: "guard-skipped", field: target.field, message }];
   }
 
-  /** A port with mTLS stays closed without an Envoy. */
+  /** A port with mTLS fails closed while no Envoy runs. */
   function lapseOf(target: FilterTarget): readonly Problem[] {
     if (meshSettingsOf(mesh)?.failureMode !== "open") return [];
     if (store.objects.Service.get(target.service) === undefined || isEnrolled(target)) return [];
@@ -57,7 +57,7 @@ export function createMeshGaps(
     return needed.length > 0 && needed.every((each) => enrolled.some(({ port }) => port === each.port));
   }
 
-  /** Without mTLS, a filter runs in the Envoys of callers. Only an enrolled port has one at its destination. */
+  /** Without mTLS, a filter runs in the Envoys of callers. Only a port with mTLS has an Envoy at the destination. */
   function plaintextOf(target: FilterTarget): readonly Problem[] {
     if (isEnrolled(target)) return [];
     const message =

@@ -54,7 +54,7 @@ export function createCallerWarnings(
 
   return (policy) => {
     const { callers, plaintext } = policy.spec.mtls ?? {};
-    // The schema allows no callers beside it.
+    // The schema does not allow `callers` together with `plaintext: Allow`.
     if (plaintext === "Allow") return portsOf.get(keyOf(policy)) ? [plaintextAllowed] : [];
     const { trustDomain } = (callers && trust.get(nodesConfiguration)) ?? {};
     if (callers === undefined || trustDomain === undefined) return [];

@@ -13,14 +13,17 @@ import type { DesiredCondition } from "../views.ts";
 
 const programmed = "Programmed";
 
-/** Where the pods of an enrolled port are, and what is wrong with them. */
+/** Where the pods of a port with mTLS are, and what is wrong with them. */
 type PortPods = {
   readonly nodes: readonly string[];
   readonly numbers: readonly number[];
   readonly problems: readonly Problem[];
 };
 
-/** Returns a function that gives the condition `Programmed` of a policy, by its key. Undefined if it has no enrolled port. */
+/**
+ * Returns a function that gives the condition `Programmed` of a policy, by its key. Undefined if it has no port with
+ * mTLS.
+ */
 export function createMtlsCondition(
   graph: Graph,
   inputs: Inputs,
@@ -60,8 +63,8 @@ export function createMtlsCondition(
   }
 
   /**
-   * Reports a ServiceImport with this Service's name that is not enrolled. Calls through it reach this Service's pods
-   * in plain text, which these refuse.
+   * Reports a ServiceImport with this Service's name that has no mTLS. Calls through it reach this Service's pods in
+   * plain text, which the pods refuse.
    */
   function refusedImport({ service, port, refusesPlaintext }: EnrolledPort): readonly Problem[] {
     const imported = { service: formatBackendName({ kind: "ServiceImport", key: service }), port };
@@ -78,13 +81,13 @@ export function createMtlsCondition(
     return port.refusesPlaintext && numbers.some((each) => each === adsPort) ? [problem("NotEnforced", message)] : [];
   }
 
-  /** Adds to a message that the pods of these ports are open, if no node can close them. */
+  /** Adds to a message that the pods of these ports are unprotected, if no node can enforce mTLS for them. */
   function withOpenPods(message: string, all: readonly EnrolledPort[]): string {
     const own = all.filter(({ isImported }) => !isImported);
     if (own.length === 0) return message;
     if (trust.get(nodesConfiguration) === undefined || own.some(({ labels }) => Object.keys(labels).length === 0))
       return `${message}, and ${openPods}`;
-    // A node whose pod has ended keeps its rules for some minutes.
+    // A node whose mesh pod has ended keeps its packet rules for some minutes.
     return inputs.meshNodes?.get(nodesConfiguration)?.kind === "none"
       ? `${message}; unless their nodes still have earlier rules, ${openPods}`
       : message;
@@ -95,7 +98,7 @@ export function createMtlsCondition(
       ? [{ ...port.problem, message: withOpenPods(`${port.problem.message}; routes to it fail`, [port]) }]
       : [];
 
-  /** The condition of a policy while ports that it no longer enrols are switching back from mTLS. */
+  /** The condition of a policy while ports for which it no longer sets `mtls` are switching back from mTLS. */
   function whileLeaving(policy: string): DesiredCondition | undefined {
     const keys = [...(presentOf.get(policy) ?? [])].filter((key) => wanted.get(key) === undefined);
     const leaving = keys.toSorted().flatMap((key) => ports.get(key) ?? []);

@@ -95,7 +95,10 @@ function gapsOf(host: VirtualHost): readonly Gap[] {
   ];
 }
 
-/** Warns the filters that an extension makes run ahead of others. A global limit has a warning of its own for that. */
+/**
+ * Warns about the filters that an extension makes run ahead of others. A global limit has a warning of its own for
+ * that.
+ */
 const overtaken = (route: Route): readonly Gap[] =>
   overtakingIn(route).flatMap(({ first, second: { filter }, effect }) => {
     if (filter?.origin === undefined || (first.filter && traitsOf(first.filter).limit === "global")) return [];
@@ -103,7 +106,9 @@ const overtaken = (route: Route): readonly Gap[] =>
     return warning(filter, ["overtakes", message], "filter-order");
   });
 
-/** Warns the HTTPFilters that can make an upload miss a standby. A route's status warns of its own ExternalAuth. */
+/**
+ * Warns about the HTTPFilters that can make an upload miss a standby. A route's status warns of its own ExternalAuth.
+ */
 function delaying(host: VirtualHost, route: Route): readonly Gap[] {
   const backends = backendsOf(route);
   if (!backends.some(({ members }) => members)) return [];
@@ -215,7 +220,10 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
   ];
 }
 
-/** Whether Envoy or Gatewright may write the entry unasked. The other namespaces of Envoy are defaults for users' entries. */
+/**
+ * Whether Envoy or Gatewright may write the entry without being configured to. Envoy's other namespaces are only the
+ * default namespaces of users' entries.
+ */
 const isBuiltIn = ({ namespace, key }: MetadataEntry): boolean =>
   /^(gatewright\b|envoy\.(?!lb$|.*_to_metadata$))/.test(namespace ?? key);
 
@@ -262,7 +270,7 @@ function* missedCounts(filter: RequestFilter, position: Position, { action, orig
 const movedLogin = "because a TrafficExtension of phase AUTHZ makes authentication run earlier";
 
 /**
- * Returns a function that adds a problem to a route's rules if some of them answer 500 on a host: because a guard gets
+ * Returns a function that adds a problem to a route's rules if some of them return 500 on a host: because a guard gets
  * no claims, or because an extension keeps their filters from running as written.
  */
 export function createClosedRules(graph: Graph, hosts: Table<VirtualHost>) {

@@ -8,7 +8,7 @@ import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 
-/** What becomes of an HTTPFilter at a Gateway or ListenerSet that it targets. */
+/** The effect of an HTTPFilter at a Gateway or ListenerSet that it targets. */
 export type Reach =
   /** `closes` is set if the target refuses all clients, because the filter cannot be enforced there. */
   | { readonly kind: "lost"; readonly problem: Problem; readonly closes?: true }

@@ -4,7 +4,7 @@ import { describePruned, prunedAdvice } from "../memory.ts";
 import { cutMessage } from "../messages.ts";
 import type { DesiredStatus } from "../views.ts";
 
-/** Lets the condition `Accepted` name the fields that are in force although the cluster no longer shows them. */
+/** Lets the condition `Accepted` name the fields that are in effect although the cluster no longer shows them. */
 export function withPrunedFields(desired: DesiredStatus, { objects }: Store): DesiredStatus {
   const { kind, key, status } = desired;
   const pruned = guardingKinds.includes(kind) ? prunedFieldsOf(objects[kind].get(key)) : [];

@@ -1,4 +1,4 @@
-// A GitOps tool that keeps a Gateway or a route, but deletes its guard, leaves it open: docs/guides/gitops.md
+// A GitOps tool that keeps a Gateway or a route, but deletes its guard, leaves it unprotected: docs/guides/gitops.md
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { argoSyncOptions, fluxPrune } from "@gatewright/crd-types/internal";
@@ -16,7 +16,7 @@ const argo = (option: string) => ({
     new RegExp(`\\b${option}=(false|confirm)`).test(annotations?.[argoSyncOptions] ?? ""),
 });
 
-/** The marks that keep an object, each in another situation. */
+/** The markers that protect an object from pruning. Each applies in a different situation. */
 const marks = [
   argo("Prune"),
   argo("Delete"),
@@ -35,7 +35,7 @@ const marks = [
 
 type Target = { readonly kind: string; readonly fits: (metadata: Metadata) => boolean };
 
-/** What a guard attaches itself to. A rule that refers to a missing filter fails closed, and so needs no warning. */
+/** The objects that a guard targets. A rule that refers to a missing filter fails closed, and so needs no warning. */
 export function guardedTargetsOf(guard: Guard): readonly Target[] {
   const isThere = ({ namespace }: Metadata) => namespace === undefined || namespace === guard.metadata.namespace;
   const named = (guard.spec.targetRefs ?? []).map(({ kind = "Service", name }) => ({
@@ -53,7 +53,9 @@ export function guardedTargetsOf(guard: Guard): readonly Target[] {
   return isMeantToKeepOut(guard.spec) ? [...named, ...selected] : [];
 }
 
-/** Warns if a guard lacks a mark that keeps one of its targets. `marked` has the objects for which `isKept` holds. */
+/**
+ * Warns if a guard lacks a marker that protects one of its targets. `marked` has the objects for which `isKept` holds.
+ */
 export function prunedGuardWarning(
   guard: Guard,
   marked: readonly { readonly kind: string; readonly metadata: Metadata }[],

@@ -30,7 +30,10 @@ export type RouteReach = {
   readonly placesOf: (filter: string) => readonly RoutePlace[];
   /** The problems of the routes and rules in `targetRefs` that the filter does not reach. */
   readonly lostOf: (filter: HTTPFilter) => readonly Problem[];
-  /** The problems of the routes for connections on which the filter cannot be enforced. A warning means that it can at some parents. */
+  /**
+   * The problems of the routes for connections on which the filter cannot be enforced. A warning means that it can be
+   * enforced at some parents.
+   */
   readonly unfitOf: (filter: HTTPFilter) => readonly Problem[];
 };
 

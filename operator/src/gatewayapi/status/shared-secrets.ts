@@ -1,5 +1,6 @@
 // A team that may route to a Service can do so on a Gateway of its own, whose Envoys then get the Secrets of the
-// Service's filters. A Gateway in a namespace that may not route to the Service is taken to be the platform's.
+// Service's filters. A Gateway in a namespace that may not route to the Service is assumed to belong to the platform
+// team.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import { namespaceOf } from "../../core/lib/index.ts";

@@ -3,8 +3,8 @@ import { backendKinds, type OptionalField, type StoredKind } from "../../core/st
 import { definitionOf } from "../backends/index.ts";
 
 /**
- * The features of the Gateway API that work here: a name is added when the tests of its feature pass. In ascending order of
- * the names, which the API demands.
+ * The features of the Gateway API that work here: a name is added when the tests of its feature pass. In ascending
+ * order of the names, which the API requires.
  */
 export const supportedFeatures: readonly FeatureName[] = [
   "BackendTLSPolicy",

@@ -12,9 +12,15 @@ const keysOf = (ref: Reference | undefined, namespace = ref?.namespace): readonl
   ref?.kind === "MeshConfig" ? [objectKey(namespace ?? "", ref.name)] : [];
 
 export type UnusedSettings = {
-  /** Warns of such a MeshConfig while our class refers to another. Its author may believe that its guards apply. */
+  /**
+   * Warns about an unreferenced MeshConfig while our class refers to another. Its author may believe that its guards
+   * apply.
+   */
   readonly ofConfig: (mesh: MeshConfig) => readonly Problem[];
-  /** Warns of the protections that such a MeshConfig has and a class lacks, as after a change of its reference. */
+  /**
+   * Warns about the protections that an unreferenced MeshConfig has and a class lacks, as after a change of the class's
+   * `parametersRef`.
+   */
   readonly ofClass: (view: ClassView) => readonly Problem[];
 };
 

@@ -126,7 +126,7 @@ export function createAuthorities(
     compute: (view) => (view.kind === "usable" ? view.certificates : undefined),
     equal: Object.is,
   });
-  // Only these tables read the time, so that its passing recomputes a referrer only if a result changes.
+  // Only these tables read the time, so that the passing of time recomputes a referrer only if a result changes.
   const byTime = <T>(name: string, compute: (view: Usable, nowMs: number) => T | undefined) =>
     graph.map(name, {
       from: views,
@@ -202,7 +202,9 @@ export function createAuthorities(
     }
   }
 
-  /** The CAs of usable references that Envoy gets now. If none of them is valid, that is a problem and no mere warning. */
+  /**
+   * The CAs of usable references that Envoy gets now. If none of them is valid, that is an error, not just a warning.
+   */
   function currentOf(refs: readonly AuthorityRef[]) {
     const objects = refs.map((ref) => {
       const key = authorityKey(ref);

@@ -1,12 +1,12 @@
-// The CAs for calls by URL come from the machine and from settings. Nobody can be asked to repair such a bundle first, so
-// one certificate that Envoy would reject, or would try in vain, must not cost the others.
+// The CAs for calls by URL come from the machine and from settings. Users cannot be expected to repair such a bundle,
+// so one certificate that Envoy would reject or could not use must not disable the others.
 import { certificatesIn } from "../../core/lib/index.ts";
 import { readCertificate } from "./certificates.ts";
 import { type DatedAuthority, datesOf, inUse, phaseOf, turnsOf } from "./validity.ts";
 
 type Reading = (DatedAuthority & { readonly pem: string }) | string;
 
-/** A machine has some 150 CAs, which all filters share. */
+/** A cache, because a machine has about 150 CAs, which all filters share. */
 const readings = new Map<string, Reading>();
 const maxReadings = 2_000;
 
@@ -30,7 +30,7 @@ export function currentBundle(bundle: string, nowMs: number | undefined): string
   const all = usableIn(bundle).map(
     (each) => ({ ...each, phase: nowMs === undefined ? "valid" : phaseOf(each, nowMs) }) as const,
   );
-  // If no CA is usable, Envoy's rejection of the bundle says so.
+  // If no CA is usable, the bundle is passed on, so that Envoy's rejection reports the problem.
   return all.length === 0 ? bundle : [...new Set(inUse(all).map(({ pem }) => pem))].join("");
 }
 

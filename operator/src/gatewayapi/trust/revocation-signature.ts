@@ -1,5 +1,6 @@
-// The signatures of revocation lists that BoringSSL, Envoy's TLS library, can check. It knows fewer than OpenSSL, and
-// rejects every client of a CA whose list has another. `revocation-lists.test.ts` compares this file with Envoy.
+// The signatures of revocation lists that BoringSSL, Envoy's TLS library, can check. It supports fewer algorithms than
+// OpenSSL, and rejects every client of a CA whose list uses an unsupported one. `revocation-lists.test.ts` compares
+// this file with Envoy.
 import { constants, type KeyObject, verify, type X509Certificate } from "node:crypto";
 import { type DerElement, derElements } from "../../core/lib/index.ts";
 

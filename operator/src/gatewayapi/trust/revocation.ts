@@ -1,10 +1,10 @@
 // Decides how the revocation lists that are stored with the CAs for clients apply, and warns of gaps in them.
 //
-// The lists lie beside their CA, as in ingress-nginx: in a separate object they could change at another time, and
+// The lists are stored with their CA, as in ingress-nginx: in a separate object they could change at another time, and
 // `tls.frontend` has no field for one. If Envoy checks a whole chain, it rejects each certificate whose issuer has no
 // list. We can tell from the bundle whether that works, so there is no setting, whose wrong value would lock all
-// clients out or ignore a list. An unusable list takes its CAs with it, since Envoy would admit revoked certificates.
-// We parse lists ourselves, so that `@gatewright/check` need not include `@peculiar/x509`.
+// clients out or ignore a list. An unusable list makes its CAs unusable too, since Envoy would otherwise admit revoked
+// certificates. We parse lists ourselves, so that `@gatewright/check` need not include `@peculiar/x509`.
 import type { ClientValidation } from "../../core/ir/index.ts";
 import { formatTime, listed } from "../messages.ts";
 import { listsField, type RevocationList } from "./revocation-lists.ts";
@@ -85,7 +85,10 @@ const groupsOf = (lists: readonly RevocationList[]): readonly (readonly Revocati
 
 export type ListDates = { readonly warningMs: number; readonly expiryMs: number };
 
-/** When the first CA is left without a valid list, and when statuses begin to warn of that. Undefined if no list expires. */
+/**
+ * The earliest time at which a CA is left without a valid list, and when statuses begin to warn of that. Undefined if
+ * no list expires.
+ */
 export function datesOfLists(lists: readonly RevocationList[]): ListDates | undefined {
   const newest = groupsOf(lists).map((group) =>
     group.reduce((last, each) => (endOf(each) > endOf(last) ? each : last)),

@@ -19,9 +19,9 @@ export type Phase = (typeof phases)[number];
 
 export type PhasedAuthority = DatedAuthority & { readonly phase: Phase };
 
-/** From this long before its end, statuses warn of a CA. */
+/** How long before a CA expires statuses begin to warn about it. */
 export const warningMs = 14 * 86_400_000;
-/** From this long before its end, a renewed copy replaces a CA, so that Envoys have the change in time. */
+/** How long before a CA expires a renewed copy replaces it, so that Envoys get the change in time. */
 const handoverMs = 3_600_000;
 
 export const titleOf = ({ subject }: X509Certificate): string => (subject ?? "").replaceAll("\n", ", ");
@@ -54,7 +54,9 @@ export const phaseOf = (authority: DatedAuthority, nowMs: number): Phase =>
 
 export const isValid = ({ phase }: PhasedAuthority): boolean => phase !== "early" && phase !== "expired";
 
-/** Says of a CA whether `all` has a valid certificate with the same value of `field` that lasts longer. */
+/**
+ * Returns a test for whether `all` has a valid certificate that has the same `field` as a given CA, and expires later.
+ */
 function isOutlastedAmong(all: readonly PhasedAuthority[], field: "title" | "identity") {
   const ends = new Map<string, number>();
   for (const each of all.filter(isValid)) ends.set(each[field], Math.max(ends.get(each[field]) ?? 0, each.notAfterMs));
@@ -71,7 +73,7 @@ export function inUse<T extends PhasedAuthority>(all: readonly T[]): readonly T[
   return valid.length > 0 ? valid : all;
 }
 
-/** Returns a function that describes which of some CAs need attention. A CA that `all` has renewed in time does not. */
+/** Returns a function that describes which CAs need attention. A CA needs none if `all` has a timely renewal of it. */
 export function describeAges(all: readonly PhasedAuthority[]): (some: readonly PhasedAuthority[]) => string {
   const isRenewed = isOutlastedAmong(all, "title");
   const hasValid = all.some(isValid);

@@ -4,7 +4,10 @@ import { headersOf, traitsOf } from "../../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { WarningSources } from "./sources.ts";
 
-/** Returns a warning for an HTTPFilter that passes on what a client has written into a certificate of its own. */
+/**
+ * Returns a warning for an HTTPFilter that passes on fields of an unverified client certificate, which the client can
+ * choose.
+ */
 export function createCertificateWarnings(graph: Graph, { virtualHosts, listenerGroups }: WarningSources) {
   const unverified = graph.index("tablesWithUnverifiedClients", listenerGroups, ({ listeners }) =>
     listeners.flatMap(({ clients, routeTable }) => (clients?.accept === "any" ? (routeTable ?? []) : [])),
@@ -26,7 +29,7 @@ export function createCertificateWarnings(graph: Graph, { virtualHosts, listener
   };
 }
 
-/** A backend can verify the whole certificate or its fingerprint, but none of these parts. */
+/** The certificate fields that a backend cannot verify. It can verify the whole certificate or its fingerprint. */
 const names = [
   "subject",
   "issuer",

@@ -32,7 +32,7 @@ const hindrances: readonly Hindrance[] = [
   },
 ];
 
-/** Returns the warnings of an HTTPFilter that a Gateway's settings for clients hinder. */
+/** Returns the warnings for an HTTPFilter that does not work as usual because of a Gateway's `clients` settings. */
 export function createHindranceWarnings(graph: Graph, { virtualHosts, clientSettings }: WarningSources) {
   const hosts = graph.index("hostsWithSensitiveFilters", virtualHosts, (host) =>
     filtersOfHost(host).flatMap((each) =>

@@ -3,7 +3,10 @@ import { formatOrigin, pathChangeOf, type VirtualHost } from "../../core/ir/inde
 import { warningOf } from "../problem.ts";
 import { type HostWarning, warn } from "./host-warning.ts";
 
-/** Tells of the rules that rewrite to guarded paths. A way that stays open matters more than one that is refused. */
+/**
+ * Warns about rules that rewrite to guarded paths. A bypass that stays open is reported in preference to one that is
+ * refused.
+ */
 export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
   if (!host.routes.some(pathChangeOf)) return;
   const rules = rulesOf(host);

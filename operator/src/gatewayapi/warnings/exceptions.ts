@@ -1,4 +1,4 @@
-// Warns a guard of what its exceptions open besides what they name: docs/reference/exceptions.md
+// Warns if a guard's exceptions expose more than they name: docs/reference/exceptions.md
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import {
@@ -77,7 +77,7 @@ export function createExceptionWarnings(
         : [];
     });
 
-  /** Whether a route serves an excepted host only because it also serves guarded ones, and has no other guard there. */
+  /** Whether a route serves an exempt host only because it also serves guarded ones, and has no other guard there. */
   function isOpened(route: Route, host: VirtualHost, excepted: readonly string[], filter: string): boolean {
     if (!isRule(route) || route.action.kind !== "forward" || isForChallenges(route)) return false;
     const [kind, key] = [

@@ -32,14 +32,14 @@ import { type Problem, warningOf } from "../problem.ts";
 import { type HostWarning, isRule, warn } from "./host-warning.ts";
 
 const stepsOfHost = 4_000_000;
-/** What it costs to look at one other rule. */
+/** The cost of checking one other rule, in steps of the budget. */
 const stepsOfRival = 100;
 
 export function* hiddenRules(host: VirtualHost): Generator<HostWarning> {
   if (host.routes.length < 2) return;
   const space = plainSpace(stepsOfHost);
   const { all: rules, near } = rulesOf(host);
-  // The stand-in of a broken match is reported with its cause.
+  // The replacement of an invalid match is skipped: the invalid match is already reported.
   for (const rule of rules.filter(({ route }) => isRule(route) && !route.match.isWidened)) {
     const rivals = near(rule).filter((each) => each.index < rule.index && isRule(each.route) && mayTake(each, rule));
     if (rivals.length === 0) continue;
@@ -51,7 +51,7 @@ export function* hiddenRules(host: VirtualHost): Generator<HostWarning> {
   }
 }
 
-/** A rule for a part of another's paths neither hides it, nor leads past it by accident. */
+/** A rule for a subset of another rule's paths neither shadows that rule nor bypasses it by accident. */
 function mayTake(rival: Rule, own: Rule): boolean {
   const { path, isWidened } = rival.route.match;
   if (isWidened && !isClosedBy(own, rival)) return false;
@@ -60,7 +60,7 @@ function mayTake(rival: Rule, own: Rule): boolean {
 
 const requestsOf = ({ route: { match } }: Rule): Condition => conditionOfRule(match);
 
-/** The rules that together take all requests of a match. Empty if a request is left, or if we cannot tell. */
+/** The rules that together shadow all requests of a match. Empty if some request remains, or if we cannot tell. */
 function takersOf(rule: Rule, rivals: readonly Rule[], space: Space): readonly Rule[] {
   const takers: Rule[] = [];
   for (;;) {
@@ -78,7 +78,8 @@ function neverApplies(rule: Rule, taking: readonly Rule[], rivals: readonly Rule
   const identity = identityOfMatch(route.match);
   const isDuplicate = rivals.some((each) => identityOfMatch(each.route.match) === identity);
   const isShadowed = route.match.path.kind === "prefix" && !isDuplicate && takers.some(takesAllPaths);
-  // A rule may repeat itself. An equal match of another rule is how routes are replaced, and only `check` reports it.
+  // A rule may repeat itself. An equal match of another rule is normal while a route is being replaced, so only `check`
+  // reports it.
   const isHarmless = isDuplicate || takers.some(({ origin }) => formatOrigin(origin) === formatOrigin(route.origin));
   if (guard === undefined && !isShadowed && isHarmless) return undefined;
   const names = listed(takers.map((taker) => nameOf(taker, route)));
@@ -97,7 +98,10 @@ const takesAllPaths = ({ match }: Route): boolean =>
   !hasValueConditions(match) &&
   /^(\.\+|\/?\.\*|\^?\/\.\*\$?|\^\.\*\$)$/.test(match.path.value);
 
-/** Finds an expression that leads past the guard of a prefix. One that lies wholly within the prefix is meant to do so. */
+/**
+ * Finds a regex match that bypasses the guard of a prefix match. A regex that lies wholly within the prefix is assumed
+ * to do so on purpose.
+ */
 function bypassOf(rule: Rule, rivals: readonly Rule[], space: Space): Problem | undefined {
   const { route } = rule;
   if (route.match.path.kind !== "prefix") return undefined;
@@ -134,7 +138,7 @@ const nameOf = (other: Route, { origin }: Route): string =>
     ? fieldOf(other)
     : `${exceptedRouteKey(other.origin)} ${fieldOf(other)}`;
 
-/** Equal for matches that differ only in the order of their conditions. */
+/** A key that is the same for matches that differ only in the order of their conditions. */
 export const identityOfMatch = ({ path, method = "", headers, queryParams, marks = [] }: RouteMatch): string =>
   JSON.stringify([path, method, inOrder(headers), inOrder(queryParams), marks.toSorted()]);
 

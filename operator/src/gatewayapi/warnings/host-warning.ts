@@ -13,10 +13,10 @@ export type HostWarning = { readonly about: string; readonly problem: Problem };
 
 export const warn = (origin: Origin, problem: Problem): HostWarning => ({ about: exceptedRouteKey(origin), problem });
 
-/** Whether a user has written the route, so that it is neither a copy nor the path of a login. */
+/** Whether a user has written the route, so that it is neither a copy nor a path of an OIDC filter. */
 export const isRule = ({ origin, skips }: Route): boolean => skips === undefined && origin.kind.endsWith("Route");
 
-/** The routes of a host up to the first that takes all requests. */
+/** The routes of a host up to the first that matches all requests. */
 export const reachableRoutes = ({ routes }: VirtualHost): readonly Route[] =>
   routes.slice(0, routes.findIndex(({ match }) => takesAll(match)) + 1 || undefined);
 

@@ -32,7 +32,7 @@ const passwordsOf = (host: Pick<VirtualHost, "filters">, route: Route): readonly
     .flatMap(sequenceOf)
     .filter((each) => shortNameOf(each.filter) === "basicAuth" && !isSkippedOnRule(each));
 
-/** Warns of a password that a browser is asked for over plain HTTP, only to be redirected to HTTPS. */
+/** Warns if a browser is asked for a password over plain HTTP, and is then redirected to HTTPS. */
 export function* plainPasswords(host: VirtualHost): Generator<HostWarning> {
   for (const route of reachableRoutes(host).filter(redirectsToHttps))
     for (const { origin } of isPlain(host) ? passwordsOf(host, route) : []) {
@@ -41,7 +41,7 @@ export function* plainPasswords(host: VirtualHost): Generator<HostWarning> {
     }
 }
 
-/** The end of a host's routes: the redirect to HTTPS that takes all other requests, and the rules that get none. */
+/** The end of a host's routes: the redirect to HTTPS that matches all other requests, and the rules that it shadows. */
 type Ending = { readonly redirect?: Origin; readonly unreached: readonly string[] };
 
 function endingOf(host: VirtualHost): Ending | undefined {
@@ -126,7 +126,7 @@ export function createListenerWarnings(
     parent: ParentView,
     siblings: readonly ParentView[],
   ): Generator<Problem> {
-    // With `requireGuards`, such a rule is closed, and has an error.
+    // With `requireGuards`, such a rule fails closed, and already has an error.
     if (guards === undefined || guards.requirements.get(parent.gateway)) return;
     const own = guards.accessAt(key, parent);
     const unguarded = own.filter(({ kind }) => kind === "unguarded");
@@ -139,7 +139,7 @@ export function createListenerWarnings(
       const { field } = route.origin;
       const isGuarded = (each: RuleAccess) => each.kind === "guarded" && each.rule === open.rule && !isBroken(each);
       const overHttps = isPlain(open) ? everywhere.find((each) => isGuarded(each) && !isPlain(each)) : undefined;
-      // Who names the listeners one by one has chosen them.
+      // An author who names each listener explicitly has chosen them on purpose.
       const guarded = overHttps ?? own.find(isGuarded);
       if (guarded) {
         const message = `has a guard at listener ${guarded.listener} of Gateway ${parent.gateway}, but unauthenticated clients reach its backends ${overHttps ? "over plain HTTP " : ""}at listener ${open.listener}; ${attachOnlyTo(guarded)}, or guard both listeners, or ${declare}`;
@@ -179,6 +179,6 @@ export function createListenerWarnings(
 const credentialsOf = (route: Route): readonly RequestFilter[] =>
   filtersOfRoute(route).filter((each) => traitsOf(each).runsInCluster);
 
-/** Whether a listener refuses everybody in place of a filter that it cannot use. */
+/** Whether a listener refuses everybody because one of its filters is unusable. */
 const isBroken = ({ passages = [] }: RuleAccess): boolean =>
   passages.some(({ passed }) => passed.some(({ filter }) => filter?.filter === refuseAll.filter));

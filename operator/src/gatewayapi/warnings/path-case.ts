@@ -4,7 +4,10 @@ import { isOf, lua } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
 import { type HostWarning, warn } from "./host-warning.ts";
 
-/** Rules that ignore case take `/ADMIN`, which a guard of `/admin` may not expect. Of a server, we know only if a rewrite hides that. */
+/**
+ * Case-insensitive rules match `/ADMIN`, which a guard that checks for `/admin` may not expect. For an authorization
+ * server, we can tell only if a rewrite hides the path's case.
+ */
 export function* unexpectedCases(host: VirtualHost): Generator<HostWarning> {
   for (const route of host.ignoresCase ? host.routes : []) {
     const { kind, value } = route.match.path;

@@ -21,11 +21,11 @@ import { type HostWarning, isPlain, isRule, reachableRoutes, warn } from "./host
 
 const circumstances = circumstancesOf(undefined, {});
 
-/** Whether a filter refuses all strangers among these requests, unless they skip it. */
+/** Whether a filter refuses all unauthenticated requests of this kind, unless they skip it. */
 const refusesStrangers = (filter: RequestFilter, match: RouteMatch): boolean =>
   traitsOf(filter).isGuard === true && weakestEffect(filter, { match }, circumstances).effect === "guards";
 
-/** Whether an exception may be meant for all strangers among these requests. */
+/** Whether an exception may be meant for all unauthenticated requests of this kind. */
 const isExcepted = ({ except = [] }: RequestFilter, { path, method = "" }: RouteMatch): boolean =>
   except.some(
     (entry) =>
@@ -104,7 +104,7 @@ function* refusalsOnWay(filters: Filters, { match, origin }: Route): Generator<H
     const [login, ...others] = filters.slice(0, index).filter(givesClaims);
     const isRefused = (entry: FilterException) => {
       const path = entry.path === undefined || coversPaths(entry.path, match.path) ? match.path : entry.path;
-      // The policy may admit the excepted clients by their addresses.
+      // The policy may admit the exempt clients by their addresses.
       if (entry.clients || !coversPaths(match.path, path)) return false;
       const skips = ({ except = [] }: RequestFilter) => except.some((each) => includes(each, { ...entry, path }));
       const [method = match.method] = entry.methods ?? [];

@@ -1,5 +1,5 @@
-// Finds what is valid, but cannot do what its author means because of other objects. Statuses and `check` report it, and
-// nothing that Envoy gets depends on it.
+// Finds what is valid, but cannot do what its author intends because of other objects. Statuses and `check` report it,
+// and nothing that Envoy gets depends on it.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { type VirtualHost, virtualHostKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -84,7 +84,8 @@ export function createWarnings(
           (each) => !each.found.some(({ reason, field }) => reason === problem.reason && field === problem.field),
         );
         if (problem.reason !== "hidden-rule" || others.length === 0) return problem;
-        // A route for all hosts is meant to yield to those for one host, and a route for all listeners likewise.
+        // A route for all hosts is meant to yield to routes for one host, and a route for all listeners to routes for
+        // one listener.
         return isStated && !others.some((each) => each.host === host)
           ? { ...problem, message: `for ${host}, ${problem.message}` }
           : [];

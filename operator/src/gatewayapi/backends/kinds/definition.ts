@@ -17,14 +17,15 @@ import type { Bypasses } from "../bypass.ts";
 import type { Purpose } from "../purposes.ts";
 
 /**
- * What a folder of `kinds` exports. Every member is required, so that the compiler names what a new kind lacks. The
+ * What a folder of `kinds` exports. Every member is required, so that the compiler reports what a new kind lacks. The
  * functions are methods, so that kinds with different objects fit into one list.
  */
 export type BackendDefinition<Stored> = {
   /** Presents the object as a Service, as far as it has such fields. Policies and filters look up its ports there. */
   asService(object: Stored): Service;
   /**
-   * The port that a reference leads to, given the port that it states, if any. Undefined: the reference must state one.
+   * The port that a reference leads to, given the port that it specifies, if any. Undefined if the reference must
+   * specify one.
    */
   portOf(stated: number | undefined): number | undefined;
   /** Why no object of this kind may be used in this way, whatever ReferenceGrants exist; undefined if it may. */
@@ -49,9 +50,7 @@ export type BackendDefinition<Stored> = {
   readonly statusList: "ancestors" | "parents" | undefined;
   /** The features that a GatewayClass reports for it, while the cluster has the kind. */
   readonly features: readonly string[];
-  /**
-   * Makes up the `spec` of a valid object, to stand in for a missing one. `ports` are those that references to it need.
-   */
+  /** Builds the `spec` of a valid placeholder for a missing object. `ports` are those that references to it need. */
   standIn(ports: StandInPorts): Fields;
   translate(context: KindContext): KindTables;
 };

@@ -7,8 +7,8 @@ import { type BackendView, invalid } from "../../backend.ts";
 import type { BackendId } from "../../backend-id.ts";
 
 /**
- * Checks that refuse addresses such as link-local ones. The API server keeps those out of EndpointSlices, but not out
- * of `spec.ips`.
+ * Checks that refuse addresses such as link-local ones. The API server rejects such addresses in EndpointSlices, but
+ * not in `spec.ips`.
  */
 const guards = { ofCluster: createAddressGuard(), ofFiles: createAddressGuard({ allowsLoopback: true }) };
 

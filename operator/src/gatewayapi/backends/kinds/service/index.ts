@@ -13,7 +13,7 @@ export const service: BackendDefinition<Service> = {
   serversOf: undefined,
   statusList: undefined,
   features: [],
-  // The stand-in has a selector, because a policy with mTLS would be invalid without one.
+  // The placeholder has a selector, because a policy with mTLS would be invalid without one.
   standIn: ({ all }) => ({ ports: all, selector: { "gatewright.dev/stand-in": "true" } }),
   translate: ({ store, readPort }) => ({
     read: (backend) => readPort(backend, store.objects.Service.get(backend.key)),
