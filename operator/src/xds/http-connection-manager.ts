@@ -154,7 +154,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
 
 /**
  * Offers of upgrades that Envoy ignores. Clients such as Apache HttpClient send them with ordinary requests, which
- * Envoy would otherwise answer 403.
+ * Envoy would otherwise refuse with 403.
  */
 const optionalUpgrades = ["TLS/", "HTTP/", "h2"].map((value) => ({
   matchPattern: { case: "prefix", value } as const,

@@ -25,7 +25,7 @@ const openPaths = ["/ready", "/stats/prometheus"];
 
 /**
  * The admin path that starts draining. From then on, each response asks its client to reconnect, and `health_check`
- * filters answer 503. Listeners stay open, because load balancers may still send new connections.
+ * filters return 503. Listeners stay open, because load balancers may still send new connections.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/operations/admin#post--healthcheck-fail
  *
  * Envoy ignores the query. It holds the hook's path, which makes this path as hard to guess as that one.

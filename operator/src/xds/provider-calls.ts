@@ -36,7 +36,7 @@ const isStep = (exact: string) => ({ name: "x-step", string_match: { exact } });
 
 /**
  * A route of the listener. The script handles each call, so the route's own action applies only if the script fails. It
- * answers 500, since a forwarded call would loop back to this listener.
+ * returns 500, since a forwarded call would loop back to this listener.
  */
 const route = (headers: JsonObject[], configs: JsonObject = {}) => ({
   match: { prefix: "/", headers },

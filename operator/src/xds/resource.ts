@@ -39,7 +39,7 @@ export type XdsProblem = {
   readonly proxy?: ConfigurationKey;
   /** The object that causes the problem, if that is known. */
   readonly origin?: Origin;
-  readonly effect: /** The route's requests are answered 500. */
+  readonly effect: /** The route's requests get 500. */
     | "answers-500"
     /** The route, filter chain or resource is omitted. */
     | "left-out";

@@ -37,7 +37,7 @@ const overtimeMs = 5_000;
  */
 const maxPageFailures = 3;
 /**
- * The API server answers 429 while it fills its cache, as after each change of a CRD. So this many 429s in a row are
+ * The API server returns 429 while it fills its cache, as after each change of a CRD. So this many 429s in a row are
  * not reported as a failure.
  */
 const maxQuietDeferrals = 3;

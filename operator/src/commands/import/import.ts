@@ -3,7 +3,7 @@
 // special build of ingress-nginx, and would execute the snippets of annotations. So it cannot find a mistake of the
 // model: our tests compare the model with a real nginx, and users have `--log` and `--against`.
 //
-// A rule whose guard cannot be converted answers 403, and each value is validated before it is written. If a rule or a
+// A rule whose guard cannot be converted returns 403, and each value is validated before it is written. If a rule or a
 // whole route were missing, another rule would get its requests. Each IngressClass gets its own GatewayClass, since
 // some of nginx's behaviour needs settings of a class. gRPC backends get an HTTPRoute, since an Ingress can match their
 // paths by regular expressions, and beside HTTP paths. RE2 has no look-ahead, so `/(?!admin)` is rewritten without one;
@@ -101,7 +101,7 @@ function confirmDenial(server: Server, notes: Notes): void {
   notes.confirm(subject, "as in nginx, the host refuses every request");
 }
 
-/** Whether the server has paths with a backend, and `test` holds for all of them. The other paths answer 404 anyway. */
+/** Whether the server has paths with a backend, and `test` holds for all of them. The other paths return 404 anyway. */
 function isEveryPath({ locations }: Server, test: (location: Location) => boolean): boolean {
   const served = locations.filter(({ backend }) => backend !== undefined);
   return served.length > 0 && served.every(test);

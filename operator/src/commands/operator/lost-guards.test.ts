@@ -56,7 +56,10 @@ describe("createLostGuards()", () => {
       const own = guard("a", { targetRefs: [{ kind, name }] });
       const { counts, notes } = follow(route(), own, "HTTPFilter team-a/a", own);
       assert.deepEqual(counts, ["0 0", "0 0", "1 1", "1 0"]);
-      assert.match(notes.join(), /spec\.rules\[0\] at listener web of Gateway team-a\/gw is now open to strangers/);
+      assert.match(
+        notes.join(),
+        /spec\.rules\[0\] at listener web of Gateway team-a\/gw is now open to unauthenticated clients/,
+      );
     });
 
   it("hands a loss to the next replica, which tells of it no second time", () => {
@@ -95,7 +98,7 @@ describe("createLostGuards()", () => {
     const named = open({ ...admin, name: "admin" });
     const { counts, notes } = follow(own, open(), named, open(), named, open(admin), "HTTPFilter team-a/a");
     assert.deepEqual(counts, ["0 0", "0 0", "0 0", "0 0", "0 0", "1 1", "1 0"]);
-    assert.match(notes.join(), /is now open to strangers\. A guard names a rule that the route lacks/);
+    assert.match(notes.join(), /is now open to unauthenticated clients\. A guard names a rule that the route lacks/);
   });
 
   it("names the rule that requireGuards closes, and not the rule of a solver beside it", () => {

@@ -108,7 +108,8 @@ export function createLostGuards(
 
   function lossesAt(listener: string, { gateway }: ParentView, lacking: readonly RuleAccess[]): readonly string[] {
     const isRequired = guards?.requirements.get(gateway) !== undefined;
-    const fateOf = ({ kind }: RuleAccess) => (isRequired && kind === "unguarded" ? "closed" : "open to strangers");
+    const fateOf = ({ kind }: RuleAccess) =>
+      isRequired && kind === "unguarded" ? "closed" : "open to unauthenticated clients";
     return [...Map.groupBy(lacking, fateOf)].map(([fate, alike]) => {
       const fields = listed(alike.map(({ rule }) => `spec.rules[${rule}]`));
       return `${fields} at listener ${listener} of Gateway ${gateway} is now ${fate}`;

@@ -48,7 +48,7 @@ export type CheckResult = {
   readonly files: number;
   /** The number of objects of unknown kinds. */
   readonly passedOver: number;
-  /** The number of files in folders that are no manifests, if there are any. `files` does not count them. */
+  /** The number of files in folders that are not manifests, if any. `files` does not count them. */
   readonly skipped?: number;
 };
 

@@ -44,7 +44,7 @@ export type ReadObjects = {
   readonly written: ReadonlyMap<string, WrittenObject & Identity>;
   /** The number of objects of unknown kinds. */
   readonly passedOver: number;
-  /** The number of files that are no manifests. */
+  /** The number of files that are not manifests. */
   readonly skipped: number;
   /**
    * The warnings about policies of other Gateway API implementations. The caller reports them after translation, which

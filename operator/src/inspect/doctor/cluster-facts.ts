@@ -15,7 +15,7 @@ export type DoctorOptions = {
   /** The controller name to assume if the operator has no flag for it. */
   readonly controllerName: string;
   readonly nowMs: number;
-  /** Set if no request may go to the identity providers of logins. */
+  /** Set if no request may go to the identity providers of OIDC filters. */
   readonly skipsProviders?: boolean;
   /** Set if the cluster should follow the checklist for production. */
   readonly isProduction?: boolean;

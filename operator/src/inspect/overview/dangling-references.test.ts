@@ -147,7 +147,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
           },
         }),
       ],
-      ["a.yaml:13 Service demo/auth: it has no EndpointSlice, so its requests are answered 503"],
+      ["a.yaml:13 Service demo/auth: it has no EndpointSlice, so its requests get 503"],
     ]),
     [
       "a Service without endpoints, where a route refers to it",
@@ -158,7 +158,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
         service("out", "type: ExternalName, externalName: example.com"),
         service("unused", "ports: [{port: 80}]"),
       ],
-      ["a.yaml:11 Service demo/app: it has no EndpointSlice, so its requests are answered 503"],
+      ["a.yaml:11 Service demo/app: it has no EndpointSlice, so its requests get 503"],
     ],
     [
       "nothing of a Service with endpoints",
@@ -179,7 +179,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
         slice("kubernetes.io/service-name: app").replace("{port: 80}", "{name: web, port: 8080}"),
       ],
       [
-        "a.yaml:16 EndpointSlice demo/app-1 ports: it has no TCP port named http, as port 80 of Service demo/app is: requests to that are answered 503",
+        "a.yaml:16 EndpointSlice demo/app-1 ports: it has no TCP port named http to match port 80 of Service demo/app, so requests to that port get 503",
       ],
     ],
     [
@@ -191,7 +191,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
         slice("kubernetes.io/service-name: app").replace("{port: 80}", "{name: http, port: 8080}"),
       ],
       [
-        "a.yaml:16 EndpointSlice demo/app-1 ports: it has no TCP port without a name, as port 80 of Service demo/app is: requests to that are answered 503",
+        "a.yaml:16 EndpointSlice demo/app-1 ports: it has no TCP port without a name to match port 80 of Service demo/app, so requests to that port get 503",
       ],
     ],
     [

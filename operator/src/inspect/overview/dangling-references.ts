@@ -223,7 +223,7 @@ export function createDanglingReferences(
       .filter((port) => !own.some((slice) => hasPortOf(slice, port, service.spec?.ports)))
       .map(({ name = "", port, protocol = "TCP" }) => ({
         field: "ports",
-        message: `it has no ${protocol} port ${name === "" ? "without a name" : `named ${name}`}, as port ${port} of ${describeBackend(key)} is: requests to that are answered 503`,
+        message: `it has no ${protocol} port ${name === "" ? "without a name" : `named ${name}`} to match port ${port} of ${describeBackend(key)}, so requests to that port get 503`,
       }));
   }
 
@@ -267,10 +267,10 @@ export function createDanglingReferences(
     const [object, name] = [objects[kind].get(key), formatBackendName({ kind, key })];
     if (object === undefined || !isUsed(name)) return [];
     if (definitionOf(kind).needsSlices(object) && slices.get(name) === undefined)
-      return [{ message: "it has no EndpointSlice, so its requests are answered 503" }];
+      return [{ message: "it has no EndpointSlice, so its requests get 503" }];
     return podLabelsOf(object) === undefined || pods.get(namespaceOf(key))
       ? []
-      : [{ message: "its namespace has no Pod with status.podIP, so its requests are answered 503" }];
+      : [{ message: "its namespace has no Pod with status.podIP, so its requests get 503" }];
   }
 
   /** Whether a backend, or a port of it, is referred to. */

@@ -1,5 +1,5 @@
 // `rbac` decides by the client's address and headers. Classes are not split on these, since a reader wants to see
-// "guarded", not a class for each range. But two policies that admit the same clients are no difference.
+// "guarded", not a class for each range. But two policies that admit the same clients count as equal.
 import { all, always, any, type Condition, never, not } from "./condition.ts";
 import { type Applied, createHandling, type Handling, type Share } from "./handling.ts";
 import { mapPair, type Pair } from "./sites.ts";

@@ -105,7 +105,7 @@ function outcomesOfRule(
   space: Space,
 ): readonly Outcome[] {
   const { name, origin, match } = stated;
-  // A rule that Envoy would reject is sent as one that answers 500.
+  // A rule that Envoy would reject is sent as one that returns 500.
   const isRejected = action.case === "directResponse" && stated.action.kind !== "respond";
   const failing: Rule = { name, origin, match, action: { kind: "respond", status: 500 }, extensions: [] };
   const route = isRejected ? failing : stated;

@@ -4,7 +4,7 @@ import { type Get, type HttpResponse, UnreachableFault } from "../http/index.ts"
 import { authorize, type Authorizing } from "./authorization.ts";
 import { formatReference, type ImageReference } from "./reference.ts";
 
-/** Requests to one repository of a registry, with one login. */
+/** Requests to one repository of a registry, with one set of credentials. */
 export type Connection = {
   /**
    * Sends a request, and returns the response whatever its status. `target` is relative to the repository, or a

@@ -111,7 +111,7 @@ export async function pushImage(target: string, image: LocalImage, options: Push
     // The response's header `OCI-Subject` proves nothing: some registries send it, and yet list no referrers.
     if (await isFound()) return;
     const listed = await repository.findManifest(referrersTag(subject.digest)).catch((error: unknown) => {
-      // Artifactory answers 403 for a tag that does not exist.
+      // Artifactory returns 403 for a tag that does not exist.
       if (error instanceof ModuleFault && error.reason === "Unauthorized") return undefined;
       throw error;
     });

@@ -72,7 +72,7 @@ export function openRepository(reference: ImageReference, options: RepositoryOpt
     try {
       return await expectOk(await connection.send(path, { headers: { accept: accept.join(", ") } }), what);
     } catch (error) {
-      // Try the next credentials after any lasting failure, not only 401 and 403: some registries answer 404 for what
+      // Try the next credentials after any lasting failure, not only 401 and 403: some registries return 404 for what
       // the user may not see.
       if (!(error instanceof ModuleFault) || error.isPassing || logins.length === 1) throw error;
       logins = logins.slice(1);

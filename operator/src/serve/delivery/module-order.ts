@@ -20,7 +20,7 @@ const patienceMs = 3_000;
  * - A new build is sent after the routes that configure it. Those routes carry overrides for both the old and the new
  *   build.
  * - A new listener gets its route table after its modules. Otherwise Envoy would open the listener as soon as it
- *   rejects one of them, and answer 500.
+ *   rejects one of them, and return 500.
  * - If a listener changes because its network guard has, it is sent after that guard. The clients that it drains then
  *   reconnect to the new code.
  * - A resource that was rejected for a missing file is sent again after growing pauses, since Envoy does not report

@@ -3,7 +3,7 @@
 //
 // A removed table stays current for as long as an Envoy subscribes to it. With its last content, open connections would
 // miss every guard that is added later. A replica that starts after the removal knows only the table's name, which
-// lacks the hostname, so it answers 421.
+// lacks the hostname, so it returns 421.
 //
 // A table also gets a new name when it switches between RDS and VHDS. If an update only added `vhds`, Envoy would empty
 // the table until the hosts arrive. For a new name, it keeps the old listener until it has them. That drains

@@ -44,7 +44,7 @@ export type Conversion = { readonly lookups: readonly Lookup[]; readonly databas
 export const deviates = ({ reference, resolution }: Lookup): boolean =>
   resolution.kind !== "ready" || resolution.sha256 !== reference.sha256;
 
-/** Resolves the modules and databases of a response. Throws if the bytes are no response. */
+/** Resolves the modules and databases of a response. Throws if the bytes are not a response. */
 export function convertResponse(protocol: Protocol, framed: Buffer, { resolve, pathOf }: Files): Conversion {
   const lookups: Lookup[] = [];
   const databases: DatabaseLookup[] = [];

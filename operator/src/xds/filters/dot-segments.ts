@@ -19,7 +19,7 @@ export const dotSegments = patterns.map(
     ({ name: ":path", headerMatchSpecifier: { case: "stringMatch", value: { matchPattern } } }) as const,
 );
 
-/** The chain's entry that answers 400 to dot segments, unless the virtual host switches it off. */
+/** The chain's entry that returns 400 for dot segments, unless the virtual host switches it off. */
 export const dotSegmentsEntry: ChainBuilder = () => {
   const { typedConfig = {} } = buildRespond({ status: 400 }, dotSegments);
   return [{ name: dotSegmentsFilter, configType: { case: "typedConfig", value: typedConfig } }];

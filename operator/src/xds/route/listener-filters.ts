@@ -38,7 +38,7 @@ export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layo
   const used = layout.reroutes ? [...entriesOf(routes)] : [];
   const all: readonly RouteInit[] = [
     ...(skippableCors in own ? routes.map(withCorsForListener) : routes),
-    // The catch-all answers 404. With CORS on the listener, it does so by forwarding to a missing cluster, because the
+    // The catch-all returns 404. With CORS on the listener, it does so by forwarding to a missing cluster, because the
     // CORS filter ignores requests that are not to be forwarded.
     {
       name: catchAllRoute,

@@ -66,7 +66,7 @@ export function block(
   if (answer === "open") notes.add(about(scope, topic, "left-out"), "differs", "requests are served without it");
   if (answer !== undefined && answer !== "deny") return answer;
   closed.add(location);
-  notes.add(about(scope, topic, "blocked"), "differs", "its paths answer 403");
+  notes.add(about(scope, topic, "blocked"), "differs", "its paths return 403");
   return undefined;
 }
 

@@ -25,7 +25,7 @@ export type Settings = {
   readonly isOn: (name: string, byDefault?: boolean) => boolean;
   /** The statements from snippets, address lists, header maps and redirects, in the order in which nginx runs them. */
   readonly statements: readonly Statement[];
-  /** 0 is no limit. */
+  /** 0 means no limit. */
   readonly maxBodyBytes: number;
   readonly idleSeconds: number;
   readonly limits: readonly RateLimit[];

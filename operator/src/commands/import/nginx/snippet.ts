@@ -88,7 +88,7 @@ function recognize(directive: Directive): Meanings {
     return preflight(block);
   const answer = name === "location" ? answerOf(block, args.at(-1)) : undefined;
   if (answer !== undefined) return conditional(answer, when);
-  // An empty location has no backend, so nginx looks for a file and answers 404.
+  // An empty location has no backend, so nginx looks for a file and returns 404.
   if (name === "location" && inner?.length === 0) return [{ kind: "denial", status: 404, when }];
   return inner && all(inner.map((meaning) => conditional(meaning, when)));
 }

@@ -194,7 +194,7 @@ function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun, around?: 
   else if (filterNameOf(own) !== "router") yield { name, typedConfig: perRoute ?? own };
 }
 
-/** The filters that a filter contains; undefined if it is no container. */
+/** The filters that a filter contains; undefined if it is not a container. */
 function contentsOf(own: Any, perRoute: readonly Any[]): readonly Filter[] | undefined {
   if (holds(ExtensionWithMatcherSchema, own))
     return [unpack(ExtensionWithMatcherSchema, own).extensionConfig ?? []].flat();

@@ -115,7 +115,7 @@ function parseHeaders(
 ): LocalResponse | undefined {
   if (Buffer.byteLength([path, authority, ...headers].join()) + sizeMarginBytes > maxRequestHeadersKb * 1024)
     throw new CannotSay(
-      `headers near or above the limit of ${maxRequestHeadersKb} KiB, beyond which Envoy answers 431`,
+      `headers near or above the limit of ${maxRequestHeadersKb} KiB, beyond which Envoy returns 431`,
     );
   const action = commonHttpProtocolOptions?.headersWithUnderscoresAction;
   const names = [...headers.keys()].filter((name) => name.includes("_"));

@@ -36,6 +36,6 @@ export const generalDifferences = {
   "client-state":
     "basic authentication sends one realm in WWW-Authenticate, not one for each URL; compression keeps a weak ETag",
   "grpc-web": "a GRPCRoute serves gRPC-Web only with the filter grpc_web; Envoy Gateway adds that by itself",
-  "http-1.0": "HTTP/1.0 is served; Envoy Gateway answers 426",
+  "http-1.0": "HTTP/1.0 is served; Envoy Gateway returns 426",
   "no-pods": "the 503 for a Service without ready pods has a body; Envoy Gateway's has none",
 };
