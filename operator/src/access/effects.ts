@@ -1,4 +1,5 @@
-// Whether a single filter keeps strangers out, and what that rests on. `verdict.ts` combines these effects.
+// Decides whether a single filter blocks unauthenticated clients, and under which assumptions (premises). `verdict.ts`
+// combines these effects.
 import { type DescMessage, fromBinary, type MessageShape } from "@bufbuild/protobuf";
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { RBAC } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
@@ -44,22 +45,22 @@ import {
 } from "../filters/index.ts";
 
 /**
- * - `guards`: a stranger does not get through.
- * - `restricts`: it refuses some requests, but a stranger gets through, as with a rate limit or a deny list.
- * - `unknown`: it may be either, as a script may.
- * - `changes`: it is no guard.
+ * - `guards`: the filter blocks unauthenticated clients.
+ * - `restricts`: it refuses some requests, but unauthenticated clients can pass, as with a rate limit or a deny list.
+ * - `unknown`: it may do either, as a script may.
+ * - `changes`: it is not a guard.
  * - `skipped`: it lets the request pass, whoever sends it.
- * - `refuses`: it answers the request with an error, whoever sends it.
+ * - `refuses`: it returns an error, whoever sends the request.
  */
 export type Effect = "guards" | "restricts" | "unknown" | "changes" | "skipped" | "refuses";
 
-/** An effect with what it rests on. A guard whose premise is false only `restricts`. */
+/** An effect, with the premises that it depends on. A guard with a false premise only `restricts`. */
 export type Judgement = { readonly effect: Effect; readonly premises?: readonly Premise[] };
 
 /** Hardly any client sends the requests of an `isUnusual` case, so the other cases are shown as if it did not exist. */
 export type Case = Described & Judgement & { readonly isUnusual?: boolean };
 
-/** Adds premises to a judgement by which strangers stay out. */
+/** Adds premises to a judgement that says unauthenticated clients are blocked. */
 export function restingOn<J extends Judgement>(added: readonly Premise[], judgement: J): J {
   const { effect, premises: own = [] } = judgement;
   if (added.length === 0 || (effect !== "guards" && effect !== "refuses")) return judgement;
@@ -70,7 +71,7 @@ export function restingOn<J extends Judgement>(added: readonly Premise[], judgem
 
 /** What the effects of a filter depend on, besides its configuration. */
 export type Circumstances = {
-  /** Whether the filter has values from a Secret, which no condition may show. */
+  /** Whether the filter has values from a Secret, which must not appear in a displayed condition. */
   readonly isSecret: boolean;
   /** Whether the filter has the `guardLabel`. */
   readonly isDeclared: boolean;
@@ -88,9 +89,9 @@ export type Effects = {
   readonly cases: readonly Case[];
   /** The status of the effect `refuses`. */
   readonly status?: number;
-  /** For a policy: the requests that it admits. Unless that is exact, it may refuse some of them too. */
+  /** For a policy: the requests that it admits. If this condition is not exact, the policy may refuse some of them. */
   readonly admits?: { readonly when: Condition; readonly isExact: boolean };
-  /** For a policy: its parts that tell methods apart. */
+  /** For a policy: the parts that depend on the method. */
   readonly methodTests?: readonly MethodTest[];
 };
 
@@ -109,12 +110,12 @@ function builtOf<Desc extends DescMessage>(filter: RequestFilter, schema: Desc):
   return found && fromBinary(schema, found.typedConfig?.value ?? new Uint8Array());
 }
 
-/** The logins that have no setting by which a request without credentials passes. */
+/** The authentication filters that cannot be configured to allow a request without credentials. */
 const strictLogins = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth"]);
 
 const known = new WeakMap<object, Map<string, Effects>>();
 
-/** The effects of a filter on the requests that its exceptions are not meant for. */
+/** The effects of a filter on the requests that its exceptions do not cover. */
 export function effectsOf(filter: RequestFilter, circumstances: Circumstances): Effects {
   const { config, except = [] } = filter;
   // All uses of an HTTPFilter share its configuration.
@@ -184,7 +185,8 @@ function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Eff
     const parts = alternatives.length > 1 ? alternatives : [];
     return [...parts.map((part) => ({ when: all([when, part]), shown: part, effect })), { when, shown, effect }];
   };
-  // The requests that only the client's address keeps out. Each case also forges the sources of the cases before it.
+  // The requests that are blocked only because of the client's address. In each case, the client also forges the
+  // address sources of the earlier cases.
   const doubted = admittedAddresses(written)
     .map(({ source, ranges }) => ({ source, premises: premisesOfAddresses(source, ranges, circumstances.network) }))
     .filter(({ premises }) => premises.length > 0);
@@ -245,7 +247,7 @@ function premisesOfJwt(requirement: JwtRequirement | undefined, config: JwtAuthe
   return premisesOfTokens(provider.issuer, audiences.length + provider.audiences.length > 0);
 }
 
-/** The `rbac` filter of a TCP, TLS or UDP port keeps strangers out if it admits only narrow ranges. */
+/** The `rbac` filter of a TCP, TLS or UDP port blocks unauthenticated clients if it admits only narrow ranges. */
 export function judgeAddressList({ action, ranges, except }: AddressList, isUdp: boolean, network: Network): Judgement {
   const admitted = [...(action === "allow" ? ranges : []), ...except].map(formatRange);
   const refusesRest = action === "allow" || ranges.filter(({ prefixLength }) => prefixLength === 0).length === 2;

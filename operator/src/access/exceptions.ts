@@ -1,4 +1,4 @@
-// An exception opens nothing but what it names. So it does not hold on a rule that could take an excepted request to
+// An exception must expose only what it names. So it is ignored on a rule that could rewrite an exempt request to
 // something that the filter guards: docs/adr/0120-exceptions.md
 import {
   backendsOf,
@@ -40,10 +40,10 @@ import { createDetours, exceptedDetourOf, maxDetours } from "./rewrites.ts";
 import { type Rules, rulesOf, sharesBackend } from "./rules.ts";
 import { byPath, staysWithin, withoutOverride } from "./step.ts";
 
-/** `beside` gives the routes that forward to a backend of this one, or would if they worked. */
+/** `beside` returns the routes that share a backend with this one, including those that currently fail closed. */
 type LazyRules = { readonly host: VirtualHost; readonly beside: (route: Route) => readonly Route[] };
 
-/** Returns a test for whether an exception would open more than it names, if it held on a route of this host. */
+/** Returns a test for whether an exception, if applied to a route of this host, would expose more than it names. */
 export function createExceptionLimits(host: VirtualHost) {
   let rules: Rules | undefined;
   function beside(route: Route): readonly Route[] {
@@ -56,7 +56,10 @@ export function createExceptionLimits(host: VirtualHost) {
     leadsToGuarded(entry, filter, route, { host, beside }) || leavesItsRoute(entry, filter, route, { host, beside });
 }
 
-/** What a request that matches an exception must also pass, because a backend may read it in another way. */
+/**
+ * The extra conditions that a request must meet to use an exception, because a backend may interpret the request
+ * differently.
+ */
 export function provisosOf({ methods, path, unless, isByRoute }: FilterException, filter: RequestFilter) {
   const keepsOut = traitsOf(filter).isGuard ?? (filter.filter === gateName && filter.config === "answer");
   const overrides = methods && keepsOut ? withoutOverride(anyMethodBut(methods)) : [];
@@ -67,7 +70,9 @@ export function provisosOf({ methods, path, unless, isByRoute }: FilterException
   };
 }
 
-/** Narrows the exceptions of a host's guards, so that they hold for no request that is rewritten to a guarded path. */
+/**
+ * Narrows the exceptions of a host's guards, so that they never apply to a request that is rewritten to a guarded path.
+ */
 export function withDetours(host: VirtualHost): VirtualHost {
   if (!host.routes.some(pathChangeOf)) return host;
   const rules = rulesOf(host);
@@ -82,7 +87,7 @@ export function withDetours(host: VirtualHost): VirtualHost {
     if (own.length === 0 || filter.except === undefined) return filter;
     const except = filter.except.map((entry) => {
       const { routes: _routes, unless: _unless, isByRoute: _isByRoute, ...stated } = entry;
-      // An exception that holds on the guarded rule too opens nothing there.
+      // An exception that also applies to the guarded rule exposes nothing new there.
       const detours = own.flatMap(({ guard, each }) =>
         holdsFor(entry, each.rule) && !guard.except.some((one) => deepEqual(one, stated)) ? each : [],
       );
@@ -100,7 +105,10 @@ export function withDetours(host: VirtualHost): VirtualHost {
 
 const isFixed = ({ action }: Route): boolean => action.kind !== "forward" && !isStandIn(action);
 
-/** Whether a namespace may speak for what a filter guards on a rule: it has the filter, or all that get the requests. */
+/**
+ * Whether a namespace may decide about what a filter guards on a rule: it must own either the filter or all backends of
+ * the rule.
+ */
 export function ownsGuarded(namespace: string, filter: RequestFilter, { action }: Pick<Route, "action">): boolean {
   if (namespace === filter.origin?.namespace || action.kind !== "forward") return true;
   const others = [
@@ -117,20 +125,20 @@ const isOfService = (filter: RequestFilter, route: Route): boolean =>
       [...lists.serviceChecks, ...lists.serviceChanges].some((each) => deepEqual(each.origin, filter.origin)),
     );
 
-/** The routes that may get a request of the exception. */
+/** The routes that may get a request that matches the exception. */
 export function routesReachedBy({ path }: FilterException, { routes }: Pick<VirtualHost, "routes">): readonly Route[] {
   const end = routes.findIndex(({ match }) => takesAll(match, path));
   return routes.slice(0, end + 1 || undefined).filter(({ match }) => overlap(path && lower(path), lower(match.path)));
 }
 
-/** Whether a rule rewrites the host or path of an excepted request to one that the filter is there to guard. */
+/** Whether a rule rewrites the host or path of an exempt request to one that the filter is meant to guard. */
 function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
   const { action, origin, match } = route;
   if (action.kind !== "forward") return false;
   const { hostnames, path } = entry;
   const change = action.rewrite?.path;
   const guardsService = isOfService(filter, route);
-  // Whoever owns the filter or the backends may say which of their paths are open.
+  // Whoever owns the filter or the backends may decide which of their paths are public.
   const isOwnerIn = (namespace: string) => ownsGuarded(namespace, filter, route);
   const isOwner = isOwnerIn(origin.namespace);
 
@@ -153,12 +161,15 @@ function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Ro
   const isOpen = (paths: PathMatch) => open.some((each) => coversPaths(each, paths));
   if (isOpen(rewritten(path, match.path, change))) return false;
   if (!isOwner) return true;
-  // The exception names a part of the rule's paths, and a new prefix keeps that part apart from the rest.
+  // The exception names a subset of the rule's paths, and a prefix rewrite keeps that subset separate from the rest.
   if (!coversPaths(path, match.path)) return change.kind !== "prefix";
   return guardsService || rules.beside(route).some((other) => !isOpen(other.match.path));
 }
 
-/** Whether a rule of a route that is excepted by name can reach a guarded rule's paths, and we cannot guard just those. */
+/**
+ * Whether a rule of a route that is exempt by name can reach the paths of a guarded rule, in a way that we cannot guard
+ * selectively.
+ */
 function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
   if (entry.routes === undefined || entry.path !== undefined || !choosesClients(traitsOf(filter))) return false;
   const [own, change, isOwner] = [
@@ -186,7 +197,7 @@ function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Ro
   const result = rewritten(own, own, change);
   if (filter.except?.some((other) => other.path && isAsWide(other, entry) && coversPaths(other.path, result)))
     return false;
-  // Another team's rule for another backend can hide a guarded rule, but does not open its paths.
+  // Another team's rule for another backend can shadow a guarded rule, but does not expose its paths.
   const sharing = new Set(beside);
   const reached = new Set(
     [...new Set(guarded.map(({ origin }) => origin.namespace))].flatMap((namespace) => {
@@ -198,7 +209,7 @@ function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Ro
     .filter((other) => pathChangeOf(other) ?? reached.has(other))
     .map((other) => ({ ...leadOf(route, other), isPlain: other.match.method === undefined }))
     .filter(({ kind }) => kind !== "none");
-  // Another team's route opens no part of a guarded Service.
+  // Another team's route must not expose any part of a guarded Service.
   if (leads.length > (isOwner || !isOfService(filter, route) ? maxDetours : 0)) return true;
   return leads.some((lead) => (lead.kind === "unknown" && !lead.paths) || (lead.kind === "whole" && lead.isPlain));
 }
@@ -221,7 +232,7 @@ const mayWrite = (filter: RequestFilter, headers: readonly string[]): boolean =>
   ((traitsOf(filter).changesAnyHeader ?? headersOf(filter)?.writesUnnamed) === true ||
     (headersOf(filter)?.writes ?? []).some((name) => headers.includes(normalName(name))));
 
-/** Whether `other` takes all the hosts, methods, clients and routes that `entry` takes. */
+/** Whether `other` matches all the hosts, methods, clients and routes that `entry` matches. */
 const isAsWide = (other: FilterException, entry: FilterException): boolean =>
   (["hostnames", "methods", "clients", "routes"] as const).every(
     (field) => other[field] === undefined || deepEqual(other[field], entry[field]),

@@ -1,4 +1,4 @@
-// Where the rewrite of one rule leads, among the paths that another rule sends to the same backend.
+// Finds which paths of another rule, at the same backend, one rule's rewrite can reach.
 import { type PathChange, pathChangeOf, type PathMatch, type Route } from "../core/ir/index.ts";
 import { deepEqual, parseRegex } from "../core/lib/index.ts";
 import { ignoringParameters, inAnyCase, isUnambiguousPath, pathInAnyCase, pathPattern } from "../filters/index.ts";
@@ -11,8 +11,8 @@ import { isExact, pathsAtBackend, pathsLeadingTo } from "./rewritten-paths.ts";
 export const targetOf = (route: Route) => pathsAtBackend(route.match.path, pathChangeOf(route));
 
 /**
- * With `part`, the rewrite names a part of the guarded paths. With `whole`, it serves just what the guarded rule does.
- * With `some`, those of its own `paths` lead there. With `unknown`, they may.
+ * How a rewrite reaches a guarded rule's paths. `part`: it names a subset of them. `whole`: it serves exactly the same
+ * paths. `some`: the request paths in `paths` reach them. `unknown`: those paths might.
  */
 export type Lead = {
   readonly kind: "none" | "part" | "whole" | "unknown" | "some";
@@ -46,7 +46,7 @@ function partly(target: PathMatch, path: PathMatch, change: PathChange): Lead {
   return pattern ? { kind: "some", paths: { pattern, usual, example } } : { kind: "unknown" };
 }
 
-/** The text of a regex such as `/(api|dav)/.*` does not tell what it matches below `/api/hooks`, but a search does. */
+/** The text of a regex such as `/(api|dav)/.*` does not show what it matches below `/api/hooks`, so we search. */
 function intoRegex(target: PathMatch, path: PathMatch, change: PathChange): Lead {
   const result = pathsAtBackend(path, change);
   if (!result || !isExact(path, change) || parseRegex(target.value).kind === "invalid") return { kind: "unknown" };
@@ -55,7 +55,7 @@ function intoRegex(target: PathMatch, path: PathMatch, change: PathChange): Lead
     tryFindRequest(all([conditionOfPath(result), ...parts]), space) === "none";
   if (isEmpty(guarded)) return { kind: "none" };
   if (isEmpty(not(guarded))) return { kind: "part" };
-  // The regex may ask only for an ending, as `/.*\.php` does.
+  // The regex may constrain only the suffix, as `/.*\.php` does.
   const tail = target.value.replace(/^.*?(?=\/?\.[*+])/, "");
   const start = tail.startsWith("/") ? withoutSlash(result.value) : result.value;
   const ending = { ...target, value: pathPattern(start) + tail };

@@ -1,5 +1,6 @@
-// Some frameworks take the method from `X-HTTP-Method-Override`, or the path from `X-Original-URL`. Honest clients send the
-// first, so it stays, and the request must pass the guards of both methods. The second is removed where it could skip a guard.
+// Some frameworks take the method from `X-HTTP-Method-Override`, or the path from `X-Original-URL`. Legitimate clients
+// send the method override, so we keep it, and the request must pass the guards of both methods. We remove the path
+// override wherever it could bypass a guard.
 import {
   backendsOf,
   type Filters,
@@ -44,7 +45,10 @@ export const naming = (method: string): string => `(?i)(?:.*[^a-z])?${method}(?:
 export const overridden = (step: Step, pattern: string, headers: readonly string[] = overridingHeaders.method) =>
   headers.map((header) => narrowed(step, { header, pattern }));
 
-/** The rules that guard requests of `taker` with another method, each with a pattern for the overrides that lead there. */
+/**
+ * The rules that guard the requests of `taker` under another method, each with a pattern for the override values that
+ * select that method.
+ */
 export function otherMethodsOf(taker: Rule, { near }: Rules): readonly { guarded: Rule; pattern: string }[] {
   const { method: own, path } = taker.route.match;
   return near(taker).flatMap((guarded, index, all) => {
@@ -71,7 +75,10 @@ const isDeciding = (filter: RequestFilter): boolean => choosesClients(traitsOf(f
 export const asksServer = ({ filter }: RequestFilter) =>
   ["forwardAuth", "externalAuth", "ext_authz"].includes(shortNameOf(filter));
 
-/** Refuses the overrides that these filters cannot judge. `forwardAuth` can: it asks its server about both methods. */
+/**
+ * Refuses requests with a method override that these filters cannot check. `forwardAuth` can check one: it asks its
+ * server about both methods.
+ */
 export const unjudgedOverrides = (step: Step, filters: Filters): readonly Step[] =>
   filters.filter(isDeciding).flatMap((filter) => {
     const spared = (filter.except ?? []).flatMap(({ path, clients, methods: only, hostnames, routes, unless }) => {
@@ -82,7 +89,7 @@ export const unjudgedOverrides = (step: Step, filters: Filters): readonly Step[]
     const refusing = (pattern: string, headers?: readonly string[]) =>
       overridden({ ...step, refusal: "method-override" }, pattern, headers).map((each) => narrowed(each, ...spared));
     if (shortNameOf(filter.filter) === "forwardAuth") return [];
-    // An author who sends the header to the server leaves the decision to it.
+    // If the author forwards the header to the authorization server, that server decides.
     const sent = isOf(externalAuth, filter) ? filter.config.requestHeaders : [];
     if (asksServer(filter))
       return refusing(
@@ -106,16 +113,16 @@ export const unjudgedOverrides = (step: Step, filters: Filters): readonly Step[]
 const patternOf = ({ by, value }: Test): string =>
   by === "regex" ? withQuery(value) : `${escapeRegex(value)}${by === "exact" ? String.raw`(?:\?.*)?` : ".*"}`;
 
-/** The filters of a rule, with those of the listener that except some routes. */
+/** The filters of a rule, plus the listener's filters that exempt some routes. */
 export const filtersAt = ({ host }: Rules, route: Route): Filters => [
   ...wayOf(host, route).listener.filter(({ exceptOnHost }) => exceptOnHost),
   ...filtersOfRoute(route),
 ];
 
-/** The server of `forwardAuth` gets our values in the last two, so it cannot judge those of the client. */
+/** A `forwardAuth` server gets our own values in the last two headers, so it cannot check the client's values. */
 const ofServers = [...overridingHeaders.path, ...overridingHeaders.method, "x-original-uri", "x-original-method"];
 
-/** Why a route removes a header that no author has asked it to. */
+/** Explains why a route removes a header although no author has asked for that. */
 export const reasonOfRemoval = (name: string): string | undefined =>
   ofServers.includes(normalName(name))
     ? "a backend may take the path or method from it, and so bypass a guard"
@@ -128,12 +135,15 @@ const headersDecidingIn = (filters: Filters): readonly string[] =>
       asksServer(each) ? ofServers : testsDecidingAt(each).flatMap(({ on }) => overridingHeaders[on]),
     );
 
-/** Returns a function for the headers that a rule removes. `hasOtherMethods` says that an override decides its route. */
+/**
+ * Returns a function for the headers that a rule removes. `hasOtherMethods` means that a method override affects route
+ * selection.
+ */
 export function createHeaderRemoval(rules: Rules) {
   const { filters = [] } = rules.host;
   const ofListener = headersDecidingIn(filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute)));
-  // A guard of the listener that excepts some routes still applies to the paths that no route takes. Another namespace's
-  // rule for all paths changes that only if it is excepted too.
+  // A listener's guard that exempts some routes still applies to the paths that no route matches. A catch-all rule of
+  // another namespace changes that only if it is exempt too.
   const ofRest = { some: filters.flatMap((each) => (each.except?.some(({ routes }) => routes) ? guardOf(each) : [])) };
   const complete = rules.all.filter(({ route }) => takesAll(route.match));
   const hasRest = ({ route: { origin } }: Rule) =>
@@ -141,7 +151,7 @@ export function createHeaderRemoval(rules: Rules) {
   const guarded = rules.all.flatMap((rule) =>
     rule.guards.some.length > 0 ? [...new Set([...rule.destinations, ...rule.named])].map((at) => ({ rule, at })) : [],
   );
-  // Most rules of a large host have the same guards, and one of them can stand for the others.
+  // Most rules of a large host have the same guards, so checking one of them is enough.
   const kindOf = ({ rule, at }: (typeof guarded)[number]) => {
     const { namespace } = rule.route.origin;
     const guards = rule.guards.some.map(({ id, except }) => [id, except]);

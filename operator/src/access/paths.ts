@@ -1,4 +1,4 @@
-// How the paths of two matches relate, as far as their texts tell without a search.
+// How the paths of two matches relate, as far as their text shows without a search.
 import { matchesByPathAlone, type PathMatch, type RouteMatch } from "../core/ir/index.ts";
 import { deepEqual, literalPrefix } from "../core/lib/index.ts";
 import { conditionOfPath } from "./conditions/matchers.ts";
@@ -8,7 +8,7 @@ export const allPaths: PathMatch = { kind: "prefix", value: "/" };
 
 export const withoutSlash = (prefix: string): string => prefix.replace(/\/$/, "");
 
-/** Rules and backends may take a path in any case. */
+/** Rules and backends may match paths case-insensitively. */
 export const lower = (path: PathMatch): PathMatch => ({ ...path, value: path.value.toLowerCase() });
 
 /** Whether `outer` is sure to match all paths that `inner` matches. */
@@ -19,7 +19,7 @@ export function coversPaths(outer: PathMatch, inner: PathMatch): boolean {
 
 export const takesPath = (match: PathMatch, path: string): boolean => accepts(conditionOfPath(match), path);
 
-/** Whether a match is sure to take all requests for these paths. */
+/** Whether a match is sure to match all requests for these paths. */
 export const takesAll = (match: RouteMatch, paths: PathMatch = allPaths): boolean =>
   matchesByPathAlone(match) && coversPaths(match.path, paths);
 
@@ -30,20 +30,23 @@ export const overlap = (left: PathMatch | undefined, right: PathMatch): boolean 
   coversPaths(left, right) ||
   coversPaths(right, left);
 
-/** The text with which the paths of a match start, in their usual case. */
+/** The literal prefix of a match's paths, in the case in which it is written. */
 export const literalOf = ({ kind, value }: { readonly kind: string; readonly value: string }): string =>
   kind === "regex" ? literalPrefix(value.replace("(?i)", "")) : value;
 
-/** What all paths of a match start with, once a slash is appended to them. */
+/** The common prefix of all paths of a match, after a slash is appended to each. */
 export const startOf = ({ kind, value }: PathMatch): string =>
   kind === "regex" ? literalPrefix(value) : value === "/" && kind === "prefix" ? value : `${value}/`;
 
-/** Returns a function that finds the items whose paths may overlap with one's, in any case, without comparing all pairs. */
+/**
+ * Returns a function that finds the items whose paths may overlap a given item's, case-insensitively, without comparing
+ * all pairs.
+ */
 export function indexByStart<T extends { readonly start: string; readonly index: number }>(all: readonly T[]) {
   const byStart = Map.groupBy(all, ({ start }) => start.toLowerCase());
   const overlaps = new Map<string, string[]>();
   let prefixes: string[] = [];
-  // In sorted order, all texts that start with a given text follow it without a gap.
+  // In sorted order, all strings with a given prefix directly follow that prefix.
   for (const text of [...byStart.keys()].toSorted()) {
     prefixes = prefixes.filter((prefix) => text.startsWith(prefix));
     for (const prefix of prefixes) overlaps.get(prefix)?.push(text);

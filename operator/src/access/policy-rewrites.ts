@@ -40,7 +40,7 @@ const policiesOf = remembering((bytes: Uint8Array) => {
 export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Passage): FilterWarning | undefined {
   const change = pathChangeOf(route);
   const isOfService = backendsOf(route).flatMap(checksOf).includes(filter);
-  // The author of a rule knows the rewrite when listing a filter there.
+  // An author who lists a filter on a rule knows about that rule's rewrite.
   if (change === undefined || !(isOfService || filter.isTargeting || lists[0]?.includes(filter))) return undefined;
   if (!isEnvoyFilter(filter) || !isReadable(filter) || !filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName))
     return undefined;
@@ -58,7 +58,7 @@ export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Pas
   }
   const takerOf = (path: string) =>
     host.routes.find((each) => (each === route || matchesByPathAlone(each.match)) && takesPath(each.match.path, path));
-  // Elsewhere than on a Service, a policy names the paths of the host, which need not be those of this backend.
+  // Unless it targets a Service, a policy names paths of the host, which may belong to another backend.
   const isSamePage = (other: Route | undefined) =>
     other && !pathChangeOf(other) && destinationsOf(other)?.some((each) => destinationsOf(route)?.includes(each));
 
@@ -74,7 +74,10 @@ export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Pas
   ];
 }
 
-/** Paths that a client may send, each with what the backend then gets. They aim at the `targets`. */
+/**
+ * Sample paths that a client may send, each with the rewritten path that the backend gets. They are chosen to reach
+ * `targets`.
+ */
 function rewritesOf(
   match: PathMatch,
   change: PathChange,

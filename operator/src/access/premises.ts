@@ -1,14 +1,15 @@
-// What a guard relies on that Envoy cannot verify: docs/reference/commands/exposure.md#conditions
+// The premises of a guard: assumptions that it relies on and that Envoy cannot verify. See
+// docs/reference/commands/exposure.md#conditions
 import type { AddressRange, ClientSettings, Proxy, WarningRule } from "../core/ir/index.ts";
 import { parseIpRange } from "../core/lib/index.ts";
 
 /** Its texts name no object and no value, since the owner of a guard may not be allowed to read them. */
 export type Premise = {
-  /** It completes the sentence "Strangers are refused if …". */
+  /** Completes the sentence "Unauthenticated clients are refused if …". */
   readonly text: string;
-  /** Set if the settings show that it does not hold. */
+  /** Set if the settings show that the premise does not hold. */
   readonly isFalse?: true;
-  /** Set if the guard's author probably does not know of it, and can remove it. */
+  /** Set if the guard's author is probably unaware of the premise, and can eliminate it. */
   readonly warning?: { readonly rule: WarningRule; readonly message: string };
 };
 
@@ -16,11 +17,11 @@ export type Premise = {
 export type Network = Pick<ClientSettings, "trustedProxies" | "proxyProtocol"> & {
   /** Whether nodes replace the source of connections with their own address. */
   readonly hasSourceNat?: boolean;
-  /** Whether the Gateway's Service keeps most of the world out. */
+  /** Whether the Gateway's Service accepts only limited source ranges. */
   readonly isFenced?: boolean;
 };
 
-/** Without `proxy`, the result has all that decides whether a premise is false. */
+/** Even without `proxy`, the result has everything needed to decide whether a premise is false. */
 export function networkOf({ trustedProxies, proxyProtocol }: ClientSettings = {}, proxy?: Proxy): Network {
   const stated = { ...(trustedProxies && { trustedProxies }), ...(proxyProtocol && { proxyProtocol }) };
   if (proxy === undefined || (proxy.deployment.network ?? "Pod") !== "Pod") return stated;
@@ -34,7 +35,7 @@ export function networkOf({ trustedProxies, proxyProtocol }: ClientSettings = {}
 
 export const formatRange = ({ address, prefixLength }: AddressRange): string => `${address}/${prefixLength}`;
 
-/** Whether a range is so large that a stranger may well be in it, as with `0.0.0.0/0` or `2000::/3`. */
+/** Whether a range is so large that it may well include arbitrary clients, as with `0.0.0.0/0` or `2000::/3`. */
 export const isWide = (range: string): boolean => /\/[0-6]$|^::ffff:.*\/(9[6-9]|10[0-2])$/.test(range);
 
 function overlap(left: readonly string[], right: readonly string[]): boolean {
@@ -102,10 +103,16 @@ const nodesMayBeInside: Premise = {
 /** UDP has no handshake that proves an address. */
 export const genuineSenders: Premise = { text: "your network drops datagrams with a forged sender" };
 
-/** Where a guard takes the client's address from: the socket, also a PROXY header, or also the request's headers. */
+/**
+ * Where a guard gets the client's address: from the socket only, also from a PROXY header, or also from request
+ * headers.
+ */
 export type AddressSource = "socket" | "connection" | "request";
 
-/** What a guard relies on if it admits the clients in these ranges. For a country, there are none. */
+/**
+ * What a guard relies on if it admits the clients in these ranges. `ranges` is empty for a guard that admits by
+ * country.
+ */
 export function premisesOfAddresses(
   source: AddressSource,
   ranges: readonly string[],
@@ -167,7 +174,9 @@ export const premisesOfTokens = (issuer: string, hasAudiences: boolean): readonl
   ...(hasAudiences ? [] : [oneApplication]),
 ];
 
-/** The label by which the author of a script, a module or a processor declares that it refuses strangers. */
+/**
+ * The label by which the author of a script, a module or a processor declares that it refuses unauthenticated clients.
+ */
 export const guardLabel = "gatewright.dev/guard";
 
 export const codeRefuses: Premise = { text: `the code with the label ${guardLabel} refuses unauthenticated clients` };

@@ -1,5 +1,5 @@
-// Which requests an `rbac` filter keeps strangers out of. Paths and methods are evaluated. The rest of a policy is about
-// the client, so it is evaluated for several kinds of clients.
+// Finds the requests for which an `rbac` filter blocks unauthenticated clients. Paths and methods are evaluated
+// directly. The rest of a policy concerns the client, so it is evaluated for several kinds of clients.
 import {
   type Permission,
   type Principal,
@@ -20,17 +20,17 @@ type Term = Permission["rule"] | Principal["identifier"];
  * - `everyone`: whoever the client is, and whatever it sends.
  * - `stranger`: a client without credentials, at an address that no policy names, which sends no special header.
  * - `clever stranger`: such a client, but it sends whichever headers help.
- * - `someone`: the client that the policies like best.
+ * - `someone`: the most privileged client.
  * - `sender`: like `someone`, but with the address and headers that the request has.
  */
 export type Client = "everyone" | "stranger" | "clever stranger" | "someone" | "sender";
 
 type Setting = {
-  /** Whether the filter has values from a Secret, which no condition may show. */
+  /** Whether the filter has values from a Secret, which must not appear in a displayed condition. */
   readonly isSecret: boolean;
-  /** Set if the request has whichever method helps. */
+  /** Set to ignore methods: the request is assumed to have whichever method lets it pass. */
   readonly isByPath?: true;
-  /** The sources for which a stranger has whichever address helps. */
+  /** The address sources that the client can forge: in these, it has whichever address lets it pass. */
   readonly forged?: readonly AddressSource[];
 };
 
@@ -41,7 +41,7 @@ export function passing(rules: Rules, client: Client, setting: Setting): Conditi
   return deepEqual(ipv4, ipv6) ? ipv4 : any([ipv4, ipv6]);
 }
 
-/** `family` is that of the client's address. No address avoids both `0.0.0.0/0` and `::/0`. */
+/** `family` is the IP family of the client's address. It matters because every address is in `0.0.0.0/0` or `::/0`. */
 function passingFrom(
   family: 4 | 6 | undefined,
   { action, policies }: Rules,
@@ -49,7 +49,7 @@ function passingFrom(
   setting: Setting,
 ): Condition {
   const { isSecret, isByPath } = setting;
-  /** `helps` is the value of the term that lets the request pass. */
+  /** `helps` is the truth value that the term must have for the request to pass. */
   function evaluate(term: Term, helps: boolean): Condition {
     const parts = partsOf(term);
     if (term.case === "any") return always;
@@ -117,7 +117,7 @@ function sourceIn(term: Term): AddressSource | undefined {
   return term.case === "remoteIp" || isPlace ? "request" : undefined;
 }
 
-/** A part of a policy that asks only for the method, and the paths beyond which it does not matter. */
+/** A part of a policy that tests only the method, and the paths to which that test is limited. */
 export type MethodTest = { readonly when: Condition; readonly paths?: readonly Test[] };
 
 export function methodTestsOf({ policies }: Rules): readonly MethodTest[] {
@@ -175,7 +175,7 @@ const rangeIn = (term: Term): string | undefined =>
     ? `${term.value.addressPrefix}/${term.value.prefixLen ?? 0}`
     : undefined;
 
-/** Whether a stranger cannot make the term true. */
+/** Whether an unauthenticated client cannot make the term true. */
 function isCredential(term: Term, isSecret: boolean): boolean {
   if (term.case === "authenticated") return true;
   if (term.case === "custom") return term.value.typedConfig?.typeUrl.endsWith(".mtls_authenticated.v3.Config") === true;

@@ -1,6 +1,7 @@
-// A rule that rewrites `/de` to `/` would serve `/de/admin` without the guard that `/admin` has at the same backend. So those
-// requests must pass that guard, and are refused if it would misjudge their path. A rule that rewrites to a part of a
-// guarded rule opens that part, as a more specific rule would.
+// Prevents rewrite bypasses, which this code calls detours. A rule that rewrites `/de` to `/` would serve `/de/admin`
+// without the guard that `/admin` has at the same backend. So those requests must pass that guard, and are refused if
+// the guard would check the wrong path. A rule that rewrites to a subset of a guarded rule's paths exposes that subset,
+// as a more specific rule would.
 import {
   type ExceptedDetour,
   filtersOfRule,
@@ -27,22 +28,27 @@ import { bypasses, type Opening, openingsOf, type Rule, type Rules, rulesOf } fr
 import { alsoMatching, byPath, narrowed, type Step, stepOf, withoutOverride, withQuery } from "./step.ts";
 import { testsDecidingAt } from "./verdict.ts";
 
-/** Each detour costs Envoy a route or a test. Beyond this number, a rule only gets the warning. */
+/** Each rewrite bypass costs Envoy a route or a test. Beyond this number, a rule only gets the warning. */
 export const maxDetours = 64;
 
 export type Detour = {
   readonly past: Rule;
-  /** The paths that lead there, as a pattern and in their usual spelling. If undefined, they are served as they are. */
+  /**
+   * The request paths that reach the guarded rule, as a pattern and in readable form. If undefined, the requests are
+   * served unchanged.
+   */
   readonly paths?: { readonly pattern: string; readonly usual: PathMatch };
-  /** The guards whose exception does not hold for these paths. */
+  /** The guards whose exception is ignored for these paths. */
   readonly excepting: readonly Guard[];
   /** Set if the rule lacks other guards. It then runs the filters of `past` for these paths, or refuses them. */
   readonly remedy?: "borrow" | "refuse";
-  /** Set if the rule's author need not hear of it: only odd spellings and overrides are concerned. */
+  /**
+   * Set if the rule's author needs no warning, because only unusual path variants and method overrides are affected.
+   */
   readonly isSettled?: boolean;
 };
 
-/** Returns a function for the guarded rules to whose paths a rule rewrites. */
+/** Returns a function that finds the guarded rules whose paths a rule's rewrite can reach. */
 export function createDetours(rules: Rules): (own: Rule) => readonly Detour[] {
   const guarded = rules.all.filter(({ guards }) => guards.some.some(({ choosesClients }) => choosesClients));
   const byDestination = Map.groupBy(
@@ -66,7 +72,7 @@ export function createDetours(rules: Rules): (own: Rule) => readonly Detour[] {
           );
 }
 
-/** A backend may heed case below a wider rule, and then read `/admin/HELP` as a page of `/admin`. */
+/** Below a wider rule, a case-sensitive backend may treat `/admin/HELP` as a page of `/admin`. */
 function isStricter(wider: Rule, own: Rule): boolean {
   const [one = allPaths, other = allPaths] = [targetOf(wider.route), targetOf(own.route)];
   return overlap(lower(one), lower(other)) && admitsOthers(own.guards, wider.guards);
@@ -79,9 +85,10 @@ function detourOf(own: Rule, past: Rule, rules: Rules): readonly Detour[] {
   if (kind === "none") return [];
   const isSettled = isOdd(own, past, lead, rules);
   const { skipped = [], lacked = [] } = lossesOf(own, past, rules);
-  // An exception that leads to a whole rule holds only if it names the new paths too, and then its author means it.
+  // An exception that reaches all of a guarded rule applies only if it also names the rewritten paths, which shows that
+  // its author intends this.
   const excepting = kind === "whole" && !past.route.match.method ? [] : skipped;
-  // Two logins of different kinds are two ways in, and neither admits strangers.
+  // Two different kinds of authentication are alternatives, and neither admits unauthenticated clients.
   const isLaxer = !own.guards.isGuarded || !admitsOthers(past.guards, own.guards);
   if (paths && isLaxer && lacked.length > 0 && kind !== "unknown")
     return [{ past, paths, excepting, isSettled, remedy: canBorrow(own, past, lacked) ? "borrow" : "refuse" }];
@@ -90,7 +97,9 @@ function detourOf(own: Rule, past: Rule, rules: Rules): readonly Detour[] {
   return isTold && !isSettled ? [{ past, excepting: [] }] : [];
 }
 
-/** The guards of `past` that a rule has `skipped` by an exception, and those that it has `lacked` anyway. */
+/**
+ * The guards of `past` that a rule bypasses: `skipped` through an exception, and `lacked` because it never had them.
+ */
 const lossesOf = (own: Rule, past: Rule, rules: Rules) =>
   Object.groupBy(
     lostGuards(own.guards, past.guards).filter(({ choosesClients }) => choosesClients),
@@ -100,7 +109,9 @@ const lossesOf = (own: Rule, past: Rule, rules: Rules) =>
         : "lacked",
   );
 
-/** Whether only an override takes a detour, or a spelling that the rule for its usual path does not take. */
+/**
+ * Whether the bypass needs a method override, or a path variant that the rule for the canonical path does not match.
+ */
 function isOdd(own: Rule, past: Rule, { kind, paths }: Lead, { all }: Rules): boolean {
   const { method } = past.route.match;
   if (method !== undefined && (own.route.match.method ?? method) !== method) return true;
@@ -108,14 +119,19 @@ function isOdd(own: Rule, past: Rule, { kind, paths }: Lead, { all }: Rules): bo
   return all.find((each) => each === own || takesPath(each.route.match.path, paths.example)) !== own;
 }
 
-/** The usual way to open a part of a guarded application is a rule for that part. A broken rule has its own status. */
+/**
+ * The usual way to expose a part of a guarded application is a rule for that part. A broken rule has its own status.
+ */
 const needsNoWarning = ({ route }: Rule, { route: past }: Rule, kind: Lead["kind"]): boolean =>
   isStandIn(past.action) ||
   (kind === "part" &&
     !deepEqual(targetOf(past), targetOf(route)) &&
     (deepEqual(targetOf(past), allPaths) || coversPaths(past.match.path, route.match.path)));
 
-/** Whether the filters of `past` can take the place of a rule's: they must include these, and not depend on the path. */
+/**
+ * Whether the filters of `past` can replace a rule's own: they must include the rule's filters, and must not depend on
+ * the path.
+ */
 function canBorrow({ route, guards }: Rule, past: Rule, lacked: readonly Guard[]): boolean {
   const filters = filtersOfRule(past.route);
   const isAmong = (own?: RequestFilter) => filters.some((each) => deepEqual(each.origin ?? each, own?.origin ?? own));
@@ -143,7 +159,9 @@ const borrowing = (own: Route, { name, filters, extensions, extensionNamespaces 
   ...(extensionNamespaces && { extensionNamespaces }),
 });
 
-/** The routes of a host, and their copies with the filters of other rules. Each of Envoy's routes has the name of one. */
+/**
+ * The routes of a host, and their copies with the filters of other rules. Each Envoy route is named after one of them.
+ */
 export function routesServedOn(host: VirtualHost): readonly Route[] {
   if (!host.routes.some(pathChangeOf)) return host.routes;
   const rules = rulesOf(host);
@@ -154,7 +172,9 @@ export function routesServedOn(host: VirtualHost): readonly Route[] {
   ]);
 }
 
-/** The parts of a rule's `step` that take a detour, and those among them that the host leaves open. */
+/**
+ * The subsets of a rule's `step` whose rewrite reaches guarded paths, and those of them that the host leaves public.
+ */
 function partsOf(step: Step, own: Rule, { past, paths }: Detour, rules: Rules, maxOpenings: number) {
   const change = pathChangeOf(own.route);
   if (paths === undefined || change === undefined) return { open: [], guarded: [] };
@@ -169,7 +189,10 @@ function partsOf(step: Step, own: Rule, { past, paths }: Detour, rules: Rules, m
   return { open: guarded.flatMap(opened), guarded };
 }
 
-/** The steps that precede a `step` of a rule: for each detour those that serve what is open, and then its remedy. */
+/**
+ * The steps that precede a rule's `step`. For each rewrite bypass, these are the steps that serve its public paths, and
+ * then its remedy.
+ */
 export const stepsOfDetours = (step: Step, own: Rule, detours: readonly Detour[], rules: Rules, maxOpenings: number) =>
   detours.flatMap((detour): readonly Step[] => {
     const { remedy, past } = detour;
@@ -182,7 +205,7 @@ export const stepsOfDetours = (step: Step, own: Rule, detours: readonly Detour[]
     return [...open, ...guarded.map(remedied)];
   });
 
-/** The requests of a detour, as an exception can test them. Where it cannot, the guard runs. */
+/** The requests of a rewrite bypass, in a form that an exception can test. If there is no such form, the guard runs. */
 export function exceptedDetourOf(own: Rule, detour: Detour, rules: Rules): readonly ExceptedDetour[] {
   const step = stepOf({ ...own, route: { ...own.route, match: { path: allPaths, headers: [], queryParams: [] } } });
   const parts = partsOf(step, own, detour, rules, maxDetours / 4);
@@ -201,7 +224,7 @@ export function exceptedDetourOf(own: Rule, detour: Detour, rules: Rules): reado
 function stepsOfOpening(step: Step, own: Route, change: PathChange, { match, of }: Opening, past: Route) {
   const [target, guarded] = [pathsAtBackend(match.path, pathChangeOf(of ?? past)), targetOf(past)];
   const isRewritten = pathChangeOf(of ?? past) !== undefined;
-  // We know where a rewritten path arrives only for a rule that names a part of the guarded one.
+  // We know where a rewritten path arrives only for a rule that names a subset of the guarded rule's paths.
   const isPart = of && target && guarded && coversPaths(past.match.path, match.path) && !coversPaths(target, guarded);
   const isWhole = of === undefined && deepEqual(match.path, past.match.path);
   if (target === undefined || (isRewritten && !isPart && !isWhole)) return [];

@@ -1,12 +1,12 @@
-// Which paths a backend gets from a rule, and which paths a client must send for it to get certain ones. Both are exact
-// for rewrites that replace the start of a path and keep the rest.
+// Maps paths through a rule's rewrite in both directions: to the paths that the backend gets, and back to those that a
+// client must send. Both are exact for rewrites that replace a prefix and keep the rest.
 import type { PathChange, PathMatch } from "../core/ir/index.ts";
 import { literalPrefix, parseRegex, regexTokens } from "../core/lib/index.ts";
 import { replaceRegex } from "../core/replay/index.ts";
 import { inAnyCase, pathPattern, wholePathPattern } from "../filters/index.ts";
 import { withoutSlash as bare } from "./paths.ts";
 
-/** Each new path has this `start`. */
+/** Each rewritten path begins with `start`. */
 type Shape = { readonly start: string } & (
   | { readonly kind: "fixed" | "other" }
   /** The `start` replaces what the pattern `head` matches. */
@@ -30,7 +30,7 @@ function shapeOf(match: PathMatch, change: PathChange): Shape {
   return { kind: "keeps-rest", head: `${anchor ? "" : ".*"}(?:${head})`, start };
 }
 
-/** What a pattern makes of the paths of a match, if it replaces a literal start that all of them have. */
+/** The result of a regex rewrite on the paths of a match, if it replaces a literal prefix that they all have. */
 function replacedStart({ kind, value }: PathMatch, change: PathChange & { kind: "regex" }): PathMatch | undefined {
   const [, anchor, head = ""] = withRest.exec(change.pattern) ?? [];
   const [regex, probe] = [parseRegex(change.pattern), kind === "exact" ? value : `${bare(value)}/~`];
@@ -41,12 +41,12 @@ function replacedStart({ kind, value }: PathMatch, change: PathChange & { kind: 
   return result.endsWith("/~") ? { kind, value: result.slice(0, -2) || "/" } : undefined;
 }
 
-/** Whether we know exactly which paths a rewrite makes, and of which. Otherwise our answers take in too many. */
+/** Whether we know exactly which paths a rewrite maps to which. Otherwise our results are over-approximations. */
 export const isExact = (match: PathMatch, change: PathChange): boolean =>
   change.kind !== "regex" ||
   (shapeOf(match, change).kind === "keeps-rest" && replacedStart(match, change) !== undefined);
 
-/** The paths that a rule sends to its backends. Undefined if its pattern does not tell. */
+/** The paths that a rule sends to its backends. Undefined if they cannot be derived from its regex. */
 export function pathsAtBackend(match: PathMatch, change: PathChange | undefined): PathMatch | undefined {
   if (change === undefined) return match;
   const { kind, start } = shapeOf(match, change);
@@ -58,7 +58,10 @@ export function pathsAtBackend(match: PathMatch, change: PathChange | undefined)
 export type Leading =
   { readonly kind: "none" | "all" | "unknown" } | { readonly kind: "some"; readonly pattern: string };
 
-/** Which paths of a rule its rewrite turns into those of `target` in any case. The `pattern` has the case of the `target`. */
+/**
+ * The request paths that a rule rewrites to those of `target`, compared case-insensitively. `pattern` is written in the
+ * case of `target`.
+ */
 export function pathsLeadingTo(target: PathMatch, match: PathMatch, change: PathChange): Leading {
   const shape = shapeOf(match, change);
   const base = bare(shape.start).toLowerCase();
@@ -83,7 +86,7 @@ export function pathsLeadingTo(target: PathMatch, match: PathMatch, change: Path
   return { kind: "some", pattern: shape.head + joint + tail };
 }
 
-/** Splits a match into the text with which its paths start, and a pattern for the rest. */
+/** Splits a match into the literal prefix of its paths, and a pattern for the rest. */
 function partsOf({ kind, value }: PathMatch): { readonly literal: string; readonly tail: string } {
   if (kind !== "regex") return { literal: value, tail: kind === "prefix" ? "(?:/.*)?" : "" };
   const pattern = regexTokens(value)

@@ -15,11 +15,11 @@ import { coversPaths, lower, overlap } from "./paths.ts";
 import { whoPasses } from "./verdict.ts";
 
 export type Guard = {
-  /** A body limit in bytes, or a text that is equal for equal guards. */
+  /** A body limit in bytes, or a string that identifies equal guards. */
   readonly id: number | string;
   /** Its exceptions on the route. */
   readonly except: readonly FilterException[];
-  /** The paths of the route. If left out, no exception by path counts against the guard. */
+  /** The paths of the route. If omitted, exceptions by path are ignored. */
   readonly path?: PathMatch | undefined;
   readonly choosesClients: boolean;
   readonly filter?: RequestFilter;
@@ -31,11 +31,11 @@ export type Guards = {
   readonly some: readonly Guard[];
   /** The guards that all of a route's requests pass. Undefined if it lets no request through. */
   readonly all: readonly Guard[] | undefined;
-  /** Whether these guards refuse strangers. */
+  /** Whether these guards refuse unauthenticated clients. */
   readonly isGuarded: boolean;
 };
 
-/** The guards of the second route that a request misses by taking the first. */
+/** The guards of the second route that a request bypasses by matching the first. */
 export const lostGuards = ({ all: given }: Guards, { some: wanted }: Pick<Guards, "some">): readonly Guard[] =>
   given === undefined ? [] : wanted.filter((guard) => !enforces(given, guard));
 
@@ -58,10 +58,10 @@ const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
 
 const open: Guards = { some: [], all: [], isGuarded: false };
 
-/** An invalid guard may be why a route only answers errors, and a `directResponse` keeps clients out too. */
+/** A route may return only errors because its guard is invalid. A `directResponse` also blocks clients. */
 const closed: Guards = { some: [{ id: "closed", except: [], choosesClients: true }], all: undefined, isGuarded: true };
 
-/** Returns a function for the guards of a host's route, without those of the listener that all its routes have. */
+/** Returns a function for the guards of a host's route, without the listener's guards that apply to all its routes. */
 export function createGuards({ routes, filters: ofListener = [] }: VirtualHost): (route: Route) => Guards {
   const filters = ofListener.filter(({ except }) => except?.some(({ isByRoute }) => isByRoute));
   const overridden = [...new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension)))];
@@ -90,7 +90,7 @@ export function createGuards({ routes, filters: ofListener = [] }: VirtualHost):
   };
 }
 
-/** Whether a guard excepts all paths of a route, for everybody. */
+/** Whether a guard exempts all paths of a route, for all clients. */
 const isOpenOn = ({ match }: Route, { except }: Guard): boolean =>
   except.some(({ path, ...rest }) => path && Object.keys(rest).length === 0 && coversPaths(path, match.path));
 

@@ -1,5 +1,6 @@
-// The rules of a host with their guards and backends. A request must pass the guards of each reading that its backend may
-// give it, and no others. `bypasses` says whether a reading counts: docs/reference/protections.md
+// The rules of a host with their guards and backends. A backend may interpret a request in several ways. The request
+// must pass the guards of each interpretation, and no others. `bypasses` says whether an interpretation matters:
+// docs/reference/protections.md
 import {
   backendsOf,
   destinationsOf,
@@ -22,7 +23,10 @@ export type Rule = {
   readonly guards: Guards;
   /** The backends that the rule's guards protect. */
   readonly destinations: readonly string[];
-  /** The same, but without the routes of other namespaces. Only these backends stand for others with the same pods. */
+  /**
+   * Like `destinations`, but without the routes of other namespaces. Only these backends also represent other backends
+   * with the same pods.
+   */
   readonly named: readonly string[];
 };
 
@@ -36,7 +40,7 @@ export type Rules = {
 export function rulesOf(host: VirtualHost): Rules {
   const guardsOf = createGuards(host);
   const all = host.routes.map((route, index) => {
-    // A login's callback or logout stands for no path of a backend.
+    // The callback and logout paths of an OIDC filter do not correspond to any path of a backend.
     const own =
       route.origin.kind === "HTTPFilter" ? [] : (destinationsOf(route) ?? (isRefusal(route) ? undefined : []));
     const later = own ? [] : host.routes.slice(index + 1);
@@ -57,7 +61,10 @@ export function rulesOf(host: VirtualHost): Rules {
 const isRefusal = ({ action }: Route): boolean =>
   action.kind === "respond" && (isStandIn(action) || [401, 403, 404].includes(action.status));
 
-/** A fixed refusal guards the backends that would otherwise get its paths, unless they are another team's. */
+/**
+ * A fixed error response counts as a guard of the backends that would otherwise get its paths, unless they are another
+ * team's.
+ */
 function refusedBy({ match, origin }: Route, routes: readonly Route[], { proxy }: VirtualHost): readonly string[] {
   const later = routes.filter((each) => overlap(lower(each.match.path), lower(match.path)));
   const end = later.findIndex((each) => each.action.kind === "forward" && takesAll(each.match, match.path));
@@ -87,19 +94,28 @@ export function sharesBackend(taker: Pick<Rule, "route" | "destinations">, guard
   );
 }
 
-/** Whether `taker` brings clients to a backend from which `guarded` keeps them. */
+/** Whether `taker` lets clients reach a backend that `guarded` blocks them from. */
 export const bypasses = (taker: Rule, guarded: Rule): boolean =>
   admitsOthers(taker.guards, guarded.guards) && sharesBackend(taker, guarded);
 
-/** Whether the stand-in of a broken match precedes a rule. It gives way to other teams' rules for other backends. */
+/**
+ * Whether the fail-closed replacement of an invalid match precedes a rule. It never precedes other teams' rules for
+ * other backends.
+ */
 export const isClosedBy = (taker: Rule, { route: { origin }, destinations }: Rule): boolean =>
   taker.route.origin.namespace === origin.namespace ||
   taker.destinations.some((at) => destinations.includes(at) || namespaceOfDestination(at) === origin.namespace);
 
-/** Some of the requests of a rule. `of` is the earlier rule that takes them, if it is not an exception that opens them. */
+/**
+ * A subset of a rule's requests that is exempt from its guards. `of` is the earlier rule that matches them; without it,
+ * an exception exempts them.
+ */
 export type Opening = { readonly match: RouteMatch; readonly of?: Route };
 
-/** The requests of `guarded` for which a host asks no more than `taker` does: by precedence, or by exceptions. For paths with parameters, limits and other Services count too. */
+/**
+ * The requests of `guarded` that the host already serves with no more guards than `taker` has, through precedence or
+ * exceptions. For paths with parameters, rate limits and other Services count too.
+ */
 export function openingsOf(taker: Rule, guarded: Rule, { near }: Rules, ofParameters = false): readonly Opening[] {
   const earlier = near(guarded).filter(
     (each) =>

@@ -1,11 +1,12 @@
-// Servlet containers read `/admin;x` as `/admin`, many backends read `//` and `%2F` as one slash, and Express and ASP.NET
-// ignore case. Envoy does none of that. So before a rule that would take such a spelling past a guard, the guarded rule
-// gets a second route. Every Gateway has the routes for kept slashes: after a change of that setting, open connections get
-// new routes but keep the old normalization.
+// Prevents bypasses through path variants, which this code calls spellings. Servlet containers read `/admin;x` as
+// `/admin`, many backends read `//` and `%2F` as one slash, and Express and ASP.NET are case-insensitive. Envoy does
+// none of that. So if a rule would let such a variant bypass a guard, the guarded rule gets a second route before that
+// rule. Every Gateway has the routes for `//` and `%2F`, even if it normalizes them: after a change of that setting,
+// open connections get new routes but keep the old normalization.
 //
 // Envoy's `ignore_path_parameters_in_path_matching` does not match `/a;x/b/c` to `/a/b`, and would change unguarded
-// rules too. Its `case_sensitive` would let an open `/Admin` take the requests of `/admin`. Refusing or removing all
-// parameters would break `;jsessionid`.
+// rules too. Its `case_sensitive` would let an unguarded `/Admin` capture the requests of `/admin`. Refusing or
+// removing all parameters would break `;jsessionid`.
 import {
   type HeaderTest,
   matchesByPathAlone,
@@ -37,21 +38,26 @@ export const rivalsOf = (own: Rule, { near }: Rules): readonly Rule[] =>
     return index > own.index && (one === undefined || other === undefined || one === other);
   });
 
-/** Whether `taker` would bring a path of `guarded` with parameters past a guard or a limit. */
+/**
+ * Whether adding path parameters to a path of `guarded` would make it match `taker`, and so bypass a guard or a limit.
+ */
 export const takesParameters = (taker: Rule, guarded: Rule): boolean =>
   !satisfies(taker.guards, guarded.guards) && sharesBackend(taker, guarded, true);
 
-/** Whether two rules have the same path in another case. Their authors tell these paths apart. */
+/** Whether the paths of two rules differ only in case. Their authors then mean them to be different paths. */
 const areTwins = (own: Rule, { start, route: { match } }: Rule): boolean =>
   start !== own.start && start.toLowerCase() === own.start.toLowerCase() && match.path.kind !== "regex";
 
-/** Whether a guarded rule can serve the requests of `taker` in its place. Where it checks clients, limits give way. */
+/**
+ * Whether a guarded rule can serve the requests of `taker` in its place. If it checks clients, the rate limits of
+ * `taker` are dropped.
+ */
 export const canServeFor = (guarded: Rule, taker: Rule): boolean =>
   satisfies(guarded.guards, taker.guards) ||
   ((guarded.guards.isGuarded || admitsOthers(taker.guards, guarded.guards)) &&
     !admitsOthers(guarded.guards, taker.guards));
 
-/** The step for the other spellings of a guarded rule's paths, where one of the `takers` would get them. */
+/** The step for the variants of a guarded rule's paths, if one of the `takers` would get them. */
 export function otherSpellings(own: Rule, takers: readonly Rule[]): Step {
   const { route } = own;
   const canServeAll = takers.every((taker) => canServeFor(own, taker));
@@ -72,7 +78,7 @@ export function otherSpellings(own: Rule, takers: readonly Rule[]): Step {
   };
 }
 
-/** If `taker` has all the guards and only excepts some paths from them, no other path needs the guarded rule. */
+/** If `taker` has all the guards and only exempts some paths from them, no other path needs the guarded rule. */
 export function whereSkipped(taker: Rule, guarded: Rule): readonly HeaderTest[] {
   const paths = lostGuards(taker.guards, guarded.guards).flatMap(({ id, except }) => {
     const own = taker.guards.all?.find((each) => each.id === id)?.except;
@@ -98,13 +104,16 @@ export function disguisesAs(regex: string): readonly (readonly HeaderTest[])[] {
   return [byPath(genuine, true), byPath(others)].map((test) => [hasParameters, test]);
 }
 
-/** With `paths.case: Insensitive`, the step for a rule's path in other cases, unless a stricter rule or a twin has it. */
+/**
+ * With `paths.case: Insensitive`, the step that matches a rule's path case-insensitively, except where a stricter rule,
+ * or one that differs only in case, has that path.
+ */
 export function otherCases(own: Rule, rules: Rules): readonly Step[] {
   const { route, start, guards } = own;
   const path = pathInAnyCase(route.match.path);
   if (!rules.host.ignoresCase || route.origin.kind !== "HTTPRoute" || path.kind === route.match.path.kind) return [];
   const [rivals, change] = [rivalsOf(own, rules), rewriteOrRedirectOf(route.action)];
-  // An open `/public` lies below a guarded `/`, whose backend may have another page at `/Public`.
+  // An unguarded `/public` may lie below a guarded `/`, whose backend may have a different page at `/Public`.
   const isAbove = (rival: Rule) =>
     rival.route.match.path.kind === "prefix" && rival.start.length < start.length && bypasses(own, rival);
   const hidesCase = change !== undefined && change.kind !== "regex";
@@ -118,10 +127,10 @@ export function otherCases(own: Rule, rules: Rules): readonly Step[] {
   return [{ index: own.index, route: { ...route, match: { ...route.match, path }, action }, narrowing }];
 }
 
-/** Whether a rule's paths have other spellings. */
+/** Whether a rule's paths have variants that a backend may treat as the same path. */
 export const hasSpellings = ({ route }: Rule): boolean => !coversPaths(route.match.path, allPaths);
 
-/** A pattern for all spellings of a rule's paths. Undefined if it is too large. */
+/** A pattern for all variants of a rule's paths. Undefined if it is too large. */
 export const spellingsOf = (rule: Rule): string | undefined =>
   hasSpellings(rule) ? ignoringParameters(inAnyCase(wholePathPattern(rule.route.match.path))) : ".*";
 

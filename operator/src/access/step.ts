@@ -31,7 +31,10 @@ export type Step = {
   readonly narrowing: readonly HeaderTest[];
   /** Set if the route's requests are refused, and not served. */
   readonly refusal?: keyof typeof refusals;
-  /** The request headers that the backend must not get, each with whether only its other spellings are meant. */
+  /**
+   * The request headers that the backend must not get. Each has a flag that says whether only variants of its name are
+   * removed.
+   */
   readonly removed?: ReadonlyMap<string, boolean>;
 };
 
@@ -61,7 +64,7 @@ export function withQuery(pattern: string): string {
 export const atPaths = (path: PathMatch, isNegated = false): HeaderTest =>
   byPath(coversPaths(path, allPaths) ? ".*" : withQuery(wholePathPattern(path)), isNegated);
 
-/** Adds the conditions of a match, apart from its path, to a step. None if the two have different methods. */
+/** Adds the conditions of a match, except its path, to a step. Returns no step if their methods differ. */
 export function alsoMatching(step: Step, { method, headers, queryParams, marks = [] }: RouteMatch): readonly Step[] {
   const own = step.route.match;
   if (method && own.method && method !== own.method) return [];

@@ -1,5 +1,5 @@
-// Puts the routes of a host in order. Before each rule come the steps for those of its requests that a backend may read as
-// another rule's, so that no request is taken from a rule that is not concerned.
+// Puts the routes of a host in order. Some requests of a rule may be interpreted by a backend as another rule's. The
+// steps for those come directly before that rule, so that they take no request from an unrelated rule.
 import type { VirtualHost } from "../core/ir/index.ts";
 import { deepEqual } from "../core/lib/index.ts";
 import {
@@ -30,10 +30,13 @@ import {
 } from "./spellings.ts";
 import { alsoMatching, atPaths, byPath, narrowed, type Step, stepOf, withoutOverride, withQuery } from "./step.ts";
 
-/** A pair of rules costs Envoy a route. Beyond this many for one rule, a single coarser route stands for all. */
+/** A pair of rules costs Envoy a route. Beyond this many for one rule, a single coarser route replaces them all. */
 const maxPairs = 16;
 
-/** No budget counts these routes. So a namespace that has this many on a host, beyond four for each rule, gets coarser ones. */
+/**
+ * No budget counts these extra routes. So once a namespace has this many on a host, in addition to four for each rule,
+ * it gets coarser ones.
+ */
 const maxAdded = 1_024;
 
 function createAllowances({ all }: Rules) {
@@ -68,7 +71,7 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
     return { detours, methods, removed: removedBy(rule, isByMethod) };
   });
 
-  /** A step, behind those that refuse what its rule must not serve. */
+  /** A step, preceded by the steps that refuse what its rule must not serve. */
   function serving(stated: Step): readonly Step[] {
     const [rule, own] = [rules.all[stated.index], facts[stated.index]];
     if (stated.refusal || rule === undefined || own === undefined) return [stated];
@@ -103,20 +106,21 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
     return [...refusals, ...serving(step)];
   }
 
-  /** The other spellings of a guarded rule stay with `taker` if the rest of their path, or their method, is open. */
+  /** Variants of a guarded rule's path still go to `taker` if the rest of the path, or the method, is unguarded. */
   function openParts(guarded: Rule, taker: Rule): readonly Step[] {
     const { path } = guarded.route.match;
     const mount = path.kind === "regex" ? literalOf(path).replace(/\/[^/]*$/, "") : path.value;
     const head = `(?i:${skippingParameters(pathPattern(mount))})(?:;[^/?]*)?`;
     const isNested = rivalsOf(guarded, rules).some((each) => each.index < taker.index && bypasses(taker, each));
     function patternOf({ match: { path: open }, of }: Opening): string | undefined {
-      // To a backend that heeds case below a wider guarded rule, another spelling is a page of that rule.
+      // Below a wider guarded rule, a case-sensitive backend treats a path in another case as a page of that wider
+      // rule.
       if (deepEqual(path, open)) return of && isNested ? undefined : spellingsOf(guarded);
       if (mount === "" || path.kind === "exact" || !coversPaths({ kind: "prefix", value: mount }, open))
         return undefined;
       return withQuery(head + wholePathPattern({ ...open, value: open.value.slice(mount.length) }));
     }
-    // Limits count only for parameters, and a regex may match a path only through these.
+    // Rate limits matter only for path parameters, and a regex may match a path only because of its parameters.
     const ofParameters = taker.route.match.path.kind === "prefix" ? openingsOf(taker, guarded, rules, true) : [];
     const ofCase = openingsOf(taker, guarded, rules).filter(
       (one) => !ofParameters.some((each) => deepEqual(each.match, one.match)),
@@ -133,7 +137,7 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
           ? withoutOverride()
           : []),
       ];
-      // An opening must not take the requests of a later guarded rule.
+      // An unguarded subset must not capture the requests of a later guarded rule.
       const steps = alsoMatching(narrowed(stepOf(taker), ...narrowing), guarded.route.match);
       return spend(
         taker,
@@ -142,7 +146,10 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
     });
   }
 
-  /** An open regex leaves to a later guarded rule the paths that a backend may read as only that rule's. */
+  /**
+   * If a backend may interpret a path as belonging only to a later guarded rule, an unguarded regex leaves that path to
+   * this rule.
+   */
   function byDisguise(taker: Rule): readonly Step[] {
     const { path } = taker.route.match;
     const rivals = path.kind === "regex" ? rivalsOf(taker, rules).filter((each) => takesParameters(taker, each)) : [];
@@ -167,7 +174,7 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
       const own: Step = { ...stepOf(guarded), route: { ...guarded.route, match }, removed };
       const refused: Step = { ...own, refusal: "method-override" };
       const odd = { ...otherSpellings({ ...guarded, route: own.route }, [taker]), refusal: "method-override" } as const;
-      // A request must not name a second method, whose guards it would skip.
+      // A request must not name a second method, whose guards it would bypass.
       const named = method && methods.length > 1 ? withoutOverride(anyMethodBut([method])) : [];
       const steps = [
         ...(canServeFor(guarded, taker) ? [narrowed(own, ...named)] : []),
@@ -199,7 +206,7 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
         ]);
   }
 
-  // These stand-ins come last, and before each rule that they close.
+  // These fail-closed replacements come last, and also before each rule that they must block.
   const yielding = rules.all.filter(
     (own) => own.route.match.isWidened && rivalsOf(own, rules).some((each) => !isClosedBy(each, own)),
   );

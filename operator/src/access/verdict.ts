@@ -19,16 +19,19 @@ import { formatRange, isWide, type Premise } from "./premises.ts";
 import { testsIn } from "./conditions/sample.ts";
 import { type Circumstances, effectsOf, type Judgement, plainEffectsOf, restingOn } from "./effects.ts";
 
-/** Whether a stranger reaches a backend. */
+/** Whether an unauthenticated client reaches a backend. */
 export type Access = "guarded" | "unknown" | "open";
 
 export type Verdict<J extends Judgement> = {
   readonly access: Access;
-  /** The guards that keep strangers out only if their premises hold. None if one guard does so without any. */
+  /**
+   * The guards that block unauthenticated clients only if their premises hold. Empty if some guard blocks them
+   * unconditionally.
+   */
   readonly doubted: readonly (J & { readonly premises: readonly Premise[] })[];
 };
 
-/** Whether a stranger gets past everything that a request passes: the checks of its connection, and its filters. */
+/** Whether an unauthenticated client passes all checks on a request's way: those of its connection, and its filters. */
 export function verdictOn<J extends Judgement>(passed: readonly J[]): Verdict<J> {
   const guards = passed.filter(({ effect }) => effect === "guards");
   const isCertain = guards.some(({ premises }) => premises === undefined);
@@ -42,8 +45,8 @@ export function verdictOn<J extends Judgement>(passed: readonly J[]): Verdict<J>
 type Listener = Pick<VirtualHost, "filters">;
 
 /**
- * The filters on the way to each of a route's backends. Those `inEffect` have only the
- * exceptions that hold for the route. All its requests skip the others.
+ * The filters on the way to each of a route's backends. Those `inEffect` have only the exceptions that apply to this
+ * route. The `skipped` ones are skipped by all its requests.
  */
 const filtersOnWays = (listener: Listener, route: Route) =>
   waysOf(listener, route).map((way) => {
@@ -61,13 +64,13 @@ function atRoute(filter: RequestFilter, { origin }: Route): RequestFilter {
   return except.length > 0 ? { ...rest, except } : rest;
 }
 
-/** Whether an exception takes the requests of strangers, whatever these ask for. */
+/** Whether an exception matches unauthenticated clients, whatever they request. */
 const isForEverybody = ({ hostnames, methods, unless, path, clients }: FilterException): boolean =>
   (hostnames ?? methods ?? unless) === undefined &&
   (path === undefined || takesAnyPath(path)) &&
   (clients?.map(formatRange).some(isWide) ?? true);
 
-/** An expression that matches such arbitrary paths singles out none. */
+/** A regex that matches these arbitrary paths is treated as matching every path. */
 const arbitraryPaths = ["/zq9", "/Qz/x-7/j.k_"];
 
 function takesAnyPath({ kind, value }: PathMatch): boolean {
@@ -76,7 +79,7 @@ function takesAnyPath({ kind, value }: PathMatch): boolean {
   return regex.kind !== "invalid" && arbitraryPaths.every(regex.matches);
 }
 
-/** The tests of path and method by which a filter's own policies decide who gets through. */
+/** The path and method tests by which a filter's own policies decide who gets through. */
 export const testsDecidingAt = (filter: RequestFilter) => testsDecidingIn(plainEffectsOf(filter));
 
 const testsDecidingIn = remembering(({ cases }: ReturnType<typeof effectsOf>) =>
@@ -90,7 +93,7 @@ const testsDecidingIn = remembering(({ cases }: ReturnType<typeof effectsOf>) =>
 export type Place = Listener & {
   /** What the requests to a backend pass besides filters: the check of certificates, and TrafficExtensions. */
   readonly besides: (backend: WeightedBackend | undefined) => readonly Judgement[];
-  /** Undefined for a filter that stands in for a missing one, and is assumed to guard. */
+  /** Undefined for a filter that replaces a missing one, and is assumed to be a guard. */
   readonly circumstancesOf: (filter: RequestFilter) => Circumstances | undefined;
 };
 
@@ -98,13 +101,13 @@ export type Passed = Judgement & { readonly filter?: RequestFilter };
 
 export type WayVerdict = Verdict<Passed> & {
   readonly passed: readonly Passed[];
-  /** Whether a filter would refuse strangers, but excepts the whole route. */
+  /** Whether a filter would refuse unauthenticated clients, but exempts the whole route. */
   readonly isExcepted: boolean;
 };
 
 /**
- * Who gets through a route to each of its backends. It leaves out the requests that a guard's author has singled out:
- * by `except`, or as CORS preflights.
+ * Who gets through a route to each of its backends. It ignores the requests that a guard's author has deliberately
+ * exempted: by `except`, or as CORS preflights.
  */
 export const whoPasses = (route: Route, place: Place): readonly WayVerdict[] =>
   filtersOnWays(place, route).map(({ inEffect, skipped }, index) => {
@@ -122,7 +125,7 @@ export const whoPasses = (route: Route, place: Place): readonly WayVerdict[] =>
     return { ...verdictOn(passed), passed, isExcepted: skipped.some((each) => judge(each).effect === "guards") };
   });
 
-/** A filter that refuses everybody counts as one that guards. */
+/** A filter that refuses everybody counts as a guard. */
 export function weakestEffect(
   filter: RequestFilter,
   { match }: Pick<Route, "match">,

@@ -8,7 +8,10 @@ function formatAddress(value: bigint, bits: IpRange["bits"]): string {
   return new URL(`http://[${groups.join(":")}]`).hostname.slice(1, -1);
 }
 
-/** Addresses at the edges of the ranges. Each part into which the ranges divide all addresses has one of them. */
+/**
+ * The addresses at the edges of the ranges. The ranges divide the address space into intervals, and each interval
+ * contains one of these addresses.
+ */
 export const edgesOf = (ranges: readonly string[]): readonly string[] =>
   [...ranges, "0.0.0.0/0", "::/0"]
     .map(parseIpRange)

@@ -1,5 +1,5 @@
-// Decides whether one text can match some regular expressions and miss others. It runs the programs of RE2 side by side
-// on all texts, the shortest first, until no new combination of their states appears.
+// Decides whether any string matches one set of regexes and none of a second set. It runs their RE2 programs in
+// parallel on all strings, shortest first, until no new combination of states appears.
 import { CannotSay } from "../../core/replay/index.ts";
 import { type Compiled, compile } from "./sample.ts";
 
@@ -19,13 +19,13 @@ const flags = { begin: 1 | 4, end: 2 | 8, word: 16 | 32 };
 type State = {
   readonly id: number;
   readonly accepts: boolean;
-  /** The state after one more character. Undefined if no text that goes on so can match. */
+  /** The state after one more character. Undefined if no string with this prefix can match. */
   readonly after: (code: number) => State | undefined;
 };
 
 type Automaton = {
   readonly start: State;
-  /** For each byte, a number that is equal for the bytes that the expression does not tell apart. */
+  /** Maps each byte to its equivalence class: bytes that the regex does not distinguish get the same number. */
   readonly groups: readonly number[];
 };
 
@@ -100,7 +100,7 @@ const maxStates = 10_000;
 
 type Run = { readonly index: number; readonly state: State };
 
-/** The work that searches may still do. A step is one instruction of an expression, run for one character. */
+/** The remaining work that searches may do. A step is one instruction of a regex, run for one character. */
 export type Budget = { steps: number };
 
 /** The most steps of one search that has a budget. */
@@ -142,7 +142,7 @@ const maxResults = 10_000;
 
 function search(wanted: readonly string[], unwanted: readonly string[], alphabet: string, limit: number): Result {
   const patterns = [...wanted, ...unwanted];
-  // The operator searches with a limit, and must not keep the states of each expression that it has seen.
+  // The operator searches with a limit, and must not keep the states of every regex that it has seen.
   const all = patterns.map(limit === Infinity ? automatonOf : createAutomaton);
   const size = patterns.reduce((sum, pattern) => sum + compile(pattern).programSize(), 0);
   let steps = 256 * size;
@@ -167,7 +167,10 @@ function search(wanted: readonly string[], unwanted: readonly string[], alphabet
   return { steps };
 }
 
-/** Returns a test of whether a state accepts however the text goes on. No text that leads there can miss its expression. */
+/**
+ * Returns a test for whether a state accepts every continuation. A string that reaches such a state always matches the
+ * regex.
+ */
 function createFinalTest(characters: readonly string[], mayGoOn: () => boolean): (state: State) => boolean {
   const known = new Map<State, boolean>();
   function isFinal(first: State): boolean {

@@ -6,7 +6,7 @@ export type Subject = string;
 export type Test = {
   readonly kind: "test";
   readonly on: Subject;
-  /** `segments` is a prefix of whole segments, without a slash at its end. `range` is a CIDR range. */
+  /** `segments` is a prefix of whole path segments, without a trailing slash. `range` is a CIDR range. */
   readonly by: "exact" | "prefix" | "segments" | "regex" | "present" | "range";
   readonly value: string;
 };
@@ -37,6 +37,6 @@ function combine(kind: "all" | "any", parts: readonly Condition[], neutral: Cond
 export const all = (parts: readonly Condition[]): Condition => combine("all", parts, always);
 export const any = (parts: readonly Condition[]): Condition => combine("any", parts, never);
 
-/** The operands of a conjunction or disjunction. Any other condition is its own only operand. */
+/** The operands of a conjunction or disjunction. For any other condition, the condition itself. */
 export const operandsOf = (kind: "all" | "any", condition: Condition): readonly Condition[] =>
   condition.kind === kind ? condition.of : [condition];

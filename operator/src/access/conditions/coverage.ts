@@ -3,8 +3,8 @@ import { literalPrefix } from "../../core/lib/index.ts";
 import type { Condition, Test } from "./condition.ts";
 
 /**
- * Whether a condition holds for all requests of a match (true), or for none (false). It is undefined if it holds for some,
- * or if it would take a search to tell.
+ * True if a condition holds for all requests of a match, and false if it holds for none. Undefined if it holds for only
+ * some, or if deciding would need a search.
  */
 export function holdsFor(condition: Condition, match: RouteMatch): boolean | undefined {
   if (condition.kind === "test") return testHoldsFor(condition, match);
@@ -17,7 +17,7 @@ export function holdsFor(condition: Condition, match: RouteMatch): boolean | und
   return parts.includes(decisive) ? decisive : parts.includes(undefined) ? undefined : !decisive;
 }
 
-/** The texts that equal `exact`, or start with `start`. */
+/** The strings that equal `exact`, or start with `start`. */
 type Texts = { readonly exact?: string; readonly start?: string };
 
 const segments = (path: string): readonly Texts[] => [{ exact: path }, { start: `${path}/` }];

@@ -22,7 +22,10 @@ export function conditionOfString(on: Subject, matcher: StringMatcher | undefine
   return test(on, "regex", (ignoreCase ? "(?i)" : "") + around.join(escapeRegex(pattern.value)));
 }
 
-/** The header `:path` also has the query. But only our own patterns match it, and they accept any query. */
+/**
+ * The header `:path` includes the query. That does not matter here: only our own patterns match this header, and they
+ * accept any query.
+ */
 const subjects: Readonly<Record<string, Subject>> = { ":path": "path", ":method": "method" };
 
 export function conditionOfHeader(matcher: HeaderMatcher): Condition {

@@ -7,11 +7,11 @@ import { type Condition, not, type Subject, type Test } from "./condition.ts";
 import { everyPath } from "./matchers.ts";
 import { accepts, holds, type Sample } from "./sample.ts";
 
-/** The requests that can arrive somewhere. */
+/** The set of requests that can arrive at one place, such as a host. */
 export type Space = {
   /** The values of the parts that a condition does not mention. */
   readonly defaults: Sample;
-  /** What every value of a part meets: tests, or their negations. */
+  /** The constraints that every value of a request part satisfies: tests, or their negations. */
   readonly limitsOf: (subject: Subject) => readonly Condition[];
   /** Whether a request may repeat a header with different values. */
   readonly repeatsHeaders: boolean;
@@ -32,13 +32,13 @@ type Demands = { readonly wanted: Test[]; readonly unwanted: Test[] };
 /** The most alternatives that one search tries. */
 const maxBranches = 2_000;
 
-/** What one test of a value costs a budget. */
+/** The cost of one test of a value, in steps of the budget. */
 const stepsOfTest = 100;
 
 /** Throws `CannotSay` if the condition is too complex. */
 export function findRequest(condition: Condition, space: Space): Sample | undefined {
   let branches = 0;
-  // Meets the plain tests first. Then it takes a disjunction that the result misses, and tries each of its operands.
+  // Satisfies the plain tests first. If the result fails a disjunction, tries each operand of that disjunction.
   function search(conditions: readonly Condition[]): Sample | undefined {
     if (++branches > maxBranches) throw new CannotSay("too many matches to compare");
     const { literals, choices } = flatten(conditions);
@@ -58,7 +58,7 @@ export function findRequest(condition: Condition, space: Space): Sample | undefi
   return search([condition]);
 }
 
-/** Like `findRequest`, but answers `unknown` if the condition is too complex. */
+/** Like `findRequest`, but returns `unknown` if the condition is too complex. */
 export function tryFindRequest(condition: Condition, space: Space): Sample | "none" | "unknown" {
   try {
     return findRequest(condition, space) ?? "none";
@@ -110,7 +110,7 @@ function valuesFor(subject: Subject, { wanted, unwanted }: Demands, space: Space
   if (usual === undefined && wanted.length === 0) return [];
   const value = findValue(subject, { wanted, unwanted }, usual ?? [], space);
   if (value !== undefined) return [value];
-  // A header matches if one of its lines does, so each test may have a line of its own.
+  // A header matches if one of its lines does, so each test may be satisfied by a separate line.
   const [part, name = ""] = subject.split(" ");
   if (!space.repeatsHeaders || part !== "header" || inlineHeaders.has(name) || wanted.length < 2) return undefined;
   const lines = wanted.flatMap((test) => findValue(subject, { wanted: [test], unwanted }, [], space) ?? []);
@@ -139,7 +139,7 @@ function findValue(
     ...(subject === "method" ? methods : ["x"]),
   ].find(fits);
   if (guess !== undefined) return guess;
-  // Most of the unwanted tests do not matter. So the search takes one into account only once a result has met it.
+  // Most of the negated tests are irrelevant. So the search adds one only after a candidate value has matched it.
   const patterns = [...new Set(wanted.map(patternOf))];
   const avoided: string[] = [];
   while (avoided.length <= maxAvoided) {
@@ -155,7 +155,7 @@ function findValue(
   throw new CannotSay("too many matches to compare");
 }
 
-/** The most tests that one search for a value works around. */
+/** The maximum number of negated tests that one search for a value takes into account. */
 const maxAvoided = 200;
 
 const endings = { exact: "", prefix: ".*", segments: "(?:/.*)?", present: ".*", range: "" };
@@ -165,7 +165,10 @@ const bytes = (from: number, to: number): string =>
   String.fromCharCode(...Array.from({ length: to - from + 1 }, (_, index) => from + index));
 const visible = [...new Set(`x${bytes(0x61, 0x7a)}1234567890${bytes(0x41, 0x5a)}/-._${bytes(0x21, 0x7e)}`)].join("");
 
-/** The bytes that each part can have when Envoy matches it. Envoy has percent-encoded the others in a path by then. */
+/**
+ * The bytes that each request part can contain when Envoy matches it. In a path, Envoy has already percent-encoded all
+ * other bytes.
+ */
 const alphabets: Readonly<Record<string, string>> = {
   path: visible.replaceAll(/["#<>?\\^`{|}]/g, ""),
   method: visible.replaceAll(/[^\w-]/g, ""),

@@ -12,12 +12,12 @@ import { costIn, sumOf } from "./weight.ts";
 /** What the routes of a namespace cost each Envoy of a Gateway. */
 export type NamespaceCost = Ledger & { readonly gateway: string; readonly namespace: string; readonly budget: Budget };
 
-/** Why a route does not fit. `isPartial` is set if it is still served for its own hostnames. */
+/** Why a route does not fit into the budget. `isPartial` is set if it is still served for its own hostnames. */
 export type BudgetProblem = Problem & { readonly isPartial?: boolean };
 
 export type Budgets = {
   readonly costs: Table<NamespaceCost>;
-  /** The routes that take the place of a refused one, in its own host or as a copy in a narrower one. */
+  /** The routes that replace a rejected route, in its own host or as a copy in a narrower one. */
   readonly standInsAt: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
   readonly problemAt: (routeKey: string, gateway: string) => BudgetProblem | undefined;
 };
@@ -54,7 +54,10 @@ export function createBudgets(graph: Graph, sources: Sources): Budgets {
   };
 }
 
-/** The routes of a namespace are added up in so many groups, so that an edit among 10,000 reads some 300 values. */
+/**
+ * The routes of a namespace are added up in this many groups, so that an edit of one route among 10,000 reads only
+ * about 300 values.
+ */
 const groupCount = 37;
 
 function groupOf(route: string): number {
@@ -107,7 +110,7 @@ function createCosts(graph: Graph, sources: Sources): Table<NamespaceCost> {
       const [gateway = "", namespace = ""] = account.split("|");
       const about = { gateway, namespace, budget: budgets.get(gateway) ?? unenforced };
       const parts = [...own].flatMap((group) => sums.get(group) ?? []);
-      // Only a namespace that may exceed its budget pays for sorting its routes.
+      // Only a namespace that may exceed its budget needs its routes sorted.
       if (sumOf(parts, ({ unsharedBytes }) => unsharedBytes) <= about.budget.bytes)
         return { ...about, bytes: sumOf(parts, ({ bytes }) => bytes), excesses: new Map() };
       const entries = [...own].flatMap((group) =>
@@ -146,7 +149,7 @@ function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }
   return form ? { reason: "OverBudget", field, message, isPartial } : warningOf("over-budget", message, field);
 }
 
-/** Adds a refusal, or the warning in its place, to what a route's status says for a parent. */
+/** Adds a rejection, or only a warning, to a route's status for a parent. */
 export function withExcess(view: RulesView, problem: BudgetProblem | undefined): RulesView {
   if (problem === undefined) return view;
   const { accepted, remarks = [] } = view;

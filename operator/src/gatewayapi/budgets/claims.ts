@@ -1,4 +1,4 @@
-// What each route asks of the budget of its namespace, at each of its Gateways.
+// Each route's usage of its namespace's budget, at each of its Gateways.
 import { takesAll } from "../../access/index.ts";
 import { configurationTraits, parseVirtualHostKey, type RouteDefaults, virtualHostKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";

@@ -1,5 +1,5 @@
 // Decides which routes of a namespace fit into its budget. The result depends only on the objects, and not on the order
-// in which they came, so all replicas refuse the same routes.
+// in which they arrived, so all replicas reject the same routes.
 import { compareText, remembering } from "../../core/lib/index.ts";
 import { standInsOf } from "../routes/index.ts";
 import type { RulesView } from "../views.ts";
@@ -16,24 +16,27 @@ export type Budget = {
 /** What a single route may cost where no budget is enforced. */
 export const maxRouteBytes = 512 * 2 ** 20;
 
-/** The stand-ins of a namespace may cost this part of its budget on top. Further ones are merged. */
+/**
+ * The stand-ins (replacements of rejected routes) of a namespace may exceed its budget by this fraction. Any further
+ * ones are merged.
+ */
 const partForStandIns = 1 / 4;
 
 export type Entry = Claim & { readonly key: string; readonly view: RulesView; readonly hostKeys: readonly string[] };
 
 /** A route that does not fit. */
 export type Excess = {
-  /** Whether that concerns the whole route, or only its copies in narrower hosts. */
+  /** Whether the excess concerns the whole route, or only its copies in narrower hosts. */
   readonly part: "route" | "copies";
   readonly bytes: number;
   readonly hosts: number;
   readonly budget: Budget;
-  /** What takes its requests. Undefined if it is served all the same. */
+  /** The routes that receive its requests instead. Undefined if it is still served. */
   readonly standIns?: "each" | "merged";
 };
 
 export type Ledger = {
-  /** The cost of all that is served. */
+  /** The cost of everything that is served. */
   readonly bytes: number;
   /** Keyed by `routeKey`. */
   readonly excesses: ReadonlyMap<string, Excess>;
@@ -81,7 +84,8 @@ export function settleLedger(entries: readonly Entry[], budget: Budget): Ledger 
     served.push(entry);
     for (const host of hostKeys) starts.set(host, starts.get(host) ?? weight.start?.id);
   }
-  // Copies come last, since other teams decide their number. So no team can push another's routes off their own hosts.
+  // Copies come last, since other teams' hosts determine their number. So no team can push another's routes off their
+  // own hosts.
   for (const entry of served) admit(entry, "copies", entry.copies * costIn(entry.weight));
   return { bytes: spent.served, excesses };
 }

@@ -19,21 +19,30 @@ const prices = {
   filter: 1_024,
   /** A user's Lua comes with its sandbox, and has an interpreter of its own. The script of a cache costs as much. */
   script: 65_536,
-  /** Envoy keeps a text in the message that it got, in its parsed forms, and in what it builds of these. */
+  /**
+   * Envoy keeps each string several times: in the received message, in its parsed forms, and in the objects built from
+   * them.
+   */
   byte: 4,
   /** An entry of a list, such as a header. */
   item: 128,
-  /** More than its memory: Envoy compiles it again for each edit of the port, and that takes as long as so many bytes. */
+  /**
+   * The cost of one regex instruction. It exceeds the memory used, because Envoy recompiles the regex at each edit of
+   * the port, which takes as long as processing this many bytes.
+   */
   instruction: 128,
 } as const;
 
-/** A use of a shared filter still costs this part of a copy, since the operator lays out each route before it shares. */
+/**
+ * A use of a shared filter still costs this fraction of a copy, since the operator builds each route in full before it
+ * shares filters.
+ */
 const partOfSharedUse = 1 / 32;
 
 export type Weight = {
   /** The cost if each of Envoy's routes has its own copy of all its filters. */
   readonly bytes: number;
-  /** The filters with which most lists start. A host can hold one such start for all its routes. */
+  /** The filters with which most lists start. A host can store one such common prefix for all its routes. */
   readonly start?: { readonly id: string; readonly bytes: number; readonly savedBytes: number };
 };
 
@@ -95,7 +104,9 @@ function sharableOf(list: List): readonly List[] {
   return filters.slice(0, end === -1 ? undefined : end).map((filter) => [filter]);
 }
 
-/** Of the starts that have the first `length` units, which all lists share, the one that saves most. */
+/**
+ * Among the list prefixes that include the first `length` units, which all lists share, the one that saves the most.
+ */
 function bestStart(lists: readonly (readonly List[])[], length: number): NonNullable<Weight["start"]> {
   const filters = lists[0]?.slice(0, length).flat() ?? [];
   const bytes = sumOf(filters, costOfFilter);
@@ -116,7 +127,7 @@ export function weigh(ranked: readonly RankedRoute[]): Weight {
   return start?.bytes ? { bytes, start } : { bytes };
 }
 
-/** The cost in a host that holds the start with the ID `held`, or none so far. */
+/** The cost in a host that stores the list prefix with the ID `held`, or none so far. */
 export function costIn({ bytes, start }: Weight, held?: string): number {
   if (start === undefined || (held ?? start.id) !== start.id) return bytes;
   return Math.min(bytes, bytes - start.savedBytes + (held === undefined ? start.bytes : 0));

@@ -29,9 +29,9 @@ export function withEarlyAuthentication(route: Route, ofListener: readonly Reque
 }
 
 /**
- * Keeps early filters from changing the `kept` headers, those that the listener's login has set. The filter that usually
- * saves these headers runs too late for that, so this wraps the early filters in a second pair that saves and restores
- * them.
+ * Keeps early filters from changing the `kept` headers, those that the listener's authentication filter has set. The
+ * filter that usually saves these headers runs too late for that, so this wraps the early filters in a second pair that
+ * saves and restores them.
  */
 function enclosed(filters: readonly RequestFilter[], kept: Kept | undefined): readonly RequestFilter[] {
   const end = filters.findLastIndex(({ isEarly }) => isEarly) + 1;

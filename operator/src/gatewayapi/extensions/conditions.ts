@@ -159,7 +159,9 @@ function obstacleOf(
   return inputs.unappliedExtensions?.get(keyOf(object)) && { reason: "Pending", message: "Envoy is loading it" };
 }
 
-/** What happens during a first download. Only a guard, or a new listener, gets the fail strategy for that time. */
+/**
+ * What happens during a first download. Only a guard, or a new listener, applies the fail strategy during that time.
+ */
 function effectsAt(sites: readonly MatchedSite[]): string {
   const said = sites
     .flatMap(({ codes }) => codes())
@@ -177,7 +179,7 @@ function progressOf({ isOnTrial, awaits }: ModuleState & { readonly kind: "pendi
 const formatEnvoy = ({ envoyVersion, architecture }: Omit<ProxyCompatibility, "proxy">): string =>
   `Envoy ${envoyVersion}${architecture === undefined ? "" : ` on ${architecture}`}`;
 
-/** The failures of a module: one for each proxy, version of Envoy and processor, if they can differ. */
+/** The failures of a module: one for each proxy, version of Envoy and CPU architecture, if they can differ. */
 function failuresOf(state: ModuleState): readonly ModuleFailure[] {
   const ofProxies = (state.proxies ?? []).flatMap(({ proxy, failure, ...envoy }) =>
     failure ? [{ ...failure, message: `${proxy} (${formatEnvoy(envoy)}): ${failure.message}` }] : [],

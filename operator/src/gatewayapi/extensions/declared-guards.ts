@@ -11,7 +11,10 @@ import { fallbackOf, type Running } from "./running.ts";
 export const isDeclaredGuard = (object: Stated | undefined): boolean =>
   object?.metadata.labels?.[guardLabel] === "true" && isGuard(object.spec) && fallbackOf(object.spec) !== "allow";
 
-/** The guards that run at each site, and which are declared. A listener may still serve without a module that is being fetched. */
+/**
+ * The guards that run at each site, and which of them have the guard label. A listener may still serve without a module
+ * that is being fetched.
+ */
 export const createDeclaredGuards = (
   graph: Graph,
   objects: Table<Stated>,

@@ -15,7 +15,7 @@ export type RoutePatch = {
   readonly match: PatchMatch;
   readonly override: ModuleOverride;
   /**
-   * Whether the EnvoyFilter's routes answer 500, because it is an invalid override of a guard, or because Envoy rejects
+   * Whether the EnvoyFilter's routes return 500, because it is an invalid override of a guard, or because Envoy rejects
    * it.
    */
   readonly isBlocking: boolean;
@@ -66,7 +66,7 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grant
       const isUnread = unreadFieldsOf(object, ["configPatches", index]).length > 0;
       const isBad = problem !== undefined || rejection !== undefined || isUnread;
       const spec = inputs.store.objects.TrafficExtension.get(key)?.spec;
-      // With the fail strategy `deny`, a rejected override fails closed even if it is no guard: it may have been in
+      // With the fail strategy `deny`, a rejected override fails closed even if it is not a guard: it may have been in
       // effect until a new build made Envoy reject it.
       const failsClosed =
         spec !== undefined && (isGuard(spec) || (rejection ?? failure) !== undefined) && fallbackOf(spec) === "deny";

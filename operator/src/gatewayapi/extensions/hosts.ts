@@ -48,7 +48,7 @@ type SitePatch = RoutePatch & { readonly services?: readonly string[] };
 
 const keyOfService = ({ namespace, name }: Target): string => objectKey(namespace, name);
 
-/** Closes the rules that forward to a Service with one of these extensions. */
+/** Makes the rules that forward to a Service with one of these extensions fail closed. */
 function closedFor(forbidden: readonly string[], host: VirtualHost): VirtualHost {
   if (forbidden.length === 0) return host;
   const lacksGuard = (route: Route) =>
@@ -77,7 +77,7 @@ export function createHostExtender(
       });
   }
 
-  // This is a table of its own, so that an edit of a script translates no host again.
+  // This is a table of its own, so that an edit of a script recomputes no host.
   const needs = graph.map("extensionsOfHosts", {
     from: running,
     compute: (atSite, key) => {
@@ -149,9 +149,10 @@ const runsFor = ({ ofService }: HttpExtension, { serviceExtensions }: WeightedBa
 const backendsFor = (extension: HttpExtension, route: Route): readonly WeightedBackend[] =>
   backendsOf(route).filter((backend) => runsFor(extension, backend));
 
-/** Adds the filters that stand for extensions, and that tell the stages for which requests to run them. */
+/** Adds the filters that represent extensions, and that tell the stages for which requests to run them. */
 function withStandIns(host: VirtualHost, extensions: readonly HttpExtension[]): VirtualHost {
-  // A host on which no exception holds keeps the gate, so that no request can be moved there after it has skipped one.
+  // A host keeps the gate even if no exception applies on it, so that a request cannot be rerouted there after it has
+  // skipped the extension.
   const gates = extensions.flatMap(({ origin, stage, ofService, except }): readonly RequestFilter[] => {
     const config = { isGuard: stage !== "last", isFirst: stage === "authn" };
     return except && !ofService ? [{ filter: extensionGate.name, config, origin, except }] : [];
@@ -197,7 +198,7 @@ function isPatched(route: Route, extension: HttpExtension, { match, services }: 
   return (
     backends.length > 0 &&
     backends.every(
-      // The cluster of a rule with sessions can have several Services, and does not tell which.
+      // The cluster of a rule with sessions can have several Services, and does not show which one gets a request.
       (backend) =>
         (backend ? [backend.key] : extension.services).every((key) => services.includes(key)) &&
         matchesHost(match, "*", backend?.port ?? 0),
@@ -224,7 +225,7 @@ function withOverrides(route: Route, extensions: readonly HttpExtension[], patch
   if (chosen.length === 0) return route;
   const closed: Route = { ...route, action: { ...closedAction(route), status: 500 } };
   if (chosen.some(({ isBlocking }) => isBlocking)) return closed;
-  // A rule answers 500 while its override waits for a trial. Envoys get that rule only if the trial takes longer than
+  // A rule returns 500 while its override waits for a trial. Envoys get that rule only if the trial takes longer than
   // the operator holds back their configuration.
   return {
     ...(chosen.some(({ isWithheld }) => isWithheld) ? closed : route),

@@ -36,7 +36,7 @@ export const missedTargets = (
     return { reason: notServed, field, message: `${kind} ${key} ${unused}${unserved[kind]}` };
   });
 
-/** Whether a route from a Gateway to the Service would help the extension, but there is none. */
+/** Whether the extension would run if a Gateway had a route to the Service, but none has. */
 const lacksGateway = ({ kind, spec }: Selecting, uses: readonly ServiceUse[] = []): boolean =>
   kind === "TrafficExtension" &&
   spec.atGateways !== false &&

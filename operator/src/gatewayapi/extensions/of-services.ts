@@ -1,11 +1,11 @@
-// The TrafficExtensions of a Service that ask to run at Gateways.
+// The TrafficExtensions of a Service that opt in to running at Gateways.
 //
 // They run at the start of the stage `last`, for requests that the backend's last filter has marked. In the stage of
-// their phase, a team's code would see requests before the Gateway's login and before the route is final; so here an
-// `AUTHN` extension cannot prepare credentials for the Service's filters. In routes, each edit would load a module
-// again. The cluster's name cannot select them, since one for sessions has several Services. They must ask, so that an
-// upgrade runs no stored code in new places. The price is that every request of the listener, marked or not, pays a
-// test of filter state for each of them.
+// their own phase, a team's code would see requests before the Gateway's authentication and before the route is final.
+// As a result, an `AUTHN` extension cannot prepare credentials for the Service's filters here. If routes carried the
+// extensions, each edit would reload a module. The cluster's name cannot select them, since a cluster for sessions has
+// several Services. They must opt in, so that an upgrade does not run stored code in new places. The price is one test
+// of filter state for each extension, on every request of the listener.
 import type { TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
@@ -18,7 +18,7 @@ export type ServiceExtension = {
   /** The key of the TrafficExtension. */
   readonly key: string;
   readonly isGuard: boolean;
-  /** Set if the extension itself asks for Gateways. Otherwise it runs only at those whose class does. */
+  /** Set if the extension itself sets `atGateways`. Otherwise it runs only at Gateways whose class sets it. */
   readonly isStated: boolean;
   /** The ports of the Service that it matches. */
   readonly ports: readonly { readonly port: number; readonly name: string }[];
@@ -27,14 +27,16 @@ export type ServiceExtension = {
 export type ServiceExtensions = {
   /** The keys of all TrafficExtensions that target a Service, by the Service's key. */
   readonly targeting: Table<ReadonlySet<string>>;
-  /** Those that ask for Gateways, by the Service's key. Never empty. */
+  /** The extensions that opt in to running at Gateways, by the Service's key. Never empty. */
   readonly atGateways: Table<readonly ServiceExtension[]>;
 };
 
 export const isOfConnections = ({ wasm, dynamicModule }: TrafficExtensionSpec): boolean =>
   (wasm ?? dynamicModule)?.type === "NETWORK";
 
-/** Whether `match` selects this port. For a Service both modes do, since one proxy stands for the client and the server. */
+/**
+ * Whether `match` selects this port. For a Service both modes match, since one proxy acts as both client and server.
+ */
 export const matchesPort = ({ match = [] }: TrafficExtensionSpec, port: number, isOfService = true): boolean =>
   match.length === 0 ||
   match.some(
@@ -68,7 +70,9 @@ export function createServiceExtensions(
   return { targeting, atGateways };
 }
 
-/** Adds the extensions that are guards to the `guards` of backends, so that no mirror or other backend leads past them. */
+/**
+ * Adds the extensions that are guards to the `guards` of backends, so that no mirror or other backend bypasses them.
+ */
 export const withExtensionGuards = (
   graph: Graph,
   guards: Table<readonly BackendGuard[]>,

@@ -8,8 +8,8 @@ export const isGuard = ({ phase = "UNSPECIFIED" }: TrafficExtensionSpec): boolea
   phase !== "STATS" && phase !== "UNSPECIFIED";
 
 /**
- * When a script fails closed although it is no guard. A client can drive a script to a limit with a large body, and to
- * an error with odd input, and must not get past a refusal that way.
+ * When a script fails closed although it is not a guard. A client can drive a script to a limit with a large body, and
+ * to an error with odd input, and must not bypass the script that way.
  */
 export function closureOf(spec: TrafficExtensionSpec): ScriptClosure | undefined {
   const source = spec.lua?.inlineCode ?? "";

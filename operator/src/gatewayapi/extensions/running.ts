@@ -30,8 +30,9 @@ export type Running = {
   readonly download: "first" | "later" | undefined;
   readonly isGuard: boolean;
   /**
-   * Set for a Service's guard that the Gateway's class does not allow. The rules to that Service are closed, and the listener
-   * stays as it is, so that a team without the right to run code cannot affect the requests of others.
+   * Set for a Service's guard that the Gateway's class does not allow. The rules that forward to that Service fail
+   * closed, and the listener stays as it is, so that a team without the right to run code cannot affect the requests of
+   * others.
    */
   readonly closesRules?: boolean;
   /** Whether the extension's class requires signatures. */
@@ -79,14 +80,14 @@ export function rejectionOf(
 }
 
 /**
- * What stands in for code that cannot run. Lua has no fail strategy, so its phase decides. After a `rejection` by Envoy,
+ * The fallback for code that cannot run. Lua has no fail strategy, so its phase decides. After a `rejection` by Envoy,
  * a script fails as it would in a request.
  */
 export function fallbackOf(spec: TrafficExtensionSpec, rejection?: string): "allow" | "deny" | "error" {
   const module = spec.wasm ?? spec.dynamicModule;
   if (module !== undefined) return module.failStrategy === "FAIL_OPEN" ? "allow" : "deny";
   if (isGuard(spec)) return "error";
-  // Whoever deletes a Secret must not switch off a script that refuses requests.
+  // Deleting a Secret must not disable a script that refuses requests.
   if (rejection === undefined) return spec.valuesFrom?.length && closureOf(spec) === "error" ? "error" : "allow";
   return closureOf(spec) === "error" || (closureOf(spec) === "limit" && isScriptOverLimit(rejection))
     ? "error"

@@ -40,7 +40,7 @@ export function createSelection(graph: Graph, sites: Table<Site>, objects: Table
   return { bySite, sitesOf: graph.index(`sites of ${objects.name}`, bySite, (keys) => keys) };
 }
 
-/** The Services whose extensions a Gateway runs, as far as the object is one of these extensions or may override them. */
+/** The Services whose extensions a Gateway runs, if the object is one of these extensions or may override them. */
 export const selectedServices = (object: Selecting, { services = [] }: Site): readonly ServiceAtGateway[] =>
   services.filter((service) =>
     object.kind === "EnvoyFilter"

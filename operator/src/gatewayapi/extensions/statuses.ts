@@ -83,7 +83,7 @@ export function createExtensionStatuses(
 
   /**
    * The condition of an object that selects nothing. It also names what would keep an extension from running once it
-   * has a target, under the class that asks the least: the extension is most likely meant for that one.
+   * has a target, under the most permissive class: the extension is most likely meant for that one.
    */
   function withoutTarget(object: Selecting, missed: readonly Problem[]): DesiredCondition {
     const byClass = object.kind === "TrafficExtension" ? needsIn(object, classNames.get("any") ?? []) : [];

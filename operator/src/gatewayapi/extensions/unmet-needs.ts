@@ -8,7 +8,10 @@ import { prohibitions } from "./permission.ts";
 import { policyOf } from "./sites.ts";
 import { wantedModule } from "./wanted-module.ts";
 
-/** All that an extension lacks in a class, whether or not it selects anything there: permissions, and its pull Secret. */
+/**
+ * Everything that an extension lacks in a class, whether or not it selects anything there: permissions, and its pull
+ * Secret.
+ */
 export function unmetNeeds(
   object: TrafficExtension,
   { className, mesh }: { readonly className: string; readonly mesh: MeshConfig | undefined },

@@ -66,6 +66,9 @@ export function moduleValuesOf(object: TrafficExtension, store: Store): ModuleVa
   };
 }
 
-/** Changes with each value. Replicas store it, so it is a hash only for a file, which has no version. */
+/**
+ * A version that changes with each value. Replicas store it, so it is a hash of the value only for a file, which has no
+ * resourceVersion.
+ */
 export const valuesVersionOf = (object: TrafficExtension, store: Store): readonly string[] =>
   entriesOf(object, store).map(({ text, version }) => version ?? hash("sha256", text).slice(0, 8));

@@ -96,7 +96,7 @@ function wasmSource({ metadata }: TrafficExtension, wasm: WasmConfig, { rootName
   const { url, sha256 = "" } = wasm;
   const { HOST = [], INLINE = [] } = Object.groupBy(wasm.vmConfig?.env ?? [], ({ valueFrom = "INLINE" }) => valueFrom);
   // `revision` changes with each edit of the object. The resourceVersion would also change with each write of the
-  // status. To acknowledge a warning must not bring other code.
+  // status. Acknowledging a warning must not cause new code to be fetched.
   const { [acknowledgeAnnotation]: _, ...others } = annotations ?? {};
   const revision = hash("sha256", configText([generation, labels, annotations && others]));
   return {
