@@ -24,7 +24,7 @@ export type Budgets = {
 
 type Sources = ClaimSources & Pick<GatewaySide, "classes" | "classFilters">;
 
-const unenforced: Budget = { bytes: initialBudget("configuration"), isEnforced: false, enforcesAddedCosts: false };
+const unenforced: Budget = { bytes: initialBudget("configuration"), isEnforced: false };
 
 const standIns = {
   each: remembering(standInsOf),

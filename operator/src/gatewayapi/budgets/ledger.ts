@@ -10,7 +10,7 @@ export type Budget = {
   readonly bytes: number;
   readonly isEnforced: boolean;
   /** Whether the costs of `added-costs.ts` can refuse a route. Otherwise they only cause a warning. */
-  readonly enforcesAddedCosts: boolean;
+  readonly enforcesAddedCosts?: boolean;
 };
 
 /** What a single route may cost where no budget is enforced. */

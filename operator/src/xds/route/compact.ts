@@ -19,7 +19,7 @@ import { everyPath } from "./route-init.ts";
 export type Offer = {
   readonly ids: readonly string[];
   readonly savedBytes: number;
-  readonly host: { readonly body: Uint8Array; readonly keepsRoute: boolean; readonly shared: FilterConfigs };
+  readonly host: { readonly body: Uint8Array; readonly keepsRoute: boolean; readonly shared?: FilterConfigs };
   /** Which of the host's lists it is. */
   readonly index: number;
 };
