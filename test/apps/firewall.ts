@@ -28,9 +28,6 @@ export function firewallOf(
     sha256: sha256Of(readFileSync(library)),
     failStrategy: "FAIL_CLOSE",
   };
-  return JSON.stringify(
-    mergePatch(extension, {
-      spec: { except: [{ routes }, { path: { value: "/socket.io" } }], dynamicModule },
-    }),
-  );
+  const except = [{ routes }, { path: { value: "/socket.io" } }, { path: { value: "/echo" }, methods: ["PUT"] }];
+  return JSON.stringify(mergePatch(extension, { spec: { except, dynamicModule } }));
 }

@@ -1,6 +1,6 @@
 import { pathToFileURL } from "node:url";
 import { fieldOf, fieldsOf, type Logger, messageOf, silentLogger } from "../../core/lib/index.ts";
-import { byLine, resolveEnvoy } from "../../serve/envoy/index.ts";
+import { byLine, godebugSetting, isCgoCheck, resolveEnvoy } from "../../serve/envoy/index.ts";
 import { type Build, readBuild } from "./build.ts";
 import { type Extension, type ExtensionOptions, readExtension } from "./extension.ts";
 import { type Gateway, withGateway } from "./gateway.ts";
@@ -21,16 +21,10 @@ export type TestModuleOptions = ExtensionOptions & {
 };
 
 const maxLogLines = 40;
-/**
- * Matches the panic of Go's runtime when a module passes a Go pointer to Envoy, which modules built with Envoy's Go SDK
- * do.
- */
-const cgoCheck = /\bcgo\b.*Go pointer/;
 /** Envoy's binary has no symbols, and its backtrace lacks the frame that has crashed. */
 const bareFrame = /^envoy: (#\d+: \[0x\w+\]$|Backtrace \(|Address mapping: )/;
 const findCrash = (envoy: string) =>
   `to see the hook and line of the crash, build with -g, repeat the test after "ulimit -c unlimited", and run: gdb -batch -ex bt ${envoy} core`;
-const godebug = "spec.proxy.env: {GODEBUG: cgocheck=0} in the MeshConfig";
 
 /** Loads the file in an Envoy of its own, and sends requests through it. Returns whether everything passed. */
 export async function testModule(file: string, options: TestModuleOptions): Promise<boolean> {
@@ -64,9 +58,10 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
   const readable = others.filter((line) => !bareFrame.test(line));
   if (failures.length > 0) for (const line of readable.slice(0, maxLogLines)) tell(line);
   if (readable.length < others.length) tell(`hint: ${findCrash(envoy.path)}`);
-  if ([...failures, ...log].some((line) => cgoCheck.test(line)))
-    tell(`hint: the module needs GODEBUG=cgocheck=0: set it for this command, and ${godebug}`);
-  else if (env["GODEBUG"]?.includes("cgocheck=0")) tell(`hint: this ran with GODEBUG; a cluster needs ${godebug}`);
+  if ([...failures, ...log].some(isCgoCheck))
+    tell(`hint: the module needs GODEBUG=cgocheck=0: set it for this command, and ${godebugSetting}`);
+  else if (env["GODEBUG"]?.includes("cgocheck=0"))
+    tell(`hint: this ran with GODEBUG; a cluster needs ${godebugSetting}`);
   print(`${passed} passed, ${failures.length} failed`);
   return failures.length === 0;
 }

@@ -156,7 +156,7 @@ spec:
     const findings = findingsOf(app, extensionClass({}), extension("module", { dynamicModule }, "team-a"));
     assert.match(
       findings.join("\n"),
-      /^error .*root namespace "[^"]+"\nerror .*modules are off.*\n.*team-a\/pull does not exist$/,
+      /^error .*root namespace "[^"]+"; .*selector.*registered\nerror .*modules are off.*\n.*team-a\/pull does not exist$/,
     );
   });
 

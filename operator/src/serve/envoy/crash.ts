@@ -21,3 +21,8 @@ export function crashOf(exitCode: number, log = ""): string | undefined {
   const words = hasHung(log) ? "a thread hung" : (cause ?? how);
   return how && rejectionMessage([words, ...(hook ? ["in", hook] : [])].join(" "));
 }
+
+/** Whether Go's runtime has panicked because a module passed Envoy a Go pointer, as modules of Envoy's Go SDK do. */
+export const isCgoCheck = (log: string): boolean => /\bcgo\b.*Go pointer/.test(log);
+
+export const godebugSetting = "spec.proxy.env: {GODEBUG: cgocheck=0} in the MeshConfig";

@@ -3,7 +3,7 @@ export { type EnvoyResolution, resolveEnvoy, type ResolveEnvoyOptions, resolveSu
 export { envoyVersion } from "./envoy-pin.ts";
 export { type EnvoyProcess, type EnvoyProcessOptions, type EnvoyState, startEnvoyProcess } from "./envoy-process.ts";
 export { byLine, type OnLines, outputPaths, type Outputs } from "./outputs.ts";
-export { crashOf } from "./crash.ts";
+export { crashOf, godebugSetting, isCgoCheck } from "./crash.ts";
 export {
   timedOut,
   trialArguments,

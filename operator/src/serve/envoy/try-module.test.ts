@@ -41,6 +41,11 @@ describe("tryModule()", function () {
       [134, rust, "panicked at src/lib.rs:3:5: no key"],
       [139, "Caught Bus error\n#1: envoy_dynamic_module_on_x [0x1]", "Caught Bus error in envoy_dynamic_module_on_x"],
       [139, "", "SIGSEGV"],
+      [
+        2,
+        "panic: cgo got a Go pointer",
+        "panic: cgo got a Go pointer; a module of Envoy's Go SDK needs spec.proxy.env: {GODEBUG: cgocheck=0} in the MeshConfig",
+      ],
       [3, "", "exit code 3"],
     ] as const)
       assert.equal(trialFailure(code, log)?.message, `Envoy crashed while loading it: ${words}`);

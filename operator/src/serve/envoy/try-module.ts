@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Clock, missingLibraryMessage, rejectionMessage, systemClock } from "../../core/lib/index.ts";
-import { crashOf, exitCodeOf } from "./crash.ts";
+import { crashOf, exitCodeOf, godebugSetting, isCgoCheck } from "./crash.ts";
 import type { Watchdog } from "./watchdog.ts";
 
 /** A dynamic module or a wasm plugin with its settings. */
@@ -146,7 +146,8 @@ export function trialFailure(exitCode: number, log: string): TrialFailure | unde
   const [, error] = /^error initializing configuration '.*?': (.*)/m.exec(log) ?? [];
   if (error === undefined) {
     const crash = crashOf(exitCode, log) ?? `exit code ${exitCode}`;
-    return { reason: "Crashed", message: `Envoy crashed while loading it: ${crash}` };
+    const cure = isCgoCheck(log) ? `; a module of Envoy's Go SDK needs ${godebugSetting}` : "";
+    return { reason: "Crashed", message: `Envoy crashed while loading it: ${crash}${cure}` };
   }
   const library = missingLibraryMessage(error);
   if (library !== undefined) return { reason: "MissingLibrary", message: library };
