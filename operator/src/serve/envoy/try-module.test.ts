@@ -44,7 +44,7 @@ describe("tryModule()", function () {
       [
         2,
         "panic: cgo got a Go pointer",
-        "panic: cgo got a Go pointer; a module of Envoy's Go SDK needs spec.proxy.env: {GODEBUG: cgocheck=0} in the MeshConfig",
+        "panic: cgo got a Go pointer; a module of Envoy's Go SDK needs spec.proxy.env: {GODEBUG: cgocheck=0} in the MeshConfig, or that variable for standalone mode",
       ],
       [3, "", "exit code 3"],
     ] as const)

@@ -146,7 +146,9 @@ export function trialFailure(exitCode: number, log: string): TrialFailure | unde
   const [, error] = /^error initializing configuration '.*?': (.*)/m.exec(log) ?? [];
   if (error === undefined) {
     const crash = crashOf(exitCode, log) ?? `exit code ${exitCode}`;
-    const cure = isCgoCheck(log) ? `; a module of Envoy's Go SDK needs ${godebugSetting}` : "";
+    const cure = isCgoCheck(log)
+      ? `; a module of Envoy's Go SDK needs ${godebugSetting}, or that variable for standalone mode`
+      : "";
     return { reason: "Crashed", message: `Envoy crashed while loading it: ${crash}${cure}` };
   }
   const library = missingLibraryMessage(error);
