@@ -96,7 +96,7 @@ describe("check of standbys and credentials", () => {
     [
       "a rule's reference",
       [...key, route("app", { filters: [filterRef("app-key")] })],
-      /which only targetRefs can attach/,
+      /is a backendCredential, so a rule cannot refer to it/,
     ],
     [
       "a script of the same namespace that could read it",

@@ -1,5 +1,5 @@
-// Many backends read `_` in the name of a header as `-`, as CGI does. This code calls such variants of a name its
-// spellings. PHP also reads `.` as `-`.
+// Many backends read `_` in the name of a header as `-`, as CGI does. PHP also reads `.` as `-`. This code calls such
+// variants of a name its spellings.
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { escapeRegex, framingHeaders } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";

@@ -62,37 +62,44 @@ const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
   },
   {
     apply: forEachRoute((route, { settings }, { filters = [] }) => inRunningOrder(route, filters, settings)),
-    reason: "all later passes go by the position of a filter, and a repeated guard needs its exceptions fitted too",
+    reason: "later passes rely on the order of filters, and must adapt the exceptions of repeated guards too",
   },
 
   {
     apply: (host) => withFittedExceptions(host),
-    reason: "it judges what authors wrote, before we add filters of our own",
+    reason: "it must see only the users' filters, before we add our own",
   },
   {
     apply: (host, { forwardsCertificates }) => withGuardedHeaders(host, forwardsCertificates),
-    reason: "it encloses the filters of authors, which are now final",
+    reason: "it wraps the users' filters, which are now final",
   },
-  { apply: withGates, reason: "all copies of routes exist, and a gate is no filter of an author" },
+  { apply: withGates, reason: "all copies of routes now exist, and gates must not be wrapped like users' filters" },
   {
     apply: (host, { classFilters }) => withFilterSettings(host, classFilters),
     reason: "it reads the class only for the filters that have remained",
   },
-  { apply: (host, { extend }) => extend(host), reason: "it marks the logins that run early, in the final lists" },
+  {
+    apply: (host, { extend }) => extend(host),
+    reason: "it marks the authentication filters that run early, and so needs the final lists",
+  },
   {
     apply: (host, { settings }) => withLimitsAfterRouting(host, settings),
     reason: "extensions and gates decide whether a request can change its route",
   },
-  { apply: (host, { settings }) => withoutOvertaking(host, settings), reason: "it judges the logins that run early" },
+  {
+    apply: (host, { settings }) => withoutOvertaking(host, settings),
+    reason: "it checks the authentication filters that run early",
+  },
   {
     apply: forEachRoute((route, { forwardsCertificates, tenantWithAuthority }) =>
       forwardsCertificates ? withoutTenantCertificate(route, tenantWithAuthority()) : route,
     ),
-    reason: "its removal must precede the filters that save and restore the header, and is no check of a Service",
+    reason:
+      "the header's removal must run before the filters that save and restore it, and must not count as a Service's check",
   },
   {
     apply: forEachRoute((route, _, host) => withoutSkippedPasswords(route, host)),
-    reason: "its removal must follow the filters that restore headers",
+    reason: "the password's removal must run after the filters that restore headers",
   },
 ];
 

@@ -196,10 +196,7 @@ export function createReferences(
       const key = objectKey(namespace, name);
       const view = filters.get(key);
       if (view?.kind === "valid" && traitsOf(view).runsInCluster)
-        return unresolved(
-          "InvalidFilter",
-          `HTTPFilter ${key} is a backendCredential, which only targetRefs can attach`,
-        );
+        return unresolved("InvalidFilter", `HTTPFilter ${key} is a backendCredential, so a rule cannot refer to it`);
       return view?.kind === "valid" && view.scope === "chain"
         ? unresolved("InvalidFilter", `HTTPFilter ${key} has scope chain, so a rule cannot refer to it`)
         : resolveFilter(key);

@@ -46,7 +46,7 @@ export type RuleAccess = {
   /** For each way to a backend of the rule, who gets through it. */
   readonly passages?: readonly WayVerdict[];
 } & (
-  | /** `declared`: no guard, but the rule is public, solves a challenge, or shows strangers a page. `no-backend`: the rule forwards nothing. */
+  | /** `declared`: no guard, but the rule is public, solves an ACME challenge, or returns a fixed page to unauthenticated clients. `no-backend`: the rule forwards nothing. */
   { readonly kind: "guarded" | "declared" | "no-backend" }
   /** The rule has guards, but each of them exempts its whole route. */
   | { readonly kind: "excepted" }
