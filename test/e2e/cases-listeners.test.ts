@@ -208,6 +208,14 @@ ${[`  - {name: web, port: ${port}, protocol: HTTP}`, https("ok", httpsPort, "ok.
       await goodTakesAnEdit();
     });
 
+    it("serves a valid RSA certificate in place of an expired ECDSA one, which Envoy would prefer", async () => {
+      const expired = makeCertificate({ dnsNames, notBefore: new Date(0), notAfter: new Date("2020-01-01T00:00:00Z") });
+      const valid = makeCertificate({ dnsNames, key: { kind: "rsa", bits: 2048 } });
+      await gateway.write("case.yaml", joinDocuments(secret("case", expired), secret("rsa", valid)));
+      await write(https("case", httpsPort, "case.example.com", "case}, {name: rsa"));
+      await serves("case.example.com", valid.certificate);
+    });
+
     it("serves the good ones after a restart with all bad ones present, and shows no key", async () => {
       const listeners = badSecrets.map((_, index) => https(`bad-${index}`, httpsPort, `bad-${index}.example.com`));
       await gateway.write(

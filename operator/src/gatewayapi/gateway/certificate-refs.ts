@@ -1,9 +1,11 @@
+import { X509Certificate } from "node:crypto";
 import { ListenerReasonInvalidCertificateRef, type SecretObjectReference } from "@gatewright/crd-types/gateway/v1";
 import { joinProblems, type Problem, type Subject } from "../problem.ts";
 import { formatKind } from "../messages.ts";
 import { grantProblem, type Grants } from "../refs/index.ts";
 import type { CertificateTables } from "./certificates.ts";
 import { coreGroup, isSecret, keyOfRef, secretKind } from "./secret-refs.ts";
+import type { TlsCertificate } from "../../core/ir/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 
 export type ListenerCertificates = {
@@ -22,8 +24,7 @@ export function resolveCertificates(
   grants: Grants,
   { certificates, ages, lapsed }: CertificateTables,
 ): ListenerCertificates {
-  // Among the certificates for one name and key type, Envoy presents the first, even if it has expired.
-  const [valid, others] = [new Set<string>(), new Set<string>()];
+  const [valid, others] = [new Set<TlsCertificate>(), new Set<TlsCertificate>()];
   const problems: Problem[] = [];
   const warnings: Problem[] = [];
   if (refs.length === 0)
@@ -54,7 +55,7 @@ export function resolveCertificates(
     if (view === undefined) invalid(`Secret ${key} does not exist`, "missing");
     else if (view.kind === "unusable") invalid(`Secret ${key}: ${view.message}`, "invalid");
     else {
-      (lapsed?.get(key) ? others : valid).add(view.certificate.name);
+      (lapsed?.get(key) ? others : valid).add(view.certificate);
       if (view.fault !== undefined)
         invalid(`Secret ${key}: ${view.fault}; its last usable certificate stays in effect`, "invalid");
       const age = ages.get(key);
@@ -63,5 +64,16 @@ export function resolveCertificates(
   }
 
   const problem = joinProblems(problems);
-  return { names: [...valid, ...others], ...(problem && { problem }), warnings };
+  // Envoy chooses by name and key type, even a certificate that has expired. Without a server name, it takes the first.
+  const unreplaced = [...others].filter((other) => !valid.values().some((each) => sharesName(each, other)));
+  return { names: [...valid, ...unreplaced].map(({ name }) => name), ...(problem && { problem }), warnings };
+}
+
+/** Whether `certificate` is for one of the DNS names of `other`. */
+function sharesName(certificate: TlsCertificate, other: TlsCertificate): boolean {
+  const leaf = new X509Certificate(certificate.certificateChain);
+  const { subjectAltName = "" } = new X509Certificate(other.certificateChain);
+  return subjectAltName
+    .matchAll(/(?:^|, )DNS:([\w.*-]+)/g)
+    .some(([, name = ""]) => leaf.checkHost(name.replace("*", "any-name")) !== undefined);
 }
