@@ -83,6 +83,18 @@ const alerts: readonly Alert[] = [
     description: "Global limits allow all requests, or answer 503 if their failureMode is Closed.",
   },
   {
+    name: "GatewrightEnvoyOverloaded",
+    severity: "warning",
+    for: "0m",
+    // A reset can end the pressure between two scrapes, so the counter is read too.
+    expression: `sum by (gateway) (${[
+      "increase(envoy_envoy_overload_actions_reset_high_memory_stream_count[10m]) > 0",
+      "max_over_time(envoy_overload_gatewright_close_idle_connections_scale_percent[10m]) > 0",
+    ].join(" or ")})`,
+    summary: "Envoys of {{ $labels.gateway }} are short of memory or connections",
+    description: "They end paused and idle clients, and next they return 503. Raise the memory limit, or add replicas.",
+  },
+  {
     name: "GatewrightRouteFails",
     severity: "warning",
     for: "5m",

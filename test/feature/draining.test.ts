@@ -85,7 +85,9 @@ describe("the shutdown of a proxy", function () {
     await writeFile(join(folder, "bootstrap.json"), JSON.stringify(bootstrap));
     const flags = ["--disable-hot-restart", "--concurrency", "1", "--log-level", "off"];
     envoy = spawn(await envoyBinary(), ["-c", join(folder, "bootstrap.json"), ...flags], { stdio: "ignore" });
-    for (const deadline = Date.now() + 30_000; (await ask(port, "/", false).catch(() => undefined)) === undefined; ) {
+    const isUp = async () =>
+      limits.maxHeapBytes ? (await ask(probePort, "/ready", false)).status === 200 : await ask(port, "/", false);
+    for (const deadline = Date.now() + 30_000; !(await isUp().catch(() => undefined)); ) {
       assert.ok(Date.now() < deadline, "Envoy does not serve");
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
@@ -185,7 +187,8 @@ describe("the shutdown of a proxy", function () {
     envoy.kill("SIGKILL");
     await once(envoy, "exit");
     await startEnvoy({ maxHeapBytes: 2 ** 20 });
-    while ((await ask(port, "/")).status !== 503);
+    // So far beyond its limit, Envoy closes new connections.
+    while (await ask(port, "/").catch(() => undefined));
     for (const path of ["/ready", "/stats/prometheus", drain.path])
       assert.equal((await ask(probePort, path)).status, 200, path);
   });

@@ -114,3 +114,9 @@ it("keeps the pods whose probe port reads no PROXY header yet", () => {
   assert.notDeepEqual(earlier, files);
   assert.deepEqual(deploymentWith(earlier), deploymentWith(files));
 });
+
+it("keeps the pods that release 0.6.0 has started", () => {
+  const files = proxyFiles(proxy, { name: operator, port: 1 });
+  const objects = desiredInfra(proxy, { controllerName: "example.com/a", files, identity: {} });
+  assert.match(JSON.stringify(objects), /"gatewright.dev\/config":"59f956ccb753e882"/);
+});

@@ -546,6 +546,25 @@ describeRule("futile-setting", {
 
 const filtered = (spec: object) => filter("own", spec) + shop(rule("/", "app", ["own"]));
 
+const limited = (limits: object) =>
+  gatewayWith([listener("HTTP", 80)], {
+    infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } },
+  }) + manifest("MeshConfig", "edge/own", { proxy: { resources: { limits } } });
+const scripted =
+  withClass({ trafficExtensions: { luaNamespaces: ["shop"] } }) +
+  filtered({ lua: { inlineCode: "function envoy_on_response(handle) end" } });
+
+describeRule("memory-limit", {
+  "a cache in 64 workers": [
+    limited({ cpu: "64", memory: "2Gi" }) + filtered({ cache: {} }),
+    /64 workers, each with a cache of 32 MiB, needs a memory limit of 12288 MiB, but has 2048 MiB/,
+  ],
+  "a cache in two workers": [limited({ memory: "2Gi" }) + filtered({ cache: {} })],
+  "a cache without a memory limit": [limited({ cpu: "64" }) + filtered({ cache: {} })],
+  "64 workers with one script": [limited({ cpu: "64", memory: "2Gi" }) + scripted],
+  "a script in workers that barely fit": [limited({ cpu: "64", memory: "100Mi" }) + scripted, /1 Lua script,/],
+});
+
 describeRule("hindered-filter", {
   "a login that loses its port": [withClients({ stripHostPort: true }, 8080) + filtered({ oidc }), /stripHostPort/],
   "a login on the usual port": [withClients({ stripHostPort: true }) + filtered({ oidc })],

@@ -135,7 +135,7 @@ export async function sendHttp2(request: SecureRequest): Promise<Answer> {
   const session = connect(`https://${address}:${port}`, { createConnection: () => socket });
   try {
     return await new Promise((resolve, reject) => {
-      session.setTimeout(10_000, () => reject(new Error("no answer")));
+      session.setTimeout(request.timeoutMs ?? 10_000, () => reject(new Error("no answer")));
       session.on("error", reject).on("close", () => reject(new Error("closed")));
       const stream = session.request(headersOf(request), { endStream: body === undefined });
       stream.on("error", reject).on("response", (headers) => {

@@ -101,6 +101,19 @@ describe("the alerts", () => {
     assertLines(expressionOf("GatewrightKeysStale"), "object", series, { "shop/sso": 1 });
   });
 
+  it("name a Gateway whose Envoy has reset streams or closed idle connections", () => {
+    const resets = "envoy_envoy_overload_actions_reset_high_memory_stream_count";
+    const closing = "envoy_overload_gatewright_close_idle_connections_scale_percent";
+    const series = {
+      [`${resets}{gateway="shop/resets"}`]: "0x5 7x4",
+      [`${closing}{gateway="shop/closes"}`]: "0x5 40 0x3",
+      [`${resets}{gateway="shop/calm"}`]: "7x10",
+      [`${closing}{gateway="shop/calm"}`]: "0x10",
+    };
+    const firing = `(${expressionOf("GatewrightEnvoyOverloaded")}) > bool 0`;
+    assertLines(firing, "gateway", series, { "shop/resets": 1, "shop/closes": 1 });
+  });
+
   it("name a withdrawn module of this installation", () => {
     const series = {
       'gatewright_module_withdrawn{namespace="system", extension="shop/waf", reason="Crashed"}': "1x10",

@@ -24,7 +24,12 @@ export const namedDefaults = {
   none: {},
   "0.7": {
     ...formerSettings,
-    clients: { ...formerSettings.clients, errorPageSkipsPrograms: true },
+    clients: {
+      ...formerSettings.clients,
+      errorPageSkipsPrograms: true,
+      limitUnsentData: true,
+      http2: { streamWindowSize: "3Mi", connectionWindowSize: "24Mi" },
+    },
     telemetry: { ...formerSettings.telemetry, dropIdleMetrics: true },
   },
 } as const satisfies Readonly<Record<string, MeshConfigSpec>>;
@@ -47,7 +52,12 @@ export const switchedOff = {
   defaultGateways: { namespaces: ["*"] },
   proxy: { drainSeconds: 30, resources: { limits: { memory: "0" } } },
   namespaceBudget: { configuration: "0", bufferedBytes: "0" },
-  clients: { errorPage: false, errorPageSkipsPrograms: false },
+  clients: {
+    errorPage: false,
+    errorPageSkipsPrograms: false,
+    limitUnsentData: false,
+    http2: { streamWindowSize: "512Ki", connectionWindowSize: "4Mi" },
+  },
   paths: { escapedSlashes: "UnescapeAndRedirect" },
   telemetry: { accessLog: { enabled: false }, failureDetails: false, dropIdleMetrics: false },
 } as const satisfies MeshConfigSpec;

@@ -134,3 +134,4 @@ export { standInUid } from "./route-objects.ts";
 export { identityOfMatch } from "./warnings/index.ts";
 export { titleOf, warningMs } from "./trust/index.ts";
 export { guardedTargetsOf, isKept, prunedGuardWarning } from "./status/index.ts";
+export { translateBuffers } from "./buffers.ts";

@@ -13,23 +13,21 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import type { AddressSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/address_pb";
 import { ApiConfigSource_ApiType, ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
-import type { OverloadManagerSchema } from "@gatewright/crd-types/proto/envoy/config/overload/v3/overload_pb";
-import { DownstreamConnectionsConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/downstream_connections/v3/downstream_connections_pb";
-import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/fixed_heap/v3/fixed_heap_pb";
-import { defaultHeapBytes, maxModuleBytes, maxRegexProgramSize } from "../core/ir/index.ts";
+import { maxModuleBytes, maxRegexProgramSize } from "../core/ir/index.ts";
 import { type AdsIdentity, adsTransportSocket } from "./ads-identity.ts";
 import { type CapturePoint, captureListener, originalDestinationCluster, portsApartFromClients } from "./mesh/index.ts";
 import { backendResolver, systemResolver } from "./dns-discovery.ts";
+import { buildOverloadManager, type OverloadOptions } from "./overload.ts";
 import { adminPaths, adminUpstream, type DrainHook, probeListener } from "./probe-listener.ts";
-import { adsConfigSource, type Init, messageToJson, packAny } from "../core/proto/index.ts";
+import { adsConfigSource, type Init, messageToJson } from "../core/proto/index.ts";
 import { addProviderCalls, providerCallStatistics } from "./provider-calls.ts";
 import { readableMessage } from "./readable.ts";
-import { speakingHttp, typed } from "./typed-config.ts";
+import { speakingHttp } from "./typed-config.ts";
 
 /** A Unix socket's path, or an IP address or host name and a port. */
 export type SocketLocation = { readonly path: string } | { readonly address: string; readonly port: number };
 
-export type BootstrapOptions = {
+export type BootstrapOptions = OverloadOptions & {
   /** If absent, Envoy takes it from `--service-node`. */
   readonly nodeId?: string;
   readonly nodeCluster: string;
@@ -51,15 +49,6 @@ export type BootstrapOptions = {
   readonly drain?: DrainHook;
   /** Where a node hands over connections that it captures on their way to Services. Default: nowhere. */
   readonly capture?: CapturePoint;
-  /** The limit of concurrent client connections; Envoy closes further ones at once. Default: 50,000. */
-  readonly maxConnections?: number;
-  /** Envoy's heap limit. At 95 % it disables keepalive, and at 98 % it rejects new requests. Default: 2 GiB. */
-  readonly maxHeapBytes?: number;
-  /**
-   * A second heap limit: `heapShare` of the container's memory. It applies if Envoy is started with the runtime key
-   * `runtimeKey`, which states that memory in bytes.
-   */
-  readonly containerMemory?: { readonly runtimeKey: string; readonly heapShare: number };
 };
 
 /** The bootstrap configuration, as JSON for `envoy -c`. Everything else comes over ADS. */
@@ -117,7 +106,7 @@ const bootstrap = (options: BootstrapOptions): BootstrapInit => ({
   ...processSettings,
   // This affects only the metrics of listeners with `dropsIdleMetrics`.
   statsEviction: { case: "statsEvictionInterval", value: durationFromMs(3_600_000) },
-  overloadManager: overload(options),
+  overloadManager: buildOverloadManager(options),
   watchdogs,
 });
 
@@ -228,46 +217,4 @@ function address(location: SocketLocation): Init<typeof AddressSchema> {
   if ("path" in location) return { address: { case: "pipe", value: { path: location.path } } };
   const portSpecifier = { case: "portValue", value: location.port } as const;
   return { address: { case: "socketAddress", value: { address: location.address, portSpecifier } } };
-}
-
-/**
- * Envoy's limits of connections and memory:
- * https://www.envoyproxy.io/docs/envoy/latest/configuration/operations/overload_manager/overload_manager
- */
-function overload({
-  maxConnections = 50_000,
-  maxHeapBytes = defaultHeapBytes,
-  containerMemory,
-}: BootstrapOptions): Init<typeof OverloadManagerSchema> {
-  const connections = packAny(DownstreamConnectionsConfigSchema, {
-    maxActiveDownstreamConnections: BigInt(maxConnections),
-  });
-  const heaps = [
-    { name: "envoy.resource_monitors.fixed_heap", share: 1, config: { maxHeapSizeBytes: BigInt(maxHeapBytes) } },
-    // The container's limit also uses a heap monitor, because Envoy's cgroup monitor would count the page cache too.
-    ...[containerMemory ?? []].flat().map(({ runtimeKey, heapShare }) => ({
-      name: "container_memory",
-      share: heapShare,
-      config: { maxHeapSizeBytesRuntime: { runtimeKey, defaultValue: BigInt(Number.MAX_SAFE_INTEGER) } },
-    })),
-  ];
-  const action = (name: string, value: number) => ({
-    name,
-    triggers: heaps.map(
-      (heap) =>
-        ({ name: heap.name, triggerOneof: { case: "threshold", value: { value: value * heap.share } } }) as const,
-    ),
-  });
-  return {
-    refreshInterval: durationFromMs(250),
-    resourceMonitors: [
-      typed("envoy.resource_monitors.global_downstream_max_connections", connections),
-      ...heaps.map(({ name, config }) => typed(name, packAny(FixedHeapConfigSchema, config))),
-    ],
-    actions: [
-      action("envoy.overload_actions.shrink_heap", 0.9),
-      action("envoy.overload_actions.disable_http_keepalive", 0.95),
-      action("envoy.overload_actions.stop_accepting_requests", 0.98),
-    ],
-  };
 }

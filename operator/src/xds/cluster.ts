@@ -12,7 +12,7 @@ import { attemptsOf, retryPolicyOf } from "./failover.ts";
 import { speakingHttp } from "./typed-config.ts";
 import { upstreamFilters } from "./upstream-filters/index.ts";
 import { keepingHeaderCase } from "./header-case.ts";
-import { statedHttp2 } from "./http2-options.ts";
+import { backendHttp2 } from "./http2-options.ts";
 import { tcpKeepalive } from "./keepalive.ts";
 import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { upstreamSocket } from "./upstream-socket.ts";
@@ -190,7 +190,7 @@ function httpVersions(
   keepsHeaderCase = false,
 ): NonNullable<Init<typeof HttpProtocolOptionsSchema>["upstreamProtocolOptions"]> {
   const http1 = keepsHeaderCase ? keepingHeaderCase : {};
-  const http2 = { ...defaultHttp2, ...statedHttp2(cluster.traffic?.buffers) };
+  const http2 = backendHttp2(cluster.traffic?.buffers);
   if (cluster.endpoints.kind === "pod")
     return { case: "useDownstreamProtocolConfig", value: { httpProtocolOptions: {}, http2ProtocolOptions: http2 } };
   if (negotiatesHttp2(cluster))
@@ -231,14 +231,3 @@ const defaultIdleTimeoutMs = 900;
  * two minutes.
  */
 const perClientIdleTimeoutMs = 30_000;
-
-const defaultHttp2 = {
-  // Envoy's default lets each stream of a slow client buffer megabytes.
-  initialStreamWindowSize: 512 * 1024,
-  // The connection window is large because clients share the connection, and each client that stops reading blocks one
-  // stream window of it.
-  initialConnectionWindowSize: 64 * 1024 * 1024,
-  // The limit is raised, because a header beyond it closes the connection, which also carries the requests of other
-  // clients.
-  maxHeaderFieldSizeKb: maxHeaders.kibibytes,
-};

@@ -25,6 +25,7 @@ import {
   defaultIdleMs,
   type HttpConnectionManager,
   maxHeaders,
+  usualWindows,
 } from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
 import { refuseUnreadable } from "./client-address.ts";
@@ -143,8 +144,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       // HTTP/2.
       ...(isReceiver && { allowConnect: true }),
       // An upload advances by a window in each round trip. The windows also bound what Envoy buffers for a client.
-      initialStreamWindowSize: 512 * 1024,
-      initialConnectionWindowSize: 4 * 1024 * 1024,
+      ...usualWindows,
       ...statedHttp2(clients.buffers),
       // A larger header closes the connection. Envoy accepts values from 64 KiB, its default, to 256 KiB.
       ...(maxHeadersKibibytes > 64 && { maxHeaderFieldSizeKb: Math.min(maxHeadersKibibytes, 256) }),

@@ -41,14 +41,28 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
       ...(listener.receives || listener.filterChains.some(isEncrypted) ? [tlsInspector(listener)] : []),
     ],
     perConnectionBufferLimitBytes: listener.clients?.buffers?.connectionBytes ?? connectionBufferBytes,
-    // Keepalive is for TCP sockets: a listener for captured connections has no socket, and that of QUIC is not TCP.
-    tcpKeepalive: isHandedOver(listener) || listener.quic ? undefined : tcpKeepalive(listener.clients?.keepaliveMs),
+    // A listener for captured connections has no socket, and that of QUIC is not TCP.
+    ...(!isHandedOver(listener) && !listener.quic && tcpOptions(listener)),
     ...capturing(listener),
     ...receiving(listener),
     ...(listener.quic && overQuic(listener)),
   });
   return { encoded: inBothForms(head, chains), problems };
 }
+
+/** Accepted connections inherit this option from the listener's socket. */
+const unsentLimit = {
+  description: "TCP_NOTSENT_LOWAT",
+  level: 6n,
+  name: 25n,
+  value: { case: "intValue", value: 131_072n },
+} as const;
+
+const tcpOptions = ({ clients = {} }: Listener): Init<typeof ListenerSchema> => ({
+  tcpKeepalive: tcpKeepalive(clients.keepaliveMs),
+  // The numbers are those of Linux, and in standalone mode Envoy runs on the same system as we do.
+  socketOptions: clients.limitsUnsentData && process.platform === "linux" ? [unsentLimit] : [],
+});
 
 type Chain = { readonly encoded: Encoded; readonly split: Encoded | undefined };
 

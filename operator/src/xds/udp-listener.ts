@@ -6,7 +6,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { RouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/route_pb";
 import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/udp_proxy_pb";
-import { admitsNobody, type Listener, type UdpProxy } from "../core/ir/index.ts";
+import { admitsNobody, type Listener, type UdpProxy, usualWindows } from "../core/ir/index.ts";
 import { admitsSender } from "./address-lists.ts";
 import { action, type MatcherInit, when } from "./filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
@@ -24,11 +24,10 @@ export const overQuic = ({ bind }: Listener): Init<typeof ListenerSchema> => ({
   listenerFilters: [],
   udpListenerConfig: {
     quicOptions: {
-      // As for HTTP/2.
+      // The larger windows of the named defaults are not for HTTP/3, whose streams Envoy cannot reset by their size.
       quicProtocolOptions: {
         maxConcurrentStreams: 100,
-        initialStreamWindowSize: 512 * 1024,
-        initialConnectionWindowSize: 4 * 1024 * 1024,
+        ...usualWindows,
       },
     },
   },

@@ -12,7 +12,13 @@ import {
   type ReconcilerOptions,
 } from "../../../operator/src/serve/reconcile/index.ts";
 import { type Change, keyOf, storedKindOf } from "../../../operator/src/core/store/index.ts";
-import { buildBootstrap, checkExtension, keyModuleFiles, scopeCollections } from "../../../operator/src/xds/index.ts";
+import {
+  type BootstrapOptions,
+  buildBootstrap,
+  checkExtension,
+  keyModuleFiles,
+  scopeCollections,
+} from "../../../operator/src/xds/index.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { parseDocuments } from "../../support/golden.ts";
 import { admit } from "../../support/translation.ts";
@@ -91,12 +97,15 @@ export type DataPlaneOptions = {
   /** Modifies Envoy's bootstrap. */
   readonly alter?: (bootstrap: JsonObject) => JsonObject;
   readonly env?: NodeJS.ProcessEnv;
+  readonly limits?: Pick<BootstrapOptions, "maxHeapBytes" | "maxConnections">;
+  /** Default: 1. */
+  readonly workers?: number;
 };
 
 /** Starts an Envoy that takes its configuration from the socket in `folder`, whether or not anybody serves it yet. */
 export async function startDataPlane(
   folder: string,
-  { alter = (bootstrap) => bootstrap, env = {} }: DataPlaneOptions = {},
+  { alter = (bootstrap) => bootstrap, env = {}, limits, workers = 1 }: DataPlaneOptions = {},
 ): Promise<DataPlane> {
   const config = join(folder, "bootstrap.json");
   const bootstrap = buildBootstrap({
@@ -104,11 +113,12 @@ export async function startDataPlane(
     nodeCluster: proxy,
     ads: { path: join(folder, "ads.sock") },
     admin: { path: join(folder, "admin.sock") },
+    ...limits,
   });
   await writeFile(config, JSON.stringify(alter(bootstrap)));
   const child = spawn(
     await envoyBinary(),
-    ["-c", config, "--use-dynamic-base-id", "--concurrency", "1", "--log-level", "off"],
+    ["-c", config, "--use-dynamic-base-id", "--concurrency", String(workers), "--log-level", "off"],
     { stdio: "ignore", env: { ...process.env, ...env } },
   );
   const exited = once(child, "exit");

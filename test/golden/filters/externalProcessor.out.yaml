@@ -27,7 +27,7 @@ each spec:
           max_response_headers_kb: 128
         explicit_http_config.http2_protocol_options:
           initial_stream_window_size: 524288
-          initial_connection_window_size: 67108864
+          initial_connection_window_size: 1073741824
           max_header_field_size_kb: 128
         retry_policy: (as in backendCredential, 6cbee245)
     endpoint shop/server|80|h2c:
@@ -83,7 +83,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster shop/server|80|h2c: (as in externalProcessor, a58a6a20)
+    cluster shop/server|80|h2c: (as in externalProcessor, 6938fdac)
     endpoint shop/server|80|h2c: (as in externalProcessor, c721cef3)
     virtualHost shop/web|80+host/shop.example.com:
       routes:
@@ -228,7 +228,7 @@ the last spec with except:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-  cluster shop/server|80|h2c: (as in externalProcessor, a58a6a20)
+  cluster shop/server|80|h2c: (as in externalProcessor, 6938fdac)
   endpoint shop/server|80|h2c: (as in externalProcessor, c721cef3)
   virtualHost shop/web|80+host/shop.example.com:
     routes:

@@ -2,7 +2,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, a58a6a20)
+    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, 6938fdac)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c:
       "@type": ClusterLoadAssignment
       cluster_name: gatewright-system/gatewright-ratelimit|8081|h2c
@@ -44,7 +44,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, a58a6a20)
+    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, 6938fdac)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
     virtualHost shop/web|80+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
@@ -74,7 +74,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, a58a6a20)
+    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, 6938fdac)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
     virtualHost shop/web|80+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
@@ -140,7 +140,7 @@ each spec:
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: True Accepted
-  cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, a58a6a20)
+  cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, 6938fdac)
   endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
   virtualHost shop/web|80+host/*:
     "@type": VirtualHost

@@ -93,7 +93,7 @@ cluster:
         explicit_http_config:
           http2_protocol_options:
             initial_stream_window_size: 524288
-            initial_connection_window_size: 67108864
+            initial_connection_window_size: 1073741824
             max_header_field_size_kb: 128
         retry_policy:
           retry_on: connect-failure,refused-stream,reset-before-request

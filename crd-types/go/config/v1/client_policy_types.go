@@ -85,6 +85,12 @@ type ClientPolicy struct {
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 32Ki to 64Mi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 32768.0 && bytes <= 67108864.0)"
 	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
 
+	// LimitUnsentData lets Linux queue only 128 KiB of unsent data for a client's TCP connection (`TCP_NOTSENT_LOWAT`),
+	// instead of several MiB that count against the pod's memory. It does not limit the data in flight. Default: false.
+	//
+	// +optional
+	LimitUnsentData *bool `json:"limitUnsentData,omitempty"`
+
 	// HTTP2 sets flow control and keepalive pings for clients' HTTP/2 connections.
 	//
 	// +optional

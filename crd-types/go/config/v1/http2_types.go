@@ -15,14 +15,15 @@ type HTTP2Settings struct {
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 64Ki to 1Gi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 65535.0 && bytes <= 1073741824.0)"
 	StreamWindowSize *resource.Quantity `json:"streamWindowSize,omitempty"`
 
-	// ConnectionWindowSize is the flow-control window for a whole connection. Default: `4Mi` for clients, and `64Mi` for
+	// ConnectionWindowSize is the flow-control window for a whole connection. Default: `4Mi` for clients, and `1Gi` for
 	// backends.
 	//
 	// +optional
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 64Ki to 1Gi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 65535.0 && bytes <= 1073741824.0)"
 	ConnectionWindowSize *resource.Quantity `json:"connectionWindowSize,omitempty"`
 
-	// MaxConcurrentStreams limits concurrent requests on one connection. Default: 100 for clients, and 1024 for backends.
+	// MaxConcurrentStreams limits concurrent requests on one connection. Default: 100 for clients, and 1024 for backends,
+	// or fewer if their windows would fill more than half of the default `connectionWindowSize`.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1

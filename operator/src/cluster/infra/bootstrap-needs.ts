@@ -3,6 +3,7 @@ import {
   type ConfigurationKey,
   configurationKey,
   defaultHeapBytes,
+  heapShare,
   ownFolders,
   ownPorts,
   type Proxy,
@@ -42,11 +43,6 @@ export type BootstrapNeeds = {
 
 /** Where the proxy's ConfigMap and its Secret (`ca.crt`, `tls.crt`, `tls.key`, updated at run time) are mounted. */
 export const proxyFolders = { configFolder: ownFolders.config, secretFolder: ownFolders.identity } as const;
-
-/**
- * The share of the container's memory limit that Envoy's heap may take. Envoy also needs memory outside of its heap.
- */
-const heapShare = 0.85;
 
 /**
  * A LimitRange or an autoscaler can give a pod a different memory limit than we request. So the pod passes its real

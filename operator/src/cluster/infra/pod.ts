@@ -70,16 +70,22 @@ const podAnnotations = (proxy: Proxy, { files, agent }: InfraSettings) => ({
  * What has been added to the bootstrap since earlier releases. None of it justifies ending the connections of running
  * Envoys, so it does not count as a change: Envoys get it when their pods are next replaced.
  */
-const improvements = [
+const improvements: readonly (readonly [part: RegExp, earlier?: string])[] = [
   // Since 0.6.0, the probe port reads a PROXY header.
-  /,"listener_?filters":\[[^\]]*\]/i,
+  [/,"listener_?filters":\[[^\]]*\]/i],
   // Since 0.7.0, shared refreshes use a fixed set of slots, and idle metrics can be dropped.
-  /\{"name":"slots",.*?"\}\}\},/,
-  /,"stats_eviction_interval":"\w+"/,
+  [/\{"name":"slots",.*?"\}\}\},/],
+  [/,"stats_eviction_interval":"\w+"/],
+  // Since 0.7.0, the overload manager ends the streams that hold memory.
+  [/(?<="overload_manager":\{"refresh_interval":")[^"]+/, "0.250s"],
+  [/\{"name":"heap_and_reserve","typed_config":\{.*?\}\},/],
+  [/,\{"name":"[\w.]+reset_high_memory_stream".*?"loadshed_points":\[.*?\]\}\]/, "]"],
 ];
 
 const withoutImprovements = (name: string, value: unknown): unknown =>
-  name === bootstrapFile ? improvements.reduce((text, part) => text.replace(part, ""), String(value)) : value;
+  name === bootstrapFile
+    ? improvements.reduce((text, [part, earlier = ""]) => text.replace(part, earlier), String(value))
+    : value;
 
 export type PodSettings = Pick<InfraSettings, "image" | "assignsUsers" | "agent">;
 

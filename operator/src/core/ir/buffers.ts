@@ -9,3 +9,9 @@ export type Buffers = {
   /** The pings that find a dead HTTP/2 connection. */
   readonly pings?: { readonly intervalMs: number; readonly timeoutMs: number };
 };
+
+/** The windows for clients, unless a MeshConfig or the named defaults set others. */
+export const usualWindows = {
+  initialStreamWindowSize: 512 * 1024,
+  initialConnectionWindowSize: 4 * 1024 * 1024,
+} as const;

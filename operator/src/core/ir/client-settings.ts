@@ -44,6 +44,8 @@ export type ClientSettings = {
   /** The age at which a request, gRPC stream or WebSocket is ended. Never 0. */
   readonly maxStreamAgeMs?: number;
   readonly buffers?: Buffers;
+  /** The kernel queues little for a client that reads slowly. */
+  readonly limitsUnsentData?: true;
   /** What happens to headers with `_` in their name. If undefined, they are allowed. */
   readonly underscores?: "drop" | "reject";
   readonly keepsRequestId?: true;

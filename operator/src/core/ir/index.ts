@@ -1,5 +1,5 @@
 export { type AddressList, admitsNobody } from "./address-list.ts";
-export type { Buffers } from "./buffers.ts";
+export { type Buffers, usualWindows } from "./buffers.ts";
 export {
   type ClientSettings,
   defaultIdleMs,
@@ -70,7 +70,7 @@ export {
   passedOnChain,
   producerPortOf,
 } from "./capture.ts";
-export { defaultHeapBytes, maxHeaders, maxModuleBytes, maxRegexProgramSize } from "./limits.ts";
+export { defaultHeapBytes, heapShare, maxHeaders, maxModuleBytes, maxRegexProgramSize, memoryCosts } from "./limits.ts";
 export { computesFingerprints, fingerprintCommands, hasNetworkExtensions, withTelemetry } from "./listener.ts";
 export type {
   Binding,

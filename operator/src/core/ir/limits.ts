@@ -9,6 +9,9 @@ export const maxHeaders = { count: 1_000, kibibytes: 128 } as const;
  */
 export const defaultHeapBytes = 2 * 1024 ** 3;
 
+/** The share of the container's memory limit that Envoy's heap may take. Envoy also needs memory outside of its heap. */
+export const heapShare = 0.85;
+
 /**
  * The largest program (in RE2's instructions, as Envoy counts them) of a regular expression in a route. Envoy's own
  * limit of 100 rejects ordinary regexes; its runtime key `re2.max_program_size.error_level` has to be at least this.
@@ -18,3 +21,13 @@ export const maxRegexProgramSize = 10_000;
 
 /** The largest module that Envoy can download, which it holds in memory until it has all of it. */
 export const maxModuleBytes = 256 * 1024 * 1024;
+
+/** What Envoy takes before any client connects, in bytes. `npm run bench -- unattended sizes` measures it. */
+export const memoryCosts = {
+  envoy: 65 * 1024 ** 2,
+  worker: 1024 ** 2,
+  /** In each worker, and outside of the heap, like the cache. */
+  script: 190 * 1024,
+  /** A full cache takes so many times its `maxSize`. */
+  cacheFactor: 2,
+} as const;

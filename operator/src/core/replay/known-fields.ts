@@ -13,7 +13,7 @@ export class CannotSay extends Error {
  */
 const table: Readonly<Record<string, string>> = {
   "config.listener.v3.Listener": `name stat_prefix address additional_addresses listener_filters filter_chains filter_chain_matcher
-    per_connection_buffer_limit_bytes bind_to_port metadata udp_listener_config access_log tcp_keepalive`,
+    per_connection_buffer_limit_bytes bind_to_port metadata udp_listener_config access_log tcp_keepalive socket_options`,
   "config.listener.v3.FilterChain":
     "name filter_chain_match filters transport_socket transport_socket_connect_timeout metadata",
   "config.listener.v3.FilterChainMatch": "server_names transport_protocol source_prefix_ranges",

@@ -43,3 +43,5 @@ export const cache: Filter<CacheSettings, CacheLimits> = {
   remarkOn: (...use) => whyIdle(...use) ?? unkeyedHeaders(...use),
   replays: { cache: replay },
 };
+
+export { cacheBytesIn } from "./limits.ts";

@@ -7,8 +7,8 @@ import {
   type TrustedProxies,
 } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { type ClientSettings, type KeptSlashes, parseRanges } from "../../core/ir/index.ts";
-import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import { type ClientSettings, type KeptSlashes, parseRanges, usualWindows } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import { translateBuffers } from "../buffers.ts";
 import type { Inputs } from "../inputs.ts";
 import { translateRouteDefaults } from "../routes/index.ts";
@@ -65,7 +65,7 @@ export function clientSettings(
     ...(tcpIdleTimeoutMs !== undefined && { tcpIdleTimeoutMs }),
     ...maxAges(policy),
     ...arrivalSettings(policy),
-    ...translateBuffers(policy),
+    ...bufferSettings(policy),
     ...headerSettings(policy),
     ...protocolSettings(policy),
     ...diagnostics(policy),
@@ -88,6 +88,14 @@ const arrivalSettings = ({
   ...(stripHostPort && { stripsHostPort: true }),
   ...(expectContinue === "Backend" && { forwardsExpect: true }),
 });
+
+function bufferSettings(policy: ClientPolicy): ClientSettings {
+  const { buffers } = translateBuffers(policy);
+  return {
+    ...(buffers && !deepEqual(buffers, { http2: usualWindows }) && { buffers }),
+    ...(policy.limitUnsentData && { limitsUnsentData: true }),
+  };
+}
 
 function maxAges({ maxConnectionAge, tcpMaxConnectionAge, maxStreamAge }: ClientPolicy): ClientSettings {
   const [maxAgeMs = 0, tcpMaxAgeMs = 0, maxStreamAgeMs = 0] = [maxConnectionAge, tcpMaxConnectionAge, maxStreamAge].map(

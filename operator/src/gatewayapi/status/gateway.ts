@@ -24,8 +24,8 @@ export type GatewaySurroundings = ListenerSurroundings & {
   readonly attachedListenerSets: number;
   /** The ports of the Gateway's listeners, and of those of its ListenerSets. */
   readonly ports: () => readonly ProxyPort[];
-  /** The warnings about its settings for clients. */
-  readonly futile?: readonly Problem[];
+  /** The warnings about its settings. */
+  readonly warnings?: readonly Problem[];
   /** Whether the API has `routability` of addresses. */
   readonly hasRoutability: boolean;
 };
@@ -45,7 +45,7 @@ export function gatewayStatus(
   const conditions = [
     ...view.conditions.map((each) =>
       each.type === GatewayConditionAccepted
-        ? withWarnings(each, [...unusedPorts(spec, around), ...(around.futile ?? [])])
+        ? withWarnings(each, [...unusedPorts(spec, around), ...(around.warnings ?? [])])
         : each,
     ),
     programmedCondition(view, around, outcome),

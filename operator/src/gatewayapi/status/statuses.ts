@@ -32,6 +32,7 @@ import { deriveStatuses, statusOf } from "./derive.ts";
 import { futileHttpsPorts } from "./futile-settings.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatuses } from "./http-filter.ts";
+import { createMemoryWarnings } from "./worker-memory.ts";
 import { createClosedRules } from "./order-gaps.ts";
 import { createUnusedSettings, type UnusedSettings } from "./unused-settings.ts";
 import type { ListenerSurroundings } from "./listener.ts";
@@ -234,9 +235,11 @@ type Surround = ReturnType<typeof createListenerSurroundings>;
 function createGatewayStatuses(
   graph: Graph,
   { store, unavailable }: Inputs,
-  { budgets, gateways, listenerSets, proxies, clientSettings }: StatusSources,
+  sources: StatusSources,
   surround: Surround,
 ): Table<DesiredStatus> {
+  const { budgets, gateways, listenerSets, proxies, clientSettings } = sources;
+  const memoryWarnings = createMemoryWarnings(graph, sources);
   const { Gateway } = store.objects;
   const sets = graph.index("attachedListenerSets", listenerSets, ({ gateway, accepted: { status } }) =>
     status === "True" ? [gateway] : [],
@@ -256,7 +259,7 @@ function createGatewayStatuses(
         attachedListenerSets,
         hasRoutability,
         ports: () => proxies.get(key)?.ports ?? [],
-        ...(behindBalancer && { futile: futileHttpsPorts(behindBalancer) }),
+        warnings: [behindBalancer ? futileHttpsPorts(behindBalancer) : [], memoryWarnings.get(key) ?? []].flat(),
       };
       return { generation: view.generation, ...gatewayStatus(view, gateway, around) };
     },

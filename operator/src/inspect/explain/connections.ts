@@ -1,5 +1,8 @@
 // The settings of connections in words.
+import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
 import type { Buffers, Listener } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { translateBuffers } from "../../gatewayapi/index.ts";
 import type { Draft } from "./draft.ts";
 import type { Accepted } from "./replay/index.ts";
 import { formatMs } from "./tries.ts";
@@ -19,6 +22,9 @@ export const describeBuffers = ({ connectionBytes, http2 = {} }: Buffers): strin
     .filter(Boolean)
     .join(", ") || "the default buffers";
 
+const areDefault = (buffers: Buffers): boolean =>
+  deepEqual({ buffers }, translateBuffers(namedDefaults[latestDefaults].clients));
+
 /** Adds the age and the buffers of a client's connection, unless they have their defaults. */
 export function tellConnection(draft: Draft, listener: Listener | undefined, accepted: Accepted | undefined): void {
   if (listener?.clients === undefined || listener.udp || accepted === undefined) return;
@@ -28,7 +34,7 @@ export function tellConnection(draft: Draft, listener: Listener | undefined, acc
   const parts = [
     ageMs && `is ${isHttp ? "drained" : "closed"} after ${formatMs(ageMs)}`,
     isHttp && maxStreamAgeMs && `ends each request after ${formatMs(maxStreamAgeMs)}`,
-    buffers && `has ${describeBuffers(isHttp ? buffers : { ...buffers, http2: {} })}`,
+    buffers && !areDefault(buffers) && `has ${describeBuffers(isHttp ? buffers : { ...buffers, http2: {} })}`,
   ].filter(Boolean);
   if (parts.length > 0) draft.steps.push({ label: "time", text: `the connection ${parts.join(", and ")}` });
 }

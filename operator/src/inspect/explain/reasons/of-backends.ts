@@ -88,7 +88,7 @@ export const ofBackends = {
   "idle-timeout": {
     text: "no data has flowed for too long",
     field: "`idleTimeout` of an HTTPFilter, or `clients.streamIdleTimeout`",
-    cure: "Raise it, or let the application send heartbeats.",
+    cure: "Raise it, or let the application send heartbeats. An Envoy that is short of memory lowers it to 5 s.",
     page: "filters/idleTimeout.md",
     symptom: "504 or 408 `stream timeout`",
     details: ["stream_idle_timeout"],

@@ -73,11 +73,11 @@ export const ofClients = {
     flags: ["DPE"],
   },
   overloaded: {
-    text: "Envoy is short of memory",
+    text: "Envoy is short of memory, so it resets the streams that hold most, and then refuses requests",
     field: "`proxy.resources`",
     cure: "Raise the memory limit, or add replicas.",
     page: "proxies.md#memory",
-    symptom: "503 `envoy overloaded`",
+    symptom: "503 `envoy overloaded`, a reset stream",
     details: ["overload"],
     flags: ["OM"],
     cuts: true,

@@ -1,0 +1,113 @@
+// What Envoy does when memory runs short: docs/reference/proxies.md#memory
+// https://www.envoyproxy.io/docs/envoy/latest/configuration/operations/overload_manager/overload_manager
+import { durationFromMs } from "@bufbuild/protobuf/wkt";
+import {
+  type OverloadManagerSchema,
+  ScaleTimersOverloadActionConfig_TimerType as Timer,
+  ScaleTimersOverloadActionConfigSchema,
+} from "@gatewright/crd-types/proto/envoy/config/overload/v3/overload_pb";
+import { DownstreamConnectionsConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/downstream_connections/v3/downstream_connections_pb";
+import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/fixed_heap/v3/fixed_heap_pb";
+import { defaultHeapBytes, heapShare } from "../core/ir/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
+import { typed } from "./typed-config.ts";
+
+export type OverloadOptions = {
+  /** The limit of concurrent client connections; Envoy closes further ones at once. Default: 50,000. */
+  readonly maxConnections?: number;
+  /** Envoy's heap limit. From 70 % it ends the streams that hold most, and at 98 % it rejects new requests. Default: 2 GiB. */
+  readonly maxHeapBytes?: number;
+  /**
+   * A second heap limit: `heapShare` of the container's memory. It applies if Envoy is started with the runtime key
+   * `runtimeKey`, which states that memory in bytes.
+   */
+  readonly containerMemory?: { readonly runtimeKey: string; readonly heapShare: number };
+};
+
+const connectionMonitor = "envoy.resource_monitors.global_downstream_max_connections";
+
+const above = (name: string, value: number) =>
+  ({ name, triggerOneof: { case: "threshold", value: { value } } }) as const;
+
+const between = (name: string, scalingThreshold: number, saturationThreshold: number) =>
+  ({ name, triggerOneof: { case: "scaled", value: { scalingThreshold, saturationThreshold } } }) as const;
+
+/** Shortens the timeouts as the pressure grows, down to `ms`. So those who have been silent longest go first. */
+const shortening = (ms: number, ...timers: readonly Timer[]) =>
+  packAny(ScaleTimersOverloadActionConfigSchema, {
+    timerScaleFactors: timers.map(
+      (timer) => ({ timer, overloadAdjust: { case: "minTimeout", value: durationFromMs(ms) } }) as const,
+    ),
+  });
+
+export function buildOverloadManager({
+  maxConnections = 50_000,
+  maxHeapBytes = defaultHeapBytes,
+  containerMemory,
+}: OverloadOptions): Init<typeof OverloadManagerSchema> {
+  const connections = packAny(DownstreamConnectionsConfigSchema, {
+    maxActiveDownstreamConnections: BigInt(maxConnections),
+  });
+  const heap = {
+    name: "envoy.resource_monitors.fixed_heap",
+    share: 1,
+    config: { maxHeapSizeBytes: BigInt(maxHeapBytes) },
+  };
+  // A trigger ends at 100 % of its monitor. With this one, two steps can go beyond the heap's limit.
+  const withReserve = {
+    name: "heap_and_reserve",
+    share: heapShare,
+    config: { maxHeapSizeBytes: BigInt(Math.floor(maxHeapBytes / heapShare)) },
+  };
+  // The container's limit also uses a heap monitor, because Envoy's cgroup monitor would count the page cache too.
+  const container = [containerMemory ?? []].flat().map((limit) => ({
+    name: "container_memory",
+    share: limit.heapShare,
+    config: {
+      maxHeapSizeBytesRuntime: { runtimeKey: limit.runtimeKey, defaultValue: BigInt(Number.MAX_SAFE_INTEGER) },
+    },
+  }));
+  const [heaps, reserves] = [
+    [heap, ...container],
+    [withReserve, ...container],
+  ];
+  const heapAbove = (level: number) => heaps.map(({ name, share }) => above(name, level * share));
+  const heapBetween = (from: number, to: number) =>
+    heaps.map(({ name, share }) => between(name, from * share, to * share));
+  return {
+    // A worker resets at most 50 streams in each interval, and that must keep up with the streams that it starts.
+    refreshInterval: durationFromMs(50),
+    resourceMonitors: [
+      typed(connectionMonitor, connections),
+      ...[withReserve, ...heaps].map(({ name, config }) => typed(name, packAny(FixedHeapConfigSchema, config))),
+    ],
+    actions: [
+      { name: "envoy.overload_actions.shrink_heap", triggers: heapAbove(0.9) },
+      { name: "envoy.overload_actions.disable_http_keepalive", triggers: heapAbove(0.95) },
+      { name: "envoy.overload_actions.stop_accepting_requests", triggers: heapAbove(0.98) },
+      // Envoy resets streams only when the level of this action changes, so its scale ends with the container's memory.
+      {
+        name: "envoy.overload_actions.reset_high_memory_stream",
+        triggers: reserves.map(({ name, share }) => between(name, 0.7 * share, 1)),
+      },
+      {
+        name: "gatewright.close_idle_connections",
+        triggers: [...heapBetween(0.7, 0.8), between(connectionMonitor, 0.8, 0.9)],
+        typedConfig: shortening(2_000, Timer.HTTP_DOWNSTREAM_CONNECTION_IDLE),
+      },
+      // Envoy cannot tell what a stream of HTTP/1.1 or HTTP/3 holds, only that it makes no progress.
+      {
+        name: "gatewright.end_idle_streams",
+        triggers: heapBetween(0.8, 0.85),
+        typedConfig: shortening(5_000, Timer.HTTP_DOWNSTREAM_STREAM_IDLE, Timer.HTTP_DOWNSTREAM_STREAM_FLUSH),
+      },
+    ],
+    // Nothing else bounds the connections of TCPRoutes and TLSRoutes. The action `reject_incoming_connections` would
+    // also hit the probe port.
+    loadshedPoints: [
+      { name: "envoy.load_shed_points.tcp_listener_accept", triggers: reserves.map(({ name }) => above(name, 0.9)) },
+    ],
+    // Streams fall into eight classes, from 4 KiB to 512 KiB and more. Each eighth of the scale adds the next smaller one.
+    bufferFactoryConfig: { minimumAccountToTrackPowerOfTwo: 12 },
+  };
+}

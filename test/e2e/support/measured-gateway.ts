@@ -1,0 +1,56 @@
+// The Gateway team-a/gw on a real Envoy whose limits the caller chooses, and whose statistics it reads.
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { get } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { until } from "../../lab/testing/until.ts";
+import { type ControlPlane, type DataPlaneOptions, startControlPlane, startDataPlane } from "./control-plane.ts";
+
+export type MeasuredGateway = {
+  readonly pid: number;
+  readonly apply: ControlPlane["apply"];
+  readonly admin: (path: string) => Promise<string>;
+  /** The sum of the counters and gauges whose names match this regex. */
+  readonly statistic: (pattern: string) => Promise<number>;
+};
+
+export const classWithDefaults = (settings: object = {}): string => `
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: gatewright, annotations: {gatewright.dev/defaults: "0.7"}}
+spec:
+  controllerName: gatewright.dev/gateway-controller
+  parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}
+---
+apiVersion: config.aether.io/v1
+kind: MeshConfig
+metadata: {name: mesh, namespace: gatewright-system}
+spec: ${JSON.stringify(settings)}`;
+
+/** Resolves once Envoy listens. `started` gets all that must be stopped. */
+export async function startMeasuredGateway(
+  started: AsyncDisposableStack,
+  manifests: string,
+  options: DataPlaneOptions = {},
+  controlOptions: Parameters<typeof startControlPlane>[1] = {},
+): Promise<MeasuredGateway> {
+  const folder = await mkdtemp(join(tmpdir(), "gatewright-measured-"));
+  started.defer(() => rm(folder, { recursive: true, force: true }));
+  const control = await startControlPlane(folder, controlOptions);
+  started.defer(control.close);
+  await control.apply(manifests);
+  const envoy = await startDataPlane(folder, options);
+  started.defer(() => envoy.kill());
+  async function admin(path: string): Promise<string> {
+    const [response] = await once(get({ socketPath: join(folder, "admin.sock"), path, agent: false }), "response");
+    return text(response);
+  }
+  async function statistic(pattern: string): Promise<number> {
+    const lines = await admin(`/stats?filter=${encodeURIComponent(pattern)}`);
+    return lines.matchAll(/: (\d+)$/gm).reduce((sum, [, value]) => sum + Number(value), 0);
+  }
+  await until("Envoy listens", async () => (await statistic("^listener_manager.workers_started$")) || undefined);
+  return { pid: envoy.pid, apply: control.apply, admin, statistic };
+}
