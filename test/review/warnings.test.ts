@@ -557,7 +557,7 @@ const scripted =
 describeRule("memory-limit", {
   "a cache in 64 workers": [
     limited({ cpu: "64", memory: "2Gi" }) + filtered({ cache: {} }),
-    /64 workers, each with a cache of 32 MiB, needs a memory limit of 12288 MiB, but has 2048 MiB/,
+    /64 workers, each with a cache of 32 MiB, needs a memory limit of 9216 MiB, but has 2048 MiB/,
   ],
   "a cache in two workers": [limited({ memory: "2Gi" }) + filtered({ cache: {} })],
   "a cache without a memory limit": [limited({ cpu: "64" }) + filtered({ cache: {} })],

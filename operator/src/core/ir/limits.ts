@@ -24,10 +24,10 @@ export const maxModuleBytes = 256 * 1024 * 1024;
 
 /** What Envoy takes before any client connects, in bytes. `npm run bench -- unattended sizes` measures it. */
 export const memoryCosts = {
-  envoy: 65 * 1024 ** 2,
-  worker: 1024 ** 2,
+  envoy: 66 * 1024 ** 2,
+  worker: 512 * 1024,
   /** In each worker, and outside of the heap, like the cache. */
   script: 190 * 1024,
-  /** A full cache takes so many times its `maxSize`. */
-  cacheFactor: 2,
+  /** A full cache takes about so many times its `maxSize`. */
+  cacheFactor: 1.5,
 } as const;
