@@ -30,6 +30,7 @@ import { throughput } from "./public/throughput.ts";
 import { scale } from "./scale.ts";
 import { benchStandalone, type StandaloneResult } from "./standalone.ts";
 import { traffic } from "./traffic/index.ts";
+import { benchUnattended } from "./unattended/main.ts";
 
 const usage = `Usage: npm run bench -- [options]
 
@@ -55,6 +56,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- drill [pattern]\`: what one team's costly objects do to a neighbour, in a lab. \`neighbours [pattern]\`: beside Envoy Gateway.
 \`npm run bench -- mesh\`: latency, CPU and memory of the mesh on one node (needs root).
 \`npm run bench -- mtls [--instructions]\`: what mTLS adds to a request there.
+\`npm run bench -- unattended --help\`: Envoy's memory under pressure and over hours, and backends that push back.
 
   --n LIST        numbers of routes (default 10,1000,10000)
   --layout LIST   files (a route a file), one-file (all in one) (default files,one-file)
@@ -67,6 +69,7 @@ CPU times are those of the scheduler and steady on a busy machine; wall times ar
 
 const [verb, ...verbArgs] = process.argv.slice(2);
 if (verb === "cluster") process.exit(await benchCluster(verbArgs));
+if (verb === "unattended") process.exit(await benchUnattended(verbArgs));
 if (verb === "conversion") process.exit(await compareConversion(verbArgs));
 const comparisons = [traffic, instructions, listenerSets, scale, failover, publicBenchmark, throughput];
 if (verb === "pages") process.exit(await writePages(comparisons));

@@ -1,0 +1,19 @@
+import { httpRoute } from "../../e2e/support/manifests.ts";
+
+export const httpFilter = (name: string, spec: object): string =>
+  JSON.stringify({
+    apiVersion: "config.aether.io/v1",
+    kind: "HTTPFilter",
+    metadata: { name, namespace: "team-a" },
+    spec,
+  });
+
+/** The route for the host `NAME.test`, with the HTTPFilter of that name. */
+export function usingFilter(name: string): string {
+  const filters = [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name } }];
+  return httpRoute(
+    name,
+    `${name}.test`,
+    `  rules: ${JSON.stringify([{ filters, backendRefs: [{ name: "app", port: 80 }] }])}`,
+  );
+}

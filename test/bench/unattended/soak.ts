@@ -1,0 +1,139 @@
+// Requests in which every name, token, cookie, key and client address is new, through each filter that keeps state in Envoy.
+import { randomInt, randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
+import { createProviderStore } from "../../../operator/src/providers/index.ts";
+import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
+import { classWithDefaults, startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
+import { freePort } from "../../support/free-port.ts";
+import { type Answer, eventually, send } from "../../support/http-client.ts";
+import { startHttpServer } from "../../support/http-server.ts";
+import { makeSigningKey } from "../../support/key-provider.ts";
+import { startStrictProvider } from "../../support/strict-provider.ts";
+import { memory } from "../process-usage.ts";
+import { httpFilter, usingFilter } from "./objects.ts";
+
+const issuer = "https://id.test";
+const key = makeSigningKey("key");
+
+const secret = (name: string, entries: Readonly<Record<string, string>>) =>
+  JSON.stringify({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name, namespace: "team-a" },
+    data: Object.fromEntries(Object.entries(entries).map(([entry, value]) => [entry, btoa(value)])),
+  });
+
+const filtersWith = (loginIssuer: string) => ({
+  address: { localRateLimit: { requests: 10, perClient: { ipv6PrefixLength: 64 } } },
+  header: { localRateLimit: { requests: 10, keys: { headers: ["x-key"] } } },
+  jwt: { jwt: { providers: [{ name: "p", issuer, audiences: ["app"], keysFrom: { name: "secrets", key: "jwks" } }] } },
+  oidc: { oidc: { issuer: loginIssuer, clientID: "app", backendRef: { name: "provider", port: 80 } } },
+  basic: { basicAuth: { usersFrom: { name: "secrets" } } },
+  key: { apiKeyAuth: { keysFrom: { name: "keys" }, header: "x-key" } },
+  cache: { cache: {} },
+});
+
+const cookiesOf = ({ headers }: Answer) =>
+  [headers["set-cookie"] ?? []]
+    .flat()
+    .map((line) => line.split(";")[0])
+    .join("; ");
+
+/** Logs in once, to learn the name of the cookie with the refresh token. */
+async function refreshCookieName(port: number): Promise<string> {
+  const target = { port, host: "oidc.test" };
+  const first = await eventually(target, "/", ({ status }) => status === 302, { headers: { accept: "text/html" } });
+  const { headers } = await fetch(String(first.headers["location"]), { redirect: "manual" });
+  const { pathname, search } = new URL(headers.get("location") ?? "");
+  const cookies = cookiesOf(await send(target, pathname + search, { headers: { cookie: cookiesOf(first) } }));
+  const [name] = /[\w-]+-refresh(?==)/.exec(cookies) ?? [];
+  if (name === undefined) throw new Error("the login has set no refresh token");
+  return name;
+}
+
+async function start(started: AsyncDisposableStack) {
+  const backend = await startHttpServer((_, response) =>
+    response.setHeader("cache-control", "public, max-age=3600").end("a".repeat(10_000)),
+  );
+  started.defer(backend.close);
+  const provider = await startStrictProvider({ realm: { needsNoUserAgent: true } });
+  started.defer(provider.close);
+  const providers = createProviderStore({
+    logger: silentLogger,
+    memory: { read: () => undefined, write: () => undefined },
+    allowsLoopback: true,
+  });
+  started.defer(providers.close);
+  const [port, filters] = [await freePort(), Object.entries(filtersWith(provider.issuerOf("realm")))];
+  const sticky = "  rules: [{backendRefs: [{name: app, port: 80}], sessionPersistence: {cookie: {name: session}}}]";
+  const objects = joinDocuments(
+    classWithDefaults({ telemetry: { routeMetrics: true }, cache: { maxSize: "1Mi" } }),
+    httpGateway(port),
+    service("app", [backend]),
+    service("provider", [provider]),
+    secret("secrets", {
+      jwks: JSON.stringify({ keys: [key.jwk] }),
+      ".htpasswd": "a:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=",
+    }),
+    secret("keys", { ann: "key-of-ann" }),
+    httpRoute("session", "*.session.test", sticky),
+    ...filters.flatMap(([name, spec]) => [httpFilter(name, spec), usingFilter(name)]),
+  );
+  const gateway = await startMeasuredGateway(started, objects, { workers: 2 }, { providers });
+  const refreshCookie = await refreshCookieName(port);
+  function ask(name: string): Promise<Answer> {
+    const fresh = randomUUID();
+    const headersOf: Readonly<Record<string, () => Record<string, string>>> = {
+      jwt: () => ({ authorization: `Bearer ${key.tokenOf({ iss: issuer, aud: "app", sub: fresh, exp: 4e9 })}` }),
+      basic: () => ({ authorization: `Basic ${btoa(`${fresh}:${fresh}`)}` }),
+      oidc: () => ({ cookie: `${refreshCookie}=${fresh}` }),
+      session: () => ({ cookie: `session=${fresh}` }),
+    };
+    const host = ["session", "unknown"].includes(name) ? `${fresh}.${name}.test` : `${name}.test`;
+    const from = `127.${randomInt(1, 255)}.${randomInt(256)}.${randomInt(1, 255)}`;
+    return send({ port, host, from }, `/${fresh}`, { headers: { "x-key": fresh, ...headersOf[name]?.() } });
+  }
+  return { ...gateway, ask, names: [...filters.map(([name]) => name), "session", "unknown"] };
+}
+
+/** The slope of the line that fits the points best. */
+function slopeOf(points: readonly (readonly [x: number, y: number])[]): number {
+  const mean = (valueOf: (x: number, y: number) => number) =>
+    points.reduce((sum, [x, y]) => sum + valueOf(x, y), 0) / points.length;
+  const [meanX, meanY] = [mean((x) => x), mean((_, y) => y)];
+  return mean((x, y) => (x - meanX) * (y - meanY)) / mean((x) => (x - meanX) ** 2);
+}
+
+export async function benchSoak([seconds = "3600", roundsPerSecond = "20"]: readonly string[]): Promise<boolean> {
+  await using started = new AsyncDisposableStack();
+  const { ask, names, admin, pid } = await start(started);
+  const answers: Record<string, number> = {};
+  const samples = [];
+  const startMs = performance.now();
+  let requests = 0;
+  for (let part = 1; part <= 20; part++) {
+    while (performance.now() < startMs + 50 * Number(seconds) * part) {
+      const round = names.map(async (name) => {
+        const outcome = `${name} ${(await ask(name)).status}`;
+        answers[outcome] = (answers[outcome] ?? 0) + 1;
+      });
+      await Promise.all([...round, sleep(1000 / Number(roundsPerSecond))]);
+      requests += names.length;
+    }
+    samples.push({
+      requests,
+      heapBytes: Number(JSON.parse(await admin("/memory")).allocated),
+      residentBytes: (await memory(pid)).residentMiB * 2 ** 20,
+      series: (await admin("/stats")).split("\n").length,
+    });
+  }
+  console.table(samples);
+  console.log(answers);
+  const secondHalf = samples.slice(10);
+  for (const figure of ["heapBytes", "residentBytes", "series"] as const) {
+    const slope = slopeOf(secondHalf.map((sample) => [sample.requests, sample[figure]]));
+    console.log(`${figure} in the second half: ${slope.toFixed(3)} for each request`);
+  }
+  return !Object.keys(answers).some((outcome) => / 5\d\d$/.test(outcome));
+}
