@@ -239,7 +239,7 @@ function createGatewayStatuses(
   surround: Surround,
 ): Table<DesiredStatus> {
   const { budgets, gateways, listenerSets, proxies, clientSettings } = sources;
-  const memoryWarnings = createMemoryWarnings(graph, sources);
+  const memoryWarningOf = createMemoryWarnings(graph, sources);
   const { Gateway } = store.objects;
   const sets = graph.index("attachedListenerSets", listenerSets, ({ gateway, accepted: { status } }) =>
     status === "True" ? [gateway] : [],
@@ -259,7 +259,7 @@ function createGatewayStatuses(
         attachedListenerSets,
         hasRoutability,
         ports: () => proxies.get(key)?.ports ?? [],
-        warnings: [behindBalancer ? futileHttpsPorts(behindBalancer) : [], memoryWarnings.get(key) ?? []].flat(),
+        warnings: [behindBalancer ? futileHttpsPorts(behindBalancer) : [], memoryWarningOf(key) ?? []].flat(),
       };
       return { generation: view.generation, ...gatewayStatus(view, gateway, around) };
     },

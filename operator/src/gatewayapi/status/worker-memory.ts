@@ -1,14 +1,14 @@
 // Warns of a Gateway whose workers cannot fit into its memory limit: docs/reference/proxies.md#memory
-import { concurrencyOf, filtersOfHost, gatewayOf, keyOfOrigin, memoryCosts, type Proxy } from "../../core/ir/index.ts";
-import { formatMebibytes, type Graph, parseQuantity, type Table } from "../../core/lib/index.ts";
+import { concurrencyOf, filtersOfHost, gatewayOf, keyOfOrigin, memoryCosts } from "../../core/ir/index.ts";
+import { formatMebibytes, type Graph, parseQuantity } from "../../core/lib/index.ts";
 import { cacheBytesIn, traitsOf } from "../../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { StatusSources } from "./sources.ts";
 
 type WorkerState = { readonly scripts: number; readonly cacheBytes: number };
 
-/** Keyed by Gateway key. Only the Gateways that have the warning have a value. */
-export function createMemoryWarnings(graph: Graph, { virtualHosts, proxies, classes }: StatusSources): Table<Problem> {
+/** Returns a function that gives the warning of a Gateway, by its key. */
+export function createMemoryWarnings(graph: Graph, { virtualHosts, proxies, classes }: StatusSources) {
   const uses = graph.index("hostsWithWorkerState", virtualHosts, (host) =>
     filtersOfHost(host).flatMap((filter) => {
       const { runsCode, storesResponses } = traitsOf(filter);
@@ -17,20 +17,18 @@ export function createMemoryWarnings(graph: Graph, { virtualHosts, proxies, clas
     }),
   );
   const distinct = graph.index("workerState", uses, (_, key) => key.split("\n", 1));
-  return graph.map("memoryWarnings", {
-    from: proxies,
-    compute: (proxy, key) =>
-      memoryWarning(proxy, {
-        scripts: distinct.get(`script ${key}`)?.size ?? 0,
-        cacheBytes: distinct.get(`cache ${key}`) ? cacheBytesIn(classes.get(proxy.className)?.mesh?.spec ?? {}) : 0,
-      }),
-  });
+  return (key: string): Problem | undefined => {
+    const proxy = proxies.get(key);
+    const limit = parseQuantity(proxy?.deployment.resources?.limits?.["memory"] ?? "");
+    if (proxy === undefined || limit === undefined) return undefined;
+    return memoryWarning(limit, concurrencyOf(proxy.deployment), {
+      scripts: distinct.get(`script ${key}`)?.size ?? 0,
+      cacheBytes: distinct.get(`cache ${key}`) ? cacheBytesIn(classes.get(proxy.className)?.mesh?.spec ?? {}) : 0,
+    });
+  };
 }
 
-function memoryWarning(proxy: Proxy, { scripts, cacheBytes }: WorkerState): Problem | undefined {
-  const limit = parseQuantity(proxy.deployment.resources?.limits?.["memory"] ?? "");
-  if (limit === undefined) return undefined;
-  const workers = concurrencyOf(proxy.deployment);
+function memoryWarning(limit: number, workers: number, { scripts, cacheBytes }: WorkerState): Problem | undefined {
   const outsideHeap = workers * (scripts * memoryCosts.script + cacheBytes * memoryCosts.cacheFactor);
   // Envoy starts to end streams when its heap has 60 % of the limit, and it needs the rest to get there in time.
   const needed = Math.max(memoryCosts.envoy + workers * memoryCosts.worker + outsideHeap, 3 * outsideHeap);
