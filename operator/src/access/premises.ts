@@ -160,7 +160,7 @@ const fewAccounts: Premise = {
 };
 
 const oneApplication: Premise = {
-  text: "no outsider has a token from the issuer for another application",
+  text: "no outsider has a token that the issuer made for another application",
   warning: {
     rule: "any-audience",
     message:

@@ -42,9 +42,7 @@ export type Detour = {
   readonly excepting: readonly Guard[];
   /** Set if the rule lacks other guards. It then runs the filters of `past` for these paths, or refuses them. */
   readonly remedy?: "borrow" | "refuse";
-  /**
-   * Set if the rule's author needs no warning, because only unusual path variants and method overrides are affected.
-   */
+  /** Set if the rule's author needs no warning: the bypass takes a method override, or an unusual spelling of a path. */
   readonly isSettled?: boolean;
 };
 

@@ -13,7 +13,7 @@ type Shape = { readonly start: string } & (
   | { readonly kind: "keeps-rest"; readonly head: string }
 );
 
-/** Matches a pattern that ends in a group for the rest of the path, as `translatePathRewrite` encloses it. */
+/** Recognizes a rewrite's regex that ends in a group like `(.*)`, inside the `^.*?(?:...).*$` that `translatePathRewrite` adds. */
 const withRest = /^\^\.\*\?\(\?:(?:\(\?i\))?(\^?)(.*)\(\/?\.[*+]\)\??\$?\)\.\*\$$/;
 
 function shapeOf(match: PathMatch, change: PathChange): Shape {

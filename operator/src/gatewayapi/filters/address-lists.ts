@@ -27,7 +27,7 @@ const needsRequest = (policy: unknown): boolean =>
 export function connectionRoleOf(spec: HTTPFilterSpec): ConnectionRole {
   const { rbac } = spec;
   if (!isMeantToGuard(spec) || rbac?.mode === "AUDIT" || rbac?.mode === "MODE_AUDIT") return "none";
-  // A form that we cannot read may be a misspelled `rbac`.
+  // A spec that names no filter may have a misspelled `rbac`, so it counts as a list.
   if (rbac === undefined) return filterNameOf(spec) === undefined ? "list" : "guard";
   return itemsOf(rbac, "policies").some(needsRequest) ? "guard" : "list";
 }

@@ -140,8 +140,7 @@ const refsOf = (validation: OverlaidValidation, namespace: string, field: string
 
 const authorityReasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
   "unknown-kind": ListenerReasonInvalidCACertificateKind,
-  // GEP-5075 prescribes this reason of BackendTLSPolicy for listeners too, which have no reason of their own for an
-  // absent kind.
+  // Listeners have no reason for a kind that the cluster lacks, so GEP-5075 prescribes BackendTLSPolicy's.
   "absent-kind": BackendTLSPolicyReasonInvalidKind,
   "not-permitted": ListenerReasonRefNotPermitted,
   invalid: ListenerReasonInvalidCACertificateRef,

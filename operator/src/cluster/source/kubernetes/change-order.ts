@@ -66,7 +66,7 @@ type Entry = {
   readonly risk: Risk | undefined;
   /** The resourceVersion, if it can be compared with those of other kinds. */
   readonly version: string | undefined;
-  /** The version at which the change began. Undefined if it may include earlier writes. */
+  /** The `version` of the first write in this change. Undefined if unknown, as when the change may merge several writes. */
   readonly since: string | undefined;
   /** Set once a risky change is confirmed: all changes on which it depends have a serial number up to this one. */
   horizon?: number;
