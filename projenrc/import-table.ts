@@ -43,6 +43,9 @@ const translationSteps = [
   "status",
 ];
 
+/** The subfolders of `gatewayapi/routes`, in the same kind of order. */
+const routeParts = ["matches", "rule-filters", "forwarding", "guards", "rules", "hosts"];
+
 const libraries = [
   "@gatewright/crd-types",
   "@gatewright/constructs",
@@ -349,17 +352,26 @@ const patternsOf = (folder: OperatorFolder) => [
 const inTranslation = (files: string, ...patterns: readonly { regex: string; message: string }[]) =>
   restrict(`operator/src/gatewayapi/${files}`, [...patternsOf("gatewayapi"), ...patterns]);
 
+/** `up` is the regex of the way from a file to the folder `gatewayapi`. */
+const patternsOfStep = (step: string, up: string) => {
+  const later = translationSteps.slice(translationSteps.indexOf(step) + 1).map((each) => `${each}/`);
+  return [
+    {
+      regex: `^${up}${anyOf([...later, "index.ts", "translate.ts", "translate-gateways.ts", "translate-routes.ts"])}`,
+      message: `${step} may import only the steps before it: see the import table`,
+    },
+    { regex: `^${up}${anyOf(translationSteps)}/${notIndex}`, message: "a step is entered through its index.ts" },
+  ];
+};
+
 const translationBoundaries = [
   inTranslation("*.ts", { regex: "^\\./[^/]+/", message: "only translate*.ts and index.ts import the steps" }),
-  ...translationSteps.map((step, index) =>
-    inTranslation(
-      `${step}/*.ts`,
-      {
-        regex: `^\\.\\./${anyOf([...translationSteps.slice(index + 1).map((later) => `${later}/`), "index.ts", "translate.ts", "translate-gateways.ts", "translate-routes.ts"])}`,
-        message: `${step} may import only the steps before it: see the import table`,
-      },
-      { regex: `^\\.\\./${anyOf(translationSteps)}/${notIndex}`, message: "a step is entered through its index.ts" },
-    ),
+  ...translationSteps.map((step) => inTranslation(`${step}/*.ts`, ...patternsOfStep(step, "\\.\\./"))),
+  ...routeParts.map((part, index) =>
+    inTranslation(`routes/${part}/*.ts`, ...patternsOfStep("routes", "\\.\\./\\.\\./"), {
+      regex: `^\\.\\./${anyOf([...routeParts.slice(index + 1).map((later) => `${later}/`), "index.ts"])}`,
+      message: `${part} may import only the folders of routes before it: see the import table`,
+    }),
   ),
   inTranslation("{index,translate,translate-gateways,translate-routes}.ts"),
   inTranslation("**/*.test.ts"),

@@ -6,9 +6,9 @@ import { withEarlyAuthentication } from "../../operator/src/gatewayapi/extension
 import { classFiltersOf, requestFilterOf } from "../../operator/src/gatewayapi/filters/index.ts";
 import { checkListenerFilters } from "../../operator/src/gatewayapi/gateway/listener-filters.ts";
 import { withLimitsAfterRouting } from "../../operator/src/gatewayapi/order/index.ts";
-import { withGuardedHeaders } from "../../operator/src/gatewayapi/routes/guarded-headers.ts";
+import { withGuardedHeaders } from "../../operator/src/gatewayapi/routes/guards/guarded-headers.ts";
 import { inRunningOrder, type References, routeWhere } from "../../operator/src/gatewayapi/routes/index.ts";
-import { translateRule } from "../../operator/src/gatewayapi/routes/rule.ts";
+import { translateRule } from "../../operator/src/gatewayapi/routes/rules/rule.ts";
 import type { ClassFilters, FilterView } from "../../operator/src/gatewayapi/views.ts";
 
 /** The names of the filters in the order in which they run; undefined if the place refuses the list. */

@@ -41,7 +41,7 @@ type Rule =
 
 const rules: Readonly<Record<Purpose, Rule>> = {
   requests: { access: "guarded" },
-  // This counts as guarded, because `routes/failover.ts` requires that the primary has all guards of its standby.
+  // This counts as guarded, because `routes/forwarding/failover.ts` requires that the primary has all guards of its standby.
   standby: { access: "guarded" },
   connections: { access: "granted", traffic: "connections" },
   // The grant that lets connections reach the primary need not cover its standby.

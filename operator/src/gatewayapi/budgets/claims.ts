@@ -82,7 +82,7 @@ function createListenerCosts(graph: Graph, { listenerGroups }: ClaimSources): Ta
   });
 }
 
-/** The hosts that may fall back to the rules of each wildcard host: see `routes/virtual-hosts.ts`. */
+/** The hosts that may fall back to the rules of each wildcard host: see `routes/hosts/virtual-hosts.ts`. */
 function indexBorrowers(graph: Graph, { routesOfHost, reservedHosts, rules }: ClaimSources) {
   const isComplete = (route: string) =>
     rules.get(route)?.rules.some(({ routes }) => routes.some((each) => takesAll(each.route.match)));

@@ -2,7 +2,7 @@
 //
 // Envoy counts requests only by cluster, and bytes not at all. So a namespace's budget is divided among its clusters,
 // whose circuit breakers cost a request nothing, and a request counts as the largest buffer that it can fill. Rules
-// whose filters have large buffers use clusters of their own (`routes/defaults.ts`), so other requests do not count
+// whose filters have large buffers use clusters of their own (`routes/forwarding/defaults.ts`), so other requests do not count
 // against the buffer budget.
 import {
   type Cluster,

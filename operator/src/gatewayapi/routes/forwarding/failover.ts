@@ -1,0 +1,214 @@
+// Which standbys may receive the requests of a backend.
+//
+// Filters run in the route, before Envoy chooses a member. So a standby is left out if it has a filter that the primary
+// lacks, or would get data that is meant for the primary. Running its guards for all requests would refuse clients
+// while the primary is healthy. Credentials are added after the choice, so they may differ.
+import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
+import type { Carried, Cluster } from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import type { Store } from "../../../core/store/index.ts";
+import { traitsOf } from "../../../filters/index.ts";
+import { describeBackend, formatBackendName, parseBackendName } from "../../backend-objects.ts";
+import {
+  asService,
+  type BackendId,
+  backendKeyOf,
+  type BackendReader,
+  type BackendTransport,
+  formatBackendKey,
+  onlyPort,
+  resolverFor,
+} from "../../backends/index.ts";
+import { filtersAt, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
+import type { ServicePolicies } from "../../policies/index.ts";
+import type { Problem } from "../../problem.ts";
+import type { Grants } from "../../refs/index.ts";
+import { additionsOf } from "../additions.ts";
+
+export type Standby = { readonly cluster: Cluster; readonly filters: readonly ServiceFilter[]; readonly host?: string };
+
+export type Failover = {
+  /** The standbys that can be used, in order. Undefined if the backend's policy lists none. */
+  readonly standbysOf: (primary: BackendId, transport: BackendTransport) => readonly Standby[] | undefined;
+  /** Why standbys of a ServicePolicy, by its key, are left out. */
+  readonly problemsOf: (policy: string) => readonly Problem[];
+};
+
+type Sources = {
+  readonly grants: Grants;
+  readonly readBackend: BackendReader;
+  readonly servicePolicies?: ServicePolicies | undefined;
+  readonly serviceFilters: Table<ServiceFilters>;
+};
+
+const transports = ["http", "grpc", "reencrypt", "tcp"] as const;
+
+export const isOfRequests = (transport: BackendTransport): boolean => transport === "http" || transport === "grpc";
+
+/** An index whose keys are the backends that some policy lists as standbys, permitted or not. */
+export const indexStandbys = (graph: Graph, policies: Table<ServicePolicy>): Table<unknown> =>
+  graph.index("standbys", policies, ({ metadata: { namespace = "" }, spec: { failover = [] } }) =>
+    failover.flatMap((ref) => transports.flatMap((each) => backendKeyOf(ref, namespace, each) ?? [])),
+  );
+
+export function createFailover(
+  store: Store,
+  { grants, readBackend, servicePolicies, serviceFilters }: Sources,
+): Failover {
+  const portsOf = (name: string) => asService(store, name)?.spec?.ports?.filter(({ protocol }) => protocol !== "UDP");
+
+  /** The transport for which the policy's status checks the standbys: the first one that their primary supports. */
+  const transportOf = (primary: BackendId): BackendTransport =>
+    transports.find((each) => readBackend(formatBackendKey(primary, each)).kind === "service") ?? "http";
+
+  function policyOf(primary: BackendId): ServicePolicy | undefined {
+    const name = formatBackendName(primary);
+    const key = servicePolicies?.policyAt(name, portsOf(name)?.find(({ port }) => port === primary.port)?.name ?? "");
+    return key === undefined ? undefined : store.objects.ServicePolicy.get(key);
+  }
+
+  /** Whether mTLS to a backend carries requests or connections; undefined if the backend has no mTLS. */
+  function carriedTo(backend: BackendId, transport: BackendTransport): Carried | undefined {
+    const view = readBackend(formatBackendKey(backend, transport));
+    return view.kind === "service" ? view.cluster.mtls?.carries : undefined;
+  }
+
+  /** The filters of a backend that run in the caller's Envoy, and not at the receiver of mTLS. */
+  function filtersAtCaller(backend: BackendId, transport: BackendTransport): readonly ServiceFilter[] {
+    const isReceived = backend.kind === "Service" && carriedTo(backend, transport) === "requests";
+    return isReceived ? [] : filtersAt(serviceFilters, backend);
+  }
+
+  /**
+   * Why a standby with mTLS cannot be used, or undefined. Each receiver runs only the filters of its own Service, so
+   * the standby's filters must include the guards of the primary. The primary's own ServiceImport is exempt: it leads
+   * to the same Service in other clusters, where the same owner guards it.
+   */
+  function receivedMismatch(primary: BackendId, standby: BackendId, title: string): string | undefined {
+    if (primary.kind !== "Service" || (standby.kind === "ServiceImport" && standby.key === primary.key))
+      return undefined;
+    const ofPrimary = describeBackend(formatBackendName(primary));
+    const own = filtersAt(serviceFilters, standby);
+    const skipped = filtersAt(serviceFilters, primary).find(
+      ({ key, isGuard, isCredential }) => isGuard && !isCredential && !own.some((other) => other.key === key),
+    );
+    return (
+      skipped &&
+      `requests for ${ofPrimary} would reach ${title} without HTTPFilter ${skipped.key}; that filter must target both`
+    );
+  }
+
+  /** Why a standby with these TrafficExtensions cannot be used: a Gateway runs only those of the primary. */
+  function skippedExtension(
+    primary: BackendId,
+    transport: BackendTransport,
+    ofStandby: readonly string[] | undefined,
+    title: string,
+  ): string | undefined {
+    const view = ofStandby && isOfRequests(transport) ? readBackend(formatBackendKey(primary, transport)) : undefined;
+    const skipped = view?.kind === "service" ? ofStandby?.find((key) => !view.extensions?.includes(key)) : undefined;
+    return (
+      skipped &&
+      `requests for ${describeBackend(formatBackendName(primary))} would reach ${title} without its TrafficExtension ${skipped}; that extension must target both`
+    );
+  }
+
+  function resolveAll({ metadata, spec }: ServicePolicy, primary: BackendId, transport: BackendTransport) {
+    const from = { group: "config.aether.io", kind: "ServicePolicy", namespace: metadata.namespace ?? "" };
+    const resolve = resolverFor(from, grants, readBackend);
+    const taken = [primary];
+    return (spec.failover ?? []).flatMap((ref, index): readonly (Standby | Problem)[] => {
+      const field = `spec.failover[${index}]`;
+      const target = resolve(ref, isOfRequests(transport) ? "standby" : "standbyConnections", transport);
+      if (target.kind === "unresolved") {
+        const { reason, subject, message } = target;
+        return [{ reason, field, ...(subject && { subject }), message }];
+      }
+      const { backend, cluster } = target;
+      const title = describeBackend(formatBackendName(backend));
+      // A policy with several targets can list them all, to make them each other's standbys. Each target then skips its
+      // own entry.
+      if (isSame(backend, primary) && spec.targetRefs.length > 1) return [];
+      if (taken.some((other) => isSame(other, backend)))
+        return [
+          { reason: "InvalidBackend", field, message: `${title} is already the policy's target or an earlier standby` },
+        ];
+      taken.push(backend);
+      if (cluster.endpoints.kind === "none")
+        return [{ reason: "InvalidBackend", field, message: `a policy of ${title} is invalid` }];
+      const filters = filtersAtCaller(backend, transport);
+      if (cluster.mtls?.carries !== carriedTo(primary, transport)) {
+        const message = `mtls must be set for both or neither of ${describeBackend(formatBackendName(primary))} and ${title}`;
+        return [{ reason: "IncompatibleFilters", field, message }];
+      }
+      const message =
+        skippedExtension(primary, transport, target.extensions, title) ??
+        (cluster.mtls?.carries === "requests" ? receivedMismatch(primary, backend, title) : undefined) ??
+        mismatch(filtersAtCaller(primary, transport), filters, primary, title);
+      return [
+        message === undefined
+          ? { cluster, filters, ...(ref.host && { host: ref.host }) }
+          : { reason: "IncompatibleFilters", field, message },
+      ];
+    });
+  }
+
+  return {
+    standbysOf: (primary, transport) => {
+      const policy = policyOf(primary);
+      return policy?.spec.failover && resolveAll(policy, primary, transport).filter((each) => "cluster" in each);
+    },
+    problemsOf: (key) => {
+      const policy = store.objects.ServicePolicy.get(key);
+      if (policy?.spec.failover === undefined) return [];
+      const problems = (servicePolicies?.views.get(key)?.services ?? [])
+        .flatMap((name) => {
+          const ports = portsOf(name)?.map(({ port }) => port) ?? [];
+          return (ports.length > 0 ? ports : [onlyPort]).map((port) => ({ ...parseBackendName(name), port }));
+        })
+        .filter((primary) => policyOf(primary) === policy)
+        .flatMap((primary) => resolveAll(policy, primary, transportOf(primary)).filter((each) => "reason" in each));
+      return [...new Map(problems.map((each) => [`${each.field} ${each.message}`, each])).values()];
+    },
+  };
+}
+
+const isSame = (left: BackendId, right: BackendId): boolean =>
+  formatBackendName(left) === formatBackendName(right) &&
+  (left.port === right.port || left.port === onlyPort || right.port === onlyPort);
+
+/**
+ * Says why a standby's filters do not fit those of its primary, or undefined if they do. They must fit because a
+ * request has passed the primary's filters before Envoy picks a backend. Only credentials are added afterwards.
+ */
+function mismatch(
+  ofPrimary: readonly ServiceFilter[],
+  ofStandby: readonly ServiceFilter[],
+  primary: BackendId,
+  standby: string,
+): string | undefined {
+  const title = describeBackend(formatBackendName(primary));
+  const broken = ofStandby.find(({ isCredential, extension }) => isCredential && extension === undefined);
+  if (broken !== undefined) return `HTTPFilter ${broken.key}, the credential of ${standby}, is invalid`;
+  const onlyIn = (own: readonly ServiceFilter[], others: readonly ServiceFilter[]) =>
+    own.filter(({ key, isCredential }) => !isCredential && !others.some((other) => other.key === key));
+  const [skipped] = onlyIn(ofStandby, ofPrimary);
+  if (skipped !== undefined)
+    return `requests for ${title} would reach ${standby} without its HTTPFilter ${skipped.key}; that filter must target both`;
+  const leaking = onlyIn(ofPrimary, ofStandby).find(addsToRequests);
+  return (
+    leaking &&
+    `${standby} would get what HTTPFilter ${leaking.key} adds for ${title}; let that filter target both, or use backendCredential`
+  );
+}
+
+/**
+ * Whether a filter adds something to requests that is meant for its backend alone. A guard does not: its headers only
+ * tell who the client is.
+ */
+function addsToRequests({ extension }: ServiceFilter): boolean {
+  if (extension === undefined) return false;
+  const { isGuard, changesMessages } = traitsOf(extension);
+  const { named, unnamed } = additionsOf([extension]);
+  return (!isGuard || changesMessages === true) && (named.size > 0 || unnamed !== undefined);
+}

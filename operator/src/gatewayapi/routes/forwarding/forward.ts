@@ -1,0 +1,274 @@
+import type { HTTPBackendRef, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import {
+  type Cluster,
+  filtersOfBackend,
+  type ForwardAction,
+  maySpeakHttp2,
+  membersOf,
+  type PathChange,
+  type RequestFilter,
+  type RouteAction,
+  type WeightedBackend,
+} from "../../../core/ir/index.ts";
+import { deepEqual } from "../../../core/lib/index.ts";
+import { traitsOf } from "../../../filters/index.ts";
+import { upgradeClustersOf, withRuleRetries } from "../../backends/index.ts";
+import type { RuleNeed, WeightedCluster } from "../../views.ts";
+import { brokenGuard, bypassOfGuard, sessionOf, translateBackendFilters } from "../rule-filters/backend-filters.ts";
+import { type Candidate, hashOfBackends } from "./backend-hash.ts";
+import { namesOf } from "./clusters-of.ts";
+import { type FilterContext, type Filters, translateFilters } from "../rule-filters/filters.ts";
+import type { FoundBackend } from "../references.ts";
+import { lostAffinity, weightOf } from "../report.ts";
+import { type SessionOwner, shareSessions } from "./session-backends.ts";
+import { delaysFailover, missedStandby } from "./slow-failover.ts";
+import type { Unavailable } from "../unavailable.ts";
+import { translateRetry, translateTimeouts } from "./timeouts.ts";
+
+export type RuleContext = Omit<FilterContext, "level"> & {
+  /** The response to requests whose backend is missing. */
+  readonly unavailable: Unavailable;
+  /** Whether the rule's requests may be upgrades, such as WebSockets. */
+  readonly hasUpgrades?: boolean;
+  /** Set if the rule has session persistence. */
+  readonly sessionOwner?: SessionOwner;
+};
+
+/**
+ * The context for translating one backend of a rule. `isAlone` is true if that backend gets all of the rule's requests.
+ */
+type ShareContext = RuleContext & { readonly isAlone: boolean };
+
+export type Forwarding = {
+  readonly action: RouteAction;
+  readonly needs: readonly RuleNeed[];
+  /** The rule's own cluster, if `action` uses one. */
+  readonly weighted?: WeightedCluster;
+};
+
+type Share = {
+  readonly weight: number;
+  /** The backend of this share. Undefined if it is invalid, and then the share's requests get 500. */
+  readonly backend?: WeightedBackend;
+  readonly candidate?: Candidate;
+  readonly path?: PathChange;
+  readonly needs?: readonly RuleNeed[];
+};
+
+/**
+ * Builds the action that forwards to a rule's backends by weight. If no valid backend has a weight above zero, requests
+ * get 500, except those of existing sessions.
+ */
+export function translateForward(rule: HTTPRouteRule, filters: Filters, context: RuleContext): Forwarding {
+  const { report, unavailable, sessionOwner } = context;
+  const refs = rule.backendRefs ?? [];
+  const isAlone = isOneBackend(refs);
+  const shares = refs.map((ref, index) =>
+    translateBackendRef(ref, `backendRefs[${index}]`, filters, { ...context, isAlone }),
+  );
+  const timeouts = { ...translateTimeouts(rule.timeouts, report), ...idleTimeoutOf(filters) };
+  const retry = translateRetry(rule.retry, report);
+
+  const used = shares.filter(({ weight }) => weight > 0);
+  const taken = sessionOwner === undefined ? used : shares;
+  const valid = taken.flatMap(({ backend }) => backend ?? []);
+  const path = mergePaths(filters, used, context);
+  tellSharedSessions(valid, context);
+  tellDelayedFailover(valid, filters, context);
+  if (valid.length === 0) return { action: unavailable, needs: [] };
+  const kept =
+    sessionOwner !== undefined && (valid.length > 1 || valid[0]?.weight === 0)
+      ? shareSessions(sessionOwner, valid, context)
+      : undefined;
+  const total = used.reduce((sum, { weight }) => sum + weight, 0);
+  const served = valid.reduce((sum, { weight }) => sum + weight, 0);
+  const backends = (kept === undefined ? valid : [{ ...kept.backend, weight: served }]).map((backend) =>
+    withUpgrades(backend, kept?.weighted.cluster, context),
+  );
+  // If no backend has a weight, every request without a session fails.
+  const failing = total === 0 ? { weight: 1, total: 1 } : { weight: total - served, total };
+  const { host, mirrors } = filters;
+  const rewrite = { ...(host !== undefined && { host }), ...(path !== undefined && { path }) };
+  const action: ForwardAction = {
+    kind: "forward",
+    backends: retry === undefined ? backends : backends.map(retriedByRule),
+    mirrors,
+    ...(failing.weight > 0 && {
+      failing: { ...failing, ...(unavailable.status !== 500 && { status: unavailable.status }) },
+    }),
+    ...hashOf(used, context),
+    ...((host ?? path) !== undefined && { rewrite }),
+    ...timeouts,
+    ...(retry !== undefined && { retry }),
+  };
+  return { action, needs: taken.flatMap(({ needs = [] }) => needs), ...(kept && { weighted: kept.weighted }) };
+}
+
+/**
+ * Warns if several backends of a rule have sessions. A cookie or header holds one endpoint, so each backend would
+ * replace the session of the other.
+ */
+function tellSharedSessions(backends: readonly WeightedBackend[], { report }: RuleContext): void {
+  const names = [...new Map(backends.map((each) => [each.cluster, sessionOf(each)?.name])).values()];
+  const shared = names.find((name, index) => name !== undefined && names.indexOf(name) < index);
+  if (shared !== undefined)
+    report.remark(
+      "backendRefs",
+      `several backends use the session name ${shared}, so they overwrite each other's sessions`,
+    );
+}
+
+/** Warns if the rule's ExternalAuth can make an upload miss a standby. An HTTPFilter gets that warning in its own status. */
+function tellDelayedFailover(
+  backends: readonly WeightedBackend[],
+  { requests }: Filters,
+  { report }: RuleContext,
+): void {
+  const isDelayed = (backend: WeightedBackend) => {
+    const all = [...requests, ...filtersOfBackend(backend.filters)];
+    return all.some(
+      (each) => each.origin?.kind !== "HTTPFilter" && traitsOf(each).isGuard && delaysFailover(each, all, backend),
+    );
+  };
+  if (backends.some((backend) => backend.members && isDelayed(backend)))
+    report.remark("filters", `while ExternalAuth waits for its server, ${missedStandby}`);
+}
+
+/** With session persistence, the session chooses the backend, so no hash is needed. */
+function hashOf(shares: readonly Share[], { sessionOwner, report }: RuleContext): Pick<ForwardAction, "hashBy"> {
+  const candidates = sessionOwner === undefined ? shares.flatMap(({ candidate }) => candidate ?? []) : [];
+  const hashBy = hashOfBackends(candidates, report);
+  return hashBy ? { hashBy } : {};
+}
+
+const isOneBackend = (refs: readonly HTTPBackendRef[]): boolean => refs.length === 1 && refs[0]?.weight !== 0;
+
+const idleTimeoutOf = ({ idleTimeoutMs }: Filters) => (idleTimeoutMs === undefined ? {} : { idleTimeoutMs });
+
+function withUpgrades(backend: WeightedBackend, own: Cluster | undefined, context: RuleContext): WeightedBackend {
+  const cluster = own ?? context.references.cluster(backend.cluster);
+  if (cluster === undefined) return backend;
+  const { endpoints } = cluster;
+  if (endpoints.kind === "failover") {
+    if (!context.hasUpgrades || !endpoints.members.some(({ isHttp2 }) => isHttp2)) return backend;
+    const [upgrades] = upgradeClustersOf(backend.cluster);
+    const variant = context.references.cluster(upgrades);
+    return { ...backend, upgradeClusters: [upgrades, ...(variant ? membersOf(variant) : [])] };
+  }
+  if (!context.hasUpgrades || !maySpeakHttp2(cluster)) return backend;
+  const hasSessions = context.sessionOwner !== undefined || sessionOf(backend) !== undefined;
+  return { ...backend, upgradeClusters: upgradeClustersOf(backend.cluster, hasSessions) };
+}
+
+/**
+ * The credentials of a failover cluster's standbys. The route lists them among its filters too, so that its proxy gets
+ * their secrets, and so that their headers are hidden from the route's other filters.
+ */
+const credentialsOfStandbys = ({ endpoints }: Cluster): readonly RequestFilter[] =>
+  (endpoints.kind === "failover" ? endpoints.members : [])
+    .slice(1)
+    .flatMap(({ credentials = [] }) => credentials.map((each) => ({ ...each, isOfService: true, isOfStandby: true })));
+
+/**
+ * Chooses the cluster that the route names for a backend. Envoy keeps a session only within the cluster that a route
+ * names, so sessions cannot use the usual failover cluster: they get `forSessions`, or no standbys.
+ */
+function clusterOf(target: FoundBackend, field: string, { sessionOwner, report, isAlone }: ShareContext): Cluster {
+  const { cluster, failover, forSessions, session } = target;
+  const hasSessions = (sessionOwner ?? session) !== undefined;
+  if (cluster.traffic?.usesClusterIp && hasSessions) report.remark(field, sessionWithoutPod, "futile-setting");
+  if (target.losesAffinity && !hasSessions) report.remark(field, lostAffinity, "session-affinity");
+  if (failover === undefined || !hasSessions) return failover ?? cluster;
+  if (sessionOwner !== undefined && !isAlone) {
+    report.remark(field, "failover is disabled, because the rule has session persistence and more than one backendRef");
+    return cluster;
+  }
+  if ((forSessions?.priorities?.length ?? 0) < membersOf(failover).length) report.remark(field, unlikeStandby);
+  return forSessions ?? cluster;
+}
+
+/** How a route can tell which of a primary and its standbys receives a request. */
+function standbysIn({ endpoints, priorities }: Cluster): Pick<WeightedBackend, "primaryLabel" | "isMerged"> {
+  if (priorities !== undefined) return { isMerged: true };
+  const [primary] = endpoints.kind === "failover" ? endpoints.members : [];
+  return primary ? { primaryLabel: primary.label } : {};
+}
+
+const sessionWithoutPod = "sessions do not stick to a pod, because the ServicePolicy has routeTo: ClusterIP";
+
+const unlikeStandby =
+  "with session persistence, failover skips a standby that is an external name, sets host, or differs from this backend in policies, protocol or credentials";
+
+export const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
+  ...backend,
+  cluster: withRuleRetries(backend.cluster),
+});
+
+function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters, context: ShareContext): Share {
+  const { report, references } = context;
+  const weight = weightOf(ref, field, report);
+  const filters = translateFilters(ref.filters ?? [], `${field}.filters`, { ...context, level: "backend" });
+  const target = references.backend(ref, "requests");
+  const problem = target.kind === "unresolved" ? target : brokenGuard(target.filters ?? []);
+  if (problem !== undefined) report.unresolve(field, problem);
+  if (target.kind === "unresolved" || problem !== undefined || filters.blocked) return { weight };
+  const cluster = clusterOf(target, field, context);
+  const extensions = [...filters.requests, ...credentialsOfStandbys(cluster)];
+  const own = filtersAt(target, { ...filters, extensions }, field, context);
+  const bypass = bypassOfGuard([...ofRule.requests, ...filters.requests], own.filters);
+  if (bypass !== undefined) report.refuse(field, bypass, "IncompatibleFilters");
+  const { requestHeaders, responseHeaders, host, path } = filters;
+  return {
+    weight,
+    backend: {
+      ...namesOf(cluster),
+      ...standbysIn(cluster),
+      weight,
+      ...(requestHeaders !== undefined && { requestHeaders }),
+      ...(responseHeaders !== undefined && { responseHeaders }),
+      ...(host !== undefined && { hostRewrite: host }),
+      ...(own.filters && { filters: own.filters }),
+      ...(target.extensions && { serviceExtensions: target.extensions }),
+      ...(target.receiver && { receiver: target.receiver }),
+    },
+    candidate: { field, cluster: cluster.name, traffic: target.cluster.traffic ?? {} },
+    needs: own.needs,
+    ...(path !== undefined && { path }),
+  };
+}
+
+function filtersAt(
+  target: FoundBackend,
+  stated: Parameters<typeof translateBackendFilters>[0],
+  field: string,
+  { report, sessionOwner }: RuleContext,
+) {
+  const { filters = [], session, picker } = target;
+  if (picker !== undefined && sessionOwner !== undefined)
+    report.refuse(
+      "sessionPersistence",
+      `session persistence is not possible, because an endpoint picker chooses the endpoints of ${field}`,
+    );
+  // The sessions of a rule replace those of its backends.
+  const kept = sessionOwner === undefined ? session : undefined;
+  return translateBackendFilters(stated, filters, report.place(field), kept, picker?.filter);
+}
+
+/**
+ * The rewrite of the path for a whole route, since Envoy cannot rewrite it for each backend. If all backends have the
+ * same rewrite, it moves to the route.
+ */
+function mergePaths(
+  { path }: Filters,
+  shares: readonly Share[],
+  { report }: Omit<FilterContext, "level">,
+): PathChange | undefined {
+  const valid = shares.filter(({ backend }) => backend !== undefined);
+  const first = valid.find((share) => share.path !== undefined)?.path;
+  if (first === undefined) return path;
+  if (path !== undefined)
+    report.refuse("backendRefs", "both the rule and a backend change the path", "IncompatibleFilters");
+  if (!valid.every((share) => deepEqual(share.path, first)))
+    report.refuse("backendRefs", "a path rewrite must be the same for all backends of a rule");
+  return first;
+}

@@ -1,0 +1,91 @@
+import { createHash } from "node:crypto";
+import {
+  type Cluster,
+  destinationOf,
+  formatOrigin,
+  type Origin,
+  type WeightedBackend,
+} from "../../../core/ir/index.ts";
+import { deepEqual } from "../../../core/lib/index.ts";
+import { isUnverified, tlsUseOf, unverified, weightedClusterName } from "../../backends/index.ts";
+import type { WeightedCluster } from "../../views.ts";
+import type { References } from "../references.ts";
+import type { RuleReport } from "../report.ts";
+
+/** The rule whose sessions are kept. `rule` is its full name, such as `shop/cart/0`. */
+export type SessionOwner = { readonly origin: Origin; readonly rule: string };
+
+export type KeptTogether = {
+  /** The settings that all of the backends share. */
+  readonly backend: Omit<WeightedBackend, "weight">;
+  readonly weighted: WeightedCluster;
+};
+
+/**
+ * Merges the endpoints of a rule's backends into one cluster, or returns undefined if they cannot share one. A session
+ * must stay with its endpoint when weights change, but Envoy keeps sessions only within a cluster.
+ * https://gateway-api.sigs.k8s.io/geps/gep-1619/
+ */
+export function shareSessions(
+  { origin, rule }: SessionOwner,
+  backends: readonly WeightedBackend[],
+  { references, report }: { readonly references: References; readonly report: RuleReport },
+): KeptTogether | undefined {
+  const clusters = backends.flatMap(({ cluster }) => references.cluster(cluster) ?? []);
+  const difference = differenceOf(backends, clusters);
+  if (difference !== undefined)
+    report.refuse("sessionPersistence", `session persistence is not possible across these backends: ${difference}`);
+  const model = clusters.find(isConnected) ?? clusters[0];
+  if (difference !== undefined || model === undefined) return undefined;
+  const { namespace, name } = origin;
+  // The cluster's name includes a hash of the backends. So an edit of the backends creates a new cluster, instead of
+  // changing one that the old routes still use.
+  const share = createHash("sha256")
+    .update(JSON.stringify([rule, backends.map(({ cluster }) => cluster)]))
+    .digest("hex");
+  const ownName = weightedClusterName(namespace, name, share.slice(0, 16), tlsUseOf(model.name));
+  // The shared cluster gets a traffic policy only if all backends agree on it, because the health check of one Service
+  // could fail all endpoints of another.
+  const { traffic, keepaliveMs, ...plain } = model;
+  const agree = clusters.every((other) => deepEqual(other.traffic, traffic) && other.keepaliveMs === keepaliveMs);
+  if (!agree)
+    report.remark(
+      "sessionPersistence",
+      "the ServicePolicies of the backends differ, so their load balancing, health checks and limits do not apply",
+    );
+  const cluster: Cluster = {
+    ...(agree ? model : plain),
+    name: isUnverified(model.name) ? unverified(ownName) : ownName,
+    origin,
+    keepsSessions: true,
+    ...(clusters.some(({ isPerClient }) => isPerClient) && { isPerClient: true }),
+  };
+  const shares = backends.map((backend) => ({ cluster: backend.cluster, weight: backend.weight }));
+  return {
+    backend: {
+      ...backends[0],
+      cluster: cluster.name,
+      merges: backends.map(destinationOf),
+      ...(backends.length > 1 && { isMerged: true }),
+    },
+    weighted: { cluster, shares, failingWeight: 0 },
+  };
+}
+
+/** Whether Envoy may connect to a backend. Without a usable CA it may not, and the cluster has no endpoints. */
+const isConnected = ({ endpoints }: Cluster): boolean => endpoints.kind !== "none";
+
+/** Why backends cannot share a cluster. */
+function differenceOf(backends: readonly WeightedBackend[], clusters: readonly Cluster[]): string | undefined {
+  const named = clusters.find(({ endpoints }) => endpoints.kind === "dns");
+  if (named !== undefined) return `${formatOrigin(named.origin)} is an external name`;
+  const [service, ...otherServices] = clusters.map(({ mtls }) => mtls);
+  if (!otherServices.every((other) => deepEqual(other, service)))
+    return "each port with mtls needs its own connections";
+  const [changes, ...otherChanges] = backends.map(({ cluster: _cluster, weight: _weight, ...rest }) => rest);
+  if (!otherChanges.every((other) => deepEqual(other, changes))) return "their filters differ";
+  const [first, ...others] = clusters
+    .filter(isConnected)
+    .map(({ protocol, proxyProtocol, tls }) => ({ protocol, proxyProtocol, tls }));
+  return others.every((other) => deepEqual(other, first)) ? undefined : "their protocols or BackendTLSPolicies differ";
+}

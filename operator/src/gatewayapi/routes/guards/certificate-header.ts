@@ -1,0 +1,93 @@
+// Backends trust the header in which a Gateway names a client's certificate. So it is protected like a header that an
+// authentication filter sets, wherever a request can reach another namespace: docs/adr/0075.
+import {
+  backendsOf,
+  checksOf,
+  type ClientSettings,
+  type Filters,
+  mapBackends,
+  type Route,
+  type VirtualHost,
+  withLists,
+} from "../../../core/ir/index.ts";
+import { type Graph, namespaceOf, type Table } from "../../../core/lib/index.ts";
+import { distrustingCertificates, headerModifier, isEnvoyFilter } from "../../../filters/index.ts";
+import { backendOfCluster } from "../../backends/index.ts";
+import { parseParentKey } from "../../listener-parents.ts";
+import type { ListenerGroup } from "../../views.ts";
+import { changedByAuthor } from "../additions.ts";
+import { clusterNamesOf } from "../forwarding/clusters-of.ts";
+
+export const certificateHeader = "x-forwarded-client-cert";
+
+/** A table whose keys are the Gateways that set the header. Edits of other client settings leave it unchanged. */
+export const createCertificateForwarders = (graph: Graph, settings: Table<ClientSettings>): Table<true> =>
+  graph.map("certificateForwarders", {
+    from: settings,
+    compute: (clients): true | undefined => (clients.certificateDetails === undefined ? undefined : true),
+  });
+
+/** Whether a backend, mirror or server of the route is in another namespace. */
+export const reachesOthers = (route: Route): boolean =>
+  clusterNamesOf(route).some(
+    (cluster) => backendOfCluster(cluster)?.key.startsWith(`${route.origin.namespace}/`) === false,
+  );
+
+/** Whether the route's author tries to change the header where it is protected. */
+export const changesCertificateHeader = (route: Route): boolean =>
+  changedByAuthor(route).includes(certificateHeader) && reachesOthers(route);
+
+/**
+ * Finds, by its route table, the namespace of a ListenerSet that configures a CA and belongs to another team than its
+ * Gateway.
+ */
+export function createTenantAuthorities(graph: Graph, groups: Table<ListenerGroup>) {
+  const sets = graph.index("tenantAuthorities", groups, ({ gateway, namespace, listeners }) =>
+    namespace === namespaceOf(gateway)
+      ? []
+      : listeners.flatMap(({ hasOwnAuthority, routeTable }) => (hasOwnAuthority && routeTable) ?? []),
+  );
+  return (routeTable: string): string | undefined => {
+    const [set] = sets.get(routeTable) ?? [];
+    return set && namespaceOf(parseParentKey(set).key);
+  };
+}
+
+const removal = { filter: headerModifier.name, config: { set: [], add: [], remove: [certificateHeader] } };
+
+/**
+ * A team's own CA can sign any name. So the header reaches only the backends of that team, and those of a team that has
+ * attached its own route to the listener. A cluster that merges backends for sessions does not show who owns them.
+ */
+export function withoutTenantCertificate(route: Route, tenant: string | undefined): Route {
+  const { action, origin } = route;
+  if (tenant === undefined || action.kind !== "forward") return route;
+  const trusts = ({ cluster }: { readonly cluster: string }) =>
+    [tenant, origin.namespace].includes(namespaceOf(backendOfCluster(cluster)?.key ?? ""));
+  const backends = action.backends.map((backend) =>
+    trusts(backend) ? backend : withLists(backend, { serviceChecks: [removal, ...checksOf(backend)] }),
+  );
+  const mirrors = action.mirrors.map((mirror) =>
+    trusts(mirror) ? mirror : { ...mirror, withoutHeaders: [...(mirror.withoutHeaders ?? []), certificateHeader] },
+  );
+  return { ...route, action: { ...action, backends, mirrors } };
+}
+
+/** For the same reason, the policies of the Gateway and of other teams' Services do not trust such a certificate. */
+export function distrustingTenant(host: VirtualHost, tenantOf: () => string | undefined): VirtualHost {
+  const hasChecks = (route: Route) => backendsOf(route).some((backend) => checksOf(backend).length > 0);
+  const tenant = host.filters || host.routes.some(hasChecks) ? tenantOf() : undefined;
+  if (tenant === undefined) return host;
+  const distrusting = (filters: Filters, ofRoute?: string): Filters =>
+    filters.map((filter) => {
+      const isForeign = ![tenant, ofRoute].includes(filter.origin?.namespace);
+      const changed = isForeign && isEnvoyFilter(filter) && distrustingCertificates(filter);
+      return changed ? { ...changed, distrusts: tenant } : filter;
+    });
+  const routes = host.routes.map((route) =>
+    mapBackends(route, (backend) =>
+      withLists(backend, { serviceChecks: distrusting(checksOf(backend), route.origin.namespace) }),
+    ),
+  );
+  return { ...host, routes, ...(host.filters && { filters: distrusting(host.filters) }) };
+}

@@ -1,0 +1,82 @@
+import {
+  mapRouteFilters,
+  type RequestFilter,
+  type Route,
+  type RouteDefaults,
+  type WeightedBackend,
+} from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import { traitsOf } from "../../../filters/index.ts";
+import { type NamedClusters, presenting } from "../../backends/index.ts";
+import type { GatewaySide, RulesView } from "../../views.ts";
+import { clusterNamesOf, clustersWithSessions, withClusters } from "../forwarding/clusters-of.ts";
+import { withDefaults } from "../forwarding/defaults.ts";
+
+// A Gateway may present a client certificate to backends, which needs a separate cluster. Rules are translated without
+// regard to Gateways, so they name the plain cluster. This file replaces that name when a rule is attached to a
+// Gateway.
+
+/** A backend or mirror, with the clusters that present this certificate. */
+export const presentingTarget = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(
+  target: T,
+  certificate: string | undefined,
+): T => withClusters(target, (name) => presenting(name, certificate));
+
+/** A route for a proxy that presents this certificate to backends. */
+export function presentingRoute(route: Route, certificate: string | undefined): Route {
+  if (certificate === undefined) return route;
+  const own = mapRouteFilters(route, (list) => presentingFilters(list, certificate));
+  const { action } = own;
+  if (action.kind !== "forward") return own;
+  const backends = action.backends.map((each) => presentingTarget(each, certificate));
+  const mirrors = action.mirrors.map((each) => presentingTarget(each, certificate));
+  return { ...own, action: { ...action, backends, mirrors } };
+}
+
+/**
+ * Makes the filters of a route or a listener present the Gateway's client certificate to their servers. A filter that
+ * runs in a backend's cluster is left alone, because all Gateways share that filter.
+ */
+export const presentingFilters = <F extends RequestFilter>(
+  filters: readonly F[],
+  certificate: string | undefined,
+): readonly F[] =>
+  filters.map((filter) =>
+    filter.servers && !traitsOf(filter).runsInCluster
+      ? {
+          ...filter,
+          servers: filter.servers.map((server) => ({ ...server, cluster: presenting(server.cluster, certificate) })),
+        }
+      : filter,
+  );
+
+/** The clusters that each route uses at its Gateways, by `routeKey`. */
+export const createRouteClusters = (
+  graph: Graph,
+  { attachments, clientCertificates }: Pick<GatewaySide, "attachments" | "clientCertificates">,
+  rules: Table<RulesView>,
+  defaults?: Table<RouteDefaults>,
+): Table<NamedClusters> =>
+  graph.map("routeClusters", {
+    sharesParts: true,
+    from: rules,
+    compute: (view, key): NamedClusters => {
+      const parents = attachments.get(key)?.parents ?? [];
+      const certificates = new Set([undefined, ...parents.map(({ gateway }) => clientCertificates.get(gateway))]);
+      const variantsOf = (names: readonly string[]) => [
+        ...new Set(names.flatMap((name) => [...certificates].map((each) => presenting(name, each)))),
+      ];
+      const stated = view.rules.flatMap(({ routes }) => routes.map(({ route }) => route));
+      // A default retry, or a budget for buffers, makes a rule use another variant of its clusters.
+      const inheriting = parents.flatMap(({ gateway }) => {
+        const ofGateway = defaults?.get(gateway);
+        return ofGateway ? stated.map((route) => withDefaults(route, ofGateway)) : [];
+      });
+      const sticky = [...stated, ...inheriting].flatMap(clustersWithSessions);
+      return {
+        clusters: variantsOf([...view.clusters.map(({ name }) => name), ...inheriting.flatMap(clusterNamesOf)]),
+        ...(sticky.length > 0 && { withSessions: variantsOf(sticky) }),
+        ...(view.weighted && { weighted: view.weighted }),
+      };
+    },
+  });

@@ -1,0 +1,114 @@
+// Adapts the exceptions of filters to a host and its rules: docs/adr/0120-exceptions.md
+import { createExceptionLimits, overlap, routesReachedBy, takesAll, withDetours } from "../../../access/index.ts";
+import {
+  configurationTraits,
+  coversHost,
+  exceptedRouteKey,
+  type FilterException,
+  filtersOfRoute,
+  holdsFor,
+  mapRouteFilters,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+} from "../../../core/ir/index.ts";
+import { markOf, pathsOf, traitsOf } from "../../../filters/index.ts";
+import { intersectHostnames } from "../../attach/index.ts";
+import { withCorsCopies } from "./skipped-settings.ts";
+
+const hasExceptions = ({ except }: RequestFilter): boolean => except !== undefined;
+
+/** Adapts the exceptions of all filters, or only of those that were added since the last pass (`isNew`). */
+export function withFittedExceptions(host: VirtualHost, isNew?: (filter: RequestFilter) => boolean): VirtualHost {
+  const { filters, routes } = host;
+  const isConcerned = (route: Route) => filtersOfRoute(route).some(hasExceptions);
+  if (!filters?.some(hasExceptions) && !routes.some(isConcerned)) return host;
+  const fit = createFitting(host);
+  const fitted = <F extends RequestFilter>(filter: F, route?: Route): F =>
+    isNew?.(filter) === false ? filter : fit(filter, route);
+  const copiesOf = (route: Route) => (isNew ? [route] : withCorsCopies(route));
+  const inRoute = (route: Route) => mapRouteFilters(route, (list) => list.map((filter) => fitted(filter, route)));
+  return withDetours({
+    ...host,
+    ...(filters && { filters: filters.map((filter) => fitted(filter)) }),
+    routes: routes.flatMap((route) => (isConcerned(route) ? copiesOf(route).map(inRoute) : route)),
+  });
+}
+
+/**
+ * Adds the gates of the host's routes to its filters, and drops the copies of routes that no request can match on this
+ * host.
+ */
+export function withGates(host: VirtualHost): VirtualHost {
+  if (!host.routes.some(({ skips }) => skips)) return host;
+  const fitted = createFitting(host);
+  const routes = host.routes.filter((route) => route.skips?.every((gate) => fitted(gate, route).except) ?? true);
+  const gates = new Map(routes.flatMap(({ skips = [] }) => skips).map((gate) => [markOf(gate), fitted(gate)]));
+  const { filters = [] } = host;
+  // The listener's CORS filter applies the policy of the request's route, so the gates of such policies must come before it.
+  const hasCors = filters.some((filter) => traitsOf(filter).isCors);
+  const { first = [], last = [] } = Object.groupBy(gates.values(), ({ config }) =>
+    hasCors && config === "cors" ? "first" : "last",
+  );
+  return { ...host, routes, ...(gates.size > 0 && { filters: [...first, ...filters, ...last] }) };
+}
+
+/**
+ * Returns a function that reduces a filter's exceptions to those that can apply on this host and, unless it is the
+ * listener's filter, on one route.
+ */
+function createFitting(host: VirtualHost) {
+  const opensMore = createExceptionLimits(host);
+  return <F extends RequestFilter>(filter: F, route?: Route): F => {
+    if (filter.except === undefined) return filter;
+    const except = filter.except.flatMap((entry): readonly FilterException[] => {
+      const named = route ? atRoute(entry, route) : amongRoutes(entry, host);
+      const onHost = named && atHost(named, host);
+      if (onHost === undefined || (route && !overlap(entry.path, route.match.path))) return [];
+      const rules = traitsOf(filter).isGuard ? (route ? [route] : routesReachedBy(entry, host)) : [];
+      const unless = rules
+        .filter((each) => holdsFor(entry, each.origin) && opensMore(entry, filter, each))
+        .map(({ origin, match }) => ({ rule: origin, path: match.path }));
+      const own = unless.length === 0 ? onHost : { ...onHost, unless };
+      return [route === undefined && (own.routes ?? own.unless) ? { ...own, isByRoute: true } : own];
+    });
+    const copy: F & { except?: readonly FilterException[] } = { ...filter, except };
+    if (except.length === 0) delete copy.except;
+    return copy;
+  };
+}
+
+/** Removes an exception's `routes`, since the route is known here. Undefined if they do not include this route. */
+const atRoute = ({ routes, ...rest }: FilterException, { origin }: Route): FilterException | undefined =>
+  routes === undefined || routes.includes(exceptedRouteKey(origin)) ? rest : undefined;
+
+/**
+ * Narrows an exception's `routes` to those of the host, and removes the field if they cover all its requests. Undefined
+ * if the host has none of them.
+ */
+function amongRoutes(entry: FilterException, host: VirtualHost): FilterException | undefined {
+  const { routes: stated, ...rest } = entry;
+  if (stated === undefined) return entry;
+  const named = host.routes.filter(({ origin }) => holdsFor(entry, origin));
+  // A route's OIDC filter handles its callback in a separate route.
+  const logins = named.flatMap(filtersOfRoute).filter((filter) => pathsOf(filter).length > 0);
+  const routes = [...new Set([...named, ...logins].flatMap(({ origin }) => (origin ? exceptedRouteKey(origin) : [])))];
+  if (routes.length === 0) return undefined;
+  const end = host.routes.findIndex(({ match }) => takesAll(match));
+  const takeAll = end >= 0 && host.routes.slice(0, end + 1).every(({ origin }) => holdsFor({ routes }, origin));
+  return takeAll ? rest : { ...rest, routes };
+}
+
+/**
+ * Removes the hostnames from an exception if the virtual host already implies them. Undefined if the exception matches
+ * none of the host's requests.
+ */
+function atHost(entry: FilterException, { host, proxy }: VirtualHost): FilterException | undefined {
+  const { hostnames, ...rest } = entry;
+  if (hostnames === undefined) return entry;
+  // In the mesh, the address that was dialled selects the routes, so a client can claim any host.
+  if (!configurationTraits(proxy).isAtEdge) return undefined;
+  if (hostnames.some((name) => coversHost(name, host))) return rest;
+  const possible = hostnames.filter((name) => intersectHostnames(name, host) !== undefined);
+  return possible.length === 0 ? undefined : { ...rest, hostnames: possible };
+}

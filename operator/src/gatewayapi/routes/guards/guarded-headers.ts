@@ -1,0 +1,94 @@
+// Keeps filters from changing the headers that the guards of the same request have verified.
+import {
+  backendsOf,
+  checksOf,
+  filtersOfRoute,
+  gatewayOf,
+  listsOfBackend,
+  mapBackends,
+  mapRuleFilters,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+  wayOf,
+  withLists,
+} from "../../../core/ir/index.ts";
+import { headersOf, restrictsAccess, traitsOf } from "../../../filters/index.ts";
+import { foreignTo, loginsIn } from "../additions.ts";
+import { certificateHeader, reachesOthers } from "./certificate-header.ts";
+import { foreignClaimsOf } from "./claims.ts";
+import { forwardingHeaders, reachesGuardsOfOthers } from "./forwarding-headers.ts";
+import { loginHeadersOf, withOwnedHeaders } from "./owned-headers.ts";
+import { blinded, lateReadsOf } from "./service-privacy.ts";
+import { closedAction } from "../unavailable.ts";
+
+const changesAnyHeader = (filter: RequestFilter): boolean => traitsOf(filter).changesAnyHeader === true;
+
+const identityHeadersOf = (filters: readonly RequestFilter[]): readonly string[] =>
+  loginsIn(filters).flatMap((filter) => headersOf(filter)?.writes ?? []);
+
+function guarding(headers: readonly string[]) {
+  const guardedHeaders = [...new Set(headers)].toSorted();
+  return <F extends RequestFilter>(filters: readonly F[]): readonly F[] =>
+    filters.map((filter) => (headers.length > 0 && changesAnyHeader(filter) ? { ...filter, guardedHeaders } : filter));
+}
+
+/**
+ * The HTTPFilters of a listener that come from another namespace than the Gateway's. The Gateway's owner needs no
+ * restrictions, since it may read all requests anyway.
+ */
+export const tenantFilters = (filters: readonly RequestFilter[], gateway: string): readonly RequestFilter[] =>
+  filters.filter(({ origin }) => origin !== undefined && !gateway.startsWith(`${origin.namespace}/`));
+
+/** Why the filters `ofSet`, which come from `tenantFilters`, cannot run before the Services of a route. */
+export const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): readonly string[] => [
+  ...lateReadsOf(ofSet, route),
+  ...foreignClaimsOf(ofSet, route),
+];
+
+/**
+ * Protects the headers that authentication filters and Services set. Filters that may change any header get a list of
+ * `guardedHeaders` to leave alone, and the changes of all other filters are undone. It works on a virtual host, because
+ * only there are the filters of listener, rule and Services known together.
+ */
+export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: boolean): VirtualHost {
+  const { filters, proxy } = host;
+  const ofLogins = loginHeadersOf(filters);
+  const ownedOn = (route: Route) => [
+    ...ofLogins,
+    ...(forwardsCertificates && reachesOthers(route) ? [certificateHeader] : []),
+    ...(reachesGuardsOfOthers(route, route.origin.namespace) ? forwardingHeaders : []),
+  ];
+  const ofSet = tenantFilters(filters ?? [], gatewayOf(proxy));
+  const routes = host.routes.map((route) =>
+    ofSet.length > 0 && conflictsOf(ofSet, route).length > 0
+      ? { ...route, action: closedAction(route) }
+      : withOwnedHeaders(inRoute(route, filters), ownedOn(route), loginsIn(wayOf(host, route).listener)),
+  );
+  const blind = (filter: RequestFilter) =>
+    ofSet.includes(filter) ? blinded(filter, routes.flatMap(backendsOf), filter.origin?.namespace ?? "") : filter;
+  return { ...host, routes, ...(filters && { filters: guarding(identityHeadersOf(filters))(filters.map(blind)) }) };
+}
+
+function inRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route {
+  const all = filtersOfRoute(route);
+  const checks = backendsOf(route).flatMap(checksOf);
+  if (!all.some((filter) => changesAnyHeader(filter) && !checks.includes(filter))) return route;
+  // `bypassOfGuard` rejects a rule that changes the path after a backend's guards. But the guards of a parent Service
+  // are added to the rule after that check, so `:path` is protected here.
+  const path = checks.some((filter) => restrictsAccess(traitsOf(filter))) ? [":path"] : [];
+  const guard = guarding([...identityHeadersOf([...ofListener, ...all]), ...path]);
+  return mapBackends(mapRuleFilters(route, guard), (backend) => {
+    const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
+    // If the Service is in another namespace than the route, the route's authentication filter must not keep the
+    // Service's filters from setting a header. So only the headers of the listener's and the Service's own
+    // authentication filters are protected from them.
+    const isForeign = foreignTo(route.origin.namespace, serviceChanges).length > 0;
+    const ofService = isForeign ? guarding([...identityHeadersOf([...ofListener, ...serviceChecks]), ...path]) : guard;
+    return withLists(backend, {
+      serviceChecks: guard(serviceChecks),
+      backendRef: guard(backendRef),
+      serviceChanges: ofService(serviceChanges),
+    });
+  });
+}

@@ -1,0 +1,47 @@
+// Finds the guards whose `sectionName` matches no listener or port of their target, as after a rename. The guard may
+// have been meant for any of the target's sections.
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import { backendsOf } from "../../../core/ir/index.ts";
+import type { Graph } from "../../../core/lib/index.ts";
+import type { Store } from "../../../core/store/index.ts";
+import { formatBackendName } from "../../backend-objects.ts";
+import { asService, backendOfCluster } from "../../backends/index.ts";
+import { isMeantToRestrict, missingTarget, parentTargetsOf, targetsOf } from "../../filters/index.ts";
+import { parseParentKey } from "../../listener-parents.ts";
+import type { RuleView } from "../../views.ts";
+
+/** The key of such an HTTPFilter for this Gateway or ListenerSet, or for a backend of the rule. */
+export type MissedSection = (parent: string, rule?: RuleView) => string | undefined;
+
+export function createMissedSections(graph: Graph, store: Store): MissedSection {
+  const missedBy = (filter: HTTPFilter): readonly string[] => [
+    ...parentTargetsOf(filter).flatMap(({ parent, listener }) => {
+      const { kind, key } = parseParentKey(parent);
+      const listeners = listener === undefined ? undefined : store.objects[kind].get(key)?.spec.listeners;
+      return listeners?.every(({ name }) => name !== listener) ? parent : [];
+    }),
+    ...targetsOf(filter).flatMap((target) =>
+      target.port !== undefined && missingTarget(target, asService(store, target.service)) ? target.service : [],
+    ),
+  ];
+  const naming = graph.index("guardsOfSections", store.objects.HTTPFilter, ({ spec }, key) =>
+    spec.targetRefs?.some(({ sectionName }) => sectionName) && isMeantToRestrict(spec) ? [key] : [],
+  );
+  const missed = graph.map("missedSections", {
+    from: naming,
+    compute: (_, key): readonly string[] | undefined => {
+      const filter = store.objects.HTTPFilter.get(key);
+      return filter && missedBy(filter);
+    },
+  });
+  const byTarget = graph.index("guardsOfMissingSections", missed, (targets) => targets);
+
+  return (parent, rule) => {
+    const backends = (rule?.routes ?? [])
+      .flatMap(({ route }) => backendsOf(route))
+      .flatMap(({ cluster }) => backendOfCluster(cluster) ?? []);
+    return [parent, ...backends.map(formatBackendName)]
+      .flatMap((target) => [...(byTarget.get(target) ?? [])])
+      .toSorted()[0];
+  };
+}

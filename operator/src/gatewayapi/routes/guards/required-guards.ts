@@ -1,0 +1,148 @@
+// Makes the rules that lack a guard fail closed, at the Gateways that require one: docs/reference/require-guards.md
+import { keyOfOrigin } from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import type { Store } from "../../../core/store/index.ts";
+import type { WayVerdict } from "../../../access/index.ts";
+import { listed } from "../../messages.ts";
+import { describeProblems, type Problem, type RouteRemark } from "../../problem.ts";
+import { parseRouteKey, publicLabel } from "../../route-objects.ts";
+import type { GatewaySide, GuardRequirement, ParentView, RankedRoute, RulesView, RuleView } from "../../views.ts";
+import { createMissedSections } from "./missed-sections.ts";
+import {
+  type AccessReader,
+  type AccessSources,
+  createAccessReader,
+  createListenerGuards,
+  publicRulesAnnotation,
+  type RuleAccess,
+} from "./route-access.ts";
+import { unavailableTo, withheld } from "../unavailable.ts";
+
+/** A rule that fails closed at the listeners with these route tables. */
+export type Closure = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
+
+export type RequiredGuards = {
+  /** Keyed by Gateway key. */
+  readonly requirements: Table<GuardRequirement>;
+  /** An entry changes when the guards of a listener do. Keyed by `parentKey`. */
+  readonly listeners: Table<unknown>;
+  /** An entry changes when the declared guards among a Gateway's TrafficExtensions do. Keyed by `parentKey`. */
+  readonly extensions?: Table<unknown>;
+  /** Evaluates a route's access, whether or not its Gateway requires guards. */
+  readonly accessAt: AccessReader;
+  /** The rules of a route that fail closed at a parent. */
+  readonly closuresAt: (routeKey: string, parent: ParentView) => readonly Closure[];
+  /** The warnings about a route at a parent. */
+  readonly remarksAt?: (routeKey: string, parent: ParentView) => readonly RouteRemark[];
+  /** The indexes of the rules of a route that fail closed at a host. */
+  readonly closedAt: (routeKey: string, routeTable: string, host: string) => readonly number[];
+  /** Adds the closed rules to what the route's status says for a parent. */
+  readonly withClosures: (routeKey: string, parent: ParentView, view: RulesView) => RulesView;
+};
+
+type GuardSources = Omit<AccessSources, "listenerGuards" | "missedSection" | "requirements"> &
+  Pick<GatewaySide, "attachments" | "listenerGroups"> & { readonly guardRequirements: Table<GuardRequirement> };
+
+const reason = "GuardRequired";
+
+export function createRequiredGuards(
+  graph: Graph,
+  store: Store,
+  { guardRequirements: requirements, attachments, listenerGroups, ...sources }: GuardSources,
+): RequiredGuards {
+  const listenerGuards = createListenerGuards(graph, listenerGroups);
+  const missedSection = createMissedSections(graph, store);
+  const accessAt = createAccessReader(store, { ...sources, listenerGuards, missedSection, requirements });
+  // Without the setting, this reads nothing else, so that hosts and statuses depend on no more than they need.
+  const enforcedAt: AccessReader = (route, parent) => (requirements.get(parent.gateway) ? accessAt(route, parent) : []);
+
+  function closuresOf(route: string, { parent, gateway }: ParentView, all: readonly RuleAccess[]): readonly Closure[] {
+    const unguarded = all.filter((each) => each.kind === "unguarded");
+    return [...Map.groupBy(unguarded, ({ rule }) => rule)].map(([rule, own]) => {
+      const where = `listener${own.length > 1 ? "s" : ""} ${listed(own.map(({ listener }) => listener))}`;
+      const remarks = listed([...new Set(own.flatMap((each) => each.remarks))], "; ", 3);
+      const { className } = requirements.get(gateway) ?? {};
+      const owner = className === undefined ? `Gateway ${gateway}` : `GatewayClass ${className}`;
+      const view = sources.rules.get(route);
+      const astray = missedSection(parent, view?.rules[rule]);
+      const remedy = view?.missesGuard
+        ? "a guard's sectionName matches no rule of this route: correct the sectionName, or add that rule"
+        : astray
+          ? `correct the sectionName in HTTPFilter ${astray}, which names no listener or port`
+          : `add a guard, or give the route the label ${publicLabel}: "true"`;
+      const message =
+        `no guard refuses unauthenticated clients at ${where}${remarks && ` (${remarks})`}, and ${owner} has requireGuards, ` +
+        `so ${effectOn(route)}; ${remedy}`;
+      return { reason, field: `spec.rules[${rule}]`, message, rule, routeTables: own.map((each) => each.routeTable) };
+    });
+  }
+
+  const isOnlyTargeted = ({ passed }: WayVerdict): boolean =>
+    passed.every(({ effect, filter }) => {
+      if (effect !== "guards" || filter === undefined) return true;
+      const { targetRefs, targetSelectors } = store.objects.HTTPFilter.get(keyOfOrigin(filter.origin))?.spec ?? {};
+      return (targetRefs ?? targetSelectors) !== undefined;
+    });
+
+  /**
+   * A rule that lists its guard returns 500 if the guard is deleted. A rule that a guard only targets would become
+   * public.
+   */
+  function remarksOf(route: string, all: readonly RuleAccess[]): readonly RouteRemark[] {
+    if (!all.some(({ kind }) => kind === "declared")) return [];
+    if (sources.routeObjects.get(route)?.object.metadata.labels?.[publicLabel] !== "true") return [];
+    const open = new Set(all.flatMap(({ kind, rule }) => (kind === "declared" ? rule : [])));
+    const atRisk = all.filter(
+      ({ kind, rule, passages = [] }) => kind === "guarded" && !open.has(rule) && passages.some(isOnlyTargeted),
+    );
+    const message = `the label ${publicLabel} also makes this rule public if its guard is deleted or no longer targets it; replace the label with the annotation ${publicRulesAnnotation}, which lists the public rules by name`;
+    return [...new Set(atRisk.map(({ rule }) => `spec.rules[${rule}]`))].map((field) => ({
+      field,
+      message,
+      rule: "public-route",
+    }));
+  }
+
+  return {
+    requirements,
+    listeners: listenerGuards,
+    extensions: sources.declaredGuards,
+    remarksAt: (route, parent) => remarksOf(route, enforcedAt(route, parent)),
+    accessAt,
+    closuresAt: (route, parent) => closuresOf(route, parent, enforcedAt(route, parent)),
+    closedAt: (route, table, host) =>
+      (attachments.get(route)?.parents ?? []).flatMap((parent) => {
+        if (requirements.get(parent.gateway) === undefined) return [];
+        const listeners = parent.listeners.filter((each) => each.routeTable === table && each.hosts.includes(host));
+        return accessAt(route, { ...parent, listeners }).flatMap(({ kind, rule }) =>
+          kind === "unguarded" ? rule : [],
+        );
+      }),
+    withClosures: (route, parent, stated) => {
+      const all = enforcedAt(route, parent);
+      const remarks = remarksOf(route, all);
+      const view = remarks.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...remarks] };
+      const closures = closuresOf(route, parent, all);
+      const { accepted } = view;
+      if (closures.length === 0) return view;
+      if (accepted.kind === "problem")
+        return { ...view, accepted: { ...accepted, message: `${accepted.message}; ${describeProblems(closures)}` } };
+      const message = [describeProblems(closures), ...(accepted.kind === "ok" ? [] : [accepted.message])].join("; ");
+      const kind = all.every((each) => each.kind === "unguarded") ? "problem" : "partial";
+      return { ...view, accepted: { kind, reason, message } };
+    },
+  };
+}
+
+function effectOn(route: string): string {
+  const { kind } = parseRouteKey(route);
+  if (kind === "HTTPRoute" || kind === "GRPCRoute") return `its requests get ${unavailableTo(kind).status} there`;
+  return kind === "UDPRoute" ? "its datagrams are dropped there" : "its connections are closed there";
+}
+
+/**
+ * The routes of a rule that fails closed. It keeps its matches, even the invalid ones, so that no wider rule gets its
+ * requests.
+ */
+export const closedRoutes = ({ routes, reserves = [] }: RuleView): readonly RankedRoute[] =>
+  [...routes, ...reserves].flatMap(({ route, rank }) => (route.skips ? [] : { route: withheld(route), rank }));

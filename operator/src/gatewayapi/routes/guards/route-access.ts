@@ -1,0 +1,271 @@
+// Whether unauthenticated clients reach the backends of a route's rules at its listeners, and whether its author has
+// declared that as intended.
+import {
+  backendsOf,
+  checksOf,
+  type ClientSettings,
+  filtersOfRoute,
+  keyOfOrigin,
+  mapBackends,
+  parseRouteTableKey,
+  type RequestFilter,
+  type Route,
+  type WeightedBackend,
+  withLists,
+} from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import type { Store } from "../../../core/store/index.ts";
+import {
+  circumstancesOf,
+  declaredGuard,
+  guardLabel,
+  judgeAddressList,
+  judgeClientValidation,
+  type Judgement,
+  type Network,
+  networkOf,
+  type WayVerdict,
+  type Passed,
+  type Place,
+  verdictOn,
+  whoPasses,
+} from "../../../access/index.ts";
+import { refuseAll, shortNameOf, traitsOf } from "../../../filters/index.ts";
+import { publicLabel, type RouteObjects, standInUid } from "../../route-objects.ts";
+import type { ListenerGroup, ListenerView, ParentView, RulesView, RuleView } from "../../views.ts";
+import type { MissedSection } from "./missed-sections.ts";
+
+/** The annotation that declares single rules public. It lists their names, with commas between them. */
+export const publicRulesAnnotation = "gatewright.dev/public-rules";
+
+/** A rule at one listener. */
+export type RuleAccess = {
+  readonly rule: number;
+  readonly listener: string;
+  readonly routeTable: string;
+  /** For each way to a backend of the rule, who gets through it. */
+  readonly passages?: readonly WayVerdict[];
+} & (
+  | /** `declared`: no guard, but the rule is public, solves an ACME challenge, or returns a fixed page to unauthenticated clients. `no-backend`: the rule forwards nothing. */
+  { readonly kind: "guarded" | "declared" | "no-backend" }
+  /** The rule has guards, but each of them exempts its whole route. */
+  | { readonly kind: "excepted" }
+  /** `remarks` say why the filters on its way do not count. */
+  | { readonly kind: "unguarded"; readonly remarks: readonly string[] }
+);
+
+/**
+ * Evaluates access to the rules of a route at each listener of a parent that serves it. Only premises depend on
+ * `network`.
+ */
+export type AccessReader = (routeKey: string, parent: ParentView, network?: Network) => readonly RuleAccess[];
+
+/** What a listener contributes to the guards of its routes. */
+export type ListenerGuards = {
+  readonly filters: readonly RequestFilter[];
+  readonly addressLists: ListenerView["addressLists"];
+  /** Its check of clients' certificates, if it has one. */
+  readonly certificates: readonly Judgement[];
+};
+
+/** A TrafficExtension of phase AUTHN or AUTHZ. `ofService` is its key, if it runs only for a Service. */
+export type ExtensionGuard = {
+  /** Whether its author has declared that it refuses unauthenticated clients. */
+  readonly isDeclared: boolean;
+  readonly ports: readonly number[];
+  readonly isForConnections: boolean;
+  readonly ofService: string | undefined;
+  /** Set if it has exceptions. The analysis then uses this filter in its place. */
+  readonly gate?: RequestFilter;
+};
+
+/** The listeners that have filters or check connections, by `parentKey` and then by name. */
+export const createListenerGuards = (
+  graph: Graph,
+  groups: Table<ListenerGroup>,
+): Table<ReadonlyMap<string, ListenerGuards>> =>
+  graph.join("listenerGuards", {
+    keysOf: [graph.index("parentsWithGuards", groups, ({ listeners }, key) => (listeners.some(hasAny) ? [key] : []))],
+    compute: (key) =>
+      new Map(
+        groups
+          .get(key)
+          ?.listeners.filter(hasAny)
+          .map((each) => [each.name, guardsOfListener(each)]),
+      ),
+  });
+
+const hasAny = ({ filters, clients, addressLists }: ListenerView): boolean =>
+  (filters ?? clients ?? addressLists) !== undefined;
+
+const guardsOfListener = ({ filters = [], addressLists, clients, passthrough }: ListenerView): ListenerGuards => ({
+  filters,
+  addressLists,
+  certificates: clients && !passthrough ? [judgeClientValidation(clients)] : [],
+});
+
+export type AccessSources = {
+  readonly routeObjects: RouteObjects;
+  readonly rules: Table<RulesView>;
+  readonly listenerGuards: Table<ReadonlyMap<string, ListenerGuards>>;
+  readonly clientSettings: Table<ClientSettings>;
+  /** The Gateways with `requireGuards`. */
+  readonly requirements: Table<unknown>;
+  readonly missedSection: MissedSection;
+  /** Keyed by `Gateway namespace/name`. */
+  readonly declaredGuards: Table<readonly ExtensionGuard[]>;
+};
+
+export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
+  const placeOf = (listener: ListenerGuards | undefined, code: readonly ExtensionGuard[], network: Network): Place => ({
+    filters: [...code.flatMap(({ ofService, gate }) => (ofService ? [] : (gate ?? []))), ...(listener?.filters ?? [])],
+    besides: (backend) => [
+      ...(listener?.certificates ?? []),
+      ...code
+        .filter(({ ofService }) => ofService === undefined || backend?.serviceExtensions?.includes(ofService))
+        .filter(({ gate }) => gate === undefined)
+        .map(judgeExtension),
+    ],
+    circumstancesOf: ({ origin }) => {
+      const extension = code.find(({ gate }) => gate && gate.origin === origin);
+      if (extension) return { ...circumstancesOf(undefined, network), isDeclared: extension.isDeclared };
+      const object = origin?.kind === "HTTPFilter" ? objects.HTTPFilter.get(keyOfOrigin(origin)) : undefined;
+      return object?.metadata.uid === standInUid ? undefined : circumstancesOf(object, network);
+    },
+  });
+
+  return (routeKey, { parent, gateway, listeners }, network = networkOf(sources.clientSettings.get(gateway))) => {
+    const view = sources.rules.get(routeKey);
+    if (view === undefined) return [];
+    const { labels = {}, annotations = {} } = sources.routeObjects.get(routeKey)?.object.metadata ?? {};
+    const publicRules = annotations[publicRulesAnnotation]?.split(",").map((name) => name.trim()) ?? [];
+    // If a guard's `sectionName` matches no rule of the route, the guard may have been meant for any rule.
+    const isWhole = view.missesGuard === undefined || sources.requirements.get(gateway) === undefined;
+    const isPublic = isWhole && labels[publicLabel] === "true";
+    const isDeclared = (rule: RuleView) =>
+      (rule.name !== undefined && publicRules.includes(rule.name)) ||
+      (labels[solverLabel] === "true" && forwardingOf(rule).every(solvesChallenge));
+    const declared = sources.declaredGuards.get(`Gateway ${gateway}`) ?? [];
+    return listeners.flatMap(({ listener, routeTable, hosts }): readonly RuleAccess[] => {
+      if (hosts.length === 0) return [];
+      const own = sources.listenerGuards.get(parent)?.get(listener);
+      const code = declared.filter(({ ports }) => ports.includes(parseRouteTableKey(routeTable).port));
+      if (view.tcp ?? view.udp)
+        return [{ rule: 0, listener, routeTable, ...accessOf(ofConnections(view, own, code, network), isPublic) }];
+      const place = placeOf(own, code, network);
+      return view.rules.map((stated, index) => {
+        const rule = withServiceGates(stated, code);
+        const isRequired = sources.requirements.get(gateway) !== undefined;
+        const isIntact = !isRequired || sources.missedSection(parent, rule) === undefined;
+        const isOpen = (isPublic && isIntact) || isDeclared(rule);
+        // The requests of an invalid match fall through to other rules, where only the listener's guards are certain to
+        // apply.
+        const handedOn = isRequired ? rule.reserves?.flatMap(({ route }) => whoPasses(route, place)) : undefined;
+        const mayBeExcepted = isWhole && isIntact;
+        const access = handedOn
+          ? accessOf(handedOn, isOpen, mayBeExcepted)
+          : ofRule(rule, place, isOpen, mayBeExcepted);
+        return { rule: index, listener, routeTable, ...access };
+      });
+    });
+  };
+}
+
+/** Gives each backend the gates of its Service's extensions. */
+function withServiceGates(rule: RuleView, code: readonly ExtensionGuard[]): RuleView {
+  if (!code.some(({ ofService, gate }) => ofService && gate)) return rule;
+  const withGates = (backend: WeightedBackend) => {
+    const own = code.filter(({ ofService = "" }) => backend.serviceExtensions?.includes(ofService));
+    return withLists(backend, { serviceChecks: [...checksOf(backend), ...own.flatMap(({ gate }) => gate ?? [])] });
+  };
+  return { ...rule, routes: rule.routes.map((each) => ({ ...each, route: mapBackends(each.route, withGates) })) };
+}
+
+const judgeExtension = ({ isDeclared }: ExtensionGuard): Judgement =>
+  isDeclared ? declaredGuard : { effect: "unknown" };
+
+const forwardingOf = ({ routes }: RuleView): readonly Route[] =>
+  routes.map(({ route }) => route).filter((route) => backendsOf(route).length > 0);
+
+/**
+ * A rule with a `directResponse` forwards only the requests that skip it, so the response blocks all other requests.
+ */
+function ofRule(rule: RuleView, place: Place, isDeclared: boolean, mayBeExcepted: boolean) {
+  const passagesWith = (counts: (gate: RequestFilter) => boolean) =>
+    forwardingOf(rule).flatMap((route) => {
+      const gates = route.skips?.filter((gate) => gate.config === "answer" && counts(gate)) ?? [];
+      const filters = [...(place.filters ?? []), ...gates.map((gate) => ({ ...gate, ...refuseAll }))];
+      return whoPasses(route, { ...place, filters });
+    });
+  const statuses = rule.routes.flatMap(({ route: { action } }) => (action.kind === "respond" ? action.status : []));
+  const refuses = statuses.every((status) => status >= 400 && status < 500);
+  // Any other direct response, such as a maintenance page, is not a guard: its path exceptions declare nothing public,
+  // and removing it loses no protection.
+  const showsPage = !refuses && passagesWith(exceptsOnlyClients).every(({ access }) => access === "guarded");
+  return accessOf(
+    passagesWith(() => refuses),
+    isDeclared || showsPage,
+    mayBeExcepted,
+  );
+}
+
+const exceptsOnlyClients = ({ except = [] }: RequestFilter): boolean => except.every(({ clients }) => clients);
+
+function ofConnections(
+  { tcp, reencrypted, udp }: RulesView,
+  listener: ListenerGuards | undefined,
+  code: readonly ExtensionGuard[],
+  network: Network,
+): readonly WayVerdict[] {
+  if (udp?.cluster === undefined && ![tcp, reencrypted].some((each) => each?.backends.length)) return [];
+  const lists = [...(listener?.addressLists ?? []), ...((udp ?? tcp)?.addressLists ?? [])];
+  const passed: readonly Passed[] = [
+    ...(listener?.certificates ?? []),
+    ...code.filter(({ isForConnections }) => isForConnections && udp === undefined).map(judgeExtension),
+    ...lists.map((list) => ({
+      ...judgeAddressList(list, udp !== undefined, network),
+      filter: { filter: "rbac", config: list, origin: list.origin },
+    })),
+  ];
+  return [{ ...verdictOn(passed), passed, isExcepted: false }];
+}
+
+function accessOf(passages: readonly WayVerdict[], isDeclared: boolean, mayBeExcepted = true) {
+  if (passages.length === 0) return { kind: "no-backend", passages } as const;
+  const unguarded = passages.filter(({ access }) => access !== "guarded");
+  if (unguarded.length === 0) return { kind: "guarded", passages } as const;
+  if (isDeclared) return { kind: "declared", passages } as const;
+  const open = unguarded.filter(({ isExcepted }) => !isExcepted || !mayBeExcepted);
+  if (open.length === 0) return { kind: "excepted", passages } as const;
+  const remarks = [...new Set(open.flatMap(({ passed }) => passed.flatMap(remarkOn)))];
+  return { kind: "unguarded", passages, remarks } as const;
+}
+
+/** Tells a rule's author why a filter does not count as a guard. */
+function remarkOn({ filter, effect, premises }: Passed): readonly string[] {
+  if (filter === undefined && effect === "unknown")
+    return [`a TrafficExtension counts only if it fails closed, and has the label ${guardLabel}: "true"`];
+  if (filter === undefined || effect === "changes") return [];
+  const { origin } = filter;
+  const title = origin ? `${origin.kind} ${keyOfOrigin(origin)}` : shortNameOf(filter.filter);
+  if (premises) return [`${title} admits an address that any client can forge`];
+  if (effect !== "unknown") return [`${title} admits unauthenticated clients`];
+  return [
+    `${title} may admit unauthenticated clients${traitsOf(filter).runsCode ? `, and lacks the label ${guardLabel}` : ""}`,
+  ];
+}
+
+/** cert-manager puts this label on the routes that it creates for HTTP-01 challenges. */
+const solverLabel = "acme.cert-manager.io/http01-solver";
+
+/** The solver's label exempts only the ACME challenge path, so that it cannot be used to declare a route public. */
+function solvesChallenge(route: Route): boolean {
+  const { match, action } = route;
+  return (
+    match.path.kind !== "regex" &&
+    `${match.path.value}/`.startsWith("/.well-known/acme-challenge/") &&
+    action.kind === "forward" &&
+    action.rewrite?.path === undefined &&
+    !filtersOfRoute(route).some((filter) => traitsOf(filter).rewritesPath)
+  );
+}

@@ -1,0 +1,86 @@
+// A Service's authentication filter may replace the user that the Gateway's has identified, but only for the Service's
+// own namespace. The authorization servers, standbys and extensions of other namespaces must see the Gateway's user:
+// docs/adr/0075.
+import {
+  backendsOf,
+  checksOf,
+  type Filters,
+  filtersOfRule,
+  listsOfBackend,
+  mapBackends,
+  type RequestFilter,
+  type Route,
+  withLists,
+} from "../../../core/ir/index.ts";
+import { isLoginServer, isOf, keeping, keptHeaders } from "../../../filters/index.ts";
+import { namespaceOfCluster } from "../../backends/index.ts";
+import { additionsOf, foreignTo, loginsIn, writesOf } from "../additions.ts";
+import { withRuleFilters } from "../running-order.ts";
+import { keptAmong } from "./skipped-logins.ts";
+
+/**
+ * Those of the headers `names` that `checks` set, although they belong to a different namespace from one of `clusters`.
+ */
+const replacedFor = (clusters: readonly string[], checks: Filters, names: readonly string[]): readonly string[] =>
+  names.filter((name) =>
+    clusters
+      .flatMap((cluster) => namespaceOfCluster(cluster) ?? [])
+      .some((namespace) => additionsOf(foreignTo(namespace, checks)).named.has(name)),
+  );
+
+/**
+ * Shows the headers `names` to the authorization servers and standbys of other namespaces as they were before a
+ * Service's checks.
+ */
+export function withUsersOfListener(route: Route, names: readonly string[]): Route {
+  const all = backendsOf(route).flatMap(checksOf);
+  if (!all.some((check) => writesOf(check).some((name) => names.includes(name)))) return route;
+  const restoring = (own: readonly string[]) => keeping({ place: "service", names: own })[1];
+  let pairs = 0;
+  const aroundServers = (list: Filters, checksBefore: (at: number) => Filters): Filters =>
+    list.flatMap((filter, at) => {
+      const servers = isLoginServer(filter) ? (filter.servers ?? []).map(({ cluster }) => cluster) : [];
+      const replaced = replacedFor(servers, checksBefore(at), names);
+      if (replaced.length === 0) return filter;
+      const ofService = replaced.filter((name) => !writesOf(filter).includes(name));
+      const [note, restore] = keeping({ place: `server${pairs++}`, names: ofService });
+      return [note, restoring(replaced), filter, restore];
+    });
+  const ofRule = aroundServers(filtersOfRule(route), () => all);
+  // The rule's list serves all backends, so each of them must save the headers that this list restores.
+  const isForAll = pairs > 0;
+  return mapBackends(isForAll ? withRuleFilters(route, ofRule) : route, (backend) => {
+    const [checks, before] = [checksOf(backend), pairs];
+    const forStandbys = replacedFor(backend.members ?? [], checks, names);
+    const serviceChecks = [
+      keeping({ place: "service", names: names.toSorted() })[0],
+      ...aroundServers(checks, (at) => checks.slice(0, at)),
+      // Envoy chooses between a backend and its standbys after all filters, so they get the same headers.
+      ...(forStandbys.length > 0 ? [restoring(forStandbys)] : []),
+    ];
+    const backendRef = aroundServers(listsOfBackend(backend.filters).backendRef, () => checks);
+    const isConcerned = isForAll || pairs > before || forStandbys.length > 0;
+    return isConcerned ? withLists(backend, { serviceChecks, backendRef }) : backend;
+  });
+}
+
+/**
+ * Shows the extensions of phase AUTHZ the user that the listener has authenticated, even if a Service of another
+ * namespace has an early authentication filter that sets the same header. The Service's user is restored after these
+ * extensions.
+ */
+export function withUsersForExtensions(marked: Filters, ofListener: Filters, route: Route): Filters {
+  const origin = marked.findLast(({ isEarly }) => isEarly)?.origin;
+  if (origin === undefined) return marked;
+  const asEarly = (filter: RequestFilter): RequestFilter => ({ ...filter, origin, isEarly: true });
+  // The filters with which `withUsersOfListener` saves headers must stay ahead of the Service's authentication filters.
+  const checks = marked.map((filter, at) => (at === 0 && isOf(keptHeaders, filter) ? asEarly(filter) : filter));
+  const { early = [], late = [] } = Object.groupBy(checks, ({ isEarly }) => (isEarly ? "early" : "late"));
+  const logins = foreignTo(origin.namespace, loginsIn(ofListener));
+  const replaced = [...additionsOf(logins).named.keys()].filter((name) => additionsOf(early).named.has(name));
+  const kept = keptAmong(replaced, logins, early, route);
+  if (kept.names.length === 0) return checks;
+  const [note, restore] = keeping({ place: "early", ...kept });
+  const [noteOwn, restoreOwn] = keeping({ place: "extensions", ...kept });
+  return [asEarly(note), ...early, asEarly(noteOwn), asEarly(restore), restoreOwn, ...late];
+}

@@ -1,0 +1,76 @@
+// Browsers send a password to all paths of a host, even to those that skip `basicAuth`. `forwardPassword: false`
+// applies there too. The removal runs last, so that other authentication filters can read the header, and is omitted if
+// a later filter owns the header.
+import { overlap, takesAll } from "../../../access/index.ts";
+import {
+  type Filters,
+  filtersOfRoute,
+  filtersOnWay,
+  isSkippedOnRule,
+  keyOfOrigin,
+  mapBackends,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+  sequenceOf,
+  wayOf,
+  waysOf,
+  withLists,
+} from "../../../core/ir/index.ts";
+import { remembering } from "../../../core/lib/index.ts";
+import {
+  digestsOfUsers,
+  headersOf,
+  isEnvoyFilter,
+  isLoginServer,
+  passwordRemoval,
+  shortNameOf,
+} from "../../../filters/index.ts";
+import { writesOf } from "../additions.ts";
+
+const mayLeavePassword = (filter: RequestFilter): boolean =>
+  filter.except !== undefined && isEnvoyFilter(filter) && filter.config.consumes !== undefined;
+
+const ownsHeader = (filter: RequestFilter): boolean =>
+  shortNameOf(filter.filter) === "basicAuth" ||
+  (isLoginServer(filter) && headersOf(filter)?.writesUnnamed === true) ||
+  writesOf(filter).includes("authorization");
+
+/**
+ * The filters that run for some request to a host, and to the rules of each namespace. A browser can have a password
+ * only for these.
+ */
+const askingOn = remembering((host: VirtualHost) => {
+  const keysOf = (filters: Filters, ...places: readonly string[]) =>
+    filters.flatMap((each) => (isSkippedOnRule(each) ? [] : places.map((place) => keyOf(each, place))));
+  return new Set([
+    ...host.routes.flatMap((route) => keysOf(waysOf(host, route).flatMap(sequenceOf), "", route.origin.namespace)),
+    ...(host.routes.some(({ match }) => takesAll(match)) ? [] : keysOf(host.filters ?? [], "")),
+  ]);
+});
+
+const keyOf = ({ origin }: RequestFilter, namespace = ""): string => `${keyOfOrigin(origin)} ${namespace}`;
+
+export function withoutSkippedPasswords(route: Route, host: VirtualHost): Route {
+  if (!host.filters?.some(mayLeavePassword) && !filtersOfRoute(route).some(mayLeavePassword)) return route;
+  const isSkipped = (filter: RequestFilter) =>
+    mayLeavePassword(filter) &&
+    filter.except?.some(({ path, hostnames, ...rest }) => {
+      const isWholeHost = hostnames && path === undefined && Object.keys(rest).length === 0;
+      return !isWholeHost && (host.ignoresCase ?? overlap(path, route.match.path));
+    }) &&
+    askingOn(host).has(keyOf(filter));
+  return mapBackends(route, (backend) => {
+    const all = filtersOnWay(host, route, backend);
+    const at = all.findLastIndex(isSkipped);
+    if (at === -1 || all.slice(at + 1).some((each) => each.except === undefined && ownsHeader(each))) return backend;
+    // If only other teams' routes ask for the password, that must not remove the passwords of the backend's own users.
+    const logins = all.filter(isSkipped).filter(isEnvoyFilter);
+    const isShared = logins.some((each) => askingOn(host).has(keyOf(each, route.origin.namespace)));
+    const removal = {
+      filter: passwordRemoval.name,
+      config: isShared ? {} : { users: logins.flatMap(({ config }) => digestsOfUsers(config)) },
+    };
+    return withLists(backend, { serviceChanges: [...wayOf(host, route, backend.filters).serviceChanges, removal] });
+  });
+}

@@ -1,0 +1,68 @@
+// Envoy applies a direct response, a timeout, a rewrite or a CORS policy to a whole route. So a rule gets a copy of its routes for the
+// requests that skip such a setting: docs/adr/0120-exceptions.md
+import {
+  defaultIdleMs,
+  type Filters,
+  filtersOfRoute,
+  mapRouteFilters,
+  type RequestFilter,
+  type Route,
+} from "../../../core/ir/index.ts";
+import { gateOf, markOf, maxExceptedSettings, traitsOf } from "../../../filters/index.ts";
+
+/** Each combination of settings that a request may skip, with the larger ones first. */
+export const combinationsOf = (gates: Filters): readonly Filters[] =>
+  gates
+    .reduce<readonly Filters[]>((all, gate) => [...all, ...all.map((some) => [...some, gate])], [[]])
+    .slice(1)
+    .toSorted((left, right) => right.length - left.length);
+
+/** Narrows a route to the requests that have skipped these gates. It must come before the original. */
+export const skipping = (skips: Filters, route: Route): Route => ({
+  ...route,
+  name: `${route.name} without ${skips.map(({ origin }) => origin?.name).join(" and ")}`,
+  match: { ...route.match, marks: [...(route.match.marks ?? []), ...skips.map(markOf)] },
+  skips: [...(route.skips ?? []), ...skips],
+});
+
+/**
+ * Gives the listener's idle timeout to a route copy that skips the rule's timeout. This is needed because its requests
+ * first match the original route, which has the rule's timeout.
+ */
+export function settleIdleTimeout(route: Route, ofListener: () => number | undefined): Route {
+  const { action, skips } = route;
+  if (action.kind !== "forward" || !skips?.some(({ config }) => config === "idleTimeout")) return route;
+  return { ...route, action: { ...action, listenerIdleTimeoutMs: ofListener() ?? defaultIdleMs } };
+}
+
+const gateOfCors = (filter: RequestFilter): RequestFilter | undefined => {
+  const { origin, except } = filter;
+  return origin && except && traitsOf(filter).isCors && gateOf({ origin, except }, "cors");
+};
+
+/**
+ * A route, preceded by its copies for the requests that skip CORS filters. A route with too many such filters is left
+ * unchanged, and is rejected when it is built.
+ */
+export function withCorsCopies(route: Route): readonly Route[] {
+  const all = filtersOfRoute(route).flatMap((filter) => gateOfCors(filter) ?? []);
+  const gates = [...new Map(all.map((gate) => [markOf(gate), gate])).values()];
+  if (gates.length === 0 || gates.length > maxExceptedSettings) return [route];
+  return [...combinationsOf(gates).map((skips) => skipping(skips, withoutCors(skips, route))), withoutCors([], route)];
+}
+
+/**
+ * Removes the CORS filters that have these gates. The others lose their exceptions, since other copies match those
+ * requests.
+ */
+function withoutCors(skips: Filters, route: Route): Route {
+  const kept = <F extends RequestFilter>(list: readonly F[]): readonly F[] =>
+    list.flatMap((filter) => {
+      const gate = gateOfCors(filter);
+      if (gate === undefined) return [filter];
+      const copy: F & { except?: unknown } = { ...filter };
+      delete copy.except;
+      return skips.some((each) => markOf(each) === markOf(gate)) ? [] : [copy];
+    });
+  return mapRouteFilters(route, kept);
+}

@@ -1,0 +1,62 @@
+import { mapRuleFilters, type Route } from "../../../core/ir/index.ts";
+import { describeProblem, type Problem } from "../../problem.ts";
+import { type ClassFilters, disallowance } from "../../filters/index.ts";
+import { listed } from "../../messages.ts";
+import type { RuleView, RulesView } from "../../views.ts";
+import { inPlaceOf, withoutFilters } from "../rule-filters/backend-filters.ts";
+import { closedAction, type HttpRouteKind, withheld } from "../unavailable.ts";
+import { misordersOf, swapsOf, withMisorders, withModifierAt } from "../written-order.ts";
+
+/**
+ * The problems of a route's rules at a Gateway whose class has the settings `filters`: one for each HTTPFilter that the
+ * class does not allow.
+ */
+export const disallowancesOf = ({ rules }: RulesView, filters: ClassFilters | undefined): readonly Problem[] =>
+  rules.flatMap(({ needs = [] }) =>
+    needs.flatMap((need) => {
+      // Such a filter is only left out, and the rule still works. The HTTPFilter's own status reports that.
+      if (need.costs === "filter") return [];
+      const problem = disallowance(need, filters);
+      return problem === undefined ? [] : [{ ...problem, field: need.at }];
+    }),
+  );
+
+/**
+ * Returns the rules as they apply at a Gateway of one class: with added problems where that class does not allow their
+ * filters or their order, and with warnings where it changes that order.
+ */
+export function rulesWhere(filters: ClassFilters | undefined, stated: RulesView): RulesView {
+  const swaps = swapsOf(stated, filters).map((swap) => ({ ...swap, rule: "filter-order" as const }));
+  const warned = swaps.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...swaps] };
+  const rules = withMisorders(warned, misordersOf(stated, filters));
+  const problems = disallowancesOf(rules, filters);
+  const [first] = problems;
+  if (first === undefined) return rules;
+  const { resolvedRefs } = rules;
+  const { reason, message } = resolvedRefs.kind === "ok" ? { reason: first.reason, message: "" } : resolvedRefs;
+  const messages = [...(message === "" ? [] : [message]), ...problems.map(describeProblem)];
+  return { ...rules, resolvedRefs: { kind: "problem", reason, message: listed(messages, "; ") } };
+}
+
+/** Whether a rule's translation depends on the filter settings of a class. */
+export const dependsOnClass = ({ needs, order }: RuleView): boolean => (needs ?? order) !== undefined;
+
+/** A route of the rule as a Gateway of this class serves it: without the parts that the class does not allow. */
+export function routeWhere(
+  filters: ClassFilters | undefined,
+  { needs = [], order }: RuleView,
+  stated: Route,
+  kind: HttpRouteKind,
+): Route {
+  const { obstacles = [], modifierAt } = (filters?.isAsWritten && order) ?? {};
+  if (obstacles.length > 0) return withheld(stated);
+  const route = modifierAt === undefined ? stated : withModifierAt(modifierAt, stated);
+  const missing = needs.filter((need) => disallowance(need, filters) !== undefined);
+  if (missing.some(({ costs }) => costs === undefined)) return withheld(route);
+  if (missing.length === 0) return route;
+  const { action } = route;
+  return {
+    ...mapRuleFilters(route, (list) => list.flatMap((each) => (each.isTargeting ? inPlaceOf(each, missing) : [each]))),
+    action: action.kind === "forward" ? withoutFilters(action, missing, closedAction(route, kind)) : action,
+  };
+}

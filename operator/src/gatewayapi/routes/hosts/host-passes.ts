@@ -1,0 +1,106 @@
+// What happens to a virtual host once its routes are known. Only here are the filters of listener, rules and Services known
+// together.
+import type { Route, RouteDefaults, VirtualHost } from "../../../core/ir/index.ts";
+import type { Table } from "../../../core/lib/index.ts";
+import { withLimitsAfterRouting } from "../../order/index.ts";
+import type { ClassFilters } from "../../views.ts";
+import { distrustingTenant, withoutTenantCertificate } from "../guards/certificate-header.ts";
+import { presentingRoute } from "../guards/client-certificate.ts";
+import { withDefaults } from "../forwarding/defaults.ts";
+import { withFittedExceptions, withGates } from "../guards/exceptions.ts";
+import { withFilterSettings } from "../rule-filters/filter-settings.ts";
+import { withGuardedHeaders } from "../guards/guarded-headers.ts";
+import { type ListenerFacts, settleRedirect } from "../rule-filters/redirect.ts";
+import { inRunningOrder } from "../running-order.ts";
+import { settleCookie } from "../forwarding/session-cookie.ts";
+import { withoutSkippedPasswords } from "../guards/skipped-passwords.ts";
+import { settleIdleTimeout } from "../guards/skipped-settings.ts";
+import { withoutOvertaking } from "../written-order.ts";
+
+/** What the passes read. They call the functions only if the host needs the value, so that an edit recomputes few hosts. */
+export type HostContext = {
+  readonly listener: ListenerFacts;
+  /** The client certificate that the Gateway presents to backends. */
+  readonly certificate: string | undefined;
+  readonly cookies: Parameters<typeof settleCookie>[2];
+  readonly defaults: RouteDefaults | undefined;
+  readonly forwardsCertificates: boolean;
+  /** The namespace of the ListenerSet, if it is a tenant's and configures the CA for the host's clients. */
+  readonly tenantWithAuthority: () => string | undefined;
+  readonly idleMs: () => number | undefined;
+  readonly settings: () => ClassFilters | undefined;
+  readonly classFilters: Table<ClassFilters>;
+  /** Adds the TrafficExtensions of the host's listener. */
+  readonly extend: (host: VirtualHost) => VirtualHost;
+};
+
+type Pass = (host: VirtualHost, context: HostContext) => VirtualHost;
+
+const forEachRoute =
+  (pass: (route: Route, context: HostContext, host: VirtualHost) => Route): Pass =>
+  (host, context) => ({ ...host, routes: host.routes.map((route) => pass(route, context, host)) });
+
+/** The passes in their order, each with the reason for its place. */
+const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
+  {
+    apply: forEachRoute((route, { defaults }) => withDefaults(route, defaults)),
+    reason: "a default retry and a large buffer select other clusters, which the next passes must see",
+  },
+  {
+    apply: forEachRoute((route, { listener, cookies, idleMs }) =>
+      settleIdleTimeout(settleCookie(settleRedirect(route, listener), listener.scheme, cookies), idleMs),
+    ),
+    reason: "these values come from the listener, and no other pass reads them",
+  },
+  {
+    apply: forEachRoute((route, { certificate }) => presentingRoute(route, certificate)),
+    reason: "it renames clusters, and no later pass adds one",
+  },
+  {
+    apply: (host, { tenantWithAuthority }) => distrustingTenant(host, tenantWithAuthority),
+    reason: "the next pass may repeat a policy",
+  },
+  {
+    apply: forEachRoute((route, { settings }, { filters = [] }) => inRunningOrder(route, filters, settings)),
+    reason: "later passes rely on the order of filters, and must adapt the exceptions of repeated guards too",
+  },
+
+  {
+    apply: (host) => withFittedExceptions(host),
+    reason: "it must see only the users' filters, before we add our own",
+  },
+  {
+    apply: (host, { forwardsCertificates }) => withGuardedHeaders(host, forwardsCertificates),
+    reason: "it wraps the users' filters, which are now final",
+  },
+  { apply: withGates, reason: "all copies of routes now exist, and gates must not be wrapped like users' filters" },
+  {
+    apply: (host, { classFilters }) => withFilterSettings(host, classFilters),
+    reason: "it reads the class only for the filters that have remained",
+  },
+  {
+    apply: (host, { extend }) => extend(host),
+    reason: "it marks the authentication filters that run early, and so needs the final lists",
+  },
+  {
+    apply: (host, { settings }) => withLimitsAfterRouting(host, settings),
+    reason: "extensions and gates decide whether a request can change its route",
+  },
+  {
+    apply: (host, { settings }) => withoutOvertaking(host, settings),
+    reason: "it checks the authentication filters that run early",
+  },
+  {
+    apply: forEachRoute((route, { forwardsCertificates, tenantWithAuthority }) =>
+      forwardsCertificates ? withoutTenantCertificate(route, tenantWithAuthority()) : route,
+    ),
+    reason:
+      "the header's removal must run before the filters that save and restore it, and must not count as a Service's check",
+  },
+  {
+    apply: forEachRoute((route, _, host) => withoutSkippedPasswords(route, host)),
+    reason: "the password's removal must run after the filters that restore headers",
+  },
+];
+
+export const afterAllPasses: Pass = (host, context) => passes.reduce((each, { apply }) => apply(each, context), host);

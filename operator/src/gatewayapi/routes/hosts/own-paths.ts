@@ -1,0 +1,118 @@
+// An OIDC filter handles some paths itself, such as its callback. Requests for these paths must reach the filter even
+// if its rule does not match them.
+import {
+  bareRoute,
+  filtersOfRoute,
+  filtersOfRule,
+  keyOfOrigin,
+  matchesByPathAlone,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+} from "../../../core/ir/index.ts";
+import { compareText } from "../../../core/lib/index.ts";
+import { pathsOf } from "../../../filters/index.ts";
+import { compareSpecificity } from "../../attach/index.ts";
+import { coversPaths } from "../../../access/index.ts";
+import type { Contender } from "../matches/precedence.ts";
+
+/**
+ * A Service's filter gets routes for the paths that it handles only if they are below this prefix, because the
+ * Service's owner does not own the hostnames on which these routes appear.
+ */
+const sharedPrefix = "/oauth2/";
+
+const takesExactly = (route: Route, path: string): boolean =>
+  matchesByPathAlone(route.match) && route.match.path.kind === "exact" && route.match.path.value === path;
+
+const takes = ({ match }: Route, value: string): boolean =>
+  matchesByPathAlone(match) && coversPaths(match.path, { kind: "exact", value });
+
+/**
+ * The rank of the route for a path that a filter handles: before all rules with the same hostname, but after those with
+ * a more specific one.
+ */
+const rank = {
+  path: "exact",
+  pathLength: Number.MAX_SAFE_INTEGER,
+  hasMethod: false,
+  headerCount: 0,
+  queryParamCount: 0,
+  rule: 0,
+  match: 0,
+} as const;
+
+const byAge = (left: Contender, right: Contender): number =>
+  compareText(left.createdAt, right.createdAt) || compareText(left.key, right.key);
+
+/**
+ * Adds a route for each path that a filter handles itself, such as an OIDC callback. The route has only that filter,
+ * and no backend. If several filters claim a path, the more specific hostname gets it, and then the older claim. A
+ * claim is as old as the younger of its route and its HTTPFilter, whose creation time `createdAtOf` returns.
+ */
+export function withOwnPaths(
+  contenders: readonly Contender[],
+  createdAtOf: (filter: string) => string,
+): readonly Contender[] {
+  const claims = new Map<string, Contender>();
+  for (const { route, statedHost, createdAt: ofRoute } of contenders)
+    for (const filter of filtersOfRoute(route))
+      for (const { path } of pathsOf(filter)) {
+        if (!path.startsWith(sharedPrefix) && !filtersOfRule(route).includes(filter)) continue;
+        const key = keyOfOrigin(filter.origin);
+        const ofFilter = createdAtOf(key);
+        const createdAt = compareText(ofRoute, ofFilter) > 0 ? ofRoute : ofFilter;
+        const claim = { route: routeTo(filter, path, route), rank, statedHost, createdAt, key };
+        const rival = claims.get(path);
+        if (rival === undefined || (compareSpecificity(statedHost, rival.statedHost) || byAge(claim, rival)) < 0)
+          claims.set(path, claim);
+      }
+  if (claims.size === 0) return contenders;
+  // A rule that matches the path exactly wins over the filter if the rule is older. A rule of the same namespace wins
+  // regardless of its age, since its author presumably intends that.
+  const outranks = (rule: Contender, claim: Contender, path: string) =>
+    takesExactly(rule.route, path) &&
+    rule.statedHost === claim.statedHost &&
+    (rule.route.origin.namespace === claim.route.origin.namespace || byAge(rule, claim) < 0);
+  const kept = [...claims].filter(([path, claim]) => !contenders.some((rule) => outranks(rule, claim, path)));
+  return [...kept.map(([, claim]) => claim), ...contenders];
+}
+
+function routeTo(filter: RequestFilter, path: string, { origin }: Route): Route {
+  const match = { path: { kind: "exact", value: path }, headers: [], queryParams: [] } as const;
+  const place = { name: `${keyOfOrigin(filter.origin)}/${path}`, origin: filter.origin ?? origin, match };
+  return bareRoute(place, { kind: "respond", status: 404 }, [filter]);
+}
+
+/** A path that an HTTPFilter should handle, but that does not reach it. `filter` is the HTTPFilter's key. */
+export type LostPath = {
+  readonly filter: string;
+  readonly field: string;
+  readonly message: string;
+  readonly isVital: boolean;
+};
+
+/** The paths of a host that do not reach the filters that should handle them. */
+export function lostPathsOf({ host, routes, filters: ofListener = [] }: VirtualHost): readonly LostPath[] {
+  const owners = [...ofListener, ...routes.flatMap(filtersOfRoute)].filter((each) => pathsOf(each).length > 0);
+  return [...new Map(owners.map((owner) => [keyOfOrigin(owner.origin), owner]))].flatMap(([filter, owner]) =>
+    pathsOf(owner).flatMap(({ field, path, isVital = false }) => {
+      const route = routes.find((each) => takes(each, path));
+      const first = [...ofListener, ...(route ? filtersOfRoute(route) : [])].find((each) =>
+        pathsOf(each).some((own) => own.path === path),
+      );
+      if (first !== undefined && keyOfOrigin(first.origin) === filter) return [];
+      const why = first
+        ? `HTTPFilter ${keyOfOrigin(first.origin)} already handles that path; choose another path`
+        : whyTaken(route, path, routes);
+      return [{ filter, field, isVital, message: `${path} of host ${host} does not reach the filter: ${why}` }];
+    }),
+  );
+}
+
+function whyTaken(route: Route | undefined, path: string, routes: readonly Route[]): string {
+  if (route === undefined || !routes.some((each) => takesExactly(each, path)))
+    return `no rule with the filter matches it; choose a path below ${sharedPrefix}`;
+  const how = takesExactly(route, path) ? "exactly" : "with a more specific hostname";
+  return `${route.origin.kind} ${keyOfOrigin(route.origin)} matches it ${how}; choose another path`;
+}

@@ -1,0 +1,42 @@
+import {
+  type AdmittedCallers,
+  bareRoute,
+  type CapturedPort,
+  originAt,
+  type RouteAction,
+} from "../../../core/ir/index.ts";
+import type { ServiceFilter } from "../../filters/index.ts";
+import type { RuleView } from "../../views.ts";
+import { brokenGuard, translateBackendFilters } from "../rule-filters/backend-filters.ts";
+import { everyRequest, rankOf } from "../matches/match.ts";
+import { unavailableTo } from "../unavailable.ts";
+
+/** What the node of a pod does with each request that it gets over mTLS. */
+export type ReceivedRule = RuleView & { readonly callers: AdmittedCallers };
+
+/**
+ * The rule for requests that arrive over mTLS. It runs the filters of the Service, and forwards to the pod. Timeouts
+ * are left to the caller's route.
+ */
+export function receivedRule(
+  { service, port }: CapturedPort,
+  cluster: string,
+  owners: readonly ServiceFilter[],
+  callers: AdmittedCallers,
+): ReceivedRule {
+  const { filters, needs } = translateBackendFilters({ extensions: [], needs: [] }, owners, "spec.mtls");
+  const action: RouteAction = brokenGuard(owners)
+    ? unavailableTo("HTTPRoute")
+    : {
+        kind: "forward",
+        backends: [{ cluster, weight: 1, ...(filters && { filters }) }],
+        mirrors: [],
+        idleTimeoutMs: 0,
+      };
+  const place = { name: `${service}:${port}/received/0`, origin: originAt("Service", service), match: everyRequest };
+  return {
+    routes: [{ route: bareRoute(place, action), rank: { ...rankOf(everyRequest), rule: 0, match: 0 } }],
+    needs,
+    callers,
+  };
+}

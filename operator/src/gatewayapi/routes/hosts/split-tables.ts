@@ -1,0 +1,128 @@
+// Decides which route tables are served in parts: docs/adr/0129-split-route-tables.md
+import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
+import {
+  filtersOfHost,
+  formatOrigin,
+  gatewayOf,
+  isInEveryPart,
+  ownFolders,
+  parseRouteTableKey,
+  type Proxy,
+  type RouteTable,
+  type VirtualHost,
+} from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import type { Settings } from "../../inputs.ts";
+import type { Problem } from "../../problem.ts";
+import type { GatewaySide } from "../../views.ts";
+import type { RouteTables } from "./tables.ts";
+
+/** The decision for a table that is large enough to be split, at a Gateway that asks for it. */
+export type SplitView = { readonly kind: "split" } | { readonly kind: "whole"; readonly problem: Problem };
+
+type Sources = Pick<RouteTables, "routeTables" | "virtualHostsOf"> & { readonly virtualHosts: Table<VirtualHost> };
+
+const defaultMinHosts = 100;
+
+/** Envoy holds each route of a wildcard host 256 times. */
+const maxWildcardRoutes = 100;
+
+const whole = (message: string): SplitView => ({
+  kind: "whole",
+  problem: { reason: "Unsupported", message: `the route table is not split, because ${message}`, isWarning: true },
+});
+
+const limitsOf = (host: VirtualHost) => filtersOfHost(host).filter(({ counter }) => counter !== undefined);
+
+/** The first string in sorted order, so that a message does not depend on the order of edits. */
+const firstOf = (texts: ReadonlySet<string>): string =>
+  texts.values().reduce((left, right) => (right < left ? right : left));
+
+/** Both results are by the key of a route table. A table stays whole if its parts would treat a request differently. */
+export function createSplitTables(
+  graph: Graph,
+  proxies: Table<Proxy>,
+  listenerGroups: GatewaySide["listenerGroups"],
+  { routeTables, virtualHostsOf, virtualHosts }: Sources,
+  { keyModuleFolder = ownFolders.config }: Settings,
+): { readonly splitViews: Table<SplitView>; readonly routeTables: Table<RouteTable> } {
+  const extended = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>
+    (rerouting ?? modules) ? [routeTable] : [],
+  );
+  const wildcards = graph.index("wildcardHosts", virtualHosts, ({ routeTable, host }) =>
+    isInEveryPart(host) ? [routeTable] : [],
+  );
+  const hostsOfLimits = graph.index("hostsOfLimits", virtualHosts, (host) =>
+    limitsOf(host).map(({ counter }) => `${host.routeTable} ${counter}`),
+  );
+  const minHosts = graph.map("minHostsOfSplitTables", {
+    from: proxies,
+    compute: ({ deployment: { splitRouteTables } }) =>
+      splitRouteTables && (splitRouteTables.minHosts ?? defaultMinHosts),
+  });
+  const ofOneHost = graph.index("tablesOfOneHost", listenerGroups, ({ listeners }) =>
+    listeners.flatMap(({ protocol, hostname = "*", routeTable }) =>
+      protocol === HTTPSProtocolType && !isInEveryPart(hostname) ? (routeTable ?? []) : [],
+    ),
+  );
+  /** Undefined if the table can never be split. This decides the filter chain, so it must not depend on routes. */
+  function minHostsOf(table: string): number | undefined {
+    const least = minHosts.get(gatewayOf(parseRouteTableKey(table).proxy));
+    return least !== undefined && least > 1 && ofOneHost.get(table) ? undefined : least;
+  }
+  const sharedLimits = graph.map("sharedLimits", {
+    from: hostsOfLimits,
+    compute: (keys, key) => {
+      const [table = ""] = key.split(" ", 1);
+      const [first = ""] = keys;
+      const host = minHostsOf(table) === undefined ? undefined : virtualHosts.get(first);
+      if (host === undefined || (keys.size === 1 && !isInEveryPart(host.host))) return undefined;
+      const origin = limitsOf(host).find(({ counter }) => key === `${table} ${counter}`)?.origin;
+      return { table, name: origin ? formatOrigin(origin) : "a limit" };
+    },
+  });
+  const sharedLimitsOf = graph.index("sharedLimitsOfTables", sharedLimits, ({ table }) => [table]);
+
+  function hasLargeWildcards(table: string): boolean {
+    const keys = wildcards.get(table) ?? new Set();
+    const sizeOf = (key: string) => Math.max(1, virtualHosts.get(key)?.routes.length ?? 0);
+    return (
+      keys.size > maxWildcardRoutes || keys.values().reduce((sum, key) => sum + sizeOf(key), 0) > maxWildcardRoutes
+    );
+  }
+
+  // This is separate from the views, so that a new host does not repeat this search.
+  const obstacles = graph.map("obstaclesToSplitting", {
+    from: routeTables,
+    compute: (_, table) => {
+      if (minHostsOf(table) === undefined) return undefined;
+      if (extended.get(table)) return whole("a TrafficExtension can move its requests to other hosts");
+      const limits = sharedLimitsOf.get(table);
+      if (limits)
+        return whole(
+          `${sharedLimits.get(firstOf(limits))?.name} counts the requests of several hostnames, and each part of the table would count separately`,
+        );
+      return hasLargeWildcards(table)
+        ? whole(`its wildcard hostnames have more than ${maxWildcardRoutes} matches, which each part would repeat`)
+        : undefined;
+    },
+  });
+  const splitViews = graph.map("splitViews", {
+    from: routeTables,
+    compute: (_, table): SplitView | undefined => {
+      const least = minHostsOf(table);
+      if (least === undefined || (virtualHostsOf.get(table)?.size ?? 0) < least) return undefined;
+      return obstacles.get(table) ?? { kind: "split" };
+    },
+  });
+  return {
+    splitViews,
+    routeTables: graph.map("routeTablesWithSplitting", {
+      from: routeTables,
+      compute: (table, key): RouteTable => {
+        if (minHostsOf(key) === undefined) return table;
+        return { ...table, keyModuleFolder, ...(splitViews.get(key)?.kind !== "split" && { staysWhole: true }) };
+      },
+    }),
+  };
+}

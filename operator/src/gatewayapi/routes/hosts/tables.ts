@@ -1,0 +1,80 @@
+import {
+  configurationTraits,
+  filtersOfHost,
+  gatewayOf,
+  parseRouteTableKey,
+  type RouteTable,
+  routeTableName,
+  useKey,
+  type VirtualHost,
+} from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import { isHttp } from "../../attach/index.ts";
+import type { ClassView, GatewaySide, ListenerGroup } from "../../views.ts";
+import { clusterNamesOf, keyServersOf, serversAskedBy } from "../forwarding/clusters-of.ts";
+
+/**
+ * A route table with at least this many hosts uses VHDS, unless the class sets another threshold. To Envoy, a table
+ * that switches to or from VHDS is a new table, which drains open connections. With 0, no table ever switches.
+ */
+const defaultVhdsThreshold = 0;
+
+/** The keys of the route tables that are served. Adding a listener to such a route table does not change the result. */
+export function createLiveTables(
+  graph: Graph,
+  groups: Table<ListenerGroup>,
+  /** Tables whose keys are those of further route tables. */
+  others: readonly Table<unknown>[] = [],
+): Table<true> {
+  const users = graph.index("routeTableUsers", groups, ({ listeners }) =>
+    listeners.flatMap(({ programmable, protocol, routeTable }) =>
+      programmable && isHttp(protocol) ? (routeTable ?? []) : [],
+    ),
+  );
+  return graph.join<true>("liveRouteTables", { keysOf: [users, ...others], compute: () => true });
+}
+
+export type RouteTables = {
+  readonly routeTables: Table<RouteTable>;
+  readonly virtualHostsOf: Table<ReadonlySet<string>>;
+  readonly clusterUses: Table<ReadonlySet<string>>;
+};
+
+/**
+ * Builds the route tables, and indexes their virtual hosts and the clusters that these use. The cost of an edit does
+ * not depend on the number of hosts.
+ */
+export function createRouteTables(
+  graph: Graph,
+  { classes, gateways }: Pick<GatewaySide, "classes" | "gateways">,
+  live: Table<true>,
+  virtualHosts: Table<VirtualHost>,
+): RouteTables {
+  const settingsOf = (routeTable: string): ClassView["mesh"] => {
+    const gateway = gateways.get(gatewayOf(parseRouteTableKey(routeTable).proxy));
+    return gateway === undefined ? undefined : classes.get(gateway.className)?.mesh;
+  };
+
+  const virtualHostsOf = graph.index("virtualHostsOf", virtualHosts, ({ routeTable }) => [routeTable]);
+
+  const clusterUses = graph.index("hostClusterUses", virtualHosts, (host) =>
+    [
+      ...host.routes.flatMap(clusterNamesOf),
+      ...serversAskedBy(host.filters ?? []),
+      ...keyServersOf(filtersOfHost(host)),
+    ].map((cluster) => useKey(host.proxy, cluster)),
+  );
+
+  const routeTables = graph.join<RouteTable>("routeTables", {
+    keysOf: [live],
+    compute: (key) => {
+      const threshold = settingsOf(key)?.spec?.virtualHostDiscovery?.threshold ?? defaultVhdsThreshold;
+      const hosts = virtualHostsOf.get(key)?.size ?? 0;
+      const { proxy } = parseRouteTableKey(key);
+      const discovery = hosts >= threshold && configurationTraits(proxy).discoversHosts ? "vhds" : "inline";
+      return { proxy, discovery, name: routeTableName(key, discovery) };
+    },
+  });
+
+  return { routeTables, virtualHostsOf, clusterUses };
+}

@@ -1,0 +1,214 @@
+// Envoy selects one virtual host and never tries another, so a host also gets the rules of wider hostnames, up to its
+// first rule that matches everything. Most hosts have such a rule, so an edit of a wildcard seldom touches them. With
+// one virtual host for all hostnames, Envoy would try every rule in turn. With a filter that selects another host, it
+// would route each request twice.
+import { takesAll } from "../../../access/index.ts";
+import {
+  bareRoute,
+  type ConfigurationKey,
+  configurationTraits,
+  gatewayOf,
+  isReceivedTable,
+  parseConfigurationKey,
+  parseRouteTableKey,
+  parseVirtualHostKey,
+  type RequestFilter,
+  type Route,
+  type RouteDefaults,
+  type VirtualHost,
+  virtualHostKey,
+} from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import { restrictsAccess, traitsOf } from "../../../filters/index.ts";
+import { anyHost, compareSpecificity, widerHostnames } from "../../attach/index.ts";
+import type { ServiceFilters } from "../../filters/index.ts";
+import { parseRouteKey } from "../../route-objects.ts";
+import type { AttachmentView, GatewaySide, RankedRoute, RulesView, RuleView } from "../../views.ts";
+import { dependsOnClass, routeWhere } from "./allowance.ts";
+import { createCertificateForwarders, createTenantAuthorities } from "../guards/certificate-header.ts";
+import { createHostFilters } from "./host-filters.ts";
+import { everyRequest } from "../matches/match.ts";
+import { withOwnPaths } from "./own-paths.ts";
+import { parentFiltersOf, withParentFilters } from "../rule-filters/parent-filters.ts";
+import { type Contender, inOrder, type Standing } from "../matches/precedence.ts";
+import type { ReceivedRule } from "./received-rule.ts";
+import { plainListener } from "../rule-filters/redirect.ts";
+import { closedRoutes, type RequiredGuards } from "../guards/required-guards.ts";
+import { afterAllPasses } from "./host-passes.ts";
+import type { HttpRouteKind } from "../unavailable.ts";
+
+/**
+ * The routes of each host in each route table, from all objects and in order of precedence, by `virtualHostKey`. `live`
+ * has the keys of the route tables that are served.
+ */
+export function createVirtualHosts(
+  graph: Graph,
+  gatewaySide: Pick<
+    GatewaySide,
+    | "classFilters"
+    | "attachments"
+    | "clientCertificates"
+    | "clientSettings"
+    | "listenerGroups"
+    | "misdirectedHosts"
+    | "reservedHosts"
+  > & {
+    readonly serviceFilters: Table<ServiceFilters>;
+    /** Keyed by Gateway key. */
+    readonly routeDefaults?: Table<RouteDefaults>;
+    /** Keyed by the key of a route table. */
+    readonly receivedRules?: Table<ReceivedRule>;
+    readonly guards?: Pick<RequiredGuards, "closedAt">;
+    readonly routesOfHost?: Table<ReadonlySet<string>>;
+    /** The routes that replace a route that does not fit into its namespace's budget. */
+    readonly standInsAt?: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
+  },
+  live: Table<unknown>,
+  rules: Table<RulesView>,
+  extend: (host: VirtualHost) => VirtualHost,
+  filterCreatedAt: (key: string) => string = () => "",
+): Table<VirtualHost> {
+  const { classFilters, attachments, clientCertificates, reservedHosts, misdirectedHosts } = gatewaySide;
+  const forwarders = createCertificateForwarders(graph, gatewaySide.clientSettings);
+  const tenantAt = createTenantAuthorities(graph, gatewaySide.listenerGroups);
+  const filtersOf = createHostFilters(graph, gatewaySide, forwarders);
+  const routesOf = gatewaySide.routesOfHost ?? indexRoutesOfHost(graph, attachments);
+  const { receivedRules } = gatewaySide;
+  const receiving =
+    receivedRules && graph.index("receivingHosts", receivedRules, (_, table) => [virtualHostKey(table, anyHost)]);
+  // A table of this one setting, so that edits of other client settings do not recompute all hosts.
+  const sessionCookies = graph.map("sessionCookies", {
+    from: gatewaySide.clientSettings,
+    compute: (clients) => clients.sessionCookies,
+  });
+  const behindBalancers = graph.map("clientsBehindBalancers", {
+    from: gatewaySide.clientSettings,
+    compute: (clients) => clients.httpsPorts && clients,
+  });
+  const ignoringCase = graph.map("ignoringCase", {
+    from: gatewaySide.clientSettings,
+    compute: (clients) => clients.ignoresPathCase,
+  });
+
+  function contendersOf(routeKey: string, routeTable: string, host: string, isCopy: boolean): readonly Contender[] {
+    const view = rules.get(routeKey);
+    const attachment = attachments.get(routeKey);
+    if (view === undefined || attachment === undefined) return [];
+    const statedHost = mostSpecific(attachment, routeTable, host);
+    const { createdAt } = view;
+    const { kind, key } = parseRouteKey(routeKey);
+    const standIns = gatewaySide.standInsAt?.(routeKey, gatewayOf(parseRouteTableKey(routeTable).proxy), isCopy);
+    if (standIns) return standIns.map((ranked) => ({ ...ranked, statedHost, createdAt, key }));
+    const httpKind = kind === "GRPCRoute" ? kind : "HTTPRoute";
+    const owners = parentFiltersOf(routeTable, gatewaySide.serviceFilters);
+    const closed = gatewaySide.guards?.closedAt(routeKey, routeTable, host);
+    return view.rules.flatMap((stated, index) => {
+      const rule = withParentFilters(withReserves(stated, routeTable, host), owners);
+      const place = { statedHost, createdAt, key };
+      if (closed?.includes(index)) return closedRoutes(stated).map((ranked) => ({ ...ranked, ...place }));
+      // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
+      if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...place }));
+      return contendersIn(rule, parseRouteTableKey(routeTable).proxy, httpKind, place);
+    });
+  }
+
+  /** The requests of an invalid match must not fall through to a route that is exempt from the listener's guard. */
+  const withReserves = (rule: RuleView, routeTable: string, host: string): RuleView =>
+    rule.reserves && filtersOf(routeTable, host)?.some(exceptsRoutes)
+      ? { ...rule, routes: [...rule.routes, ...rule.reserves] }
+      : rule;
+
+  function contendersIn(
+    rule: RuleView,
+    proxy: ConfigurationKey,
+    kind: HttpRouteKind,
+    place: Omit<Standing, "rank">,
+  ): readonly Contender[] {
+    const filters = classFilters.get(gatewayOf(proxy));
+    return rule.routes.map(({ route, rank }) => ({ route: routeWhere(filters, rule, route, kind), rank, ...place }));
+  }
+
+  /** Unmatched requests fall back to the routes of wider hosts, up to the listener's hostname. */
+  function contendersAt(routeTable: string, host: string): readonly Contender[] {
+    const contenders = new Map<string, readonly Contender[]>();
+    for (const stated of [host, ...widerHostnames(host)]) {
+      const key = virtualHostKey(routeTable, stated);
+      for (const routeKey of routesOf.get(key) ?? [])
+        if (!contenders.has(routeKey))
+          contenders.set(routeKey, contendersOf(routeKey, routeTable, stated, stated !== host));
+      // Stop at the listener's hostname, or at a route that matches every request. The host then does not depend on
+      // wider hosts, so most edits of a wildcard route recompute only the wildcard host.
+      if (
+        reservedHosts.get(key) !== undefined ||
+        [...contenders.values()].some((routes) => routes.some(({ route }) => takesAll(route.match)))
+      )
+        break;
+    }
+    return [...contenders.values()].flat();
+  }
+
+  return graph.join<VirtualHost>("virtualHosts", {
+    keysOf: [routesOf, reservedHosts, misdirectedHosts, ...(receiving ? [receiving] : [])],
+    compute: (key) => {
+      const { routeTable, host } = parseVirtualHostKey(key);
+      if (live.get(routeTable) === undefined) return undefined;
+      const { proxy, port, httpsListener } = parseRouteTableKey(routeTable);
+      const place = { proxy, routeTable, host };
+      if (misdirectedHosts.get(key) !== undefined) return { ...place, routes: [misdirected(proxy)] };
+      const gateway = gatewayOf(proxy);
+      const filters = filtersOf(routeTable, host);
+      const received = isReceivedTable(routeTable) ? receivedRules?.get(routeTable) : undefined;
+      const contenders = received
+        ? contendersIn(received, proxy, "HTTPRoute", { statedHost: anyHost, createdAt: "", key: "" })
+        : contendersAt(routeTable, host);
+      const routes = inOrder(withOwnPaths(contenders, filterCreatedAt));
+      const own = { ...place, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
+      return afterAllPasses(ignoringCase.get(gateway) ? { ...own, ignoresCase: true } : own, {
+        listener: configurationTraits(proxy).hasForwardingClients
+          ? { port, scheme: "http", hasForwardingClients: true }
+          : httpsListener === undefined
+            ? plainListener(port, behindBalancers.get(gateway))
+            : { port, scheme: "https" },
+        certificate: clientCertificates.get(gateway),
+        cookies: sessionCookies.get(gateway),
+        defaults: gatewaySide.routeDefaults?.get(gateway),
+        forwardsCertificates: forwarders.get(gateway) === true,
+        tenantWithAuthority: () => tenantAt(routeTable),
+        idleMs: () => gatewaySide.clientSettings.get(gateway)?.streamIdleTimeoutMs,
+        settings: () => classFilters.get(gateway),
+        classFilters,
+        extend,
+      });
+    },
+  });
+}
+
+const exceptsRoutes = (filter: RequestFilter): boolean =>
+  restrictsAccess(traitsOf(filter)) && filter.except?.some(({ routes }) => routes) === true;
+
+/** The keys of the routes that are attached to each virtual host. */
+export const indexRoutesOfHost = (graph: Graph, attachments: Table<AttachmentView>): Table<ReadonlySet<string>> =>
+  graph.index("routesOfHost", attachments, hostKeysOf);
+
+export function* hostKeysOf({ parents }: AttachmentView): Generator<string> {
+  for (const { listeners } of parents)
+    for (const { routeTable, hosts } of listeners) for (const host of hosts) yield virtualHostKey(routeTable, host);
+}
+
+/** The most specific hostname that attaches a route to a virtual host. Runs for every route, so it allocates no lists. */
+function mostSpecific({ parents }: AttachmentView, routeTable: string, host: string): string {
+  let found: string | undefined;
+  for (const { listeners } of parents)
+    for (const listener of listeners) {
+      if (listener.routeTable !== routeTable) continue;
+      const stated = listener.statedHosts[listener.hosts.indexOf(host)];
+      if (stated !== undefined && (found === undefined || compareSpecificity(stated, found) < 0)) found = stated;
+    }
+  return found ?? host;
+}
+
+/** The route that returns 421 for a request that came on a connection for another listener of the port. */
+export function misdirected(proxy: ConfigurationKey): Route {
+  const place = { name: `${proxy}/misdirected`, origin: parseConfigurationKey(proxy), match: everyRequest };
+  return bareRoute(place, { kind: "respond", status: 421 });
+}

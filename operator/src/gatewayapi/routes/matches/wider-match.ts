@@ -1,0 +1,38 @@
+// If the invalid match of a guarded rule matched nothing, a wider rule would serve its requests without the guard. So the
+// rule refuses the requests that the match may have been meant for, unless they go to another team.
+import type { PathMatch, RouteMatch } from "../../../core/ir/index.ts";
+import { literalPrefix } from "../../../core/lib/index.ts";
+import type { RequestMatch } from "./grpc.ts";
+import { rankOf, translateMatch } from "./match.ts";
+import { createRuleReport } from "../report.ts";
+
+/**
+ * A pattern for all strings with the same literal prefix as this regex, as far as that can be read from an invalid
+ * regex.
+ */
+export function startingLike(expression: string): string {
+  const flag = /^\^?\(\?i\)/.exec(expression)?.[0] ?? "";
+  return `${flag}${literalPrefix(expression.slice(flag.length)).slice(0, 256)}.*`;
+}
+
+/** A match with only the `isUsable` parts of the original, and the rank that the original would have had. */
+export function widerMatch(stated: RequestMatch, isUsable: (match: RouteMatch) => boolean = () => true) {
+  const { method, headers = [], queryParams = [], ...ofPath } = stated;
+  const usable = (part: RequestMatch) => [translateMatch(part, "", createRuleReport(0)) ?? []].flat().find(isUsable);
+  const { path: { value = "/" } = {}, grpcMethod } = ofPath;
+  const start: PathMatch = {
+    kind: "regex",
+    value: grpcMethod ? `/${startingLike(grpcMethod.service ?? "")}` : startingLike(value),
+  };
+  const ofService = grpcMethod && usable({ grpcMethod: { ...grpcMethod, method: "" } });
+  const path = (usable(ofPath) ?? ofService)?.path ?? start;
+  const match: RouteMatch = {
+    isWidened: true,
+    path,
+    headers: headers.flatMap((each) => usable({ headers: [each] })?.headers ?? []),
+    queryParams: queryParams.flatMap((each) => usable({ queryParams: [each] })?.queryParams ?? []),
+    ...(method !== undefined && usable({ method }) && { method }),
+  };
+  const counts = { hasMethod: method !== undefined, headerCount: headers.length, queryParamCount: queryParams.length };
+  return { match, rank: { ...rankOf(match), ...counts, ...(path === start && { pathLength: value.length }) } };
+}

@@ -1,0 +1,127 @@
+import {
+  type BackendFilters,
+  filtersOfBackend,
+  type ForwardAction,
+  keyOfOrigin,
+  listsOfBackend,
+  mapBackendFilters,
+  type RequestFilter,
+  type SessionPersistence,
+  type WeightedBackend,
+  withLists,
+} from "../../../core/ir/index.ts";
+import { isOf, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
+import type { ServiceFilter } from "../../filters/index.ts";
+import { type Problem, unusableFilter } from "../../problem.ts";
+import type { RuleNeed } from "../../views.ts";
+import type { Filters } from "./filters.ts";
+import type { Unavailable } from "../unavailable.ts";
+
+/** The filters for a backend: those of its reference, and those that the Service's owner applies to all requests. */
+export type TranslatedBackendFilters = {
+  readonly filters?: BackendFilters;
+  readonly needs: readonly RuleNeed[];
+};
+
+/** Combines the filters of a backendRef with those of its Service. `field` is the path of the backendRef. */
+export function translateBackendFilters(
+  { extensions, needs }: Pick<Filters, "needs"> & { readonly extensions: readonly RequestFilter[] },
+  owners: readonly ServiceFilter[],
+  field: string,
+  session?: SessionPersistence,
+  picker?: RequestFilter,
+): TranslatedBackendFilters {
+  const ofService = owners.flatMap(({ extension }) => extension ?? []);
+  const isChange = (filter: RequestFilter) => traitsOf(filter).changesMessages;
+  const lists = {
+    serviceChecks: ofService.filter((filter) => !isChange(filter)),
+    backendRef: [...extensions, ...(session ? [{ filter: sessionPersistence.name, config: session }] : [])],
+    serviceChanges: [...ofService.filter(isChange), ...(picker ? [picker] : [])],
+  };
+  return {
+    ...withLists({}, lists),
+    needs: [
+      ...needs.map((need) => ({ ...need, costs: "backend" as const })),
+      ...owners.flatMap(({ need, isGuard, standIn }) =>
+        need === undefined
+          ? []
+          : [
+              {
+                ...need,
+                at: field,
+                costs: isGuard ? ("backend" as const) : ("filter" as const),
+                ...(standIn && { standIn }),
+              },
+            ],
+      ),
+    ],
+  };
+}
+
+export const sessionOf = ({ filters }: WeightedBackend): SessionPersistence | undefined =>
+  filtersOfBackend(filters).find((filter) => isOf(sessionPersistence, filter))?.config;
+
+/** Why a Service cannot be served: a filter that guards it is invalid. */
+export function brokenGuard(owners: readonly ServiceFilter[]): Problem | undefined {
+  const broken = owners.find(({ isGuard, extension }) => isGuard && extension === undefined);
+  if (broken === undefined) return undefined;
+  const { key, isCredential } = broken;
+  return unusableFilter(
+    key,
+    `HTTPFilter ${key}, ${isCredential ? "the credential of the backend" : "which guards the Service"}, is invalid`,
+  );
+}
+
+/** Why these filters of a rule and its backendRef cannot run after the guards of the Service. */
+export function bypassOfGuard(
+  filters: readonly RequestFilter[],
+  ofBackend: BackendFilters | undefined,
+): string | undefined {
+  const guard = listsOfBackend(ofBackend).serviceChecks.find((filter) => restrictsAccess(traitsOf(filter)))?.origin;
+  const rewrite = guard && filters.find((filter) => traitsOf(filter).rewritesPath)?.origin;
+  return (
+    rewrite &&
+    `HTTPFilter ${rewrite.name} may change the path after HTTPFilter ${guard.namespace}/${guard.name}, which guards the Service, has checked the path`
+  );
+}
+
+/** What runs for a filter if the class does not meet these needs: the filter itself, its fallback, or nothing. */
+export function inPlaceOf<F extends RequestFilter>(filter: F, missing: readonly RuleNeed[]): readonly F[] {
+  const need = missing.find(({ key }) => key === keyOfOrigin(filter.origin));
+  if (need === undefined) return [filter];
+  return need.standIn ? [{ ...filter, ...need.standIn }] : [];
+}
+
+/**
+ * Removes from an action the backend filters that the Gateway's class does not allow. Where such a filter must not be
+ * skipped, as with a guard, the whole backend is removed, and its share of the requests fails.
+ */
+export function withoutFilters(
+  action: ForwardAction,
+  missing: readonly RuleNeed[],
+  unavailable: Unavailable,
+): ForwardAction | Unavailable {
+  const missed = (filter: RequestFilter, costs: RuleNeed["costs"]): boolean =>
+    filter.origin?.kind === "HTTPFilter" &&
+    missing.some((need) => need.costs === costs && need.key === keyOfOrigin(filter.origin));
+  const served = action.backends.filter(
+    ({ filters }) => !filtersOfBackend(filters).some((filter) => missed(filter, "backend")),
+  );
+  if (served.length === 0) return unavailable;
+  const weightOf = (backends: ForwardAction["backends"]) => backends.reduce((sum, { weight }) => sum + weight, 0);
+  const { weight: failing = 0, total = weightOf(action.backends) } = action.failing ?? {};
+  const weight = failing + weightOf(action.backends) - weightOf(served);
+  return {
+    ...action,
+    backends: served.map(({ filters, ...backend }) => ({
+      ...backend,
+      ...(filters &&
+        mapBackendFilters(filters, (list) =>
+          list.flatMap((filter) => (missed(filter, "filter") ? inPlaceOf(filter, missing) : [filter])),
+        )),
+    })),
+    ...(weight > 0 && {
+      failing: { weight, total, ...(unavailable.status !== 500 && { status: unavailable.status }) },
+    }),
+  };
+}

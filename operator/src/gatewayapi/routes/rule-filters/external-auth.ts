@@ -1,0 +1,87 @@
+import type { HTTPExternalAuthFilter } from "@gatewright/crd-types/gateway/v1";
+import type { RequestFilter } from "../../../core/ir/index.ts";
+import { controlHeaders, isToken } from "../../../core/lib/index.ts";
+import { externalAuth, type ExternalAuth } from "../../../filters/index.ts";
+import { serverAt } from "../../filters/index.ts";
+import { type References, transportOfAuth, type Unresolved } from "../references.ts";
+
+/** `field` is relative to the filter. */
+export type RefusedAuth = {
+  readonly kind: "refused";
+  readonly field: string;
+  readonly message: string;
+  /** Set if the value is unknown to us, and so may come from a newer API version. */
+  readonly isUnknown?: true;
+};
+
+const refused = (field: string, message: string): RefusedAuth => ({ kind: "refused", field, message });
+
+/** The API's syntax for match paths, with the leading slash optional. */
+const pathSyntax = /^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|%[0-9a-fA-F]{2})+$/;
+
+/**
+ * Translates ExternalAuth, for a rule or a listener. If the result is unresolved, that concerns `backendRef`.
+ * https://gateway-api.sigs.k8s.io/geps/gep-1494/
+ */
+export function translateExternalAuth(
+  auth: HTTPExternalAuthFilter,
+  references: References,
+  purpose: "ruleAuthorization" | "listenerAuthorization",
+): { readonly kind: "filter"; readonly filter: RequestFilter } | RefusedAuth | Unresolved {
+  const { protocol, backendRef, forwardBody, http = {}, grpc = {} } = auth;
+  if (protocol !== "HTTP" && protocol !== "GRPC")
+    return { ...refused("protocol", `${JSON.stringify(protocol)} is not supported`), isUnknown: true };
+  const transport = transportOfAuth(auth);
+  const stated: NonNullable<HTTPExternalAuthFilter["http"]> = transport === "http" ? http : grpc;
+  const { path = "", allowedHeaders = [], allowedResponseHeaders = [] } = stated;
+  if (path !== "" && !pathSyntax.test(path))
+    return refused("http.path", `${JSON.stringify(path)} is not a path prefix`);
+  const wrongName = validateNames(transport, allowedHeaders, allowedResponseHeaders);
+  if (wrongName !== undefined) return wrongName;
+  const maxBodyBytes = forwardBody?.maxSize ?? 0;
+  if (maxBodyBytes < 0) return refused("forwardBody.maxSize", `${maxBodyBytes} is less than 0`);
+
+  const target = references.backend(backendRef, purpose, transport);
+  if (target.kind === "unresolved") return target;
+  const config: ExternalAuth = {
+    protocol: transport,
+    ...(path !== "" && { pathPrefix: path.startsWith("/") ? path : `/${path}` }),
+    requestHeaders: allowedHeaders.map((header) => header.toLowerCase()),
+    responseHeaders: allowedResponseHeaders.map((header) => header.toLowerCase()),
+    ...(maxBodyBytes > 0 && { maxBodyBytes }),
+  };
+  return { kind: "filter", filter: { filter: externalAuth.name, config, servers: [serverAt(target.cluster)] } };
+}
+
+/**
+ * `*` is valid in a header name, but users mean it as a wildcard. Returns the fields of such names, with the warning
+ * for each.
+ */
+export function starredHeaders(auth: HTTPExternalAuthFilter): readonly { field: string; message: string }[] {
+  const transport = transportOfAuth(auth);
+  const { allowedHeaders = [], allowedResponseHeaders = [] }: HTTPExternalAuthFilter["http"] = auth[transport] ?? {};
+  const message =
+    "* is not a wildcard here, so it selects no header: list each name, or use forwardAuth, whose server gets all headers";
+  return Object.entries({ allowedHeaders, allowedResponseHeaders }).flatMap(([list, names]) =>
+    names.flatMap((name, index) => (name.includes("*") ? [{ field: `${transport}.${list}[${index}]`, message }] : [])),
+  );
+}
+
+function validateNames(
+  at: string,
+  allowedHeaders: readonly string[],
+  allowedResponseHeaders: readonly string[],
+): RefusedAuth | undefined {
+  for (const [index, name] of allowedResponseHeaders.entries())
+    if (controlHeaders.includes(name.toLowerCase()))
+      return refused(
+        `${at}.allowedResponseHeaders[${index}]`,
+        `${name} is a control header, and copying it would allow request smuggling`,
+      );
+  for (const [list, names] of Object.entries({ allowedHeaders, allowedResponseHeaders })) {
+    const index = names.findIndex((name) => !isToken(name));
+    if (index !== -1)
+      return refused(`${at}.${list}[${index}]`, `${JSON.stringify(names[index])} is not a valid header name`);
+  }
+  return undefined;
+}

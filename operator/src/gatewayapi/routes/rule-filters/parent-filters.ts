@@ -1,0 +1,59 @@
+import { listsOfBackend, producerPortOf, type Route, type WeightedBackend, withLists } from "../../../core/ir/index.ts";
+import { deepEqual, type Table } from "../../../core/lib/index.ts";
+import { filtersAt, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
+import type { RuleView } from "../../views.ts";
+import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
+import { closedAction } from "../unavailable.ts";
+
+/**
+ * The filters of the parent Service, for a route table with the routes of that Service's own namespace (producer
+ * routes). Tables with routes of other namespaces (consumer routes) get none: these routes choose their own backends,
+ * which must not receive what the Service's filters add to requests.
+ */
+export function parentFiltersOf(routeTable: string, serviceFilters: Table<ServiceFilters>): readonly ServiceFilter[] {
+  const parent = producerPortOf(routeTable);
+  if (parent === undefined) return [];
+  const backend = { kind: "Service", key: parent.service, port: parent.port } as const;
+  // A credential goes only to its own backend.
+  return filtersAt(serviceFilters, backend).filter(({ isCredential }) => !isCredential);
+}
+
+/**
+ * Adds the filters of the parent Service to each backend of a rule, so that they still apply when a route splits the
+ * traffic among other Services.
+ */
+export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter[]): RuleView {
+  if (owners.length === 0) return rule;
+  const translate = (own: readonly ServiceFilter[]) =>
+    translateBackendFilters({ extensions: [], needs: [] }, own, "spec.parentRefs");
+  const { filters: all, needs } = translate(owners);
+
+  function filtered(backend: WeightedBackend): WeightedBackend {
+    const received = backend.receiver?.filters?.map(({ key }) => key);
+    const filters = received ? translate(owners.filter(({ key }) => !received.includes(key))).filters : all;
+    if (filters === undefined) return backend;
+    const [own, ofParent] = [listsOfBackend(backend.filters), listsOfBackend(filters)];
+    return withLists(backend, {
+      serviceChecks: union(ofParent.serviceChecks, own.serviceChecks),
+      serviceChanges: union(own.serviceChanges, ofParent.serviceChanges),
+    });
+  }
+
+  function actionOf(route: Route): Route["action"] {
+    const { action } = route;
+    if (action.kind !== "forward") return action;
+    return brokenGuard(owners) ? closedAction(route) : { ...action, backends: action.backends.map(filtered) };
+  }
+
+  return {
+    ...rule,
+    routes: rule.routes.map(({ route, rank }) => ({ route: { ...route, action: actionOf(route) }, rank })),
+    needs: [...(rule.needs ?? []), ...needs],
+  };
+}
+
+/** A filter that targets both the parent and the backend runs once. */
+const union = <T>(left: readonly T[], right: readonly T[]): readonly T[] => [
+  ...left,
+  ...right.filter((each) => !left.some((other) => deepEqual(each, other))),
+];

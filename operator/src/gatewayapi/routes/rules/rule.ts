@@ -1,0 +1,325 @@
+import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import {
+  filtersOfRoute,
+  isClosed,
+  isStandIn,
+  type Origin,
+  type RequestFilter,
+  type Route,
+  type RouteAction,
+  type SessionPersistence,
+} from "../../../core/ir/index.ts";
+import { objectKey, trimmed } from "../../../core/lib/index.ts";
+import { headersOfAnswer, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
+import { backendKeyOf } from "../../backends/index.ts";
+import type { RankedRoute, RuleView, TargetingFilter, WeightedCluster } from "../../views.ts";
+import { type Filters, translateFilters } from "../rule-filters/filters.ts";
+import { translateForward } from "../forwarding/forward.ts";
+import { grpcRank, regexPath, type RequestMatch } from "../matches/grpc.ts";
+import { type HttpRouteKind, unavailableTo } from "../unavailable.ts";
+import { hasRegex, rankOf, translateMatch } from "../matches/match.ts";
+import { withRewritesAtPickers } from "../forwarding/pickers.ts";
+import type { References } from "../references.ts";
+import { createRuleReport, type RuleProblems, type RuleReport } from "../report.ts";
+import { withRuleFilters } from "../running-order.ts";
+import { withPrivateServices } from "../guards/service-privacy.ts";
+import { combinationsOf, skipping } from "../guards/skipped-settings.ts";
+import { expressionsOf, isCloseTo, withSmallExpressions } from "./stand-ins.ts";
+import { widerMatch } from "../matches/wider-match.ts";
+import { writtenOrderOf } from "../written-order.ts";
+import { parseSession } from "../../policies/index.ts";
+import type { UnreadField } from "../../../core/store/index.ts";
+
+/** The place of a rule in its route. */
+export type RulePlace = {
+  readonly kind: HttpRouteKind;
+  readonly namespace: string;
+  readonly route: string;
+  readonly index: number;
+};
+
+export type TranslatedRule = RuleProblems &
+  Pick<RuleView, "routes" | "reserves" | "needs" | "order"> & {
+    /** Whether one of the rule's matches is invalid for Envoy, and so matches no request. */
+    readonly hasLostMatch: boolean;
+    /** Set if an invalid match was replaced by a wider one, because the rule has a guard. */
+    readonly hasWiderMatch?: true;
+    /** The rule's own weighted cluster, which its routes may name. */
+    readonly weighted?: WeightedCluster;
+  };
+
+/** A rule without matches matches every path. */
+const matchAll: HTTPRouteMatch = {};
+
+const matchesOf = ({ matches = [] }: HTTPRouteRule): readonly HTTPRouteMatch[] =>
+  matches.length === 0 ? [matchAll] : matches;
+
+/** Translates a rule. An invalid one, or one with a missing filter, must not let requests pass, so it returns 500. */
+export function translateRule(
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  references: References,
+  unread: readonly UnreadField[] = [],
+  ofRoute: readonly TargetingFilter[] = [],
+): TranslatedRule {
+  const translate = (skips: readonly RequestFilter[]) =>
+    translateWithout(skips, rule, place, references, unread, ofRoute);
+  const { gates, ...whole } = translate([]);
+  if (gates.length === 0) return whole;
+  const copies = combinationsOf(gates).map((skips) => ({ skips, ...translate(skips) }));
+  const failing = copies.find(({ invalid }) => invalid.length > 0);
+  if (failing) return { ...whole, invalid: failing.invalid, routes: failing.routes };
+  // The copy that skips all settings uses all of the rule's other parts.
+  const { remarks, needs } = copies[0] ?? whole;
+  const routes = copies.flatMap(({ skips, routes: own }) =>
+    own.map(({ route, rank }) => ({ route: skipping(skips, route), rank })),
+  );
+  return { ...whole, remarks, routes: [...routes, ...whole.routes], ...(needs && { needs }) };
+}
+
+/** Translates a rule without the settings that have these gates. `gates` are those of its other settings. */
+function translateWithout(
+  skips: readonly RequestFilter[],
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  references: References,
+  unread: readonly UnreadField[],
+  ofRoute: readonly TargetingFilter[],
+): TranslatedRule & { readonly gates: readonly RequestFilter[] } {
+  const report = createRuleReport(place.index, unread);
+  const matches = matchesOf(rule);
+  const unavailable = unavailableTo(place.kind);
+  const name = ruleName(rule, place);
+  const session = translateSession(rule, `${place.kind} ${name}`, report);
+  const context = {
+    rule: `${place.kind} ${name}`,
+    matches,
+    references,
+    report,
+    unavailable,
+    hasUpgrades: place.kind === "HTTPRoute",
+    ...(session && { sessionOwner: { origin: originOf(place), rule: name } }),
+  };
+  const filters = translateFilters(rule.filters ?? [], "filters", {
+    ...context,
+    level: "rule",
+    skips,
+    targeting: targetingOf(rule, place, ofRoute),
+  });
+  const ownAction = ownActionOf(rule, filters, report);
+  // Translate the forwarding even if the rule redirects, so that mistakes in timeouts and retries are reported.
+  const forward = translateForward(rule, filters, context);
+  const translated = matches.map((match, index) => translateMatch(match, `matches[${index}]`, report));
+
+  const served = withPrivateServices(treat(filters, ownAction ?? forward.action, session), {
+    namespace: place.namespace,
+    references,
+    report,
+  });
+  const fails = report.invalid.length > 0 || filters.blocked;
+  const treatment = withBackendsOf(
+    rule,
+    place,
+    references,
+    fails ? withRuleFilters({ action: unavailable }, []) : served,
+  );
+  const routes = translated.flatMap((match, index): readonly RankedRoute[] =>
+    match === undefined ? [] : [rankedRoute(match, index, rule, place, treatment)],
+  );
+  const { invalid, unresolved, remarks } = report;
+  const order = fails ? undefined : writtenOrderOf(report.lists);
+  const needs = fails ? [] : [...filters.needs, ...(ownAction === undefined ? forward.needs : [])];
+  return {
+    invalid,
+    unresolved,
+    remarks,
+    ...withInvalidMatches(
+      routes,
+      matches.flatMap((stated, index) =>
+        translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, place, references),
+      ),
+      (route) => filters.blocked || keepsOut({ ...route, ...served }),
+    ),
+    gates: (!fails && filters.gates) || [],
+    ...(needs.length > 0 && { needs }),
+    ...(order && { order }),
+    ...(forward.weighted && { weighted: forward.weighted }),
+  };
+}
+
+const keepsOut = (route: Route): boolean =>
+  (isClosed(route.action) && !isStandIn(route.action)) ||
+  filtersOfRoute(route).some((filter) => restrictsAccess(traitsOf(filter)));
+
+/**
+ * Adds the routes that replace a rule's invalid matches. They match requests only where a guard would otherwise be
+ * bypassed.
+ */
+function withInvalidMatches(
+  valid: readonly RankedRoute[],
+  wider: readonly RankedRoute[],
+  isGuarded: (route: Route) => boolean,
+): Pick<TranslatedRule, "routes" | "reserves" | "hasLostMatch" | "hasWiderMatch"> {
+  if (wider[0] === undefined) return { routes: trimmed(valid), hasLostMatch: false };
+  return isGuarded(wider[0].route)
+    ? { routes: [...valid, ...wider], hasLostMatch: false, hasWiderMatch: true }
+    : { routes: valid, hasLostMatch: true, reserves: wider };
+}
+
+const closedRoute = (
+  { match, rank }: ReturnType<typeof widerMatch>,
+  index: number,
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  references: References,
+): RankedRoute => {
+  const closed = withRuleFilters({ action: unavailableTo(place.kind) }, []);
+  return rankedRoute(match, index, rule, place, withBackendsOf(rule, place, references, closed), rank);
+};
+
+/** Records the backends of a rule that responds itself. References that are not permitted are ignored. */
+function withBackendsOf(
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  references: References,
+  treatment: Treatment,
+): Treatment {
+  const { action } = treatment;
+  if (action.kind !== "respond" || !rule.backendRefs?.length) return treatment;
+  const standsFor = rule.backendRefs.flatMap((ref) => {
+    const target = references.backend(ref, "requests");
+    const isForbidden = target.kind === "unresolved" && target.reason === "RefNotPermitted" && !target.skipsGuard;
+    return (isForbidden ? undefined : backendKeyOf(ref, place.namespace)) ?? [];
+  });
+  return { ...treatment, action: { ...action, standsFor } };
+}
+
+/**
+ * The filters that target a rule or its route, each once. A filter that the rule also lists runs only where it is
+ * listed.
+ */
+function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RulePlace, all: readonly TargetingFilter[]) {
+  if (all.length === 0) return [];
+  const listed = (rule.filters ?? []).flatMap(({ extensionRef: ref }) => (ref?.kind === "HTTPFilter" ? ref.name : []));
+  const seen = new Set(listed.map((name) => objectKey(namespace, name)));
+  return all
+    .filter((each) => (each.rule ?? rule.name) === rule.name && !seen.has(each.filter) && seen.add(each.filter))
+    .map((each) => ({ ...each, target: [`${kind} ${namespace}/${route}`, each.rule ?? []].flat().join(" rule ") }));
+}
+
+/**
+ * The action of a rule that redirects or responds itself. A direct response may have backendRefs beside it, so that
+ * users can add one during maintenance without removing their backends.
+ */
+function ownActionOf(
+  { backendRefs = [] }: HTTPRouteRule,
+  { redirect, answer }: Filters,
+  report: RuleReport,
+): RouteAction | undefined {
+  if (backendRefs.length > 0 && redirect)
+    report.refuse("filters", "RequestRedirect cannot be combined with backendRefs");
+  if (answer === undefined) return redirect;
+  const { filter, origin, status, body, encoding } = answer;
+  if (backendRefs.length > 0)
+    report.remark("backendRefs", `has no effect together with ${filter}: no request is forwarded`);
+  return redirect ?? { kind: "respond", status, answer: { filter, origin, body, ...(encoding && { encoding }) } };
+}
+
+function translateSession(rule: HTTPRouteRule, owner: string, report: RuleReport): SessionPersistence | undefined {
+  const session = rule.sessionPersistence && parseSession(rule.sessionPersistence, owner, "sessionPersistence");
+  if (session === undefined || "carrier" in session) return session;
+  return report.refuse(session.field ?? "", session.message);
+}
+
+/**
+ * A rule of a route that Envoy rejected. Only Envoy can fully validate regular expressions, so matches that use them
+ * are omitted: one of them may be the cause. If the rule may have a guard, wider matches take their place.
+ */
+export function failRule(
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  references: References,
+  targeting: readonly TargetingFilter[] = [],
+): readonly RankedRoute[] {
+  const mayHaveGuard =
+    targetingOf(rule, place, targeting).some(({ isGuard }) => isGuard) ||
+    [rule, ...(rule.backendRefs ?? [])].some(({ filters }) =>
+      filters?.some((each) => each.extensionRef ?? each.externalAuth),
+    );
+  const report = createRuleReport(place.index);
+  return matchesOf(rule).flatMap((stated, index): readonly RankedRoute[] => {
+    const match = translateMatch(stated, `matches[${index}]`, report);
+    if (match && !hasRegex(match)) return [closedRoute({ match, rank: rankOf(match) }, index, rule, place, references)];
+    const wider = widerMatch(stated, (part) => !hasRegex(part));
+    return mayHaveGuard ? [closedRoute(wider, index, rule, place, references)] : [];
+  });
+}
+
+/** A rule of a route whose regexes are too large to compile. Its matches are widened, and keep their ranks. */
+export const refuseRule = (rule: HTTPRouteRule, place: RulePlace, references: References): readonly RankedRoute[] =>
+  matchesOf(rule).map((stated: RequestMatch, index) => {
+    const [small, large] = [withSmallExpressions(stated), expressionsOf(stated)];
+    const isClose = expressionsOf(small).every((each, at) => isCloseTo(each, large[at]));
+    const match = isClose ? translateMatch(small, "", createRuleReport(0)) : undefined;
+    const { route, rank } = closedRoute(
+      match ? { match, rank: rankOf(match) } : widerMatch(small),
+      index,
+      rule,
+      place,
+      references,
+    );
+    const { path, grpcMethod: { type, service = "", method = "" } = {} } = stated;
+    const ofPath = path?.type === "RegularExpression" && { pathLength: path.value?.length ?? 1 };
+    return {
+      route,
+      rank: { ...rank, ...(type === "RegularExpression" ? grpcRank(regexPath(service, method)) : ofPath) },
+    };
+  });
+
+type Treatment = Pick<
+  Route,
+  "action" | "filters" | "extensions" | "overrides" | "requestHeaders" | "responseHeaders" | "cors"
+>;
+
+const treat = (
+  { requestHeaders, responseHeaders, cors, requests, overrides, answer }: Filters,
+  action: RouteAction,
+  session: SessionPersistence | undefined,
+): Treatment => ({
+  ...withRuleFilters({ action }, requests, session && [{ filter: sessionPersistence.name, config: session }]),
+  ...(overrides && { overrides }),
+  ...(requestHeaders !== undefined && { requestHeaders }),
+  ...(responseHeaders !== undefined && { responseHeaders }),
+  ...(answer && { responseHeaders: headersOfAnswer(answer, responseHeaders) }),
+  ...(cors !== undefined && { cors }),
+});
+
+const ruleName = ({ name }: HTTPRouteRule, { namespace, route, index }: RulePlace): string =>
+  `${namespace}/${route}/${name ?? index}`;
+
+const originOf = ({ kind, namespace, route, index }: RulePlace): Origin => ({
+  kind,
+  namespace,
+  name: route,
+  field: `spec.rules[${index}]`,
+});
+
+function rankedRoute(
+  match: Route["match"],
+  index: number,
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  treatment: Treatment,
+  rank = rankOf(match),
+): RankedRoute {
+  const { kind } = place;
+  return {
+    route: withRewritesAtPickers({
+      name: `${ruleName(rule, place)}/${index}`,
+      origin: originOf(place),
+      match,
+      ...treatment,
+    }),
+    rank: { ...rank, ...(kind === "GRPCRoute" && grpcRank(match.path)), rule: place.index, match: index },
+  };
+}

@@ -1,0 +1,109 @@
+import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import { expressionsProblem, trimmed } from "../../../core/lib/index.ts";
+import { createdAt } from "../../created-at.ts";
+import { clusterVariant } from "../../backends/index.ts";
+import type { RulesView, RuleView, TargetingFilter } from "../../views.ts";
+import { clusterNamesOf } from "../forwarding/clusters-of.ts";
+import type { References } from "../references.ts";
+import type { RouteObject } from "../../route-objects.ts";
+import { httpRulesOf } from "../matches/grpc.ts";
+import { describeProblem, type Problem } from "../../problem.ts";
+import { expressionsOf } from "./stand-ins.ts";
+import { type HttpRouteKind, unavailableTo } from "../unavailable.ts";
+import { failRule, refuseRule, translateRule } from "./rule.ts";
+import { missedRules, targetedBy } from "./targeting.ts";
+import { conditionsOfRules } from "./rule-conditions.ts";
+import { unreadFieldsOf } from "../../../core/store/index.ts";
+
+/** The API server's default for a route without rules. */
+const defaultRules: readonly HTTPRouteRule[] = [{}];
+
+type RuledRoute = Extract<RouteObject, { kind: HttpRouteKind }>;
+
+export const isRuled = (route: RouteObject): route is RuledRoute =>
+  route.kind === "HTTPRoute" || route.kind === "GRPCRoute";
+
+/** The rules of an HTTPRoute or GRPCRoute, in HTTP form. */
+const rulesOf = (route: RuledRoute): readonly HTTPRouteRule[] =>
+  (route.kind === "GRPCRoute" ? httpRulesOf(route.object) : route.object.spec.rules) ?? defaultRules;
+
+export function translateRules(
+  route: RuledRoute,
+  references: References,
+  targeting: readonly TargetingFilter[] = [],
+): RulesView {
+  const { kind, object } = route;
+  const { namespace = "", name = "" } = object.metadata;
+  const rules = rulesOf(route);
+  const tooLarge = expressionsProblem(rules.flatMap(({ matches = [] }) => matches.flatMap(expressionsOf)));
+  if (tooLarge !== undefined) {
+    const message = `all their requests get ${unavailableTo(kind).status}: ${tooLarge}`;
+    const problem = { reason: "TooLarge", field: "spec.rules", message };
+    return { ...closedRules(route, problem, references, targeting, refuseRule), problems: [problem] };
+  }
+  const translated = rules.map((rule, index) =>
+    translateRule(
+      rule,
+      { kind, namespace, route: name, index },
+      references,
+      unreadFieldsOf(object, ["rules", index]),
+      targeting,
+    ),
+  );
+  const routes = translated.flatMap((rule) => rule.routes.map((ranked) => ranked.route));
+  const clusterNames = new Set(routes.flatMap(clusterNamesOf));
+  const weighted = translated.flatMap((rule) => rule.weighted ?? []);
+  const ownCluster = (of: string) => weighted.flatMap(({ cluster }) => clusterVariant(cluster, of) ?? []).at(0);
+  const conditions = conditionsOfRules(translated);
+  const remarks = [...(conditions.remarks ?? []), ...missedRules(rules, targeting)];
+  return {
+    createdAt: createdAt(object),
+    rules: rules.map((rule, index) => ruleView(rule, translated[index] ?? { routes: [] })),
+    clusters: trimmed([...clusterNames].flatMap((cluster) => references.cluster(cluster) ?? ownCluster(cluster) ?? [])),
+    ...(weighted.length > 0 && { weighted }),
+    ...conditions,
+    ...(remarks.length > 0 && { remarks }),
+    ...targetedBy(rules, targeting),
+  };
+}
+
+/** The rules of a route that Envoy rejected. It keeps its hosts, and every request that it matches gets a 500. */
+export function failRules(
+  route: RuledRoute,
+  rejection: string,
+  references: References,
+  targeting: readonly TargetingFilter[] = [],
+): RulesView {
+  const message = `Envoy rejected the configuration: ${rejection}`;
+  return closedRules(route, { reason: "Rejected", message }, references, targeting, failRule);
+}
+
+function closedRules(
+  route: RuledRoute,
+  problem: Problem,
+  references: References,
+  targeting: readonly TargetingFilter[],
+  close: typeof failRule,
+): RulesView {
+  const { kind, object } = route;
+  const { namespace = "", name = "" } = object.metadata;
+  const rules = rulesOf(route);
+  return {
+    createdAt: createdAt(object),
+    rules: rules.map((rule, index) =>
+      ruleView(rule, { routes: close(rule, { kind, namespace, route: name, index }, references, targeting) }),
+    ),
+    clusters: [],
+    ...targetedBy(rules, targeting),
+    resolvedRefs: { kind: "ok" },
+    accepted: { kind: "problem", reason: problem.reason, message: describeProblem(problem) },
+  };
+}
+
+const ruleView = ({ name }: HTTPRouteRule, { routes, reserves, needs, order }: Omit<RuleView, "name">): RuleView => ({
+  ...(name !== undefined && { name }),
+  routes,
+  ...(reserves && { reserves }),
+  ...(needs && { needs }),
+  ...(order && { order }),
+});

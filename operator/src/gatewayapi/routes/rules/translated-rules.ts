@@ -1,0 +1,54 @@
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import type { BackendTransport, BackendView } from "../../backends/index.ts";
+import type { ServiceFilters } from "../../filters/index.ts";
+import type { Inputs } from "../../inputs.ts";
+import { type Grants, rejectionOf } from "../../refs/index.ts";
+import type { RouteObject, RouteObjects } from "../../route-objects.ts";
+import type { FilterView, RulesView, TargetingFilter } from "../../views.ts";
+import { failConnections, translateConnections, withConnectionGuards } from "./connections.ts";
+import { createReferences } from "../references.ts";
+import { failRules, isRuled, translateRules } from "./rules.ts";
+
+export type RuleSources = {
+  /** Keys of the routes that refer to a Gateway of ours. */
+  readonly own: Table<unknown>;
+  readonly routeObjects: RouteObjects;
+  /** What a route may refer to. */
+  readonly grantsOf: (route: RouteObject) => Grants;
+  /** The HTTPFilters that target a route, given its `routeKey`. */
+  readonly filtersAt?: (route: string) => readonly TargetingFilter[];
+  readonly backends: Table<BackendView>;
+  readonly filters: Table<FilterView>;
+  readonly serviceFilters: Table<ServiceFilters>;
+};
+
+/** The translated rules of each route, independent of its parents. By `routeKey`. */
+export const createRules = (
+  graph: Graph,
+  { quarantine }: Inputs,
+  { own, routeObjects, grantsOf, filtersAt, ...tables }: RuleSources,
+): Table<RulesView> =>
+  graph.join<RulesView>("rules", {
+    sharesParts: true,
+    keysOf: [own],
+    compute: (key) => {
+      const route = routeObjects.get(key);
+      if (route === undefined) return undefined;
+      const { kind, object } = route;
+      const rejection = rejectionOf(quarantine, kind, object);
+      const grants = grantsOf(route);
+      const referencesOf = (transport?: BackendTransport) =>
+        createReferences(object.metadata.namespace ?? "", { ...tables, grants }, kind, transport);
+      const references = referencesOf();
+      if (isRuled(route))
+        return rejection === undefined
+          ? translateRules(route, references, filtersAt?.(key))
+          : failRules(route, rejection, references, filtersAt?.(key));
+      const reencrypting = kind === "TLSRoute" ? referencesOf("reencrypt") : undefined;
+      const view =
+        rejection === undefined
+          ? translateConnections(route, references, reencrypting)
+          : failConnections(route, rejection);
+      return withConnectionGuards(view, route, filtersAt?.(key) ?? [], tables.filters);
+    },
+  });
