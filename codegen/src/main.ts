@@ -35,7 +35,7 @@ const main = async (args: readonly string[]): Promise<number> => {
     await withLock(
       lock,
       (pid) =>
-        print(`waiting for process ${pid}, which holds ${lock}; remove the file if that is no run of this program`),
+        print(`waiting for process ${pid}, which holds ${lock}; remove the file if that process is not this program`),
       () => runSteps(steps, { root, cacheFolder, force: args.includes("--force"), print }),
     );
     return 0;

@@ -15,7 +15,7 @@ export type Step = {
   readonly run: (report: (line: string) => void, stage: (output: string) => string) => Promise<void>;
 };
 
-/** An error that the user can mend. If it is in an input file, the message names the file. */
+/** An error that the user can fix. If it is in an input file, the message names the file. */
 export class CodegenError extends Error {
   override readonly name = "CodegenError";
 }

@@ -1,6 +1,6 @@
 import { CodegenError } from "../step.ts";
 
-/** The input could not be read at all, as opposed to errors within it. */
+/** Thrown if the input could not be read at all, as opposed to having errors in it. */
 export class CannotRun extends Error {
   override readonly name = "CannotRun";
 }

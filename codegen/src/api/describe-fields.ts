@@ -7,7 +7,7 @@ export type Unit = { readonly name: "duration" | "size"; readonly paragraph: str
 const duration: Unit = { name: "duration", paragraph: "A duration, such as `500ms`, `10s` or `1h30m`." };
 const size: Unit = { name: "size", paragraph: "A size in bytes, such as `1048576`, `512Ki` or `8Mi`." };
 
-/** The unit of a field, by the pattern of its schema. Quantities that are no sizes, such as CPUs, have none. */
+/** The unit of a field, by the pattern of its schema. Quantities that are not sizes, such as CPUs, have none. */
 export function unitOf(field: string, pattern: unknown): Unit | undefined {
   if (typeof pattern !== "string") return undefined;
   if (pattern.includes("(h|m|s|ms)")) return duration;

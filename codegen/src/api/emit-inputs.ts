@@ -1,6 +1,6 @@
-// The types that constructs take: those of the API, in which a construct can stand for a reference, and cdk8s's
-// Duration and Size for a duration and a size. Beside each type is its shape, by which constructs/src/resolve.ts turns
-// such a value into the API's.
+// Generates the input types of constructs. They are the API's types, except that a reference also accepts a construct,
+// and a duration or size also accepts cdk8s's Duration or Size. Each type comes with its shape, which
+// constructs/src/resolve.ts uses to convert such values to the API's.
 import { defaultTag, importModule, namespaceOf } from "./emit-module.ts";
 import type { Field, Model, Ref, Type } from "./model.ts";
 import { kindOfName, kindsOfStruct } from "./reference-kinds.ts";
@@ -10,7 +10,7 @@ import { docsOf, literal, propertyName } from "./text.ts";
 
 type Named = Extract<Ref, { kind: "named" }>;
 
-/** What a field takes beyond the API's type: the source text of its type, and of its shape. */
+/** What a field accepts beyond the API's type: the source text of its type, and of its shape. */
 type Input = { readonly type: string; readonly shape: string; readonly kinds?: readonly string[] };
 
 export type Inputs = {
@@ -22,7 +22,10 @@ export type Inputs = {
 
 const identityFields = ["group", "kind", "name", "namespace"];
 
-/** The first paragraph of a comment. The API's own types have all of it, which for the Gateway API runs to pages. */
+/**
+ * The first paragraph of a comment. The API's own types keep the whole comment, which for the Gateway API runs to
+ * pages.
+ */
 const summaryOf = (doc = ""): string => doc.trim().split("\n\n")[0] ?? "";
 
 /** `up` is the relative path from the generated constructs to the hand-written sources. */
@@ -62,7 +65,8 @@ export function emitInputs(model: Model, up: string): Inputs {
       return input === undefined ? [] : [{ field, input }];
     });
     if (changed.length === 0) return false;
-    // In a union such as a filter, `type` names the field that is set. If that is a reference, a construct says it all.
+    // In a union such as a filter, `type` names the field that is set. If that field is a reference, a construct alone
+    // is enough.
     const members = (types.valuesOf(all.find(({ name }) => name === "type")?.type) ?? []).flatMap((type) =>
       changed
         .filter(({ field, input }) => field.name.toLowerCase() === type.toLowerCase() && input.kinds !== undefined)

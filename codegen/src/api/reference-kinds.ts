@@ -7,9 +7,9 @@ const routes = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
 const allBackends = [...backends, "InferencePool"];
 
 /**
- * The kinds for fields whose names do not tell them, by `Type.field`. The first kind is the one that is meant if a
- * reference names none. A reference that has a field `kind` needs no row: it then takes every kind, and the checks at
- * synthesis judge it.
+ * The kinds for fields whose names do not tell them, by `Type.field`. The first kind is the default if a reference
+ * names none. A reference that has a field `kind` needs no row: it accepts every kind, and the checks at synthesis
+ * validate it.
  */
 const rows: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^HTTPRouteRule\.backendRefs$/, allBackends],
@@ -40,13 +40,13 @@ export type StructField = {
   readonly listedKinds: readonly string[] | undefined;
 };
 
-/** The longest of the kinds in which a name ends, so that `serviceAccount` is no Service. */
+/** The longest kind that a name ends with, so that `serviceAccount` is not mistaken for a Service. */
 const kindAtEnd = (name: string, known: readonly string[]): string | undefined =>
   known
     .filter((kind) => name.endsWith(kind) || name.toLowerCase() === kind.toLowerCase())
     .toSorted((left, right) => right.length - left.length)[0];
 
-/** The kinds that a field refers to, `"any"` if it can name every kind, and undefined if it is no reference. */
+/** The kinds that a field refers to: `"any"` if it can name every kind, and undefined if it is not a reference. */
 export function kindsOfStruct(field: StructField, known: readonly string[]): readonly string[] | "any" | undefined {
   const { owner, name, type, members, listedKinds } = field;
   const [hasKind, hasName, hasNamespace] = ["kind", "name", "namespace"].map((member) => members.includes(member));

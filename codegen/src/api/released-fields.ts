@@ -1,5 +1,6 @@
-// Programs that read a required field stop compiling if it becomes optional. So a field that a release had as required
-// stays so in its TypeScript type, although the CRD no longer demands it. The factory of its form also takes objects without it.
+// Programs that read a required field stop compiling if it becomes optional. So a field that was required in a release
+// stays required in its TypeScript type, although the CRD no longer requires it. The factory of its form also accepts
+// objects without the field.
 import type { Module, Type } from "./model.ts";
 
 type ReleasedField = {

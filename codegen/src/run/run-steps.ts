@@ -42,7 +42,8 @@ const runStep = async (step: Step, options: RunOptions): Promise<StepOutcome["ki
     throw error;
   }
   await mkdir(options.cacheFolder, { recursive: true });
-  // The inputs' hash is that from before the run, so that the step is outdated again if an input was edited meanwhile.
+  // The stored hash is that of the inputs before the run, so that the step is outdated again if an input was edited
+  // meanwhile.
   await writeFile(stateFile, stateText(inputs, await hashFiles(options.root, step.outputs)));
   options.print(`${step.name}: done`);
   return "ran";

@@ -46,7 +46,7 @@ func (b *builder) definitions(request Request, kinds []Kind) ([]CRD, map[string]
 			d.add(kind.Source, definition, err)
 			d.addSchema(kind, definition)
 		case sourceMulticluster, sourceInference:
-			// Others install the CRD.
+			// Another project installs the CRD.
 			definition, err := crds.Plain(b.set, group)
 			d.check(err)
 			d.addSchema(kind, definition)

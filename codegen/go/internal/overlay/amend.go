@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// declaration is a struct type and where it stands.
+// declaration is a struct type and its position.
 type declaration struct {
 	file *source
 	doc  *ast.CommentGroup
@@ -28,7 +28,7 @@ type source struct {
 	edits []edit
 }
 
-// edit puts a text in the place of a range.
+// edit replaces a range with a text.
 type edit struct {
 	start, end int
 	text       string
@@ -39,7 +39,7 @@ func (s *source) at(pos token.Pos) int { return s.files.Position(pos).Offset }
 // slice is the text of a range.
 func (s *source) slice(start, end token.Pos) string { return string(s.text[s.at(start):s.at(end)]) }
 
-// write makes the changes, from the end on.
+// write applies the edits, starting with the last.
 func (s *source) write() error {
 	slices.SortFunc(s.edits, func(a, b edit) int { return b.start - a.start })
 	text := string(s.text)
@@ -49,8 +49,8 @@ func (s *source) write() error {
 	return os.WriteFile(s.path, []byte(text), 0o600)
 }
 
-// amend takes the structs of a file into the package of a folder: those that are there get the fields and markers that they do
-// not have, those that are not are added.
+// amend merges the structs of a file into the package of a folder. Existing structs get the fields and markers that they
+// lack, and new structs are added.
 func amend(folder, path string) error {
 	there := map[string]*declaration{}
 	originals, err := filepath.Glob(filepath.Join(folder, "*.go"))
@@ -160,7 +160,7 @@ func (s *source) markers(doc *ast.CommentGroup) []string {
 	return lines
 }
 
-// mark puts markers at the end of a comment, which may not be there yet, and takes out those in whose place they stand.
+// mark appends markers to a comment, which may not exist yet, and removes the markers that they replace.
 func (s *source) mark(doc *ast.CommentGroup, before int, markers []string) {
 	if len(markers) == 0 {
 		return
@@ -179,7 +179,7 @@ func (s *source) mark(doc *ast.CommentGroup, before int, markers []string) {
 	s.edits = append(s.edits, edit{before, before, strings.Join(markers, "\n") + "\n"})
 }
 
-// markerName is what markers of which only one counts have in common, or nothing for plain words.
+// markerName returns the name by which one marker replaces another, or nothing for plain text.
 func markerName(comment string) string {
 	text := strings.TrimSpace(strings.TrimPrefix(comment, "//"))
 	if !strings.HasPrefix(text, "+") && !strings.HasPrefix(text, "<gateway:") {

@@ -1,5 +1,5 @@
-// Package overlay amends the types of a Go module: it makes a copy of the module with some fields and markers more, and a go.mod
-// that leads to the copy. The go command itself can replace single files, but none of the module cache.
+// Package overlay amends the types of a Go module: it makes a copy of the module with extra fields and markers, and a go.mod
+// that points to the copy. The go command itself can replace single files, but not those in the module cache.
 package overlay
 
 import (
@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Tag is the build tag of files that amend: without the types that they amend they are no package.
+// Tag is the build tag of the amending files, which do not compile without the types that they amend.
 const Tag = "gateway_overlay"
 
 // Overlay is an amended copy of a module.
@@ -79,7 +79,7 @@ func (o *Overlay) fill(dir, module, original, from string) error {
 	return nil
 }
 
-// copyGo copies what a package is made of.
+// copyGo copies the source files of packages.
 func copyGo(from, to string) error {
 	return filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {

@@ -22,9 +22,9 @@ type Set struct {
 	// Roots are the requested packages by import path.
 	Roots   map[string]*loader.Package
 	Channel Channel
-	// Lenient takes markers without effect for warnings: their author is somebody else.
+	// Lenient reports markers without effect as warnings, for sources that somebody else has written.
 	Lenient bool
-	// markers are those without effect.
+	// markers are the markers without effect.
 	markers []string
 }
 
@@ -108,7 +108,7 @@ func (s *Set) Problems() []string {
 	return problems
 }
 
-// Warnings lists what a lenient set lets pass.
+// Warnings lists the problems that a lenient set tolerates.
 func (s *Set) Warnings() []string {
 	if !s.Lenient {
 		return nil
