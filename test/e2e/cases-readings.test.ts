@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import type { SendOptions } from "../support/http-client.ts";
 import { to, useCaseGateway } from "./support/case-gateway.ts";
 import { filterRef } from "./support/filters.ts";
+import { service } from "./support/manifests.ts";
 
 const rule = (match: string | object, backend = "app", ...filters: readonly (string | object)[]) => ({
   matches: [typeof match === "string" ? { path: { value: match } } : match],
@@ -46,6 +47,29 @@ describe("an honest request", function () {
     });
   }
 
+  route("exact", [
+    rule({ path: { type: "Exact", value: "/api/login" } }),
+    rule(regex("/(api|dav)/.*"), "app", "login"),
+    rule("/"),
+  ]);
+  gets("exact", "keeps its parameters on an open path beside a guarded regex", {
+    "/api;v=1/login": "app /api;v=1/login",
+    "/api;v=1/login/x": 401,
+    "/api;v=1/users": 401,
+  });
+
+  route("posts", [
+    rule({ ...regex("/(api|dav)/.*"), method: "POST" }),
+    rule("/api/hooks"),
+    rule("/api", "app", "login"),
+  ]);
+  gets(
+    "posts",
+    "keeps its override where an open prefix would take that method",
+    { "/api/hooks/a%23b": "app /api/hooks/a%23b", "/api/users": 401, "/api/hooks/%252e%252e/users": 401 },
+    { method: "POST", headers: { "x-http-method-override": "DELETE" } },
+  );
+
   /** A route of another namespace, which has no grant. */
   const neighbour = (name: string, rules: readonly object[], namespace = "team-b") =>
     cases.add(
@@ -56,6 +80,18 @@ describe("an honest request", function () {
         spec: { parentRefs: [{ name: "gw", namespace: "team-a" }], hostnames: [`${name}.example`], rules },
       }),
     );
+
+  filter("hidden", { directResponse: { status: 403 } });
+  cases.listener("denied", { protocol: "HTTP", tls: undefined, allowedRoutes: { namespaces: { from: "All" } } });
+  route("denied", [rule("/actuator", "", "hidden"), rule("/")]);
+  neighbour("denied", [rule("/actuator", "own")]);
+  cases.add(service("own", [], "team-b"));
+  gets("denied", "meets a fixed refusal in each spelling, although a neighbour has a rule for that path", {
+    "/actuator/env": 403,
+    "/Actuator/env": 403,
+    "/actuator;x/env": 403,
+    "/other": "app /other",
+  });
 
   cases.listener("shared", { protocol: "HTTP", tls: undefined, allowedRoutes: { namespaces: { from: "All" } } });
   route("shared", [rule("/api", "app", prefix("/")), rule("/")]);

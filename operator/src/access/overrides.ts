@@ -3,10 +3,12 @@
 // override wherever it could bypass a guard.
 import {
   backendsOf,
+  type FilterException,
   type Filters,
   filtersOfRoute,
   hasValueConditions,
   isSkippedOnRule,
+  matchesByPathAlone,
   namespaceOfDestination,
   type RequestFilter,
   type Route,
@@ -33,7 +35,7 @@ import { holds } from "./conditions/sample.ts";
 import { plainEffectsOf } from "./effects.ts";
 import type { MethodTest } from "./rbac.ts";
 import { coversPaths, takesAll, withoutSlash } from "./paths.ts";
-import { admitsOthers, guardOf } from "./route-guards.ts";
+import { admitsOthers, guardOf, type Guards } from "./route-guards.ts";
 import { bypasses, newHostOf, type Rule, type Rules, sharesBackend } from "./rules.ts";
 import { atPaths, byPath, narrowed, type Step, withQuery } from "./step.ts";
 import { testsDecidingAt } from "./verdict.ts";
@@ -66,6 +68,23 @@ export function otherMethodsOf(taker: Rule, { near }: Rules): readonly { guarded
       pattern: method ? naming(method) : anyMethodBut([own, ...preceding].flatMap((each) => each ?? [])),
     };
   });
+}
+
+/**
+ * The later rules that take all methods of some paths before one of the `guarded` does, and need no guard that `taker`
+ * lacks. Only a regex can have the paths of such a rule, since a longer prefix would precede it.
+ */
+export function openRulesAmong(guarded: readonly Rule[], taker: Rule, { near }: Rules): readonly Rule[] {
+  if (taker.route.match.path.kind !== "regex" || guarded.length === 0) return [];
+  return near(taker).filter(
+    (each) =>
+      each.index > taker.index &&
+      matchesByPathAlone(each.route.match) &&
+      each.route.action.kind === "forward" &&
+      each.route.action.rewrite === undefined &&
+      sharesBackend(taker, each) &&
+      !admitsOthers(taker.guards, each.guards),
+  );
 }
 
 const methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
@@ -169,7 +188,7 @@ export function createHeaderRemoval(rules: Rules) {
     (admitsOthers(own.guards, ofRest) && hasRest(own)) ||
     own.destinations
       .flatMap((at) => byNamespace.get(namespaceOfDestination(at)) ?? [])
-      .some(({ rule }) => admitsOthers(own.guards, rule.guards) && sharesBackend(own, rule, true));
+      .some(({ rule }) => admitsOthers(guardsBehind(rule, own), rule.guards) && sharesBackend(own, rule, true));
 
   return (own: Rule, hasOtherMethods: boolean): ReadonlyMap<string, boolean> => {
     const names = [
@@ -180,6 +199,13 @@ export function createHeaderRemoval(rules: Rules) {
     ].filter((name) => !isSetBy([...filters, ...filtersOfRoute(own.route)], own.route, name));
     return new Map(names.map((name) => [name, overridingHeaders.method.some((each) => each === name)]));
   };
+}
+
+/** The guards of a rule, without its exceptions for paths that an `earlier` rule takes from it. */
+function guardsBehind(earlier: Rule, { guards, index }: Rule): Guards {
+  if (earlier.index >= index || !guards.all?.some(({ except }) => except.length > 0)) return guards;
+  const isReached = ({ path }: FilterException) => path === undefined || !takesAll(earlier.route.match, path);
+  return { ...guards, all: guards.all.map((guard) => ({ ...guard, except: guard.except.filter(isReached) })) };
 }
 
 /** Whether an author has chosen the header's value. */

@@ -67,15 +67,21 @@ const isRefusal = ({ action }: Route): boolean =>
  */
 function refusedBy({ match, origin }: Route, routes: readonly Route[], { proxy }: VirtualHost): readonly string[] {
   const later = routes.filter((each) => overlap(lower(each.match.path), lower(match.path)));
-  const end = later.findIndex((each) => each.action.kind === "forward" && takesAll(each.match, match.path));
+  // A rule for all these paths hides only the later rules of its own namespace, so that no neighbour can lift the guard.
+  const reached = Map.groupBy(later, (each) => each.origin.namespace)
+    .values()
+    .flatMap((own) => {
+      const end = own.findIndex((each) => each.action.kind === "forward" && takesAll(each.match, match.path));
+      return own.slice(0, end + 1 || undefined);
+    });
   const owners = (route: Route, destination: string) => [
     route.origin.namespace,
     namespaceOfDestination(destination),
     namespaceOf(gatewayOf(proxy)),
   ];
-  return later
-    .slice(0, end + 1 || undefined)
-    .flatMap((each) => destinationsOf(each)?.filter((one) => owners(each, one).includes(origin.namespace)) ?? []);
+  return reached
+    .flatMap((each) => destinationsOf(each)?.filter((one) => owners(each, one).includes(origin.namespace)) ?? [])
+    .toArray();
 }
 
 export const newHostOf = ({ route }: Pick<Rule, "route">): string | undefined =>
@@ -100,11 +106,12 @@ export const bypasses = (taker: Rule, guarded: Rule): boolean =>
 
 /**
  * Whether the fail-closed replacement of an invalid match precedes a rule. It never precedes other teams' rules for
- * other backends.
+ * other backends, or their fixed responses.
  */
 export const isClosedBy = (taker: Rule, { route: { origin }, destinations }: Rule): boolean =>
   taker.route.origin.namespace === origin.namespace ||
-  taker.destinations.some((at) => destinations.includes(at) || namespaceOfDestination(at) === origin.namespace);
+  (taker.route.action.kind === "forward" &&
+    taker.destinations.some((at) => destinations.includes(at) || namespaceOfDestination(at) === origin.namespace));
 
 /**
  * A subset of a rule's requests that is exempt from its guards. `of` is the earlier rule that matches them; without it,

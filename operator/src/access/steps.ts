@@ -12,7 +12,14 @@ import {
   skippingParameters,
   wholePathPattern,
 } from "../filters/index.ts";
-import { createHeaderRemoval, filtersAt, otherMethodsOf, overridden, unjudgedOverrides } from "./overrides.ts";
+import {
+  createHeaderRemoval,
+  filtersAt,
+  openRulesAmong,
+  otherMethodsOf,
+  overridden,
+  unjudgedOverrides,
+} from "./overrides.ts";
 import { allPaths, coversPaths, literalOf } from "./paths.ts";
 import { createDetours, stepsOfDetours } from "./rewrites.ts";
 import { mayHaveGuards } from "./route-guards.ts";
@@ -28,7 +35,17 @@ import {
   takesParameters,
   whereSkipped,
 } from "./spellings.ts";
-import { alsoMatching, atPaths, byPath, narrowed, type Step, stepOf, withoutOverride, withQuery } from "./step.ts";
+import {
+  alsoMatching,
+  atPaths,
+  byPath,
+  narrowed,
+  staysWithin,
+  type Step,
+  stepOf,
+  withoutOverride,
+  withQuery,
+} from "./step.ts";
 
 /** A pair of rules costs Envoy a route. Beyond this many for one rule, a single coarser route replaces them all. */
 const maxPairs = 16;
@@ -116,8 +133,9 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
       // Below a wider guarded rule, a case-sensitive backend treats a path in another case as a page of that wider
       // rule.
       if (deepEqual(path, open)) return of && isNested ? undefined : spellingsOf(guarded);
-      if (mount === "" || path.kind === "exact" || !coversPaths({ kind: "prefix", value: mount }, open))
-        return undefined;
+      if (path.kind === "exact") return undefined;
+      if (mount === "" || !coversPaths({ kind: "prefix", value: mount }, open))
+        return open.kind === "exact" ? withQuery(skippingParameters(pathPattern(open.value))) : undefined;
       return withQuery(head + wholePathPattern({ ...open, value: open.value.slice(mount.length) }));
     }
     // Rate limits matter only for path parameters, and a regex may match a path only because of its parameters.
@@ -169,7 +187,15 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
     const { methods = [], removed = new Map() } = facts[taker.index] ?? {};
     if (methods.length > (hasRoom(taker) ? maxPairs : 0))
       return within(taker, anyRequest(taker)).flatMap((step) => refusingOverrides(step));
-    return methods.flatMap(({ guarded, pattern }) => {
+    const open = openRulesAmong(
+      methods.map(({ guarded }) => guarded),
+      taker,
+      rules,
+    ).slice(0, maxPairs);
+    return methods.flatMap(({ guarded, pattern }, at) => {
+      const staying = open
+        .filter(({ index }) => index < guarded.index && index > (methods[at - 1]?.guarded.index ?? -1))
+        .map(({ route: { match } }) => narrowed(stepOf(taker), atPaths(match.path), staysWithin(match.path)));
       const { method, ...match } = guarded.route.match;
       const own: Step = { ...stepOf(guarded), route: { ...guarded.route, match }, removed };
       const refused: Step = { ...own, refusal: "method-override" };
@@ -181,9 +207,8 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
         ...(hasSpellings(guarded) ? [odd] : []),
         ...(named.length > 0 || !canServeFor(guarded, taker) ? [refused] : []),
       ];
-      return steps.flatMap((step) =>
-        spend(taker, overridden(step, pattern)).flatMap((each) => within(taker, each).flatMap(serving)),
-      );
+      const overriding = steps.flatMap((step) => spend(taker, overridden(step, pattern)));
+      return [...spend(taker, staying), ...overriding.flatMap((each) => within(taker, each))].flatMap(serving);
     });
   }
 

@@ -99,14 +99,16 @@ function possibleReadings({ rules }: Host, own: Rule, request: Request): readonl
         .map((rule) => ({ method, path, rule })),
     );
   // An open regex opens only the paths that it matches as sent, and a rewrite none of those that it replaces.
-  const opening = (rivals: readonly Rule[]) =>
-    rivals.filter(({ match, rewrite }) => match.path.type !== "RegularExpression" && !rewrite?.path);
+  const withoutOpenings = (rivals: readonly Rule[]) => {
+    const plain = rivals.filter(({ match }) => match.path.type !== "RegularExpression");
+    return [plain, plain.filter(({ rewrite }) => !rewrite?.path)];
+  };
   const readingsOf = (sent: string) =>
     plainForms(sent).flatMap((form) =>
       casesOf(form).flatMap((path) =>
         (form === sent ? [ofBackend] : [ofBackend, ofTeam]).flatMap((rivals) => [
           ...among(rivals, path),
-          ...(path === request.path ? [] : among(opening(rivals), path)),
+          ...(path === request.path ? [] : withoutOpenings(rivals).flatMap((fewer) => among(fewer, path))),
         ]),
       ),
     );
@@ -225,9 +227,15 @@ export function expectationOf(host: Host, request: Request): Expectation {
   ];
   // Parameters and kept slashes must not lead past a limit either.
   const skipsLimit = ({ rule }: Reading) => rule !== own && rule.extra === "limit" && /;|%2F|\/\//.test(request.path);
-  const stricter = possibleReadings(host, own, request).filter(
-    (each) => isDenial(each.rule) || skipsLimit(each) || lacked(mayRunOn(each)).length > 0,
-  );
+  const stricterFor = (rule: Rule, path: string) =>
+    possibleReadings(host, rule, { ...request, path }).filter(
+      (each) => isDenial(each.rule) || skipsLimit(each) || lacked(mayRunOn(each)).length > 0,
+    );
+  // A guarded rule that takes the request also rewrites it, and the result has readings of its own.
+  const stricter = stricterFor(own, request.path).flatMap((each) => [
+    each,
+    ...(each.rule.rewrite?.path === undefined ? [] : stricterFor(each.rule, each.path)),
+  ]);
   const ignoring = lacked(attachedTo(host, own)).filter((each) => mayIgnoreException(each, own));
   // An open rule can leave other spellings to the guards of one plain rule, which a client with all credentials passes.
   const canRunGuards =

@@ -8,7 +8,7 @@ import { drawNeighbour, mayChange, objectsOfNeighbour } from "./neighbours.ts";
 import { objectsOf } from "./objects.ts";
 import { describeHost, describeRequest, inRounds, type Outcome, startPlatform } from "./platform.ts";
 
-const { seed, numbers, diceFor } = numberedInputs(80);
+const { seed, numbers, diceFor } = numberedInputs(80, [343, 1_304, 1_501]);
 
 /** A neighbour's route may make browsers send the Gateway's own password, which `forwardPassword: false` then removes. */
 const isPasswordOfGateway = (value: unknown, { guard }: Host) =>

@@ -13,12 +13,19 @@ import { startControlPlane, startDataPlane } from "./control-plane.ts";
 import { diceOf } from "./features.ts";
 import { randomFrom } from "./tenant-objects.ts";
 
-export function numberedInputs(usualRuns: number) {
+/** Numbers from `first` on stand for the inputs of this seed, whatever the run's seed is. */
+const kept = { seed: 37, first: 1_000_000 };
+
+/** `found` are the inputs of the kept seed that have shown a fault. Each run repeats them. */
+export function numberedInputs(usualRuns: number, found: readonly number[] = []) {
   const { seed, numRuns } = fuzzSettings(usualRuns);
+  const usual = [...Array.from({ length: numRuns }, (_, at) => at), ...found.map((each) => kept.first + each)];
+  const dice = (own: number, number: number) =>
+    diceOf(randomFrom(Math.imul(own, 1_000_003) + Math.imul(number, 7_919)));
   return {
     seed,
-    numbers: process.env["FUZZ_INPUT"]?.split(",").map(Number) ?? Array.from({ length: numRuns }, (_, at) => at),
-    diceFor: (number: number) => diceOf(randomFrom(Math.imul(seed, 1_000_003) + Math.imul(number, 7_919))),
+    numbers: process.env["FUZZ_INPUT"]?.split(",").map(Number) ?? usual,
+    diceFor: (number: number) => (number < kept.first ? dice(seed, number) : dice(kept.seed, number - kept.first)),
   };
 }
 
