@@ -1,4 +1,4 @@
-// test/e2e/applications.test.ts and path-parameters.test.ts have Envoy's answers to these requests.
+// test/e2e/clients/applications.test.ts and guards/path-parameters.test.ts have Envoy's answers to these requests.
 import assert from "node:assert/strict";
 import { loadText } from "../../operator/src/cluster/source/index.ts";
 import type { QuestionOptions, Tables } from "../../operator/src/inspect/explain/index.ts";

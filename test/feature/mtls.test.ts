@@ -1,4 +1,4 @@
-// ServicePolicies with `mtls`, from objects to Envoy's resources, statuses, keys and steps. test/e2e/mesh-mtls.test.ts sends the requests.
+// ServicePolicies with `mtls`, from objects to Envoy's resources, statuses, keys and steps. test/e2e/mesh/mtls.test.ts sends the requests.
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";

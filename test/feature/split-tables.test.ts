@@ -1,4 +1,4 @@
-// Which route tables are split, what an edit then costs, and what the commands say. test/e2e/split-tables.test.ts sends requests.
+// Which route tables are split, what an edit then costs, and what the commands say. test/e2e/routing/split-tables.test.ts sends requests.
 import assert from "node:assert/strict";
 import { parsePartName, partKeyOf } from "../../operator/src/core/ir/index.ts";
 import { type ResourceChange, silentLogger } from "../../operator/src/core/lib/index.ts";

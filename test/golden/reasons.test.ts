@@ -1,4 +1,4 @@
-// The catalogue of reasons against Envoy's API and the manual. test/e2e/reasons.test.ts provokes each reason.
+// The catalogue of reasons against Envoy's API and the manual. test/e2e/telemetry/reasons.test.ts provokes each reason.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { getOption } from "@bufbuild/protobuf";

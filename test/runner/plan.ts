@@ -30,9 +30,13 @@ export const isQuick = (file: string): boolean =>
 
 /** Routing, guards and edits must work the same if route tables are split. */
 export const splitTablesBatch: Batch = {
-  files: ["http-route", "https", "gateway-filters", "path-parameters", "live-edits"].map(
-    (name) => `test/e2e/${name}.test.ts`,
-  ),
+  files: [
+    "routing/http-route",
+    "tls/https",
+    "guards/gateway-filters",
+    "guards/path-parameters",
+    "control-plane/live-edits",
+  ].map((name) => `test/e2e/${name}.test.ts`),
   environment: { GATEWRIGHT_SPLIT_TABLES: "1" },
   variant: "split tables",
 };
@@ -59,7 +63,7 @@ const longest = [
   "test/cluster/mesh-mtls.test.ts",
   "test/cluster/upgrade-ways.test.ts",
   "test/cluster/true-statuses.test.ts",
-  "test/e2e/cluster-proxies.test.ts",
+  "test/e2e/control-plane/cluster-proxies.test.ts",
   "test/feature/cluster-source.test.ts",
   "test/lab/lab.test.ts",
   "test/conformance/conformance.test.ts",

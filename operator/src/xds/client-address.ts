@@ -5,7 +5,7 @@
 // no deny list would stop it.
 //
 // We work around such gaps in Envoy because users seldom control the clients and proxies, but only where the feature is
-// in use, so that other requests pay nothing. clients.test.ts, cases-credentials.test.ts and cases-streams.test.ts in
+// in use, so that other requests pay nothing. clients/clients.test.ts, cases/credentials.test.ts and cases/streams.test.ts in
 // test/e2e have each case; a workaround can go once its test passes without it.
 //
 // A trusted proxy's own header, such as `CF-Connecting-IP`, is copied into `X-Forwarded-For`, so that filters, logs and

@@ -5,7 +5,7 @@
 // sends no User-Agent, encodes only some parameters, and logs no errors. Here `cache_v2` makes all workers share one
 // call and its response for 30 s; a table in the script would belong to one worker, and could not wait. A fixed set of
 // slots bounds that cache against made-up tokens. Envoy marks the filter as unfinished, so
-// test/e2e/oidc-providers.test.ts covers what we rely on. Two Envoys can still send the same token.
+// test/e2e/authentication/oidc-providers.test.ts covers what we rely on. Two Envoys can still send the same token.
 //
 // The operator does not make these calls, since sessions would end while it is down. Each call has its own connection,
 // because one huge header or many cancellations close a shared one. Discovery does not say how a client must send its

@@ -4,7 +4,7 @@
 //
 // The cause is envoy#44962, since which Envoy keeps only a pointer to the name. Each module of a stage is therefore in
 // a wrapper, a `filter_chain` filter that prefers the table's instance. Envoy advises against such nesting, so
-// test/e2e/extension-updates.test.ts must pass for each new version. Envoy still reads the freed names of filters that
+// test/e2e/extensions/updates.test.ts must pass for each new version. Envoy still reads the freed names of filters that
 // no route configures, without an effect on the request; once it is fixed, the wrappers can go. On such a listener,
 // each edit of a route configures the module again, which loses the state in its configuration object.
 //

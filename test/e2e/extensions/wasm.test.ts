@@ -1,0 +1,88 @@
+import assert from "node:assert/strict";
+import { calloutGrant, extension, greeting } from "../../support/extension-manifests.ts";
+import { send } from "../../support/http-client.ts";
+import { openHttp1 } from "../../support/kept-connections.ts";
+import { buildWasmPlugin } from "../../support/wasm-plugin.ts";
+import { type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
+import { atPath, rules } from "../support/filters.ts";
+import { httpRoute } from "../support/manifests.ts";
+
+/** Each environment is another VM, for which Envoy compiles the plugin again. */
+const env = (value: string) => ({ vmConfig: { env: [{ name: "GREETING", value }] } });
+
+describe("a TrafficExtension with wasm", function () {
+  this.timeout(240_000);
+  let gateway: ExtendedGateway;
+  let file: object;
+  const plugin = (wasm: object, spec = {}) => extension("plugin", { ...spec, wasm: { ...file, ...wasm } });
+  before(async () => {
+    // Each trial would compile this large plugin again, for five seconds.
+    gateway = await startExtendedGateway({ hasTrials: false });
+    file = await gateway.ship(await buildWasmPlugin());
+    // Only native code needs modules.enabled.
+    await gateway.configure({});
+  });
+  after(() => gateway.close());
+
+  it("gets its configuration and environment, and runs in order with scripts", async () => {
+    await gateway.apply(
+      plugin({ ...env("2"), pluginConfig: { a: 1 } }, { phase: "AUTHZ", priority: 2 }),
+      extension("one", { phase: "AUTHZ", priority: 3, ...greeting("1") }),
+      extension("three", { phase: "AUTHZ", priority: 1, ...greeting("3") }),
+      extension("four", { priority: 9, ...greeting("4") }),
+    );
+    assert.equal((await gateway.stamps("x-greeting", "1234")).headers["x-plugin-config"], '{"a":1}');
+    await gateway.apply(plugin({ ...env("2"), pluginConfig: { a: 2 } }));
+    await gateway.stamps("x-plugin-config", '{"a":2}');
+    await gateway.apply(plugin({ ...env("2"), pluginConfigText: 'mode = "block"' }));
+    await gateway.stamps("x-plugin-config", 'mode = "block"');
+  });
+
+  it("runs at the Gateway for the Service that it targets, and for no other", async () => {
+    await gateway.configure({ rootNamespace: "team-a" });
+    const spec = {
+      targetRefs: [{ kind: "Service", name: "helper" }],
+      atGateways: true,
+      wasm: { ...file, ...env("2") },
+    };
+    const rule = { ...atPath("/helper"), backendRefs: [{ name: "helper", port: 80 }] };
+    await gateway.apply(extension("plugin", spec, "team-a"), httpRoute("helper", "app.example", rules(rule)));
+    await gateway.when(({ echo, headers }) => echo?.backend === "helper" && headers["x-greeting"] === "2", "/helper");
+    await gateway.stamps("x-greeting", undefined);
+    await gateway.configure({});
+  });
+
+  it("makes calls only when it declares backends", async () => {
+    await gateway.apply(plugin(env("2")));
+    for (const cluster of ["team-a/app|80", "gatewright-ads"])
+      await gateway.answers(424, "/", { headers: { "x-call": cluster } });
+    await gateway.apply(plugin({}, { backendRefs: [{ namespace: "team-a", name: "helper", port: 80 }] }), calloutGrant);
+    const headers = { "x-call": "outbound|80||helper.team-a.svc.cluster.local" };
+    assert.match((await gateway.answers(202, "/", { headers })).body, /"helper"/);
+  });
+
+  it("applies its fail strategy to the requests after a crash", async () => {
+    for (const [failStrategy, status] of Object.entries({ FAIL_CLOSE: 503, FAIL_OPEN: 200, FAIL_RELOAD: 200 })) {
+      await gateway.apply(plugin({ failStrategy, ...env(failStrategy) }));
+      await gateway.stamps("x-greeting", failStrategy);
+      // Each worker has a VM of its own, and a connection stays with its worker.
+      const { ask, close } = openHttp1(gateway.target);
+      assert.equal(await ask("/", { "x-crash": "1" }), 503, failStrategy);
+      if (failStrategy === "FAIL_RELOAD") while ((await ask("/", {})) !== status);
+      else assert.equal(await ask("/", {}), status, failStrategy);
+      close();
+    }
+  });
+
+  it("applies its fail strategy when it rejects its configuration in an Envoy that serves", async () => {
+    await gateway.apply(plugin({ pluginConfig: { reject: true } }));
+    await gateway.reports("plugin", "Programmed=False Rejected");
+    await gateway.answers(403);
+  });
+
+  it("handles connections with type NETWORK", async () => {
+    await gateway.apply(plugin({ type: "NETWORK" }));
+    await gateway.when(({ body }) => body.includes('"path":"/new"'), "/old");
+    assert.equal((await send(gateway.target, "/")).headers["x-plugin-config"], undefined);
+  });
+});

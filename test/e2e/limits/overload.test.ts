@@ -1,0 +1,104 @@
+// What clients can make a real Envoy hold, and whom it ends when memory or connections run short.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { createServer } from "node:http2";
+import { type AddressInfo, connect } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { until } from "../../lab/testing/until.ts";
+import { freePort } from "../../support/free-port.ts";
+import { eventually, send } from "../../support/http-client.ts";
+import { startHttpServer } from "../../support/http-server.ts";
+import { skipWithout } from "../../support/needs.ts";
+import { ignoringErrors, pauseOverHttp1, pauseOverHttp2, serveMebibytes } from "../../support/paused-clients.ts";
+import type { DataPlaneOptions } from "../support/control-plane.ts";
+import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
+import { classWithDefaults, startMeasuredGateway } from "../support/measured-gateway.ts";
+
+const mebibyte = 2 ** 20;
+const download = { host: "app.test", path: "/16" };
+
+async function start(started: AsyncDisposableStack, options: DataPlaneOptions = {}, given?: string) {
+  const backend = await startHttpServer(serveMebibytes);
+  started.defer(backend.close);
+  const target = { port: await freePort(), host: download.host };
+  const route = httpRoute("app", target.host, "  rules: [{backendRefs: [{name: app, port: 80}]}]");
+  const objects = given ?? joinDocuments(classWithDefaults(), service("app", [backend]));
+  const gateway = await startMeasuredGateway(started, joinDocuments(objects, httpGateway(target.port), route), options);
+  const serves = () => eventually(target, "/", ({ body }) => body === "small");
+  await serves();
+  const open = () => started.adopt(ignoringErrors(connect(target.port, "127.0.0.1")), (each) => void each.destroy());
+  const reaches = (pattern: string, least: number) =>
+    until(`${least} of ${pattern}`, async () => (await gateway.statistic(pattern)) >= least || undefined);
+  return { ...gateway, target, serves, open, reaches };
+}
+
+/** The most bytes that a connection from this port has in the kernel's send queue. */
+async function longestSendQueue(port: number): Promise<number> {
+  const sockets = (await readFile("/proc/net/tcp", "utf8")).matchAll(/^ *\d+: \w+:(\w+) \S+ 01 (\w+):/gm);
+  const own = [...sockets].filter(([, local = ""]) => Number.parseInt(local, 16) === port);
+  return Math.max(0, ...own.map(([, , queued = ""]) => Number.parseInt(queued, 16)));
+}
+
+describe("clients that read nothing", function () {
+  this.timeout(180_000);
+
+  it("lose their HTTP/2 streams when memory runs short, and others are served", async () => {
+    await using started = new AsyncDisposableStack();
+    const { open, reaches, serves } = await start(started, { limits: { maxHeapBytes: 80 * mebibyte } });
+    pauseOverHttp2(open(), download, 50);
+    await reaches("reset_high_memory_stream.count$", 1);
+    await serves();
+  });
+
+  it("lose their HTTP/1.1 connections under pressure, long before the idle timeout", async () => {
+    await using started = new AsyncDisposableStack();
+    // Lowers the share of the heap at which Envoy ends idle streams.
+    const always = '$1{"scaling_threshold":0,"saturation_threshold":0.00001}';
+    const { open, reaches } = await start(started, {
+      alter: (bootstrap) =>
+        JSON.parse(JSON.stringify(bootstrap).replace(/(end_idle_streams.*?"scaled":)\{.*?\}/, always)),
+    });
+    pauseOverHttp1(open(), download);
+    await reaches("^http.*downstream_rq_idle_timeout$", 1);
+  });
+
+  it("lose their idle connections when those run short, and others are served", async () => {
+    await using started = new AsyncDisposableStack();
+    const { open, reaches, serves } = await start(started, { limits: { maxConnections: 20 } });
+    for (let count = 0; count < 25; count++) open();
+    await reaches("^http.*downstream_cx_idle_timeout$", 1);
+    await serves();
+  });
+
+  it("lose nothing without pressure, and hold little in the kernel", async () => {
+    if (process.platform !== "linux") skipWithout("Linux");
+    await using started = new AsyncDisposableStack();
+    const { open, reaches, statistic, target } = await start(started);
+    const socket = open();
+    socket.write(`GET /16 HTTP/1.0\r\nhost: ${target.host}\r\n\r\n`);
+    await reaches("^cluster.team-a.*upstream_flow_control_paused_reading_total$", 1);
+    const queued = await until("a full send queue", async () => (await longestSendQueue(target.port)) || undefined);
+    assert.ok(queued < mebibyte / 2, `${queued} bytes`);
+    assert.equal(await statistic("^overload.*scale_percent$"), 0);
+    const response = await buffer(socket);
+    assert.equal(response.length - response.indexOf("\r\n\r\n") - 4, 16 * mebibyte);
+  });
+
+  it("hold up no other client of an HTTP/2 backend", async () => {
+    await using started = new AsyncDisposableStack();
+    const backend = createServer({ maxSessionMemory: 1_000 }, serveMebibytes).listen(0, "127.0.0.1");
+    await once(backend, "listening");
+    backend.on("session", ignoringErrors);
+    started.defer(() => void backend.close());
+    const overHttp2 = service("app", [backend.address() as AddressInfo]).replace(
+      "port: 80}",
+      "port: 80, appProtocol: kubernetes.io/h2c}",
+    );
+    const { open, reaches, target } = await start(started, {}, joinDocuments(gatewayClass, overHttp2));
+    for (const streams of [100, 50]) pauseOverHttp2(open(), download, streams);
+    // Each stream fills its buffer of 512 KiB, and at least half of its window of the same size.
+    await reaches("^cluster.team-a.*upstream_cx_rx_bytes_total$", 150 * 0.75 * mebibyte);
+    assert.equal((await send(target, "/", { timeoutMs: 60_000 })).body, "small");
+  });
+});
