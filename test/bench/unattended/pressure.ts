@@ -72,7 +72,7 @@ async function measure(name: string, crowd: Crowd, limitMiB: number, staySeconds
     const askedMs = performance.now();
     const page = sendHttp2({ port: gateway.port, host: "localhost", headers: { authorization }, timeoutMs: 60_000 });
     const isServed = await page.then(
-      ({ status }) => status === 200 || void console.error(`${name}: ${status}`),
+      ({ status }) => (status === 200 ? true : console.error(`${name}: ${status}`)),
       (error) => console.error(`${name}: ${error}`),
     );
     result.slowestMs = Math.max(result.slowestMs, Math.round(performance.now() - askedMs));
