@@ -31,7 +31,7 @@ describe("the doctor's check of pruning", () => {
     const served = async () => ({ controller: "ours", classes: [], gateways: [] });
     const results = await checkPruning({ ...clusterFacts(reader, options), served });
     assert.deepEqual(
-      results.map(({ message }) => message.split(" is kept")[0]),
+      results.map(({ message }) => message.split(" is protected")[0]),
       ["HTTPFilter infra/sso: Gateway infra/web", "TrafficExtension infra/script: Gateway infra/web"],
     );
   });
