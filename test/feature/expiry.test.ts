@@ -119,11 +119,12 @@ describe("a reconciler whose wall clock moves, while nothing is edited", () => {
       assert.match(await statusOn(17, name), /clientCertificateRef: Secret infra\/client: the certificate expires at/);
   });
 
-  it("puts a listener's valid certificates first", async () => {
+  it("puts a listener's valid certificates first, and leaves out those that a valid one replaces", async () => {
     const early = lasting(90, "a.test", { notBefore: day(20) });
     start(
       ofClass,
-      gateway(["early", "old", "new"]),
+      gateway(["other", "early", "old", "new"]),
+      secret("other", lasting(10, "b.test")),
       secret("early", early),
       secret("old", lasting(10, "a.test")),
       secret("new", lasting(90, "a.test")),
@@ -132,12 +133,12 @@ describe("a reconciler whose wall clock moves, while nothing is edited", () => {
       await statusOn(number);
       const { listeners } = reconciler.ir;
       return JSON.stringify([...listeners.keys()].map((key) => listeners.get(key))).match(
-        /(?<=infra\/)(early|old|new)/g,
+        /(?<=infra\/)(other|early|old|new)/g,
       );
     }
-    assert.deepEqual(await orderOn(0), ["old", "new", "early"]);
-    assert.deepEqual(await orderOn(11), ["new", "early", "old"]);
-    assert.deepEqual(await orderOn(21), ["early", "new", "old"]);
+    assert.deepEqual(await orderOn(0), ["other", "old", "new"]);
+    assert.deepEqual(await orderOn(11), ["new", "other"]);
+    assert.deepEqual(await orderOn(21), ["early", "new", "other"]);
   });
 
   it("tells when the newest revocation list of a CA is overdue, and when it expires", async () => {

@@ -334,7 +334,7 @@ describe("Signatures of modules", function () {
             await verdict(url, of(undefined, root)),
             /^SignatureInvalid: .*cannot be verified with trustRoot/,
           );
-        assert.match(await verdict(url, { identities: [{ issuer, subject }] }), /under Sigstore's public trust root/);
+        assert.match(await verdict(url, { identities: [{ issuer, subject }] }), /with Sigstore's public trust root/);
         assert.match(await verdict(url, trusting(ours)), /a signature is keyless, and the policy lists no identities$/);
       });
 

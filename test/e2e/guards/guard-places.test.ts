@@ -132,7 +132,7 @@ describe("filters at their places", function () {
     filter("by-header", { rbac: { action: "DENY", policies: byHeader }, targetRefs: [{ name: "forged" }] });
     route("forged", rule("forged", "token"));
     it("says that a login sets the header of a claim only later", async () =>
-      assert.match(await accepted("by-header"), /it sees x-role as the client sent it/));
+      assert.match(await accepted("by-header"), /this filter sees x-role as the client sent it/));
   });
 
   describe("limits", () => {
