@@ -22,4 +22,3 @@ export { buildRespond, refuseAll } from "./respond/index.ts";
 export { type Counting, countingOf, isRefilledByEdits } from "./local-ratelimit/index.ts";
 export { headerModifier, type Kept, keeping, keptHeaders, notesKey } from "./owned-headers/index.ts";
 export { mayCreateDotSegment, rewriteCheck, rewriteNamespace } from "./rewrite-check/index.ts";
-export { cacheBytesIn } from "./cache/index.ts";

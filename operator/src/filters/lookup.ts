@@ -210,6 +210,10 @@ export function filterSettingsIn(spec: MeshConfigSpec = {}): ClassSettings<Reado
   };
 }
 
+/** The most that each worker of Envoy keeps of stored responses. */
+export const storedBytesIn = (spec: MeshConfigSpec = {}): number =>
+  all.reduce((sum, filter) => sum + (filter.storedBytesIn?.(spec) ?? 0), 0);
+
 export const hasSettings = ({ filter }: RequestFilter): boolean => byName.get(filter)?.settingsIn !== undefined;
 
 /** A filter as it runs with the `settings` of a class. */

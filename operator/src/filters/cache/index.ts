@@ -34,6 +34,7 @@ export const cache: Filter<CacheSettings, CacheLimits> = {
   traits: { isInstant: true, storesResponses: true },
   form: typedForm({ field: "cache", config: settingsOf }),
   settingsIn: limitsIn,
+  storedBytesIn: (spec) => limitsIn(spec).settings.maxBytes,
   // The cache adds nothing to the list of filters that it is in: its script runs after all of them.
   build: () => ({ filters: [] }),
   finalScriptOf: (host, limits, others) =>
@@ -43,5 +44,3 @@ export const cache: Filter<CacheSettings, CacheLimits> = {
   remarkOn: (...use) => whyIdle(...use) ?? unkeyedHeaders(...use),
   replays: { cache: replay },
 };
-
-export { cacheBytesIn } from "./limits.ts";

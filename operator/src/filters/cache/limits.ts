@@ -23,5 +23,3 @@ export function limitsIn({ cache }: MeshConfigSpec): ClassSettings<CacheLimits> 
   const maxBodyBytes = bytesOf("maxResponseSize", Math.min(mebibyte, half), half, "1Ki to half of maxSize");
   return { settings: { maxBytes, maxBodyBytes }, problems };
 }
-
-export const cacheBytesIn = (spec: MeshConfigSpec): number => limitsIn(spec).settings.maxBytes;

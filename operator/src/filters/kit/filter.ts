@@ -147,6 +147,8 @@ export type Filter<Config = unknown, Settings = unknown> = {
   refusesIn?(spec: HTTPFilterSpec): boolean;
   /** Reads the filter's settings from the MeshConfig of a class. */
   settingsIn?(spec: MeshConfigSpec): ClassSettings<Settings>;
+  /** The most that a filter with the trait `storesResponses` keeps in each worker, by that MeshConfig. */
+  storedBytesIn?(spec: MeshConfigSpec): number;
   /** Puts those settings into the configuration, for a filter whose `build` needs them. */
   withSettings?(config: Config, settings: Settings, origin?: RequestFilter["origin"]): Config;
   build(filter: RequestFilter<Config>): Built;

@@ -1,7 +1,7 @@
 // Warns of a Gateway whose workers cannot fit into its memory limit: docs/reference/proxies.md#memory
 import { concurrencyOf, filtersOfHost, gatewayOf, keyOfOrigin, memoryCosts } from "../../core/ir/index.ts";
 import { formatMebibytes, type Graph, parseQuantity } from "../../core/lib/index.ts";
-import { cacheBytesIn, traitsOf } from "../../filters/index.ts";
+import { storedBytesIn, traitsOf } from "../../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { StatusSources } from "./sources.ts";
 
@@ -23,7 +23,7 @@ export function createMemoryWarnings(graph: Graph, { virtualHosts, proxies, clas
     if (proxy === undefined || limit === undefined) return undefined;
     return memoryWarning(limit, concurrencyOf(proxy.deployment), {
       scripts: distinct.get(`script ${key}`)?.size ?? 0,
-      cacheBytes: distinct.get(`cache ${key}`) ? cacheBytesIn(classes.get(proxy.className)?.mesh?.spec ?? {}) : 0,
+      cacheBytes: distinct.get(`cache ${key}`) ? storedBytesIn(classes.get(proxy.className)?.mesh?.spec) : 0,
     });
   };
 }
