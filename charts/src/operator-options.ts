@@ -11,7 +11,10 @@ export type OperatorOptions = {
   /** The operator's namespace. It is also the root namespace, where MeshConfigs are read. */
   readonly namespace: string;
   readonly image: string;
-  /** The number of replicas. Only the leader writes to the cluster, and all replicas serve proxies. */
+  /**
+   * The number of replicas. Only the leader writes statuses and the objects of Gateways, and all replicas serve
+   * proxies.
+   */
   readonly replicas: number;
   /** The `controllerName` in GatewayClasses. */
   readonly controllerName: string;

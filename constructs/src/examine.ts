@@ -60,7 +60,7 @@ const rulesOfDefaults: ReadonlySet<string> = new Set([
 
 /**
  * Whether a finding may depend on the class's named defaults. The reason of a condition can depend on any setting of
- * the class; of the many `no-effect` warnings, only one does.
+ * the class; of the many `no-effect` warnings, only one depends on a default.
  */
 const mayDependOnDefaults = ({ severity, rule, message }: Finding): boolean =>
   severity === "warning" && (rulesOfDefaults.has(rule) || isReason(rule) || message.includes("spec.atGateways"));

@@ -30,7 +30,7 @@ const expectable = ["route", "rule", "backends", "filters", "status", "location"
 
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"];
 
-/** How many non-matching rules a failed expectation lists, if it names none of them. */
+/** How many of the rules that did not get the request a failed expectation lists, if it names none of them. */
 const closest = 3;
 
 /**

@@ -17,7 +17,7 @@ export type Premise = {
 export type Network = Pick<ClientSettings, "trustedProxies" | "proxyProtocol"> & {
   /** Whether nodes replace the source of connections with their own address. */
   readonly hasSourceNat?: boolean;
-  /** Whether the Gateway's Service accepts only limited source ranges. */
+  /** Whether the Gateway's Service has the type ClusterIP, or accepts only narrow source ranges. */
   readonly isFenced?: boolean;
 };
 

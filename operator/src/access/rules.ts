@@ -62,8 +62,8 @@ const isRefusal = ({ action }: Route): boolean =>
   action.kind === "respond" && (isStandIn(action) || [401, 403, 404].includes(action.status));
 
 /**
- * A fixed error response counts as a guard of the backends that would otherwise get its paths, unless they are another
- * team's.
+ * A fixed 401, 403 or 404, or a rule that fails closed, counts as a guard of the backends that would otherwise get its
+ * paths, unless they are another team's.
  */
 function refusedBy({ match, origin }: Route, routes: readonly Route[], { proxy }: VirtualHost): readonly string[] {
   const later = routes.filter((each) => overlap(lower(each.match.path), lower(match.path)));
@@ -121,7 +121,7 @@ export type Opening = { readonly match: RouteMatch; readonly of?: Route };
 
 /**
  * The requests of `guarded` that the host already serves with no more guards than `taker` has, through precedence or
- * exceptions. For paths with parameters, rate limits and other Services count too.
+ * exceptions. For paths with parameters, rate limits, body limits, module overrides and other Services count too.
  */
 export function openingsOf(taker: Rule, guarded: Rule, { near }: Rules, ofParameters = false): readonly Opening[] {
   const earlier = near(guarded).filter(

@@ -49,8 +49,8 @@ const areTwins = (own: Rule, { start, route: { match } }: Rule): boolean =>
   start !== own.start && start.toLowerCase() === own.start.toLowerCase() && match.path.kind !== "regex";
 
 /**
- * Whether a guarded rule can serve the requests of `taker` in its place. If it checks clients, the rate limits of
- * `taker` are dropped.
+ * Whether a guarded rule can serve the requests of `taker` in its place. If it checks clients, it may lack those guards
+ * of `taker` that check no clients, such as rate limits and body limits.
  */
 export const canServeFor = (guarded: Rule, taker: Rule): boolean =>
   satisfies(guarded.guards, taker.guards) ||

@@ -138,7 +138,8 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
         return open.kind === "exact" ? withQuery(skippingParameters(pathPattern(open.value))) : undefined;
       return withQuery(head + wholePathPattern({ ...open, value: open.value.slice(mount.length) }));
     }
-    // Rate limits matter only for path parameters, and a regex may match a path only because of its parameters.
+    // Guards that check no clients, such as rate limits and body limits, matter only for path parameters, and a regex
+    // may match a path only because of its parameters.
     const ofParameters = taker.route.match.path.kind === "prefix" ? openingsOf(taker, guarded, rules, true) : [];
     const ofCase = openingsOf(taker, guarded, rules).filter(
       (one) => !ofParameters.some((each) => deepEqual(each.match, one.match)),

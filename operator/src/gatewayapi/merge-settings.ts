@@ -96,8 +96,8 @@ function heritage({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: MeshCo
 }
 
 /**
- * If the Gateway trusts different proxies than its class, they may forward the class's header from any client. So
- * the Gateway inherits the class's settings only if it names the same header itself.
+ * If the Gateway trusts different proxies than its class, they may forward the class's header from any client. So the
+ * Gateway's own `trustedProxies` inherits from the class's only if it names the same header itself.
  */
 const trustHeritage = (own: TrustedProxies = {}, ofClass: TrustedProxies = {}) =>
   own.header !== undefined && own.header.toLowerCase() === ofClass.header?.toLowerCase() ? ofClass : {};

@@ -58,8 +58,9 @@ export type ProviderStore = {
   readonly isWanted: (id: string) => boolean;
   readonly state: (wanted: WantedProvider) => ProviderState;
   /**
-   * Returns a provider's keys when Envoy has seen a token with an unknown key ID. It fetches them first, unless it did
-   * so a moment ago. The result is empty if that fetch has failed, and undefined if no provider has this id.
+   * Returns a provider's keys when Envoy has seen a token that the known keys do not verify. It fetches them first,
+   * unless it did so a moment ago. The result is empty if that fetch has failed, and undefined if no provider has this
+   * id.
    */
   readonly fetchKeys: (id: string) => Promise<string | undefined>;
   /** Calls `listener` when a state may have changed. Returns a function that unsubscribes. */

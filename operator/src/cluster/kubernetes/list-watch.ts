@@ -419,7 +419,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       return {
         isListed: listedVersion !== undefined,
         ...(listedVersion !== undefined && { listedVersion, ...(position === undefined && { isListingAgain: true }) }),
-        // Only a list can reveal a restore of etcd.
+        // While we cannot list, we would not notice a restore of etcd, so we report no version.
         newestVersion: trouble?.kind === "forbidden" || trouble?.kind === "missing" ? undefined : newest,
         objects: known.size,
         lists,

@@ -78,7 +78,7 @@ export function createLostGuards(
     const after = new Map<string, Memory>();
     const losses = new Set<string>();
     const missesGuard = rules.get(route)?.missesGuard === true;
-    // A route that is labelled public also counts as unprotected while a guard's `sectionName` matches none of its
+    // A route that is declared public also counts as unprotected while a guard's `sectionName` matches none of its
     // rules. That happens when an older CRD prunes the names of rules.
     const open: readonly Kind[] = missesGuard ? ["unguarded", "excepted", "declared"] : ["unguarded", "excepted"];
     for (const parent of attachments.get(route)?.parents ?? []) {

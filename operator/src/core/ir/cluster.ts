@@ -160,7 +160,7 @@ export type EndpointAddress = {
   readonly weight?: number;
   /** The position in `priorities` of the cluster that this endpoint comes from. Default: 0. */
   readonly priority?: number;
-  /** Set if the endpoint gets only requests of existing sessions, and only if the cluster keeps sessions. */
+  /** A draining endpoint gets only requests of existing sessions, and none if the cluster keeps no sessions. */
   readonly isDraining?: true;
 };
 

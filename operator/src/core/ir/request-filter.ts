@@ -41,7 +41,7 @@ export type RequestFilter<Config = unknown> = {
    */
   readonly isRepeated?: true;
   /**
-   * Set for a policy that must trust no client certificate on this path. It is the namespace whose ListenerSet
+   * Set for a policy that must trust no client certificate at this listener. It is the namespace whose ListenerSet
    * configures the CA.
    */
   readonly distrusts?: string;

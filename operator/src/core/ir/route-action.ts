@@ -11,8 +11,8 @@ export type RouteAction =
       readonly kind: "respond";
       readonly status: number;
       /**
-       * The permitted backends of a rule that fails closed, each as `destinationsOf` names it. Omitted if the rule
-       * names none.
+       * The permitted backends of a rule that fails closed or has a direct response, each as `destinationsOf` names it.
+       * Omitted if the rule names none.
        */
       readonly standsFor?: readonly string[];
       /** Set if an HTTPFilter defines the response. Its headers are the route's. */

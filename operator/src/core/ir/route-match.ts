@@ -7,7 +7,7 @@ export type RouteMatch = {
   readonly marks?: readonly string[];
   /**
    * Set if the match is a wider replacement for one that is invalid or too large. Other teams' rules then take
-   * precedence.
+   * precedence, unless they forward to a backend of this rule or of its namespace.
    */
   readonly isWidened?: true;
 };

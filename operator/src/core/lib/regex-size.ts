@@ -42,7 +42,8 @@ export const maxStepsOfObject = 100_000;
 /** Says why the regexes of one object are too large to be compiled, if they are. */
 export function expressionsProblem(expressions: Iterable<string>): string | undefined {
   const sizes = [...new Set(expressions)].map(regexSteps);
-  // A single oversized regex is reported at its own field, and does not count against the others.
+  // A single oversized regex is reported at its own field, so it counts only up to `maxCompiledSteps`, which leaves
+  // room for the others.
   if (sizes.reduce((sum, steps) => sum + Math.min(steps, maxCompiledSteps), 0) <= maxStepsOfObject) return undefined;
   return (
     `the regular expressions have about ${sizes.reduce((sum, steps) => sum + steps)} steps together, and one object ` +

@@ -7,10 +7,10 @@
 // hidden from all routes.
 //
 // A new injector accepts requests before it has a token, and only Envoy knows when it has one, or why not. A script
-// cannot bridge that time: its memory belongs to one worker, so each worker would fetch its own token. Tokens fetched
-// by the operator would expire while the operator is down. So requests wait for the first token by calling an internal
-// listener, as Lua cannot sleep. After 10 s they get 503 at once, so that they cannot pile up. Envoy never retries
-// after a 200 that it cannot parse, so a script rewrites the token server's responses.
+// cannot bridge that time: its memory belongs to one worker. If scripts fetched tokens, each worker would fetch its
+// own. Tokens fetched by the operator would expire while the operator is down. So requests wait for the first token by
+// calling an internal listener, as Lua cannot sleep. After 10 s they get 503 at once, so that they cannot pile up.
+// Envoy never retries after a 200 that it cannot parse, so a script rewrites the token server's responses.
 import { hash } from "node:crypto";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { CredentialInjectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/credential_injector/v3/credential_injector_pb";

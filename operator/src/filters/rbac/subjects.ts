@@ -15,7 +15,10 @@ type Subject =
 
 const addresses = new Set(["remoteIp", "sourceIp", "directRemoteIp"]);
 
-/** The kinds of principals and permissions that say nothing of who the client is, or that only combine others. */
+/**
+ * The kinds of principals and permissions that say nothing of who the client is, or whose parts `subjectsOf` inspects,
+ * such as `andIds` and `header`.
+ */
 const neutral =
   /^(any|(and|or)(Ids|Rules)|not(Id|Rule)|header|urlPath|uriTemplate|destination\w+|requestedServerName)$/;
 

@@ -19,7 +19,7 @@ import { createMeshTrust } from "./trust.ts";
 export type Enrolments = {
   /** The ports that policies want to switch to mTLS, by `enrolledPortKey`. */
   readonly wanted: Table<Enrolment>;
-  /** The ports that use mTLS now, including those that are still switching back from mTLS, by `enrolledPortKey`. */
+  /** The ports that use mTLS now, or are still switching to it or back from it, by `enrolledPortKey`. */
   readonly ports: Table<EnrolledPort>;
   /** The values of `ports`, by the name of their backend. */
   readonly portsOf: Table<readonly EnrolledPort[]>;

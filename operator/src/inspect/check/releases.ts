@@ -7,7 +7,10 @@ type Manifest = Identity & { readonly value: Fields };
 
 const fluxGroups = ["helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io", "resourceset.fluxcd.controlplane.io"];
 
-/** The labels and annotations that name an object's generator, the most specific first. */
+/**
+ * The marks that name an object's generator, from its labels, annotations and owner references, the most specific
+ * first.
+ */
 function marksOn({ value: { metadata } }: Manifest): readonly string[] {
   const stated = { ...fieldsOf(fieldOf(metadata, "labels")), ...fieldsOf(fieldOf(metadata, "annotations")) };
   const text = (key: string) => textOf(stated[key]);
@@ -33,7 +36,7 @@ export const targetNamespaceOf = ({ kind, namespace, value: { spec } }: Manifest
   textOf(fieldOf(spec, "targetNamespace") ?? fieldOf(fieldOf(spec, "destination"), "namespace")) ||
   (kind === "HelmRelease" ? namespace : "");
 
-/** The labels and annotations that the output of this generator has. */
+/** The marks that `marksOn` finds on the output of this generator. */
 function marksBy(maker: Manifest): readonly string[] {
   const { group, kind, namespace, name } = maker;
   const spec = fieldsOf(maker.value["spec"]);
@@ -72,8 +75,8 @@ function instanceOf({ namespace, name, value: { spec } }: Manifest): string {
 }
 
 /**
- * Returns a function that finds an object's generators among these objects. A label or annotation that fits several
- * generators identifies none.
+ * Returns a function that finds an object's generators among these objects. A mark that fits several generators
+ * identifies none.
  */
 export function indexMakers<Each extends Manifest>(objects: readonly Each[]): (object: Manifest) => readonly Each[] {
   const marked = objects.flatMap((maker) => marksBy(maker).map((mark) => ({ mark, maker })));

@@ -9,7 +9,7 @@ export type GatewayItem = {
   readonly id: string;
   readonly object: ObjectName;
   readonly addresses: readonly string[];
-  /** The memory that each namespace's routes take in an Envoy, and how many routes exceed the namespace's budget. */
+  /** What each namespace's routes are estimated to cost an Envoy, and how many routes exceed the namespace's budget. */
   readonly costs?: readonly {
     readonly namespace: string;
     readonly bytes: number;

@@ -42,8 +42,8 @@ export const locationSettings = ({ scheme, host, port }: RedirectAction): readon
   );
 
 /**
- * Whether a value may be a credential. Reports go into pull requests and logs, which have more readers than the
- * manifests.
+ * Matches the names whose values may be credentials. Reports go into pull requests and logs, which have more readers
+ * than the manifests.
  */
 const mayBeCredential = /auth|cookie|credential|key|passw|secret|token/i;
 

@@ -162,7 +162,7 @@ function createMinorTest(all: readonly Judged[]): (each: Judged) => boolean {
       .filter((each) => !isUnusual(each))
       .flatMap((each) => scopesOf(each).flatMap((scope) => ["", ...each.kinds].map((kind) => `${scope} ${kind}`))),
   );
-  // Even without a route, a listener has one class, which represents all its requests.
+  // Even without a route, a listener has one class of usual requests, which stands for its unusual classes.
   const plain = new Set(all.filter(({ of }) => of.kind === "class" && !of.isUnusual).map((each) => scopesOf(each)[0]));
   return (each) => {
     const scope = scopesOf(each)[each.of.site.serverName !== undefined || isUnrouted(each) ? 0 : 1];

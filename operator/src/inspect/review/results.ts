@@ -52,7 +52,7 @@ export type Place = {
 /** Something in the input whose effect on requests is not known. */
 export type Gap = Place & {
   readonly text: string;
-  /** The name by which a user can acknowledge this gap. Absent if it cannot be acknowledged. */
+  /** The name by which a user can accept this gap, as with `--accept`. Absent if it cannot be accepted. */
   readonly name?: string;
 };
 

@@ -22,7 +22,7 @@ export type ReviewOptions = LateValues & {
   readonly rootNamespace: string;
   /** If true, files are taken to be all that the cluster has. */
   readonly isComplete: boolean;
-  /** The names of the gaps that the user has acknowledged. */
+  /** The names of the gaps that the user has accepted. */
   readonly accepted?: readonly string[] | undefined;
 };
 

@@ -147,7 +147,10 @@ function validateObject(kind: ValidatedKind, { object, isNew }: Proposal, surrou
 
 const describe = ({ field, message }: FieldMessage): string => (field === undefined ? message : `${field}: ${message}`);
 
-/** The warning for a rejected filter: a GitOps tool still applies its targets, which then lack the filter. */
+/**
+ * What the rejection of a new filter adds to its message: a GitOps tool still applies its targets, which then lack the
+ * filter.
+ */
 const consequenceFor = ({ kind, spec }: Fields): readonly string[] =>
   kind === "HTTPFilter" && (fieldOf(spec, "targetRefs") ?? fieldOf(spec, "targetSelectors")) !== undefined
     ? ["until the filter is stored, its targets lack it and may be open"]

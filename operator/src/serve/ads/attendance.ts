@@ -16,7 +16,8 @@ export type Attendee = {
 /** Envoy reconnects within two seconds, so one that has not done so for this long is gone. */
 const lingerMs = 15_000;
 /**
- * The limit of Envoys that we track for a proxy. A client chooses its node ID, so it could otherwise fill our memory.
+ * How many Envoys with too old a version we track for a proxy. A client chooses its node ID, so it could otherwise fill
+ * our memory.
  */
 const maxEnvoysOfProxy = 1_000;
 

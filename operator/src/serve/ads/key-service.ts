@@ -3,9 +3,9 @@ import { type Call, type CallHandlers, frameMessage, status } from "./grpc/index
 export const keysMethod = "/gatewright.v1.Keys/Fetch";
 
 /**
- * The gRPC method by which an Envoy asks for an identity provider's keys, when it sees a token with an unknown key ID.
- * The request is the provider's id, and the response its key set, both as plain text. An empty response says that the
- * fetch has failed. If the call ends without a response, Envoy fetches the keys itself.
+ * The gRPC method by which an Envoy asks for an identity provider's keys, when it sees a token that the known keys do
+ * not verify. The request is the provider's id, and the response its key set, both as plain text. An empty response
+ * says that the fetch has failed. If the call ends without a response, Envoy fetches the keys itself.
  */
 export const keyMethods = (fetchKeys: (id: string) => Promise<string | undefined>) => ({
   [keysMethod]: (call: Call): CallHandlers => {

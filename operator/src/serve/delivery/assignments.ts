@@ -354,8 +354,8 @@ export class Assignments {
 
   #usable(assignment: Assignment, { platforms }: Pick<Slot, "platforms">): ReadyModule | undefined {
     const { id, wanted } = assignment;
-    // Sort by architecture, so that the same file is named whether or not the download for another architecture has
-    // finished.
+    // Try the builds and records of one architecture before those of the next, so that the same file is named whether
+    // or not the download for another architecture has finished.
     for (const own of Map.groupBy(platforms, architectureOf).values()) {
       const [module] = own.flatMap((platform) => usableOf(this.builds.state(id, platform)) ?? []);
       if (module !== undefined) return mirrored(assignment, module);

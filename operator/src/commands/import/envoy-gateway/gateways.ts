@@ -123,7 +123,7 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
     const subject = { source, topic: "connections" };
     const message =
       "its settings of connections and paths apply to all listeners of the Gateway; the first listener's take precedence";
-    // For a ListenerSet, the user was already asked above.
+    // For a ListenerSet of another namespace, the user was already asked above.
     if (source.namespace === listeners[0]?.gateway.namespace) notes.confirm(subject, message);
     else notes.add(subject, "differs", message);
   }

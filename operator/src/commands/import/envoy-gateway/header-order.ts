@@ -13,7 +13,8 @@ import { type Listener, routeKinds } from "./topology.ts";
 const idOf = (source: SourceObject) => `${source.kind}/${keyOf(source)}`;
 
 /**
- * The objects that read a header before `early` has changed it. `guards` are the kinds of policies that have guards.
+ * The objects that read or set a header before `early` has changed it. `guards` are the kinds of policies that have
+ * guards.
  */
 function earlierUsers({ routes }: Placing, early: Field, listeners: readonly Listener[], guards: readonly Policies[]) {
   // These are left out, so the guards of routes miss them too.

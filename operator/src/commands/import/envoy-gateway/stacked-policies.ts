@@ -1,5 +1,5 @@
-// In Envoy Gateway, a request passes one merged list of filters. In Gatewright, it passes the filters of its Gateway,
-// and then those of its route.
+// In Envoy Gateway, a request passes a single list of filters. In Gatewright, it passes the filters of its Gateway, and
+// then those of its route.
 import { describe, type Filter } from "./conversion.ts";
 import type { Placing } from "./placement.ts";
 import type { Policies } from "./policies.ts";

@@ -82,10 +82,7 @@ const tests: Readonly<Record<Difference, Test>> = {
     got["status"] !== "500" && (note.source?.kind !== "Ingress" || note.source === location?.settings.ingress),
 };
 
-/**
- * Whether a guard has refused the request although nginx applies that guard only to the lower-case spelling of its
- * path.
- */
+/** Whether the request has met a guard that nginx applies only to the lower-case spelling of its path. */
 function meetsGuardInOtherCase({
   probe: { path },
   server,

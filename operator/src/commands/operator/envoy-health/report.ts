@@ -8,7 +8,7 @@ export type Report = {
   readonly beat: string;
   /** Whether the replica's view of the API server is out of date. */
   readonly isStale: boolean;
-  /** The Envoys that have acknowledged or rejected everything that the replica has sent. */
+  /** The Envoys that have their configuration, and have left nothing unanswered for `patienceMs`. */
   readonly current: ReadonlySet<string>;
   /** The Envoys that have not answered yet, each with the seconds for which the replica has waited. */
   readonly waiting: ReadonlyMap<string, number>;

@@ -52,7 +52,7 @@ export type ChainRun = {
   readonly isSecret: (filter: Any) => boolean;
   /** Whether the route forwards the request. The CORS filter ignores routes that redirect or respond. */
   readonly isForwarded: boolean;
-  /** The flags by which the route tells the listener's filters that a request matches their exceptions. */
+  /** The flags by which the route tells the listener's filters whether their exceptions apply to it. */
   readonly flags?: JsonObject | undefined;
   /** Selects the route again, which changes `levels` and `isForwarded`. */
   readonly reselect?: () => void;

@@ -144,7 +144,7 @@ export function editedGenerators(versions: Pair<Version>): readonly Gap[] {
   const text = "it differs, and may generate routes or guards: compare the rendered manifests";
   const edited = differing(versions, (version) => generatorsIn(version).unrendered, withInputs).map((each): Gap => {
     const { name = "", ...gap } = entryFor(each, text);
-    // The user who acknowledged the generator could not know these routes. A version that is read from a cluster has no
+    // The user who accepted the generator could not know these routes. A version that is read from a cluster has no
     // generators to compare.
     return versions[0].cluster || deepEqual(routesIn(versions[0], name), routesIn(versions[1], name))
       ? { ...gap, name }
