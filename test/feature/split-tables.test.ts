@@ -5,7 +5,7 @@ import { type ResourceChange, silentLogger } from "../../operator/src/core/lib/i
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
 import { changesOf } from "../e2e/support/control-plane.ts";
-import { allowingClass, filterRef, rules, typedFilter } from "../e2e/support/filters.ts";
+import { allowingClass, filterRef, httpFilter, rules, typedFilter } from "../e2e/support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { run } from "../explain/support/command.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -13,7 +13,8 @@ import { extension, onRequest } from "../support/extension-manifests.ts";
 import { manifestText } from "../support/manifest.ts";
 import { controllerName, placed, rootNamespace } from "../support/translation.ts";
 
-const splitFrom = (minHosts: number) => allowingClass([], { proxy: { splitRouteTables: { minHosts } } });
+const splitFrom = (minHosts: number) =>
+  allowingClass(["envoy.filters.http.local_ratelimit"], { proxy: { splitRouteTables: { minHosts } } });
 const base = joinDocuments(
   httpGateway(80),
   service("app", [{ port: 3000 }]),
@@ -21,6 +22,10 @@ const base = joinDocuments(
 );
 const route = (name: string, host: string, ...filters: readonly object[]) =>
   httpRoute(name, host, rules({ filters, backendRefs: [{ name: "app", port: 80 }] }));
+const targetRefs = [{ kind: "Gateway", name: "gw" }];
+const tokenBucket = { maxTokens: 5, tokensPerFill: 5, fillInterval: "1s" };
+const gatewayLimit = (more = {}, name = "all") =>
+  typedFilter(name, { targetRefs, localRateLimit: { requests: 6000, per: "1m", ...more } });
 const many = (count: number, prefix = "") =>
   Array.from({ length: count }, (_, index) => route(`r${index}`, `${prefix}r${index}.test`));
 
@@ -74,31 +79,83 @@ describe("a Gateway with splitRouteTables", function () {
     );
   });
 
-  it("has no parts for an HTTPS listener with one hostname, which cannot reach minHosts", async () => {
+  function httpsGateway(hostname: string): string {
     const { certificate, privateKey } = makeCertificate({ dnsNames: ["a.test"] });
     const data = { "tls.crt": btoa(certificate), "tls.key": btoa(privateKey) };
     const listener = { name: "web", port: 443, protocol: "HTTPS", tls: { certificateRefs: [{ name: "tls" }] } };
-    const partsFor = async (hostname: string) => {
-      const { apply } = await open(manifestText("v1", "Secret", "tls", { type: "kubernetes.io/tls", data }));
-      const spec = { gatewayClassName: "gatewright", listeners: [{ ...listener, hostname }] };
-      return (await apply(splitFrom(100), manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", { spec })))
-        .parts;
-    };
+    const spec = { gatewayClassName: "gatewright", listeners: [{ ...listener, hostname }] };
+    return joinDocuments(
+      manifestText("v1", "Secret", "tls", { type: "kubernetes.io/tls", data }),
+      manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", { spec }),
+    );
+  }
+
+  it("has no parts for an HTTPS listener with one hostname, which cannot reach minHosts", async () => {
+    const partsFor = async (hostname: string) =>
+      (await (await open()).apply(splitFrom(100), httpsGateway(hostname))).parts;
     assert.deepEqual([await partsFor("a.test"), await partsFor("*.test")], [[], ["all"]]);
   });
 
-  it("publishes one part for a new route, with the same work beside few and many hosts", async () => {
-    const costBeside = async (count: number) =>
-      (await open(splitFrom(0), ...many(count))).apply(route("new", "new.test"));
-    const few = await costBeside(3);
-    assert.deepEqual(few.parts, [partKeyOf("new.test")]);
-    assert.deepEqual(await costBeside(400), few);
-  });
+  for (const [title, ...limits] of [["no limit"], ["a Gateway's limit", gatewayLimit()]])
+    it(`publishes one part for a new route behind ${title}, with the same work beside few and many hosts`, async () => {
+      const costBeside = async (count: number) =>
+        (await open(splitFrom(0), ...limits, ...many(count))).apply(route("new", "new.test"));
+      const few = await costBeside(3);
+      assert.deepEqual(few.parts, [partKeyOf("new.test")]);
+      assert.deepEqual(await costBeside(400), few);
+    });
 
   const limit = filterRef("limit");
+  const withClients = (clients: object) => allowingClass([], { proxy: { splitRouteTables: { minHosts: 0 } }, clients });
+  const loginExcept = (entry: object) =>
+    joinDocuments(
+      manifestText("v1", "Secret", "users", { data: { ".htpasswd": btoa("a:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=") } }),
+      typedFilter("login", { targetRefs, basicAuth: { usersFrom: { name: "users" } }, except: [entry] }),
+    );
+  function opaqueLimit(more: object): string {
+    const always = { defaultValue: { numerator: 100 } };
+    const config = { statPrefix: "own", tokenBucket, filterEnabled: always, filterEnforced: always, ...more };
+    return typedFilter("all", {
+      ...JSON.parse(httpFilter("all", ["local_ratelimit", "LocalRateLimit", config])).spec,
+      targetRefs,
+    });
+  }
   const obstacles: Readonly<Record<string, readonly [RegExp, ...string[]]>> = {
     "a limit on a wildcard": [/HTTPFilter team-a\/limit.* counts/, route("a", "*.test", limit)],
     "a limit on two hostnames": [/HTTPFilter team-a\/limit.* counts/, route("a", 'a.test", "b.test', limit)],
+    "a limit with an odd fill time": [/fill time/, gatewayLimit({ per: "7s" })],
+    "a limit with a large, odd burst": [/its burst/, gatewayLimit({ requests: 600_000_000 })],
+    "a limit that reports its tokens": [/not a plain/, opaqueLimit({ enableXRatelimitHeaders: "DRAFT_VERSION_03" })],
+    "a limit with a second bucket": [
+      /not a plain/,
+      opaqueLimit({
+        rateLimits: [{ actions: [{ remoteAddress: {} }] }],
+        descriptors: [{ entries: [{ key: "remote_address" }], tokenBucket }],
+      }),
+    ],
+    "two limits in a row": [/another local limit/, gatewayLimit(), gatewayLimit({ perClient: {} }, "each")],
+    "a limit after a login that one host skips": [
+      /only some requests/,
+      gatewayLimit(),
+      loginExcept({ hostnames: ["r0.test"] }),
+    ],
+    "a limit between a login with exceptions and gzip": [
+      /with exceptions/,
+      gatewayLimit(),
+      loginExcept({ path: { type: "Exact", value: "/healthz" } }),
+      typedFilter("gzip", { targetRefs, compression: { algorithm: "Gzip" } }),
+    ],
+    "a limit and trusted addresses": [
+      /trustedProxies/,
+      gatewayLimit(),
+      withClients({ trustedProxies: { addresses: ["192.0.2.0/24"] } }),
+    ],
+    "a limit and HTTP/3": [
+      /HTTP\/3/,
+      gatewayLimit(),
+      httpsGateway("*.test"),
+      withClients({ http3: { enabled: true } }),
+    ],
     "an extension": [/TrafficExtension/, extension("script", onRequest(""))],
     "many wildcards": [/more than 100 matches/, ...many(101, "*.")],
   };
@@ -110,9 +167,10 @@ describe("a Gateway with splitRouteTables", function () {
       assert.match(condition() ?? "", message);
     });
 
-  it("has its part named by explain", async () => {
-    const { text } = await run(["http://R0.test/", "-"], joinDocuments(splitFrom(0), base, ...many(1)));
+  it("has its part and its limit named by explain", async () => {
+    const { text } = await run(["http://R0.test/", "-"], joinDocuments(splitFrom(0), base, gatewayLimit(), ...many(1)));
     assert.match(text, new RegExp(`table +split into 256 parts; the host selects part ${partKeyOf("r0.test")}`));
+    assert.match(text, /HTTPFilter team-a\/all/);
     assert.match(text, /HTTPRoute team-a\/r0/);
   });
 });

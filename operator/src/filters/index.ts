@@ -19,6 +19,13 @@ export { distrustingCertificates } from "./rbac/distrust.ts";
 export { restoredCookiesFilter } from "./oidc/request.ts";
 export { noteSessionEndpoint, sessionEndpoint } from "./session/index.ts";
 export { buildRespond, refuseAll } from "./respond/index.ts";
-export { type Counting, countingOf, isRefilledByEdits } from "./local-ratelimit/index.ts";
+export {
+  backstopBuckets,
+  type Counting,
+  countingOf,
+  differenceFromBackstop,
+  fillTimeOf,
+  isRefilledByEdits,
+} from "./local-ratelimit/index.ts";
 export { headerModifier, type Kept, keeping, keptHeaders, notesKey } from "./owned-headers/index.ts";
 export { mayCreateDotSegment, rewriteCheck, rewriteNamespace } from "./rewrite-check/index.ts";

@@ -161,7 +161,11 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     isDeniedCluster(use, backendLimits, clusters),
   );
   const inFlight = createInFlight(graph, inputs, inFlightSettings, { ...routes, clusters, listeners, clusterUses });
-  const { splitViews, routeTables } = createSplitTables(graph, proxies, listenerGroups, routes, inputs.settings);
+  const { splitViews, routeTables } = createSplitTables(
+    graph,
+    { ...routes, proxies, listenerGroups, http3: http3.views },
+    inputs.settings,
+  );
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   return {
     ir: {

@@ -42,7 +42,7 @@ import {
 } from "./route/index.ts";
 import { buildGenericSecret, buildSecret } from "./secret.ts";
 import { createSharedEntries } from "./shared-entries.ts";
-import { createTableParts, type TableParts } from "./split/index.ts";
+import { createTableParts, type TableParts, withSharedLimits } from "./split/index.ts";
 import { createTableLimits, type TableLimits } from "./table-limits.ts";
 import {
   buildExtensionGroup,
@@ -171,7 +171,8 @@ export function createXdsTables(
       const table = host && ir.routeTables.get(host.routeTable);
       if (host === undefined || table === undefined || !needsHost(host.host)) return undefined;
       const hasBackstops = host.filters !== undefined && hasListenerBackstops(host.proxy);
-      return { ...buildVirtualHost(host, table.name, table.routeAttributes, hasBackstops), table };
+      const marked = withSharedLimits(host, table);
+      return { ...buildVirtualHost(marked, table.name, table.routeAttributes, hasBackstops), table };
     },
     (left, right) =>
       left.table.name === right.table.name &&

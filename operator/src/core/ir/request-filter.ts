@@ -17,6 +17,8 @@ export type RequestFilter<Config = unknown> = {
   readonly exceptOnHost?: readonly FilterException[];
   /** Set for a filter that limits requests. Filters with the same `counter` share one counter. */
   readonly counter?: string;
+  /** Set by `xds` for a limit among `RouteTable.sharedCounters`, whose backstop takes its place. */
+  readonly spansParts?: true;
   /**
    * Set for a rate limit: the names of the authenticating filters that the rule lists after it. The limit must run
    * before them.

@@ -23,6 +23,8 @@ export type RouteTable = {
   readonly keyModuleFolder?: string;
   /** Set with `keyModuleFolder` while one part has all hosts. The filter chain does not depend on it. */
   readonly staysWhole?: true;
+  /** While the table is split: the `counter` of each limit that spans its parts. Never empty. */
+  readonly sharedCounters?: readonly string[];
 };
 
 export type VirtualHost = {

@@ -51,7 +51,7 @@ export const form: TypedForm<"localRateLimit"> = {
 const maxClients = 10_000;
 
 /** A bucket that never runs out, for exempt clients. They match no descriptor, and so use the default bucket. */
-const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillInterval: "1s" };
+export const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillInterval: "1s" };
 
 type Entry = { readonly key: string; readonly action: object };
 

@@ -22,6 +22,7 @@ import { rateLimitChecks } from "./checks.ts";
 import { countingOf, digestOf } from "./counting.ts";
 import { form } from "./form.ts";
 
+export { backstopBuckets, differenceFromBackstop, fillTimeOf } from "./backstop-buckets.ts";
 export { type Counting, countingOf } from "./counting.ts";
 
 const traits = { keepsPath: true, limit: "local", isGuard: true } as const;

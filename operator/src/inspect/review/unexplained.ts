@@ -24,7 +24,7 @@ const explained = {
   tls: "certificates clients parameters",
   http: "routeTable observation tracing countsOnlyErrors",
   connections: "backends cluster failingWeight addressLists",
-  table: "proxy name discovery routeAttributes keyModuleFolder staysWhole http3Authority",
+  table: "proxy name discovery routeAttributes keyModuleFolder staysWhole sharedCounters http3Authority",
 };
 
 function settingsOfPort({ configuration, listener }: Entrance): Fields {

@@ -8,8 +8,10 @@ import { LocalRateLimitSchema } from "@gatewright/crd-types/proto/envoy/extensio
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import {
+  backstopBuckets,
   type Counting,
   countingOf,
+  fillTimeOf,
   formatFilterState,
   mutatingRequest,
   type NamedFilter,
@@ -22,14 +24,7 @@ import type { FilterStep } from "./step.ts";
 /** The name of the filters that a route runs for a backstop. The names of the backstops themselves start with it. */
 export const backstopFilter = "gatewright.backstop";
 
-/**
- * The fill times, in seconds, that the buckets of a backstop can have. All buckets have the same size, so a request's
- * cost is scaled: with a limit whose burst is 10, it costs about a tenth of the bucket.
- */
-const fillTimes = [0.1, 1, 2, 5, 10, 30, 60, 120, 300, 600, 900, 1800, 3600, 21_600, 86_400, 604_800];
-
-/** The tokens in a backstop's bucket. Envoy accepts no cost above this. */
-const capacity = 1_000_000_000;
+const { fillTimes, capacity } = backstopBuckets;
 
 /** The number of buckets of one backstop in which a request can count. Each takes memory in every filter chain. */
 export const maxCharges = { enforce: 24, audit: 4 } as const;
@@ -118,13 +113,18 @@ const marking = (mode: Counting["mode"]) => ({
 });
 
 /** A limit that a backstop counts. Its `id` changes with the limit, which then starts with full buckets. */
-type Counted = Counting & { readonly id: string; readonly exception: FilterStep["exception"] };
+type Counted = Counting & {
+  readonly id: string;
+  readonly exception: FilterStep["exception"];
+  readonly spansParts: boolean;
+};
 
-function countedOf({ limit, exception, filters: [filter] }: FilterStep): Counted | undefined {
+function countedOf({ limit, exception, spansParts, filters: [filter] }: FilterStep): Counted | undefined {
   const counting = limit && filter && countingOf(filter);
   const bytes = filter?.typedConfig?.value ?? Buffer.of();
   if (limit === undefined || counting === undefined) return undefined;
-  return { ...counting, id: contentVersion(Buffer.concat([Buffer.from(limit.counter), bytes])), exception };
+  const id = contentVersion(Buffer.concat([Buffer.from(limit.counter), bytes]));
+  return { ...counting, id, exception, spansParts: spansParts === true };
 }
 
 type Split = {
@@ -199,7 +199,8 @@ type Charge = { readonly limit: Counted; readonly seconds: number; readonly cost
  */
 function chargesOf(limit: Counted): readonly Charge[] {
   const { burst, perSecond } = limit;
-  const own = Number((burst / perSecond).toPrecision(12));
+  const own = fillTimeOf(limit);
+  if (limit.spansParts) return [{ limit, seconds: own, cost: Math.floor(capacity / burst) }];
   const neighbours = new Set([fillTimes.findLast((time) => time <= own), fillTimes.find((time) => time >= own)]);
   return [...neighbours].flatMap((seconds) => {
     if (seconds === undefined) return [];
@@ -239,9 +240,10 @@ function announce(key: string, { limit, seconds, cost }: Charge): readonly Named
 
 /**
  * Refuses or audits a request that a backstop has marked as over the limit, just as the limit itself would.
- * `Retry-After` is the time in which a bucket gains one request.
+ * `Retry-After` is the time in which a bucket gains one request. Where the backstop counts alone, its refusals
+ * appear in the limit's metrics.
  */
-function answerMarked({ config, mode, perSecond }: Counted): readonly NamedFilter[] {
+function answerMarked({ config, mode, perSecond, spansParts }: Counted): readonly NamedFilter[] {
   const { statPrefix, filterEnforced, status, rateLimitedAsResourceExhausted, enableRetryAfterHeader } = config;
   const retryAfter = { header: { key: "retry-after", value: String(Math.ceil(1 / perSecond - 1e-6)) } };
   const mark = markOf(mode);
@@ -257,5 +259,7 @@ function answerMarked({ config, mode, perSecond }: Counted): readonly NamedFilte
     ...(enableRetryAfterHeader && (status?.code ?? 429) === 429 ? [retryAfter] : []),
   ];
   const response = { ...(status && { status }), responseHeadersToAdd, rateLimitedAsResourceExhausted };
-  return [limiter({ ...ofMarked, ...(filterEnforced && { filterEnforced }), ...response })];
+  return [
+    limiter({ ...ofMarked, ...(filterEnforced && { filterEnforced }), ...(spansParts && { statPrefix }), ...response }),
+  ];
 }

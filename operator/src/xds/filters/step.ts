@@ -17,6 +17,8 @@ export type FilterStep = {
   readonly withoutBackend?: readonly NamedFilter[];
   /** Set for a limit that counts across routes, so that its instance is in the route table. */
   readonly limit?: { readonly counter: string; readonly origin: Origin };
+  /** Set for a limit whose backstop takes its place in the parts of a split table. */
+  readonly spansParts?: true;
   /** The step's HTTPFilter, if the step also runs before TrafficExtensions of phase AUTHZ. */
   readonly early?: Origin;
   /** Set if some requests skip the step. */

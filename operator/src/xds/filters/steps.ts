@@ -57,7 +57,7 @@ const followMarks: FilterStep = {
 
 function stepsOfFilter(filter: RequestFilter): readonly FilterStep[] {
   const { before, after, last, beforeWaits, afterWaits, ...built } = buildFilter(filter);
-  const { counter, origin, isEarly } = filter;
+  const { counter, origin, isEarly, spansParts } = filter;
   const ofAll = traitsOf(filter).limit === "global" && ({ needsBackend: true } as const);
   const early = origin && isEarly && { early: origin };
   const step: FilterStep = {
@@ -66,6 +66,7 @@ function stepsOfFilter(filter: RequestFilter): readonly FilterStep[] {
     ...ofAll,
     ...(traitsOf(filter).authenticates && { authenticates: true }),
     ...(origin && counter !== undefined && { limit: { counter, origin } }),
+    ...(spansParts && { spansParts }),
     ...early,
   };
   return withExceptions(filter, [

@@ -27,6 +27,7 @@ import {
 } from "../route/index.ts";
 import { hostCheckConfig, needsHostCheck, withHostCheck } from "./host-check.ts";
 import { keyHeader } from "./key-module.ts";
+import { limitsInPart } from "./shared-limits.ts";
 
 export type TableParts = {
   /** The parts of all split tables, by `useKey`. */
@@ -103,7 +104,7 @@ export function createTableParts(
       const own = keys.flatMap((key) => hosts.get(key) ?? []);
       const needs = keys.flatMap((key) => ir.virtualHosts.get(key) ?? []).flatMap(tableNeedsOf);
       return withModuleFacts(
-        assemble({ ...table, name, needs }, source, own, keys.flatMap(limitsOfHost)),
+        assemble({ ...table, name, needs }, source, own, limitsInPart(keys.flatMap(limitsOfHost), table)),
         modulesIn(source),
       );
     },

@@ -1,8 +1,6 @@
 // Decides which route tables are served in parts: docs/adr/0129-split-route-tables.md
 import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
 import {
-  filtersOfHost,
-  formatOrigin,
   gatewayOf,
   isInEveryPart,
   ownFolders,
@@ -15,12 +13,19 @@ import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Settings } from "../../inputs.ts";
 import type { Problem } from "../../problem.ts";
 import type { GatewaySide } from "../../views.ts";
+import { createSharedLimits } from "./shared-limits.ts";
 import type { RouteTables } from "./tables.ts";
 
 /** The decision for a table that is large enough to be split, at a Gateway that asks for it. */
 export type SplitView = { readonly kind: "split" } | { readonly kind: "whole"; readonly problem: Problem };
 
-type Sources = Pick<RouteTables, "routeTables" | "virtualHostsOf"> & { readonly virtualHosts: Table<VirtualHost> };
+type Sources = Pick<RouteTables, "routeTables" | "virtualHostsOf"> & {
+  readonly proxies: Table<Proxy>;
+  readonly listenerGroups: GatewaySide["listenerGroups"];
+  readonly virtualHosts: Table<VirtualHost>;
+  /** Has the key of each route table whose listener has HTTP/3 enabled. */
+  readonly http3: Table<unknown>;
+};
 
 const defaultMinHosts = 100;
 
@@ -32,18 +37,10 @@ const whole = (message: string): SplitView => ({
   problem: { reason: "Unsupported", message: `the route table is not split, because ${message}`, isWarning: true },
 });
 
-const limitsOf = (host: VirtualHost) => filtersOfHost(host).filter(({ counter }) => counter !== undefined);
-
-/** The first string in sorted order, so that a message does not depend on the order of edits. */
-const firstOf = (texts: ReadonlySet<string>): string =>
-  texts.values().reduce((left, right) => (right < left ? right : left));
-
 /** Both results are by the key of a route table. A table stays whole if its parts would treat a request differently. */
 export function createSplitTables(
   graph: Graph,
-  proxies: Table<Proxy>,
-  listenerGroups: GatewaySide["listenerGroups"],
-  { routeTables, virtualHostsOf, virtualHosts }: Sources,
+  { proxies, listenerGroups, routeTables, virtualHostsOf, virtualHosts, http3 }: Sources,
   { keyModuleFolder = ownFolders.config }: Settings,
 ): { readonly splitViews: Table<SplitView>; readonly routeTables: Table<RouteTable> } {
   const extended = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>
@@ -51,9 +48,6 @@ export function createSplitTables(
   );
   const wildcards = graph.index("wildcardHosts", virtualHosts, ({ routeTable, host }) =>
     isInEveryPart(host) ? [routeTable] : [],
-  );
-  const hostsOfLimits = graph.index("hostsOfLimits", virtualHosts, (host) =>
-    limitsOf(host).map(({ counter }) => `${host.routeTable} ${counter}`),
   );
   const minHosts = graph.map("minHostsOfSplitTables", {
     from: proxies,
@@ -70,18 +64,14 @@ export function createSplitTables(
     const least = minHosts.get(gatewayOf(parseRouteTableKey(table).proxy));
     return least !== undefined && least > 1 && ofOneHost.get(table) ? undefined : least;
   }
-  const sharedLimits = graph.map("sharedLimits", {
-    from: hostsOfLimits,
-    compute: (keys, key) => {
-      const [table = ""] = key.split(" ", 1);
-      const [first = ""] = keys;
-      const host = minHostsOf(table) === undefined ? undefined : virtualHosts.get(first);
-      if (host === undefined || (keys.size === 1 && !isInEveryPart(host.host))) return undefined;
-      const origin = limitsOf(host).find(({ counter }) => key === `${table} ${counter}`)?.origin;
-      return { table, name: origin ? formatOrigin(origin) : "a limit" };
-    },
-  });
-  const sharedLimitsOf = graph.index("sharedLimitsOfTables", sharedLimits, ({ table }) => [table]);
+  const sharedLimitsOf = createSharedLimits(graph, virtualHosts, (table) => minHostsOf(table) !== undefined);
+
+  /** Why several filter chains serve a table. Each has its own backstops. */
+  function secondChainOf(table: string): string | undefined {
+    if (http3.get(table)) return "its listener has HTTP/3 enabled";
+    const { clients } = proxies.get(gatewayOf(parseRouteTableKey(table).proxy)) ?? {};
+    return clients?.trustedProxies?.kind === "addresses" ? "its Gateway has trustedProxies.addresses" : undefined;
+  }
 
   function hasLargeWildcards(table: string): boolean {
     const keys = wildcards.get(table) ?? new Set();
@@ -97,11 +87,11 @@ export function createSplitTables(
     compute: (_, table) => {
       if (minHostsOf(table) === undefined) return undefined;
       if (extended.get(table)) return whole("a TrafficExtension can move its requests to other hosts");
-      const limits = sharedLimitsOf.get(table);
-      if (limits)
-        return whole(
-          `${sharedLimits.get(firstOf(limits))?.name} counts the requests of several hostnames, and each part of the table would count separately`,
-        );
+      for (const { name, obstacle = secondChainOf(table) } of sharedLimitsOf(table))
+        if (obstacle !== undefined)
+          return whole(
+            `${name} counts the requests of several hostnames, and the parts cannot share its count: ${obstacle}`,
+          );
       return hasLargeWildcards(table)
         ? whole(`its wildcard hostnames have more than ${maxWildcardRoutes} matches, which each part would repeat`)
         : undefined;
@@ -121,7 +111,9 @@ export function createSplitTables(
       from: routeTables,
       compute: (table, key): RouteTable => {
         if (minHostsOf(key) === undefined) return table;
-        return { ...table, keyModuleFolder, ...(splitViews.get(key)?.kind !== "split" && { staysWhole: true }) };
+        if (splitViews.get(key)?.kind !== "split") return { ...table, keyModuleFolder, staysWhole: true };
+        const sharedCounters = sharedLimitsOf(key).map(({ counter }) => counter);
+        return { ...table, keyModuleFolder, ...(sharedCounters.length > 0 && { sharedCounters }) };
       },
     }),
   };

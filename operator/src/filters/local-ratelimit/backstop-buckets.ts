@@ -1,0 +1,46 @@
+// The fixed buckets of backstops, and which limits they reproduce: docs/adr/0019-limits-stand-in-the-route-table.md
+import { durationMs } from "@bufbuild/protobuf/wkt";
+import type { LocalRateLimit } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
+import type { Counting } from "./counting.ts";
+import { endless } from "./form.ts";
+
+export const backstopBuckets = {
+  /**
+   * The fill times, in seconds, that the buckets can have. All buckets have the same size, so a request's cost is
+   * scaled: with a limit whose burst is 10, it costs about a tenth of the bucket.
+   */
+  fillTimes: [0.1, 1, 2, 5, 10, 30, 60, 120, 300, 600, 900, 1800, 3600, 21_600, 86_400, 604_800],
+  /** The tokens in a bucket. Envoy accepts no cost above this. */
+  capacity: 1_000_000_000,
+};
+
+/** The seconds in which a limit's own bucket fills. */
+export const fillTimeOf = ({ burst, perSecond }: Counting): number => Number((burst / perSecond).toPrecision(12));
+
+/** A cost is a whole number. Up to this burst, rounding it changes a limit by at most 0.01 %. */
+const maxRoundedBurst = 100_000;
+
+/** What a backstop cannot reproduce of a limit, as a clause for a message. Undefined if it can take the limit's place. */
+export function differenceFromBackstop(counting: Counting | undefined): string | undefined {
+  if (counting === undefined || hasExtras(counting.config)) return "it is not a plain localRateLimit";
+  const { fillTimes, capacity } = backstopBuckets;
+  if (!fillTimes.includes(fillTimeOf(counting)))
+    return "its fill time, burst ÷ requests × per, is not a common one such as 1s, 1m or 1h";
+  return counting.burst > maxRoundedBurst && capacity % counting.burst !== 0
+    ? `its burst is over ${maxRoundedBurst} and does not divide ${capacity}`
+    : undefined;
+}
+
+/** Whether an opaque limit reports its tokens in headers, or counts in more than the bucket of `Counting`. */
+function hasExtras({ enableXRatelimitHeaders, rateLimits, descriptors, tokenBucket }: LocalRateLimit): boolean {
+  const isEndless =
+    tokenBucket?.fillInterval !== undefined &&
+    durationMs(tokenBucket.fillInterval) <= 1000 &&
+    tokenBucket.maxTokens === endless.maxTokens &&
+    tokenBucket.tokensPerFill === endless.tokensPerFill;
+  return (
+    Boolean(enableXRatelimitHeaders) ||
+    rateLimits.some(({ xRatelimitOption, limit }) => Boolean(xRatelimitOption) || limit !== undefined) ||
+    (descriptors.length > 0 && !isEndless)
+  );
+}

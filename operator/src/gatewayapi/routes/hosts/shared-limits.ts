@@ -1,0 +1,91 @@
+// Each part of a split table would have its own bucket for a limit that spans hosts. So the limit's backstop, which is
+// in the filter chain, must count alone. This file decides whether it can: docs/adr/0129-split-route-tables.md
+import {
+  filtersOfHost,
+  filtersOfRoute,
+  formatOrigin,
+  isAlwaysSkipped,
+  isInEveryPart,
+  type RequestFilter,
+  type VirtualHost,
+} from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import { countingOf, differenceFromBackstop, isEnvoyFilter, traitsOf } from "../../../filters/index.ts";
+
+/** A limit that counts the requests of several parts. */
+export type SharedLimit = {
+  readonly table: string;
+  readonly counter: string;
+  readonly name: string;
+  /** Why its backstop cannot count alone. */
+  readonly obstacle: string | undefined;
+};
+
+/** Where a limit can be in a host, each with its obstacle. `splitAtBackstops` in `xds` says where the backstops run. */
+const places = {
+  anonymous: undefined,
+  authenticated: undefined,
+  rule: "it is not on a listener or Gateway",
+  crowded: "its listener has another local limit on the same side of authentication",
+  overtaken: "it runs between authentication and other filters, on a listener with exceptions",
+} as const;
+
+type Place = keyof typeof places;
+
+const isLimit = ({ counter }: RequestFilter): boolean => counter !== undefined;
+
+function placeAt(filters: readonly RequestFilter[], index: number): Place {
+  const login = filters.findIndex((filter) => traitsOf(filter).authenticates && !isAlwaysSkipped(filter));
+  const sideAt = (at: number) => (login === -1 || at < login ? "anonymous" : "authenticated");
+  const side = sideAt(index);
+  if (filters.some((filter, at) => at !== index && isLimit(filter) && sideAt(at) === side)) return "crowded";
+  const isOvertaken = side === "authenticated" && index < filters.length - 1 && filters.some(({ except }) => except);
+  return isOvertaken ? "overtaken" : side;
+}
+
+const keyOf = (table: string, place: string, counter = ""): string => `${table} ${place} ${counter}`;
+
+const keysOf = ({ routeTable, filters = [], routes }: VirtualHost): readonly string[] => [
+  ...filters.flatMap((filter, index) =>
+    isLimit(filter) && !isAlwaysSkipped(filter) ? keyOf(routeTable, placeAt(filters, index), filter.counter) : [],
+  ),
+  ...routes
+    .flatMap(filtersOfRoute)
+    .filter(isLimit)
+    .map(({ counter }) => keyOf(routeTable, "rule", counter)),
+];
+
+const differenceOf = (limit: RequestFilter): string | undefined =>
+  differenceFromBackstop(isEnvoyFilter(limit) ? countingOf({ name: "", typedConfig: limit.config }) : undefined);
+
+/** Returns a function that gives the shared limits of a table, in an order that does not depend on that of edits. */
+export function createSharedLimits(
+  graph: Graph,
+  virtualHosts: Table<VirtualHost>,
+  maySplit: (table: string) => boolean,
+): (table: string) => readonly SharedLimit[] {
+  const hostsOfLimits = graph.index("hostsOfLimits", virtualHosts, keysOf);
+  const sharedLimits = graph.map("sharedLimits", {
+    from: hostsOfLimits,
+    compute: ([first = ""], key): SharedLimit | undefined => {
+      const [table = "", ownPlace = ""] = key.split(" ", 2);
+      const counter = key.slice(keyOf(table, ownPlace).length);
+      const host = maySplit(table) ? virtualHosts.get(first) : undefined;
+      const limit = host && filtersOfHost(host).find((filter) => filter.counter === counter);
+      if (host === undefined || limit === undefined) return undefined;
+      const uses = Object.entries(places).flatMap(([place, obstacle]) => {
+        const hosts = hostsOfLimits.get(keyOf(table, place, counter));
+        return hosts ? { hosts, obstacle } : [];
+      });
+      if (!isInEveryPart(host.host) && uses.every(({ hosts }) => hosts.size === 1 && hosts.has(first)))
+        return undefined;
+      const obstacle =
+        differenceOf(limit) ??
+        uses.find((use) => use.obstacle)?.obstacle ??
+        (uses.length > 1 ? "it runs after authentication for only some requests" : undefined);
+      return { table, counter, name: limit.origin ? formatOrigin(limit.origin) : "a limit", obstacle };
+    },
+  });
+  const ofTables = graph.index("sharedLimitsOfTables", sharedLimits, ({ table }) => [table]);
+  return (table) => [...(ofTables.get(table) ?? [])].toSorted().flatMap((key) => sharedLimits.get(key) ?? []);
+}
