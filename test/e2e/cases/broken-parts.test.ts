@@ -94,6 +94,36 @@ describe("a broken part", function () {
     assert.match(JSON.stringify(await cases.status("HTTPRoute", "match")), /rule 0 has a guard, so it refuses/);
   });
 
+  const guardedBy = (name: string) => ({ filters: [filterRef(name)] });
+  echo("sealed");
+  filter("seal", { basicAuth: { usersFrom: { name: "gone" } }, targetRefs: [{ name: "sealed" }] });
+  filter("fixed", { directResponse: { status: 403 } });
+  const unusableBackends = {
+    "a missing filter": [500, { name: "app", ...guardedBy("gone") }],
+    "a filter that no backend can have": [500, { name: "app", ...guardedBy("fixed") }],
+    "a broken guard of its Service": [500, { name: "sealed" }],
+    "a guard and no Service": [500, { name: "gone", filters: guarded.filters }],
+    "a missing filter, beside an open one": [500, { name: "app", ...guardedBy("gone") }, { name: "app" }],
+    "neither a guard nor a Service": [200, { name: "gone" }],
+  } as const;
+  for (const [index, [fault, [status, ...refs]]] of Object.entries(unusableBackends).entries()) {
+    const backendRefs = refs.map((ref) => ({ ...ref, port: 80 }));
+    route(`backend-${index}`, [{ matches: [{ path: regex("/admin(") }], backendRefs }, to("app")]);
+    it(`returns ${status} for an invalid match whose backendRef has ${fault}`, async () =>
+      assert.deepEqual(await statuses(`backend-${index}`, "/admin", "/"), [status, 200]));
+  }
+
+  const http = { allowedResponseHeaders: ["host"] };
+  const externalAuth = { protocol: "HTTP", backendRef: { name: "app", port: 80 }, http };
+  route("auth", [
+    { matches: [{ path: regex("/admin(") }], filters: [{ type: "ExternalAuth", externalAuth }], ...to("app") },
+    to("app"),
+  ]);
+  it("returns 500 for an invalid match whose ExternalAuth is invalid too", async () => {
+    assert.deepEqual(await statuses("auth", "/admin", "/"), [500, 200]);
+    assert.match(JSON.stringify(await cases.status("HTTPRoute", "auth")), /allowedResponseHeaders/);
+  });
+
   listener("excepted", plain);
   filter("excepting", { rbac, ...ofListener("excepted"), except: [{ routes: [{ name: "excepted" }] }] });
   route("excepted", [to("app")]);

@@ -11,7 +11,7 @@ import {
   type WeightedBackend,
 } from "../../../core/ir/index.ts";
 import { deepEqual } from "../../../core/lib/index.ts";
-import { traitsOf } from "../../../filters/index.ts";
+import { restrictsAccess, traitsOf } from "../../../filters/index.ts";
 import { upgradeClustersOf, withRuleRetries } from "../../backends/index.ts";
 import type { RuleNeed, WeightedCluster } from "../../views.ts";
 import { brokenGuard, bypassOfGuard, sessionOf, translateBackendFilters } from "../rule-filters/backend-filters.ts";
@@ -44,12 +44,16 @@ export type Forwarding = {
   readonly needs: readonly RuleNeed[];
   /** The rule's own cluster, if `action` uses one. */
   readonly weighted?: WeightedCluster;
+  /** Whether an invalid backend, which `action` lacks, may have a guard. */
+  readonly hidesGuard: boolean;
 };
 
 type Share = {
   readonly weight: number;
   /** The backend of this share. Undefined if it is invalid, and then the share's requests get 500. */
   readonly backend?: WeightedBackend;
+  /** Whether the backend is invalid, and may have a guard. */
+  readonly hidesGuard?: boolean;
   readonly candidate?: Candidate;
   readonly path?: PathChange;
   readonly needs?: readonly RuleNeed[];
@@ -75,7 +79,8 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   const path = mergePaths(filters, used, context);
   tellSharedSessions(valid, context);
   tellDelayedFailover(valid, filters, context);
-  if (valid.length === 0) return { action: unavailable, needs: [] };
+  const hidesGuard = taken.some((share) => share.hidesGuard);
+  if (valid.length === 0) return { action: unavailable, needs: [], hidesGuard };
   const kept =
     sessionOwner !== undefined && (valid.length > 1 || valid[0]?.weight === 0)
       ? shareSessions(sessionOwner, valid, context)
@@ -101,7 +106,8 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
     ...timeouts,
     ...(retry !== undefined && { retry }),
   };
-  return { action, needs: taken.flatMap(({ needs = [] }) => needs), ...(kept && { weighted: kept.weighted }) };
+  const needs = taken.flatMap((share) => share.needs ?? []);
+  return { action, needs, hidesGuard, ...(kept && { weighted: kept.weighted }) };
 }
 
 /**
@@ -211,7 +217,9 @@ function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters
   const target = references.backend(ref, "requests");
   const problem = target.kind === "unresolved" ? target : brokenGuard(target.filters ?? []);
   if (problem !== undefined) report.unresolve(field, problem);
-  if (target.kind === "unresolved" || problem !== undefined || filters.blocked) return { weight };
+  if (target.kind === "unresolved")
+    return { weight, hidesGuard: filters.blocked || filters.requests.some((each) => restrictsAccess(traitsOf(each))) };
+  if (problem !== undefined || filters.blocked) return { weight, hidesGuard: true };
   const cluster = clusterOf(target, field, context);
   const extensions = [...filters.requests, ...credentialsOfStandbys(cluster)];
   const own = filtersAt(target, { ...filters, extensions }, field, context);

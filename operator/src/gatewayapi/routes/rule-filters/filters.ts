@@ -46,7 +46,7 @@ export type Filters = {
   readonly requests: readonly RequestFilter[];
   /** What the Gateway's class must allow. */
   readonly needs: readonly RuleNeed[];
-  /** Whether the rule returns 500, because a filter that must not be left out cannot be resolved. */
+  /** Whether the rule returns 500, because a filter that must not be left out is missing or invalid. */
   readonly blocked: boolean;
 };
 
@@ -95,6 +95,10 @@ type Collected = { -readonly [K in keyof Filters]: Filters[K] } & {
   needs: RuleNeed[];
 };
 
+/** Whether a filter that cannot be used may have been meant as a guard. */
+export const mayGuard = ({ extensionRef, externalAuth }: HTTPRouteFilter): boolean =>
+  (extensionRef ?? externalAuth) !== undefined;
+
 export function translateFilters(filters: readonly HTTPRouteFilter[], field: string, context: FilterContext): Filters {
   const { report, level } = context;
   const collected: Collected = { mirrors: [], requests: [], needs: [], blocked: false };
@@ -111,8 +115,10 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
       report.refuse(at, `${filter.type} cannot be repeated`, "IncompatibleFilters");
     seen.add(filter.type);
     const before = { ...collected, requests: [...collected.requests] };
+    const mistakes = report.invalid.length;
     if (level === "rule" || types[filter.type].isForBackends) apply(filter, at, collected, context);
     else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
+    if (report.invalid.length > mistakes && mayGuard(filter)) collected.blocked = true;
     if (filters.length > 1) entries.push(...entriesOf(filter, report.place(at), before, collected));
   }
   if (entries.length > 1 && collected.requests.length > targeting.length)

@@ -13,7 +13,7 @@ import { objectKey, trimmed } from "../../../core/lib/index.ts";
 import { headersOfAnswer, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
 import { backendKeyOf } from "../../backends/index.ts";
 import type { RankedRoute, RuleView, TargetingFilter, WeightedCluster } from "../../views.ts";
-import { type Filters, translateFilters } from "../rule-filters/filters.ts";
+import { type Filters, mayGuard, translateFilters } from "../rule-filters/filters.ts";
 import { translateForward } from "../forwarding/forward.ts";
 import { grpcRank, regexPath, type RequestMatch } from "../matches/grpc.ts";
 import { type HttpRouteKind, unavailableTo } from "../unavailable.ts";
@@ -138,7 +138,7 @@ function translateWithout(
       matches.flatMap((stated, index) =>
         translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, place, references),
       ),
-      (route) => filters.blocked || keepsOut({ ...route, ...served }),
+      (route) => filters.blocked || forward.hidesGuard || keepsOut({ ...route, ...served }),
     ),
     gates: (!fails && filters.gates) || [],
     ...(needs.length > 0 && { needs }),
@@ -243,9 +243,7 @@ export function failRule(
 ): readonly RankedRoute[] {
   const mayHaveGuard =
     targetingOf(rule, place, targeting).some(({ isGuard }) => isGuard) ||
-    [rule, ...(rule.backendRefs ?? [])].some(({ filters }) =>
-      filters?.some((each) => each.extensionRef ?? each.externalAuth),
-    );
+    [rule, ...(rule.backendRefs ?? [])].some(({ filters }) => filters?.some(mayGuard));
   const report = createRuleReport(place.index);
   return matchesOf(rule).flatMap((stated, index): readonly RankedRoute[] => {
     const match = translateMatch(stated, `matches[${index}]`, report);
