@@ -88,7 +88,7 @@ export const valuesOf = (image: string) =>
     },
     replicas: {
       default: 2,
-      description: "The number of operator replicas. Only the leader writes to the cluster, but all serve Envoys",
+      description: "The number of operator replicas. Only the leader writes statuses, but all serve Envoys",
       schema: { type: "integer", minimum: 1, maximum: 99 },
     },
     controllerName: {

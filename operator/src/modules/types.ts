@@ -92,7 +92,7 @@ export type WantedModule = {
 
 /** The values of an extension's `valuesFrom`. */
 export type ModuleValues = {
-  /** Identifies the current values, and tells nothing about them. */
+  /** Identifies the current values: by resourceVersions in a cluster, and by short hashes for files. */
   readonly version: string;
   /** By version, then by the field that a value fills. Has the current version, and those of the last good revisions. */
   readonly byVersion: Readonly<Record<string, Readonly<Record<string, Sensitive>>>>;

@@ -79,8 +79,8 @@ export function recheckOf(guard: RequestFilter): readonly FilterStep[] {
 }
 
 /**
- * The exceptions of a filter that can refuse requests. Undefined for other filters, and if all requests skip the
- * filter.
+ * The exceptions of a guard, or of a gate other than that of CORS. Undefined for other filters, and if all requests skip
+ * the filter.
  */
 function exceptionsToCheck(filter: RequestFilter): readonly FilterException[] | undefined {
   const { except = [] } = filter;
