@@ -60,6 +60,8 @@ export function buildOverloadManager({
     config: { maxHeapSizeBytes: BigInt(Math.floor(maxHeapBytes / heapShare)) },
   };
   // The container's limit also uses a heap monitor, because Envoy's cgroup monitor would count the page cache too.
+  // That monitor would see socket buffers, but no action frees them: a closed socket keeps its unsent data, so Envoy
+  // would go on returning 503 after it has ended the paused downloads.
   const container = [containerMemory ?? []].flat().map((limit) => ({
     name: "container_memory",
     share: limit.heapShare,
