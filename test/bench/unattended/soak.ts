@@ -10,6 +10,7 @@ import { type Answer, eventually, send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
 import { startStrictProvider } from "../../support/strict-provider.ts";
+import { slopeOf } from "../cluster/slope.ts";
 import { memory } from "../process-usage.ts";
 import { httpFilter, usingFilter } from "./objects.ts";
 
@@ -97,14 +98,6 @@ async function start(started: AsyncDisposableStack) {
   return { ...gateway, ask, names: [...filters.map(([name]) => name), "session", "unknown"] };
 }
 
-/** The slope of the line that fits the points best. */
-function slopeOf(points: readonly (readonly [x: number, y: number])[]): number {
-  const mean = (valueOf: (x: number, y: number) => number) =>
-    points.reduce((sum, [x, y]) => sum + valueOf(x, y), 0) / points.length;
-  const [meanX, meanY] = [mean((x) => x), mean((_, y) => y)];
-  return mean((x, y) => (x - meanX) * (y - meanY)) / mean((x) => (x - meanX) ** 2);
-}
-
 export async function benchSoak([seconds = "3600", roundsPerSecond = "20"]: readonly string[]): Promise<boolean> {
   await using started = new AsyncDisposableStack();
   const { ask, names, admin, pid } = await start(started);
@@ -132,8 +125,8 @@ export async function benchSoak([seconds = "3600", roundsPerSecond = "20"]: read
   console.log(answers);
   const secondHalf = samples.slice(10);
   for (const figure of ["heapBytes", "residentBytes", "series"] as const) {
-    const slope = slopeOf(secondHalf.map((sample) => [sample.requests, sample[figure]]));
-    console.log(`${figure} in the second half: ${slope.toFixed(3)} for each request`);
+    const line = slopeOf(secondHalf.map((sample) => ({ x: sample.requests, y: sample[figure] })));
+    console.log(`${figure} in the second half: ${line?.slope.toFixed(3)} ± ${line?.noise.toFixed(3)} for each request`);
   }
   return !Object.keys(answers).some((outcome) => / 5\d\d$/.test(outcome));
 }
