@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
+import { createServer as createHttp1Server } from "node:http";
 import { createServer } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
 import { buffer } from "node:stream/consumers";
@@ -61,6 +62,25 @@ describe("clients that read nothing", function () {
     });
     pauseOverHttp1(open(), download);
     await reaches("^http.*downstream_rq_idle_timeout$", 1);
+  });
+
+  it("end no idle WebSocket by taking all connections", async () => {
+    await using started = new AsyncDisposableStack();
+    const upgrade = "connection: upgrade\r\nupgrade: websocket\r\n\r\n";
+    const backend = createHttp1Server(serveMebibytes).listen(0, "127.0.0.1");
+    backend.on("upgrade", (_, socket) => ignoringErrors(socket).pipe(socket).write(`HTTP/1.1 101 OK\r\n${upgrade}`));
+    await once(backend, "listening");
+    started.defer(() => void backend.close());
+    const objects = joinDocuments(classWithDefaults(), service("app", [backend.address() as AddressInfo]));
+    const { open, reaches, target } = await start(started, { limits: { maxConnections: 20 } }, objects);
+    const socket = open();
+    const received = socket.setEncoding("utf8").iterator();
+    socket.write(`GET / HTTP/1.1\r\nhost: ${target.host}\r\n${upgrade}`);
+    assert.match((await received.next()).value, /^HTTP\/1.1 101/);
+    for (let count = 0; count < 25; count++) open();
+    await reaches("^http.*downstream_cx_idle_timeout$", 1);
+    socket.write("still here");
+    assert.equal((await received.next()).value, "still here");
   });
 
   it("lose their idle connections when those run short, and others are served", async () => {
