@@ -20,7 +20,7 @@ describe("the figures of the README", () => {
   });
 
   it("are corrected where they differ", async () => {
-    const wrong = page.replace(/(is served \| )[\d.]+ m?s/, "$10.001 s");
+    const wrong = page.replace(/(is served \| )[^|]+/, "$10.001 s ");
     assert.notEqual(wrong, page);
     assert.equal(await withFigures(wrong), page);
   });

@@ -3,6 +3,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { createFigureSource } from "./cluster/report-figures.ts";
 import { mebibytes, ms } from "./cluster/report-rows.ts";
+import { compressed, productionAt, productionCells, type Shown, uncompressed } from "./cluster/report-tables.ts";
 import type { Results } from "./cluster/results.ts";
 import type { SideName } from "./cluster/sides/side.ts";
 
@@ -24,39 +25,27 @@ async function mediansIn(name: string, routes: number) {
   };
 }
 
-const peer = "envoy-gateway";
-
 /** `text` has `{}` for each of its figures, and the README links to `page` for them. */
 export type Claim = { readonly page: string; readonly text: string; readonly figures: readonly string[] };
 
 export async function claims(): Promise<readonly Claim[]> {
-  const change = await mediansIn("results.json", 10_000);
+  const source = createFigureSource(await readPublished("results.json"));
+  const production = productionAt(10_000);
   const largeChange = await mediansIn("results.json", 100_000);
-  const traffic = await mediansIn("traffic-results.json", 10_000);
   const scale = await mediansIn("scale-results.json", 100_000);
-  /** A row of the table. Less is better, and the peer's wins are bold. */
-  const row = (page: string, label: string, of: (side: SideName) => number, format: (value: number) => string) => {
-    const [ours, theirs] = [format(of("ours")), format(of(peer))];
-    const isBeaten = of(peer) < of("ours") && ours !== theirs;
-    return { page, text: `${label} | {} | {} |`, figures: [ours, isBeaten ? `**${theirs}**` : theirs] };
-  };
-  const ofChanges = (label: string, workload: string, figure: string, format = ms) =>
-    row("README.md", label, (side) => change(workload, figure, side), format);
-  const ofRequests = (label: string, workload: string) =>
-    row(
-      "traffic.md",
-      label,
-      (side) => traffic(workload, "cpuRatio", side),
-      (value) => value.toFixed(2),
-    );
+  const row = (label: string, shown: Shown): Claim => ({
+    page: "README.md",
+    text: `${label} | {} | {} | {} |`,
+    figures: productionCells(source, shown),
+  });
   return [
-    ofChanges("time until it is served", "W2 new route", "p50Ms"),
-    ofChanges("CPU of the control plane", "W2 new route", "sideCpuMs"),
-    ofChanges("memory of the control plane", "W12", "sidePeakMiB", mebibytes),
-    ofChanges("10,000 routes: start", "W10", "coldStartMs"),
-    ofRequests("relative to a bare Envoy", "http1"),
-    ofRequests("with an external processor", "externalProcessor"),
-    ofRequests("verifies the ID token by default", "oidc"),
+    row("time until it is served", production.latency),
+    row("CPU of the control plane", production.cpu),
+    row("cold start", production.start),
+    row("memory of the control plane", production.memory),
+    row("memory of Envoy", production.envoyMemory),
+    row("with gzip", compressed),
+    row("without gzip", uncompressed),
     {
       page: "scale.md",
       text: "with 100,000, it takes {}, and the operator needs {}",
@@ -70,7 +59,7 @@ export async function claims(): Promise<readonly Claim[]> {
   ];
 }
 
-const figurePattern = String.raw`\**[\d.]+(?: (?:ms|s|MiB))?\**`;
+const figurePattern = String.raw`(?:not measured|\**\d+(?:[.,]\d+)*(?: (?:ms|s|MiB))?\**)`;
 
 /** The README with the figures of the results. Fails if it lacks one of the rows or sentences. */
 export async function withFigures(page: string): Promise<string> {

@@ -26,7 +26,8 @@ if it is started again with the same options.
   --node-flags TEXT flags of Node for our operator, for profiles
   --out FOLDER      where results are kept (default test/bench/out/cluster)
   --fresh           delete existing results
-  --report          write tables and charts of such folders into docs/performance; --to FOLDER for another place
+  --report          write the tables of such folders, or of a results.json, into docs/performance
+  --to FOLDER       another place for the report
   --help            print this help
 
 Workloads: W1 routes are loaded, ${known.map(({ name, title }) => `${name} ${title}`).join(", ")}, W11 all routes are deleted.

@@ -24,11 +24,11 @@ export async function askUntil(
   name: string,
   accept: (answer: Answer) => boolean,
   expected: (answer: Answer) => boolean,
-  { withinMs = 120_000, everyMs = 5, sinceMs = performance.now(), path = "/" } = {},
+  { withinMs = 120_000, everyMs = 5, sinceMs = performance.now(), path = "/", client = ask } = {},
 ): Promise<Asked> {
   let wrong = 0;
   for (;;) {
-    const answer = await ask(name, path).catch(() => undefined);
+    const answer = await client(name, path).catch(() => undefined);
     if (answer !== undefined && accept(answer)) return { ms: performance.now() - sinceMs, wrong };
     if (answer === undefined || !expected(answer)) wrong++;
     if (performance.now() - sinceMs > withinMs)

@@ -88,11 +88,23 @@ export async function measureCell(options: CellOptions, measure = measureInto): 
 }
 
 async function measureInto(options: CellOptions, outcomes: Outcome[], left: Record<string, string>): Promise<void> {
-  const { side, routes, plan, workFolder, snapshots, report } = options;
+  const { side, plan, workFolder, report } = options;
   const record = (workload: string, figures: Figures) => {
     outcomes.push({ workload, figures });
     return Promise.resolve();
   };
+  const only = (workloads: readonly string[]) => ({ ...options, plan: { ...plan, workloads } });
+  const apart = plan.workloads.filter((name) => known.some((one) => one.name === name && one.hasOwnCluster));
+  for (const name of apart) {
+    const session = await openSession(side, { folder: path.join(workFolder, name), report });
+    await measureLoaded(session, only([name]), record, left).finally(session.close);
+  }
+  const others = plan.workloads.filter((name) => !apart.includes(name));
+  if (others.length > 0) await measurePlainRoutes(only(others), record, left);
+}
+
+async function measurePlainRoutes(options: CellOptions, record: Recorder, left: Record<string, string>): Promise<void> {
+  const { side, routes, plan, workFolder, snapshots, report } = options;
   const snapshot = snapshots === undefined ? undefined : path.join(snapshots, `${side.name}-${routes}`);
   const isThere = snapshot !== undefined && (await exists(snapshot));
   const loadsAnew = plan.workloads.includes("W1") && isCreated(side.name, routes);
@@ -155,7 +167,7 @@ async function measureLoaded(
       left[workload.name] = reason;
       continue;
     }
-    await session.quiet(wantedMs);
+    if (!workload.hasOwnCluster) await session.quiet(wantedMs);
     wantedMs = calmMs;
     const beganMs = performance.now();
     try {

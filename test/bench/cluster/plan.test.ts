@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { planOf } from "./plan.ts";
-import { groups } from "./report-rows.ts";
+import { shownWorkloads } from "./report-tables.ts";
 import { envoySides } from "./sides/side.ts";
 import { workloads } from "./workload-list.ts";
 
@@ -10,10 +10,8 @@ const planned = (side: (typeof envoySides)[number], round: number) =>
 
 describe("the plan of a run", () => {
   it("measures all that the page shows", () => {
-    // `W6 certificate` is a part of W6; `W8 checked` is all of W8-checked.
-    const shown = groups.flatMap(({ rows }) =>
-      rows.map(({ workload }) => (workload === "W8 checked" ? "W8-checked" : (workload.split(" ")[0] ?? ""))),
-    );
+    // `W6 certificate` is a part of W6.
+    const shown = shownWorkloads.map((workload) => workload.split(" ")[0] ?? "");
     const missing = [...new Set(shown)].filter((name) => !planned("ours", 1).has(name));
     assert.deepEqual(missing, []);
   });

@@ -1,4 +1,4 @@
-// Keeps a full run under an hour: slow workloads make fewer changes, and workloads that do not depend on the route count run at one count,
+// Keeps a full run short: slow workloads make fewer changes, and workloads that do not depend on the route count run at one count,
 // in the first round. Later rounds repeat only the start at that count.
 import type { SideName } from "./sides/side.ts";
 
@@ -21,6 +21,8 @@ export type PlanOptions = {
 
 /** The route count for workloads that run at only one count. */
 const allAt = 1_000;
+/** The route count at which instructions are counted, since Envoy loads routes slowly under Valgrind. */
+export const countedAt = 100;
 /** Up to this many routes are created through the API server. More are written directly to etcd. */
 const mostCreated = 5_000;
 
@@ -37,7 +39,7 @@ export function planOf(
   const changes = (workload: string) =>
     Math.min(mostChanges, workload === "W12" ? cycles : (own[workload] ?? probesOf(side, routes)));
   return {
-    workloads: workloads ?? usual(side, routes, round),
+    workloads: workloads ?? [...ofProduction(side, routes, round), ...usual(side, routes, round)],
     changes,
     seconds: secondsOf(side, routes, round),
   };
@@ -45,6 +47,12 @@ export function planOf(
 
 /** Whether its routes are made through the API server, which costs a minute at ten thousand. */
 export const isCreated = (side: SideName, routes: number): boolean => routes <= (side === "null" ? allAt : mostCreated);
+
+function ofProduction(side: SideName, routes: number, round: number): readonly string[] {
+  if (side === "null" || side === "envoy-gateway-qps-500") return [];
+  if (routes === countedAt) return round === 1 ? ["production-request"] : [];
+  return routes === allAt || routes > mostCreated ? ["production"] : [];
+}
 
 function usual(side: SideName, routes: number, round: number): readonly string[] {
   // Split tables are for many routes, and differ in what a change and a start cost Envoy.
@@ -56,7 +64,8 @@ function usual(side: SideName, routes: number, round: number): readonly string[]
   if (side === "null") return routes > mostCreated ? [...always, "W10"] : always;
   if (routes === allAt) return [...always, "W3", "W5", "W16", "W6", "W7", "W15", "W8-checked", "W12", "W10", "W11"];
   // Other routes would hide what the hosts with a login cost.
-  if (routes === 1) return [...always, "W16", "W14", "W12", "W10", ...(side === "ours" && round === 1 ? ["W17"] : [])];
+  if (routes === 1)
+    return [...always, "W16", "W14", "W12", "W10", ...(side === "ours" && round === 1 ? ["W17", "W18"] : [])];
   return routes > mostCreated ? [...always, "W16", "W12", "W10"] : always;
 }
 

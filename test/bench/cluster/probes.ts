@@ -2,7 +2,7 @@
 import { spread } from "../statistics.ts";
 import { askUntil, isNotFound, isOk } from "./asking.ts";
 import { perChange, prefixed, spreadFigures } from "./figures.ts";
-import { endpointSlice, route, routeName, versionHeader } from "./objects.ts";
+import { endpointSlice, type KubernetesObject, route, routeName, versionHeader } from "./objects.ts";
 import { pause } from "./program.ts";
 import type { Session } from "./session.ts";
 import type { Figures } from "./workload.ts";
@@ -46,22 +46,40 @@ export async function probeNew(session: Session, probes: number): Promise<Figure
 }
 
 /** A header of one route changes, again and again, each on another of the first `count` routes. */
-export async function probeChange(session: Session, count: number, changes: number, path = "/"): Promise<Figures> {
+export function probeChange(session: Session, count: number, changes: number, path = "/"): Promise<Figures> {
+  const edit = (at: number) => {
+    const version = `v${at}`;
+    return { version, object: route(routeName((at * 7919) % count), { version }) };
+  };
+  return probeEdits(session, changes, edit, { path });
+}
+
+/** Writes the routes that `edit` returns, and waits for each until its response has that version. */
+export async function probeEdits(
+  session: Session,
+  changes: number,
+  edit: (at: number) => { readonly version: string; readonly object: KubernetesObject },
+  asking: Parameters<typeof askUntil>[3],
+): Promise<Figures> {
   const { writer } = session;
   const times: number[] = [];
   let wrong = 0;
-  const change = async (at: number, version: string) => {
-    const name = routeName((at * 7919) % count);
+  const change = async (at: number) => {
+    const { version, object } = edit(at);
+    const { name } = object.metadata;
     const sinceMs = performance.now();
-    const written = writer.merge(route(name, { version }));
-    const asked = await askUntil(name, ({ headers }) => headers[versionHeader] === version, isOk, { sinceMs, path });
+    const written = writer.merge(object);
+    const asked = await askUntil(name, ({ headers }) => headers[versionHeader] === version, isOk, {
+      ...asking,
+      sinceMs,
+    });
     await written;
     times.push(asked.ms);
     wrong += asked.wrong;
     await pause(betweenMs);
   };
   const { cost } = await session.measure(async () => {
-    for (let at = 1; at <= changes; at++) await change(at, `v${at}`);
+    for (let at = 1; at <= changes; at++) await change(at);
   });
   return { ...spreadFigures(spread(times)), wrong, ...perChange(cost, changes) };
 }

@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
 import type { Cell } from "./cell.ts";
-import { chartSvg } from "./chart.ts";
 import { fillParts } from "./report.ts";
 import { createFigureSource } from "./report-figures.ts";
-import { ms } from "./report-rows.ts";
 import {
-  formatBetter,
   formatCircumstances,
   formatFigures,
   formatLeft,
+  formatProduction,
   formatSoak,
   formatTargets,
 } from "./report-tables.ts";
@@ -73,6 +71,21 @@ describe("the report", () => {
     assert.match(formatTargets(edits), /\| 3 × floor \| 3\.33 × \| \*\*no\*\* \|/);
   });
 
+  it("marks where the peer wins in the production workload", () => {
+    const cell = (side: SideName, p50Ms: number, sideCpuMs: number) => ({
+      ...measured(side, 1, 10_000, 0),
+      outcomes: [{ workload: "production change", figures: { p50Ms, sideCpuMs } }],
+    });
+    const text = formatProduction(
+      createFigureSource([resultsOf([cell("ours", 30, 10), cell("envoy-gateway", 20, 40)])]),
+    );
+    assert.match(text, /\| 30 ms \| not measured \| \*\*20 ms\*\* \|/);
+    assert.match(text, /\| 10 ms \| not measured \| 40 ms \|/);
+  });
+
+  it("states a target that was not measured, without a verdict", () =>
+    assert.match(formatTargets(source), /\| 1\.25 × Envoy Gateway \| not measured \| {2}\|/));
+
   it("has the slopes of the soak with their noise", () => {
     const figures = { minutes: 30, edits: 18_000, heapMiB: 60, heapMiBPerHour: -0.25, heapMiBPerHourNoise: 1 };
     const cell = { ...measured("ours", 1, 100, 1), outcomes: [{ workload: "W13", figures }] };
@@ -85,12 +98,6 @@ describe("the report", () => {
   it("says in a sentence what could not be measured", () => {
     const cell = { ...measured("envoy-gateway", 1, 100, 1), left: { W6: "a change had no effect" } };
     assert.equal(formatLeft([resultsOf([cell, cell])]), "With Envoy Gateway, a change had no effect.");
-  });
-
-  it("names each figure that is better for the peer, and no other", () => {
-    const text = formatBetter(source);
-    assert.match(text, /control plane CPU: 3\.0 ms against 5\.0 ms \(100 routes\)$/m);
-    assert.doesNotMatch(text, /10,000/);
   });
 
   it("says where it was disturbed", () => {
@@ -115,38 +122,5 @@ describe("the report", () => {
     const page = "# Mine\n<!-- written by the benchmark: a -->\nold\n<!-- end -->\nmine too\n";
     assert.equal(fillParts(page, { a: "new" }), page.replace("old", "new"));
     assert.throws(() => fillParts(page, { b: "new" }), /has no part .*benchmark: b/);
-  });
-});
-
-describe("a chart", () => {
-  const series = (name: string, ys: readonly number[]) => ({
-    name,
-    color: "#000",
-    points: ys.map((y, at) => ({ x: 10 ** at, y, low: y * 0.9, high: y * 1.1 })),
-  });
-
-  it("has no overlapping labels, even if lines end at the same point", () => {
-    const svg = chartSvg({
-      title: "title",
-      xLabel: "routes",
-      format: ms,
-      series: [series("one", [1, 10, 100]), series("two", [2, 20, 100]), series("three", [3, 30, 101])],
-    });
-    const texts = [...svg.matchAll(/<text class="\w+" x="([\d.]+)" y="([\d.]+)"[^>]*>([^<]*)</g)].map(
-      ([, x = "", y = "", content = ""]) => ({ x: Number(x), y: Number(y), content }),
-    );
-    const ends = texts.filter(({ x }) => x > 650);
-    assert.equal(ends.length, 3);
-    for (const [at, one] of texts.entries())
-      for (const other of texts.slice(at + 1))
-        assert.ok(
-          Math.abs(one.y - other.y) >= 12 || Math.abs(one.x - other.x) >= 12,
-          `${one.content} and ${other.content}`,
-        );
-  });
-
-  it("draws what is equal everywhere", () => {
-    const svg = chartSvg({ title: "title", xLabel: "routes", format: ms, series: [series("one", [5])] });
-    assert.doesNotMatch(svg, /NaN|Infinity/);
   });
 });

@@ -62,10 +62,11 @@ export async function openResults(folder: string, machine: Machine, isFresh: boo
   };
 }
 
-/** Reads the results in these folders. Fails for a folder without a run. */
+/** Reads the results in these folders, or in a published JSON file. Fails for a folder without a run. */
 export async function readResults(folders: readonly string[]): Promise<readonly Results[]> {
-  return await Promise.all(
+  const runs = await Promise.all(
     folders.map(async (folder) => {
+      if (folder.endsWith(".json")) return JSON.parse(await readFile(folder, "utf8")) as Results[];
       const machine = await machineOf(folder);
       if (machine === undefined) throw new Error(`${folder} has no ${machineFile}: it is not the folder of a run`);
       const names = (await readdir(folder)).filter((name) => /^cell-.*\.json$/.test(name)).toSorted();
@@ -73,6 +74,7 @@ export async function readResults(folders: readonly string[]): Promise<readonly 
       return { machine, cells: cells.filter((cell) => cell !== undefined) };
     }),
   );
+  return runs.flat();
 }
 
 const rounded = (cell: Cell): Cell => ({

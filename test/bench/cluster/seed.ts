@@ -8,7 +8,7 @@ import { until } from "./program.ts";
 const batchSize = 100;
 
 /**
- * Puts objects of the Gateway API into etcd as the API server would store them, with a status if one is given. The implementation must
+ * Puts objects into etcd as the API server would store them, with a status if one is given. The implementation must
  * not run meanwhile: the objects of a batch share a revision, so a watch that resumes could miss some.
  */
 export async function seedObjects(objects: readonly KubernetesObject[], status?: unknown): Promise<void> {
@@ -40,8 +40,12 @@ export const untilCached = (writer: ClusterWriter, object: KubernetesObject): Pr
     { everyMs: 100, withinMs: 600_000 },
   );
 
-const keyOf = ({ kind, metadata }: KubernetesObject): string =>
-  `/registry/gateway.networking.k8s.io/${pluralOf(kind)}/${metadata.namespace ?? ""}/${metadata.name}`;
+const builtInFolders: Readonly<Record<string, string>> = { Service: "services/specs", EndpointSlice: "endpointslices" };
+
+function keyOf({ apiVersion, kind, metadata }: KubernetesObject): string {
+  const folder = builtInFolders[kind] ?? `${apiVersion.split("/")[0]}/${pluralOf(kind)}`;
+  return `/registry/${folder}/${metadata.namespace ?? ""}/${metadata.name}`;
+}
 
 const stored = (object: KubernetesObject, status: unknown) => ({
   ...object,

@@ -4,7 +4,7 @@ import { makeCertificate } from "../../support/certificates.ts";
 import { cpuMs, memory, type Memory, readBytes } from "../process-usage.ts";
 import { type ApiBed, readsIn, startApiBed, writesBetween } from "./api-bed.ts";
 import { type ClusterWriter, createWriter } from "./cluster-writer.ts";
-import { type Envoy, startEnvoy } from "./envoy.ts";
+import { type Envoy, type EnvoyOptions, startEnvoy } from "./envoy.ts";
 import {
   backendPorts,
   endpointSlice,
@@ -77,7 +77,7 @@ export type Session = {
   readonly quiet: (calmMs?: number) => Promise<void>;
   readonly startSide: () => Promise<void>;
   readonly stopSide: () => Promise<void>;
-  readonly startEnvoy: (workers?: number) => Promise<void>;
+  readonly startEnvoy: (workers?: number, adjust?: (options: EnvoyOptions) => EnvoyOptions) => Promise<void>;
   readonly stopEnvoy: () => Promise<void>;
   /** Live heap of the implementation after a collection, if it is available. */
   readonly heapMiB: () => Promise<number | undefined>;
@@ -187,8 +187,8 @@ async function openInto(
       await program?.stop();
       program = undefined;
     },
-    startEnvoy: async (workers) => {
-      if (side.envoyOptions !== undefined) envoy = await startEnvoy(await side.envoyOptions(bed), workers);
+    startEnvoy: async (workers, adjust = (options) => options) => {
+      if (side.envoyOptions !== undefined) envoy = await startEnvoy(adjust(await side.envoyOptions(bed)), workers);
     },
     stopEnvoy: async () => {
       await envoy?.stop();

@@ -1,4 +1,5 @@
 // Every workload, in the order in which they run at each number of routes. A new one is a file of its own and a line here.
+import { production, productionRequest } from "../production/index.ts";
 import type { Workload } from "./workload.ts";
 import { badFilter } from "./bad-filter.ts";
 import { churn } from "./churn.ts";
@@ -11,6 +12,7 @@ import { poison } from "./poison.ts";
 import { probeChange, probeEndpoints, probeNew } from "./probes.ts";
 import { restart } from "./restart.ts";
 import { rotation } from "./rotation.ts";
+import { besideRuleFeatures } from "./rule-features.ts";
 import { soak } from "./soak.ts";
 import { changeUnderLoad } from "./under-load.ts";
 import { weights } from "./weights.ts";
@@ -19,6 +21,8 @@ const withStatuses: Workload["whyNot"] = ({ side }) =>
   side.writesStatuses ? undefined : "the floor knows one kind of route";
 
 export const workloads: readonly Workload[] = [
+  production,
+  productionRequest,
   {
     name: "W2",
     title: "new routes, changed routes",
@@ -64,6 +68,7 @@ export const workloads: readonly Workload[] = [
     title: "restart, cold start",
     run: async ({ session, routes, record }) => record("W10", await restart(session, routes)),
   },
-  // Last, because its filters would raise the peak of memory in other workloads.
+  // Last, because their objects would raise the peak of memory in other workloads.
+  besideRuleFeatures,
   besideFilters,
 ];

@@ -17,12 +17,14 @@ export type WorkloadRun = {
   readonly record: (name: string, figures: Figures) => Promise<void>;
 };
 
-/** A measured scenario. It leaves the cluster as it found it. */
+/** A measured scenario. It leaves a shared cluster as it found it. */
 export type Workload = {
   /** Its name on the command line: `W2`. */
   readonly name: string;
   /** Its description in the help. */
   readonly title: string;
+  /** It gets a new cluster without routes, in which it must start the implementation and Envoy. */
+  readonly hasOwnCluster?: true;
   /** Why an implementation does not support it; undefined if it does. */
   readonly whyNot?: (session: Session) => string | undefined;
   readonly run: (run: WorkloadRun) => Promise<void>;

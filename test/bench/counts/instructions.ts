@@ -47,14 +47,17 @@ export const stopCounting = (folder: string): Promise<void> => instrument(folder
 
 /**
  * Sends requests one at a time, and returns the count of the cheapest. A timer, a new connection or a garbage collection
- * only ever adds to a request.
+ * only ever adds to a request. It destroys the agent.
  */
-export async function countInstructions(folder: string, request: CountedRequest): Promise<number> {
+export async function countInstructions(
+  folder: string,
+  request: CountedRequest,
+  agent = new Agent({ keepAlive: true, maxSockets: 1 }),
+): Promise<number> {
   const { host, path = "/" } = request;
   const turns = [request.headers ?? {}].flat();
   await instrument(folder, "on");
   const file = `${folder}/counts`;
-  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const ends: number[] = [];
   let timeouts = 0;
   try {

@@ -1,7 +1,7 @@
 // The generated parts of docs/performance/instructions.md.
 import type { Cell } from "../cluster/cell.ts";
 import { spreadOf } from "../cluster/report-figures.ts";
-import { labels } from "../cluster/report-rows.ts";
+import { instructions, labels } from "../cluster/report-rows.ts";
 import { table } from "../cluster/report-tables.ts";
 import type { SideName } from "../cluster/sides/side.ts";
 import { protectedName, steadyTitles } from "../traffic/scenarios.ts";
@@ -15,7 +15,7 @@ export function instructionParts(cells: readonly Cell[]): Readonly<Record<string
     const counts = outcomes.flatMap(({ workload, figures }) => (workload === name && figures["instructions"]) || []);
     return spreadOf(counts)?.median;
   };
-  const text = (count: number | undefined) => (count ? (Math.round(count / 100) * 100).toLocaleString("en") : "");
+  const text = (count: number | undefined) => (count ? instructions(count) : "");
   const lines = Object.entries(titles).flatMap(([name, title]) => {
     const counts = [countOf("ours", name), countOf(peer, name), countOf(peer, protectedName(name))].map(text);
     return counts.join("") === "" ? [] : [[title, ...counts]];

@@ -2,13 +2,10 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { CellOptions, Outcome } from "../cluster/cell.ts";
-import type { EnvoyOptions } from "../cluster/envoy.ts";
 import { endpointSlice, hostOf, httpPort, route, routeName, services } from "../cluster/objects.ts";
 import { hostAddress } from "../cluster/own-network.ts";
 import { openSession } from "../cluster/session.ts";
-import type { Side } from "../cluster/sides/side.ts";
-import { countInstructions, slowTimers, stopCounting, underValgrind } from "../counts/instructions.ts";
-import { bareResources } from "../traffic/bare-envoy.ts";
+import { countInstructions, stopCounting } from "../counts/instructions.ts";
 import { envoyGateway } from "../traffic/dialects/envoy-gateway.ts";
 import { ours } from "../traffic/dialects/ours.ts";
 import { measureFeatures, type Meter } from "../traffic/features.ts";
@@ -16,6 +13,7 @@ import { podPort } from "../traffic/objects.ts";
 import { protect } from "../traffic/protections.ts";
 import { protectedName, type SteadyName } from "../traffic/scenarios.ts";
 import { serve } from "../traffic/serve.ts";
+import { barePort, counted } from "./counted-envoy.ts";
 
 /** The rows of the traffic benchmark that are counted, besides the request without a feature. */
 export const countedFeatures: readonly SteadyName[] = [
@@ -26,17 +24,15 @@ export const countedFeatures: readonly SteadyName[] = [
   "routeMetricsOnlyErrors",
 ];
 
-const barePort = 11_000;
-
 export async function countTurn({ side, workFolder, report }: CellOptions, outcomes: Outcome[]): Promise<void> {
   await using started = new AsyncDisposableStack();
   await serveBackend(started);
   const dialect = side.name === "ours" ? ours : envoyGateway;
-  const session = await openSession(counted(side, workFolder), { folder: workFolder, report });
+  const session = await openSession(side, { folder: workFolder, report });
   started.defer(session.close);
   await session.writer.merge(endpointSlice(services[0], podPort));
   await session.startSide();
-  await session.startEnvoy(1);
+  await session.startEnvoy(1, counted);
   started.use(await serve(session, [route(routeName(0))]));
 
   async function count(workload: string, request: Parameters<typeof countInstructions>[1]): Promise<void> {
@@ -73,24 +69,4 @@ async function serveBackend(started: AsyncDisposableStack): Promise<void> {
   );
   started.defer(() => server.close().closeAllConnections());
   await once(server.listen(podPort, hostAddress), "listening");
-}
-
-/** The implementation with an Envoy that runs under Valgrind, and also has a bare listener. */
-function counted(side: Side, folder: string): Side {
-  const change = (options: EnvoyOptions): EnvoyOptions => {
-    const { static_resources: own, ...rest } = JSON.parse(options.bootstrap);
-    const bare = bareResources(barePort, podPort, hostAddress);
-    const resources = {
-      ...own,
-      listeners: [...(own.listeners ?? []), ...bare.listeners],
-      clusters: [...own.clusters, ...bare.clusters],
-    };
-    return {
-      ...options,
-      bootstrap: JSON.stringify({ ...rest, ...slowTimers, static_resources: resources }),
-      wrapper: ["sh", "-c", `${underValgrind(folder)} "$@"`, "sh"],
-    };
-  };
-  const { envoyOptions } = side;
-  return { ...side, ...(envoyOptions && { envoyOptions: async (bed) => change(await envoyOptions(bed)) }) };
 }

@@ -15,7 +15,7 @@ import {
   type Setup,
 } from "./dialect.ts";
 
-const policy = (kind: string, target: { kind: string; name: string }, spec: object): KubernetesObject => ({
+export const policy = (kind: string, target: { kind: string; name: string }, spec: object): KubernetesObject => ({
   apiVersion: "gateway.envoyproxy.io/v1alpha1",
   kind,
   metadata: { name: target.name, namespace },
@@ -50,6 +50,21 @@ const oidc = {
   clientSecret,
   redirectURL: `%REQ(x-forwarded-proto)%://%REQ(:authority)%${callbackPath}`,
   cookieNames: { idToken: "IdToken" },
+};
+
+/** The spec of a ClientTrafficPolicy. */
+export const clientProtections = {
+  timeout: { http: { requestHeadersReceivedTimeout: "60s" } },
+  scheme: "MatchBackend",
+  headers: {
+    host: { stripTrailingHostDot: true },
+    earlyRequestHeaders: {
+      removeOnMatch: [
+        { type: "RegularExpression", value: "^x[-_](?:forwarded[-_].*|real[-_]ip)" },
+        { type: "Exact", value: "forwarded" },
+      ],
+    },
+  },
 };
 
 export const envoyGateway: Dialect = {
@@ -121,18 +136,6 @@ export const envoyGateway: Dialect = {
         perRetry: { backOff: { baseInterval: "1ms", maxInterval: "10ms" } },
       },
     }),
-    ofGateway("ClientTrafficPolicy", {
-      timeout: { http: { requestHeadersReceivedTimeout: "60s" } },
-      scheme: "MatchBackend",
-      headers: {
-        host: { stripTrailingHostDot: true },
-        earlyRequestHeaders: {
-          removeOnMatch: [
-            { type: "RegularExpression", value: "^x[-_](?:forwarded[-_].*|real[-_]ip)" },
-            { type: "Exact", value: "forwarded" },
-          ],
-        },
-      },
-    }),
+    ofGateway("ClientTrafficPolicy", clientProtections),
   ],
 };
