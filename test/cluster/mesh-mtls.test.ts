@@ -12,14 +12,8 @@ import { systemNamespace } from "./support/manifests.ts";
 import { describeMeshUpgrade } from "./support/mesh-upgrade.ts";
 import { account, backend, client, edge, matches, shopOf } from "./support/mtls-shop.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
+import { describeSleep } from "./support/sleep.ts";
 import { describeTwoClusters } from "./support/two-clusters.ts";
-
-describeInLab("mTLS in a cluster", function () {
-  this.timeout(30 * 60_000);
-  describe("with two nodes", describeMtls);
-  slow.describe("and callers in another", describeTwoClusters);
-  slow.describe("that is upgraded from the last release with one certificate for all nodes", describeMeshUpgrade);
-});
 
 const cart = `
 ${backend("cart", "node")}
@@ -79,6 +73,16 @@ spec: { targetRefs: [{ name: cart }], mtls: { callers: [${callers}] }${more} }
 `;
 
 const listed = [account("web"), account("default"), edge].join();
+
+describeInLab("mTLS in a cluster", function () {
+  this.timeout(30 * 60_000);
+  describe("with two nodes", describeMtls);
+  slow.describe("and callers in another", describeTwoClusters);
+  slow.describe("that is upgraded from the last release with one certificate for all nodes", describeMeshUpgrade);
+  slow.describe("after the operator has slept for eight days", () =>
+    describeSleep([cart, policy(edge, ", maxConnectionAge: 2s")].join("---")),
+  );
+});
 
 function describeMtls(): void {
   const { lab, folder, startLab, removeLab } = ownLab("mtls");
