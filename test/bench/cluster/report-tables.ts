@@ -55,7 +55,8 @@ export function productionCells(source: FigureSource, shown: Shown): readonly st
 }
 
 export function formatProduction(source: FigureSource): string {
-  const rows = [...[few, many].flatMap((routes) => Object.values(productionAt(routes))), compressed, uncompressed];
+  const { envoyCpu: _, ...ofFew } = productionAt(few);
+  const rows = [...Object.values(ofFew), ...Object.values(productionAt(many)), compressed, uncompressed];
   const lines = rows.map((shown) => [shown[0], shown[4].toLocaleString("en")].concat(productionCells(source, shown)));
   return table(["", "routes", ...productionSides.map((side) => labels[side])], lines);
 }
@@ -72,7 +73,6 @@ const figures: readonly Shown[] = [
   newRouteCpu,
   ["changed route: latency", "W2 changed route", "p50Ms", ms, 10 * many],
   endpoint,
-  ["cold start", "W10", "coldStartMs", ms, many],
   memory,
   ["all statuses written", "W1", "statusesMs", ms, few],
   errors,
@@ -222,6 +222,12 @@ export function formatSoak(source: FigureSource): string {
 /** docs/performance/README.md states this for all runs that do not say otherwise. */
 const quietPercent = 5;
 
+const countsOnlyInstructions = ({ outcomes }: Results["cells"][number]): boolean =>
+  outcomes.length === 1 && outcomes[0]?.workload === "production-request";
+
+const computerOf = ({ cores, processor, memoryGiB, linux }: Results["machine"]): string =>
+  `${cores} cores (${processor}), ${memoryGiB} GiB, Linux ${linux}`;
+
 /** Date, machine, versions and disturbance of each run. A version is left out if the run before had it too. */
 export function formatCircumstances(results: readonly Results[], names = labels, ignoresLoad = false): string {
   const nameOf = ({ side, routes, round }: Results["cells"][number]) =>
@@ -229,27 +235,28 @@ export function formatCircumstances(results: readonly Results[], names = labels,
   const listOf = (cells: Results["cells"]) => (cells.length > 12 ? "too many to name" : cells.map(nameOf).join(", "));
   return results
     .map(({ machine, cells }, at) => {
-      const { processor, cores, memoryGiB, linux, date, versions, command } = machine;
+      const { date, versions, command } = machine;
       const rounds = new Set(cells.map(({ round }) => round)).size;
-      const disturbed = cells.filter(({ foreignShare }) => !ignoresLoad && foreignShare > mostForeign);
+      const timed = ignoresLoad ? [] : cells.filter((cell) => !countsOnlyInstructions(cell));
+      const disturbed = timed.filter(({ foreignShare }) => foreignShare > mostForeign);
       const failed = cells.filter(({ failure }) => failure !== undefined);
       const minutes = Math.round(cells.reduce((sum, { seconds }) => sum + seconds, 0) / 60);
-      const foreignPercent = Math.max(...cells.map(({ foreignShare }) => 100 * foreignShare));
+      const foreignPercent = Math.max(0, ...timed.map(({ foreignShare }) => 100 * foreignShare));
       // A variant, such as `ours-split`, has the version of its implementation.
       const sides = Object.keys(versions).filter((name) => name in labels);
       const isVariant = (name: string) => sides.some((side) => name.startsWith(`${side}-`));
+      const computer = computerOf(machine);
+      const isSame = at > 0 && computer === computerOf(results[at - 1]?.machine ?? machine);
       const before = results[at - 1]?.machine.versions;
       const shown = Object.entries(versions).filter(
         ([name, version]) => name !== "null" && !isVariant(name) && version !== before?.[name],
       );
       return [
-        `Run on ${date.slice(0, 10)}: ${rounds} ${rounds === 1 ? "round" : "rounds"}, ${minutes} minutes, on ${cores} cores (${processor}), ${memoryGiB} GiB, Linux ${linux}.`,
+        `Run on ${date.slice(0, 10)}: ${rounds} ${rounds === 1 ? "round" : "rounds"}, ${minutes} minutes, on ${isSame ? "the same hardware" : computer}.`,
         shown.length === 0
           ? ""
           : `${before ? "Other versions" : "Versions"}: ${shown.map(([name, version]) => `${names[name as SideName] ?? name} ${version}`).join(", ")}.`,
-        ignoresLoad || foreignPercent < quietPercent
-          ? ""
-          : `Other processes used up to ${foreignPercent.toFixed(0)} % of the CPU.`,
+        foreignPercent < quietPercent ? "" : `Other processes used up to ${foreignPercent.toFixed(0)} % of the CPU.`,
         disturbed.length === 0
           ? ""
           : `**${disturbed.length} of ${cells.length} measurements were disturbed** by other work (more than ${100 * mostForeign} % of the CPU) in every attempt: ${listOf(disturbed)}.`,

@@ -36,9 +36,13 @@ export const besideRuleFeatures: Workload = {
       await answerOf(names.at(-1) ?? "", "answers", hasStatus(rule === rules.redirect ? 302 : 200));
       return (await probeChange(session, routes, changes("W18")))["envoyCpuMs"] ?? Number.NaN;
     }
-    const plainMs = await cpuMsBeside(plain, writer.create);
+    const firstMs = await cpuMsBeside(plain, writer.create);
+    const costs = new Map<string, number>();
+    for (const [name, rule] of Object.entries(rules)) costs.set(name, await cpuMsBeside(rule));
+    // A disturbed measurement of plain routes would flatter every ratio, so the lower of two counts.
+    const plainMs = Math.min(firstMs, await cpuMsBeside(plain));
     const figures: Record<string, number> = { plainMs };
-    for (const [name, rule] of Object.entries(rules)) figures[`${name}Ratio`] = (await cpuMsBeside(rule)) / plainMs;
+    for (const [name, costMs] of costs) figures[`${name}Ratio`] = costMs / plainMs;
     await inParallel(names, 8, (name) => writer.remove(route(name)));
     await record("W18", figures);
   },
