@@ -115,10 +115,7 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
       report.refuse(at, `${filter.type} cannot be repeated`, "IncompatibleFilters");
     seen.add(filter.type);
     const before = { ...collected, requests: [...collected.requests] };
-    const mistakes = report.invalid.length;
-    if (level === "rule" || types[filter.type].isForBackends) apply(filter, at, collected, context);
-    else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
-    if (report.invalid.length > mistakes && mayGuard(filter)) collected.blocked = true;
+    applyOrRefuse(filter, at, collected, context);
     if (filters.length > 1) entries.push(...entriesOf(filter, report.place(at), before, collected));
   }
   if (entries.length > 1 && collected.requests.length > targeting.length)
@@ -199,6 +196,14 @@ function isWellFormed(filter: HTTPRouteFilter, at: string, report: RuleReport): 
   if (strangers.length > 0) report.refuse(at, `${type} does not support ${strangers.join(", ")}`);
   if (filter[payload] === undefined) report.refuse(at, `${type} needs ${payload}`);
   return strangers.length === 0 && filter[payload] !== undefined;
+}
+
+function applyOrRefuse(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
+  const { report, level } = context;
+  const mistakes = report.invalid.length;
+  if (level === "rule" || types[filter.type].isForBackends) apply(filter, at, collected, context);
+  else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
+  if (report.invalid.length > mistakes && mayGuard(filter)) collected.blocked = true;
 }
 
 function apply(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
