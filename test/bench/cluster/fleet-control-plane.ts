@@ -39,6 +39,10 @@ export type ControlPlaneCalls = {
   start: readonly [undefined, FleetTarget];
   /** Brings the number of routes to this. */
   load: readonly [{ from: number; to: number }, void];
+  /** Adds routes that have a Service each. */
+  loadServices: readonly [{ count: number }, void];
+  /** Gives the endpoint of the first of those Services another port. */
+  moveEndpoint: readonly [{ port: number }, void];
   /** Edits one route, or `count` routes. The first gets `refused`. */
   change: readonly [{ edition: string; from?: number; count?: number; refused?: string }, void];
   /** Reports memory, optionally after a garbage collection, and resets the delay histogram. */
@@ -102,6 +106,11 @@ serveParent<ControlPlaneCalls>({
     };
   },
   load: ({ from, to }) => apply(Array.from({ length: to - from }, (_, index) => route(routeName(from + index)))),
+  loadServices: ({ count }) => {
+    const names = Array.from({ length: count }, (_, index) => routeName(index));
+    return apply(names.flatMap((name) => [service(name), endpointSlice(name, 3000), route(name, { backend: name })]));
+  },
+  moveEndpoint: ({ port }) => apply([endpointSlice(routeName(0), port)]),
   change: ({ edition, from = 0, count = 1, refused }) =>
     apply(
       Array.from({ length: count }, (_, index) => {

@@ -193,7 +193,7 @@ export class FleetProxy {
     for (const { name, version, body } of response.resources) {
       held.set(name, version);
       for (const [to, names] of readReferences(type, name, version, body).names)
-        wanted.set(to, (wanted.get(to) ?? new Set()).union(names));
+        for (const one of names) wanted.set(to, (wanted.get(to) ?? new Set<string>()).add(one));
     }
     for (const name of response.removed) held.delete(name);
     // Like Envoy, subscribe to endpoints before acknowledging clusters.
