@@ -160,6 +160,14 @@ describe("filters at their places", function () {
       assert.deepEqual(await statuses("networks", clients), [200, 200, 200, 429, 200]);
     });
 
+    it("keep a client's count among more clients than the script keeps digests for", async () => {
+      // Each of the two workers keeps 1,000.
+      const others = Array.from({ length: 2_001 }, (_, index) => `2001:db8:a:${index}::1`);
+      const client = "2001:db8:b::1";
+      const expected = [200, ...others.map(() => 200), 200, 429];
+      assert.deepEqual(await statuses("networks", [client, ...others, client, client]), expected);
+    });
+
     filter("sites", { localRateLimit: { ...twice, keys: { clientAddress: true, ipv6PrefixLength: 56 } } });
     route("sites", rule("app", "sites"));
     it("take a prefix that ends within a group", async () => {

@@ -98,7 +98,7 @@ each spec:
             - name: gatewright.limit_key
               typed_config:
                 "@type": Lua
-                default_source_code.inline_string: (long text, e7ace191)
+                default_source_code.inline_string: (long text, 863d0230)
                 stat_prefix: limit_key
                 clear_route_cache: false
                 filter_context:
@@ -156,7 +156,7 @@ the last spec with except:
           - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in globalRateLimit, 2762dd28)
-          - (as in globalRateLimit, df9f3c20)
+          - (as in globalRateLimit, 5ee28a4f)
           - (as in globalRateLimit, 09a6863a)
           - (as in apiKeyAuth, 1961be33)
           - (as in bodyLimit, 317ac504)
@@ -168,6 +168,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in globalRateLimit, e392e5c2)
+      gatewright.listener.first: (as in globalRateLimit, 0ed9ccbe)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -137,7 +137,7 @@ each spec:
               - name: gatewright.limit_key
                 typed_config:
                   "@type": Lua
-                  default_source_code: (as in globalRateLimit, d6b60f2b)
+                  default_source_code: (as in globalRateLimit, 9d3e2e05)
                   stat_prefix: limit_key
                   clear_route_cache: false
                   filter_context:
@@ -259,7 +259,7 @@ each spec:
               - name: gatewright.limit_key
                 typed_config:
                   "@type": Lua
-                  default_source_code: (as in globalRateLimit, d6b60f2b)
+                  default_source_code: (as in globalRateLimit, 9d3e2e05)
                   stat_prefix: limit_key
                   clear_route_cache: false
                   filter_context:
@@ -367,7 +367,7 @@ the last spec with except:
         filter_chain.filters:
           - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
-          - (as in localRateLimit, 7a2a61ff)
+          - (as in localRateLimit, c1ba5941)
           - name: gatewright.limit/shop/filter for Gateway shop/web
             typed_config: (as in localRateLimit, 8e9d850c)
           - name: gatewright.backstop
@@ -424,6 +424,6 @@ the last spec with except:
     routes: (as in apiKeyAuth, 5df47d7f)
     typed_per_filter_config:
       gatewright.listener: (as in localRateLimit, 46a25c2d)
-      gatewright.listener.first: (as in localRateLimit, fae2f461)
+      gatewright.listener.first: (as in localRateLimit, fc070403)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -38,13 +38,32 @@ local function network(remote, bits)
   return table.concat(kept, ":")
 end
 
-function envoy_on_request(handle)
-  local context = handle:filterContext()
-  local headers, metadata = handle:headers(), handle:streamInfo():dynamicMetadata()
+-- A digest of the network alone is the same for all requests from an address and port, so each worker keeps the latest ones.
+-- Other keys may be long or secret, and are never kept.
+local known, count, capacity = {}, 0, 1000
+
+local function digest_of_network(remote, bits)
+  local client = bits .. " " .. remote
+  if not known[client] then
+    if count == capacity then known, count = {}, 0 end
+    known[client], count = sha256(spell(network(remote, tonumber(bits)))), count + 1
+  end
+  return known[client]
+end
+
+local function digest_of_keys(context, headers, info)
   local parts = {}
   for _, name in ipairs(context:get("headers")) do parts[#parts + 1] = spell(headers:get(name) or "") end
-  for _, paths in ipairs(context:get("metadata")) do parts[#parts + 1] = spell(find(metadata, paths)) end
+  for _, paths in ipairs(context:get("metadata")) do parts[#parts + 1] = spell(find(info:dynamicMetadata(), paths)) end
   local bits = context:get("network")
-  if bits then parts[#parts + 1] = spell(network(handle:streamInfo():downstreamRemoteAddress(), bits)) end
-  metadata:set(context:get("namespace"), context:get("key"), sha256(table.concat(parts)))
+  if bits then parts[#parts + 1] = spell(network(info:downstreamRemoteAddress(), bits)) end
+  return sha256(table.concat(parts))
+end
+
+function envoy_on_request(handle)
+  local context, info = handle:filterContext(), handle:streamInfo()
+  local key = context:get("key")
+  local bits = key:match("^network=(%d+)$")
+  local digest = bits and digest_of_network(info:downstreamRemoteAddress(), bits) or digest_of_keys(context, handle:headers(), info)
+  info:dynamicMetadata():set(context:get("namespace"), key, digest)
 end
