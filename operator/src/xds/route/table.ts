@@ -60,8 +60,9 @@ export function buildRouteTable(
   );
   const { ids, encodeLists } = chooseLists(candidatesAmong(hosts));
   if (ids.length === 0) return encoded;
-  const compactHost = ({ body, compact }: EncodedHost) =>
-    compact?.lists.some((id) => ids.includes(id)) ? compact.bodyWith(ids) : body;
+  // In a part, reading `body` makes a copy. That would share a block of Node's buffer pool with a kept compact form.
+  const compactHost = (host: EncodedHost) =>
+    host.compact?.lists.some((id) => ids.includes(id)) ? host.compact.bodyWith(ids) : host.body;
   const bodyWith = () => withHosts(Buffer.concat([start, encodeLists()]), hosts.map(compactHost));
   return { ...encoded, compact: new CompactForm([], bodyWith) };
 }

@@ -26,8 +26,10 @@ export const needsHostCheck = ({ host, filters, rerouting, routes }: VirtualHost
 /** Turns the check on for the requests that start in a host or table, and exempts the routes in it. */
 export const hostCheckConfig = () => ({ [name]: packAny(RBACPerRouteSchema, {}) });
 
+let encodedCheck: Uint8Array | undefined;
+
 /** Adds the check to an encoded virtual host. Protobuf merges messages that follow each other. */
 export function withHostCheck(body: Uint8Array): Uint8Array {
-  const exempt = create(VirtualHostSchema, { typedPerFilterConfig: hostCheckConfig() });
-  return Buffer.concat([body, encode(VirtualHostSchema, exempt)]);
+  encodedCheck ??= encode(VirtualHostSchema, create(VirtualHostSchema, { typedPerFilterConfig: hostCheckConfig() }));
+  return Buffer.concat([body, encodedCheck]);
 }

@@ -48,7 +48,14 @@ export function asInPart(host: VirtualHost, encoded: EncodedHost): EncodedHost {
   if (!needsHostCheck(host)) return encoded;
   const { body, compact, offers = [] } = encoded;
   const inPart = compact && new CompactForm(compact.lists, (ids) => withHostCheck(compact.bodyWith(ids)));
-  return { body: withHostCheck(body), offers, ...(inPart && { compact: inPart }) };
+  return {
+    // The host's build and its part both keep these bytes already, so a third copy is not kept.
+    get body() {
+      return withHostCheck(body);
+    },
+    offers,
+    ...(inPart && { compact: inPart }),
+  };
 }
 
 const isWhole = (name: string): boolean => parsePartName(name)?.key === wholeKey;
