@@ -4,8 +4,10 @@
 // as a more specific rule would.
 import {
   type ExceptedDetour,
+  type FilterException,
   filtersOfRule,
   hasValueConditions,
+  holdsFor,
   isStandIn,
   maxRegexProgramSize,
   type PathChange,
@@ -177,7 +179,9 @@ function partsOf(step: Step, own: Rule, { past, paths }: Detour, rules: Rules, m
   const change = pathChangeOf(own.route);
   if (paths === undefined || change === undefined) return { open: [], guarded: [] };
   const { marks: _marks, method, ...match } = past.route.match;
-  const openings = isExact(own.route.match.path, change) ? openingsOf(own, past, rules).slice(0, maxOpenings) : [];
+  const openings = (isExact(own.route.match.path, change) ? openingsOf(own, past, rules) : [])
+    .flatMap((opening) => withoutForeignMarks(opening, own.route))
+    .slice(0, maxOpenings);
   const guarded = alsoMatching(narrowed(step, byPath(paths.pattern)), match).flatMap((each) =>
     method
       ? [...alsoMatching(each, { ...match, method, headers: [], queryParams: [] }), ...overridden(each, naming(method))]
@@ -185,6 +189,23 @@ function partsOf(step: Step, own: Rule, { past, paths }: Detour, rules: Rules, m
   );
   const opened = (each: Step) => openings.flatMap((one) => stepsOfOpening(each, own.route, change, one, past.route));
   return { open: guarded.flatMap(opened), guarded };
+}
+
+/**
+ * All exceptions of a fixed response set the same mark. If `own` has an exception that the opening's rule lacks, the mark
+ * does not show that this rule would serve the request. Only the excepted methods then stay open.
+ */
+function withoutForeignMarks(opening: Opening, own: Route): readonly Opening[] {
+  const { of, match } = opening;
+  const gates = of?.skips?.filter(({ config }) => config === "answer") ?? [];
+  const entries = gates.flatMap(({ except = [] }) => except);
+  const applies = (entry: FilterException, route: Route) =>
+    holdsFor(entry, route.origin) && overlap(entry.path, route.match.path);
+  if (of === undefined || entries.every((entry) => applies(entry, of) || !applies(entry, own))) return [opening];
+  return (gates.length === 1 ? entries : [])
+    .flatMap(({ methods = [], ...rest }) => (Object.keys(rest).length === 0 ? methods : []))
+    .filter((method) => (match.method ?? method) === method)
+    .map((method) => ({ of, match: { ...match, method } }));
 }
 
 /**

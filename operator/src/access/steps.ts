@@ -1,6 +1,6 @@
 // Puts the routes of a host in order. Some requests of a rule may be interpreted by a backend as another rule's. The
 // steps for those come directly before that rule, so that they take no request from an unrelated rule.
-import type { VirtualHost } from "../core/ir/index.ts";
+import type { RequestFilter, VirtualHost } from "../core/ir/index.ts";
 import { deepEqual } from "../core/lib/index.ts";
 import {
   anyMethodBut,
@@ -105,7 +105,10 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
     const { match } = taker.route;
     const paths = atPaths(host.ignoresCase ? pathInAnyCase(match.path) : match.path);
     const isNeeded = paths.pattern !== ".*" && fitsEnvoy(paths.pattern);
-    return alsoMatching(isNeeded ? narrowed(step, paths) : step, match);
+    // A request gets its marks from the route that it matches first. So a fixed response must take it while it has none,
+    // or it would use the exception of the taker's route.
+    const comesFirst = step.route.action.kind === "respond" && taker.route.skips?.some(exceptsRoutes);
+    return alsoMatching(isNeeded ? narrowed(step, paths) : step, comesFirst ? { ...match, marks: [] } : match);
   }
 
   const refusingOverrides = (step: Step, pattern = ".+") =>
@@ -261,6 +264,8 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
     ...yielding.map(stepOf),
   ];
 }
+
+const exceptsRoutes = ({ except = [] }: RequestFilter): boolean => except.some(({ routes }) => routes);
 
 const anyRequest = ({ index, route }: Rule): Step => ({
   index,

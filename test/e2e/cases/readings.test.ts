@@ -93,6 +93,38 @@ describe("an honest request", function () {
     "/other": "app /other",
   });
 
+  describe("beside a route that a fixed refusal excepts", () => {
+    const except = [{ path: { value: "/admin/help" } }, { methods: ["PUT"] }, { routes: [{ name: "partly-open" }] }];
+    filter("partly", { directResponse: { status: 403 }, except });
+    const deletion = { path: { value: "/files" }, method: "DELETE" };
+    route("partly", [rule("/admin", "app", "partly"), rule(deletion, "app", "partly")]);
+    route("partly-open", [rule("/de", "app", "partly", prefix("/")), rule("/", "app", "partly")], {
+      hostnames: ["partly.example"],
+    });
+    gets("partly", "gets the excepted pages", {
+      "/other;x": "app /other;x",
+      "/de/other": "app /other",
+      "/admin/help": "app /admin/help",
+    });
+    gets(
+      "partly",
+      "keeps the exception of its method",
+      { "/admin;x/a": "app /admin;x/a", "/de/admin/a": "app /admin/a" },
+      { method: "PUT" },
+    );
+    gets("partly", "meets the refusal in each spelling", { "/admin/a": 403, "/admin;x/a": 403, "/Admin/a": 403 });
+    gets("partly", "meets the refusal behind a rewrite", { "/de/admin/users": 403 });
+    const overriding = { method: "POST", headers: { "x-http-method-override": "DELETE" } };
+    gets("partly", "meets the refusal with an override", { "/files": 403, "/other": "app /other" }, overriding);
+
+    filter("by-path", { directResponse: { status: 403 }, except: [{ path: { value: "/de" } }, { methods: ["PUT"] }] });
+    route("by-path", [rule("/admin", "app", "by-path"), rule("/de", "app", "by-path", prefix("/"))]);
+    gets("by-path", "meets the refusal behind the rewrite of an excepted path", {
+      "/de/other": "app /other",
+      "/de/admin/users": 403,
+    });
+  });
+
   cases.listener("shared", { protocol: "HTTP", tls: undefined, allowedRoutes: { namespaces: { from: "All" } } });
   route("shared", [rule("/api", "app", prefix("/")), rule("/")]);
   neighbour("shared", [
