@@ -130,7 +130,8 @@ function describeFaults(): void {
         }
         await faults.lab.kubectl(["delete", "namespace", ...names, "--timeout=240s"]);
         await faults.takesChanges("after-namespaces");
-        assert.doesNotMatch(await faults.log(), /doomed.*(cannot|reverted)|(WARN|ERROR).*doomed/);
+        const errors = (await faults.log()).match(/^.*(doomed.*(cannot|reverted)|(WARN|ERROR).*doomed).*$/gm);
+        assert.deepEqual(errors, null);
         assert.equal(await faults.metric("gatewright_infra_troubled"), 0);
       }));
   });
