@@ -117,9 +117,9 @@ describe("an honest request", function () {
     const overriding = { method: "POST", headers: { "x-http-method-override": "DELETE" } };
     gets("partly", "meets the refusal with an override", { "/files": 403, "/other": "app /other" }, overriding);
 
-    filter("by-path", { directResponse: { status: 403 }, except: [{ path: { value: "/de" } }, { methods: ["PUT"] }] });
-    route("by-path", [rule("/admin", "app", "by-path"), rule("/de", "app", "by-path", prefix("/"))]);
-    gets("by-path", "meets the refusal behind the rewrite of an excepted path", {
+    filter("but-de", { directResponse: { status: 403 }, except: [{ path: { value: "/de" } }, { methods: ["PUT"] }] });
+    route("but-de", [rule("/admin", "app", "but-de"), rule("/de", "app", "but-de", prefix("/"))]);
+    gets("but-de", "meets the refusal behind the rewrite of an excepted path", {
       "/de/other": "app /other",
       "/de/admin/users": 403,
     });
