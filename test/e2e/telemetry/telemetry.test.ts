@@ -190,10 +190,18 @@ describe("telemetry", function () {
         attributeKey,
       }));
       await apply({}, policy("traces", traced({ attributes })));
-      const traceparent = parentOf("01");
-      const headers = { traceparent, "user-agent": "test" };
-      await send({ ...target, host: "shop.test:8443" }, "/cart?status=503", { method: "PURGE", headers });
-      const { attributes: seen } = await spanOf(traceparent.split("-")[1]);
+      // Routes supply `http.route`, and reach Envoy after the listener that `apply` waits for.
+      const seen = await until(
+        "the routes of the edit",
+        async () => {
+          const traceparent = parentOf("01");
+          const headers = { traceparent, "user-agent": "test" };
+          await send({ ...target, host: "shop.test:8443" }, "/cart?status=503", { method: "PURGE", headers });
+          const { attributes: found } = await spanOf(traceparent.split("-")[1]);
+          return Object.hasOwn(found, "own.http.route") === part.includes("http.route") ? found : undefined;
+        },
+        30_000,
+      );
       for (const [key, value] of Object.entries(usual)) assert.equal(seen[key], value, key);
       for (const [key, value] of Object.entries(expected))
         if (part.includes(key)) assert.equal(seen[`own.${key}`], value, key);
