@@ -25,7 +25,7 @@ import { deepEqual } from "../core/lib/index.ts";
 import {
   anyMethodBut,
   choosesClients,
-  gateName,
+  gatesAnswer,
   headersOf,
   isUnambiguousPath,
   normalName,
@@ -61,7 +61,7 @@ export function createExceptionLimits(host: VirtualHost) {
  * differently.
  */
 export function provisosOf({ methods, path, unless, isByRoute }: FilterException, filter: RequestFilter) {
-  const keepsOut = traitsOf(filter).isGuard ?? (filter.filter === gateName && filter.config === "answer");
+  const keepsOut = traitsOf(filter).isGuard ?? gatesAnswer(filter);
   const overrides = methods && keepsOut ? withoutOverride(anyMethodBut(methods)) : [];
   const paths = unless && !isByRoute ? [byPath(unambiguousPath)] : path ? [staysWithin(path)] : [];
   return {

@@ -18,7 +18,16 @@ import {
   type VirtualHost,
 } from "../core/ir/index.ts";
 import { deepEqual, regexProblem } from "../core/lib/index.ts";
-import { keepsPath, leavingPrefix, ignoringParameters, traitsOf, unambiguousPath } from "../filters/index.ts";
+import {
+  gatesAnswer,
+  hostWideGateOf,
+  ignoringParameters,
+  keepsPath,
+  leavingPrefix,
+  markOf,
+  traitsOf,
+  unambiguousPath,
+} from "../filters/index.ts";
 import { never } from "./conditions/condition.ts";
 import { plainEffectsOf } from "./effects.ts";
 import { type Lead, leadOf, targetOf } from "./leads.ts";
@@ -193,19 +202,18 @@ function partsOf(step: Step, own: Rule, { past, paths }: Detour, rules: Rules, m
 
 /**
  * All exceptions of a fixed response set the same mark. If `own` has an exception that the opening's rule lacks, the mark
- * does not show that this rule would serve the request. Only the excepted methods then stay open.
+ * does not show that this rule would serve the request. The request then also needs the host-wide mark.
  */
 function withoutForeignMarks(opening: Opening, own: Route): readonly Opening[] {
   const { of, match } = opening;
-  const gates = of?.skips?.filter(({ config }) => config === "answer") ?? [];
-  const entries = gates.flatMap(({ except = [] }) => except);
+  if (of?.skips === undefined) return [opening];
   const applies = (entry: FilterException, route: Route) =>
     holdsFor(entry, route.origin) && overlap(entry.path, route.match.path);
-  if (of === undefined || entries.every((entry) => applies(entry, of) || !applies(entry, own))) return [opening];
-  return (gates.length === 1 ? entries : [])
-    .flatMap(({ methods = [], ...rest }) => (Object.keys(rest).length === 0 ? methods : []))
-    .filter((method) => (match.method ?? method) === method)
-    .map((method) => ({ of, match: { ...match, method } }));
+  const gates = of.skips
+    .filter((gate) => gatesAnswer(gate) && gate.except?.some((entry) => applies(entry, own) && !applies(entry, of)))
+    .map(hostWideGateOf);
+  if (!gates.every((gate) => gate !== undefined)) return [];
+  return [{ of, match: { ...match, marks: [...(match.marks ?? []), ...gates.map(markOf)] } }];
 }
 
 /**

@@ -1,7 +1,7 @@
 export { buildTokenCheck } from "./backend-credential/index.ts";
 export { anyOriginWarning } from "./cors/index.ts";
 export { maxFixedBytes, maxPageBytes } from "./error-pages/index.ts";
-export { gateOf } from "./exception-gate/index.ts";
+export { gateOf, gatesAnswer, hostWideGateOf } from "./exception-gate/index.ts";
 export { anyMarkKey, extensionGate, extensionMark, guardingGate, markKeyOf } from "./extension-mark/index.ts";
 export type { ExternalAuth } from "./external-auth/index.ts";
 export { endpointPicker, pickedEndpoint, pickerHeaderFilter } from "./external-processor/index.ts";

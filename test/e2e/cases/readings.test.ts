@@ -123,6 +123,21 @@ describe("an honest request", function () {
       "/de/other": "app /other",
       "/de/admin/users": 403,
     });
+    const disguised = { method: "PUT", headers: { "x-http-method-override": "DELETE" } };
+    gets("by-path", "loses the exception of its method with an override", { "/de/admin/users": 403 }, disguised);
+
+    for (const [name, range, answer] of [
+      ["inside", "127.0.0.0/8", "app /admin/users"],
+      ["outside", "192.0.2.0/24", 403],
+    ] as const) {
+      filter(name, { directResponse: { status: 403 }, except: [{ path: { value: "/de" } }, { clientCIDRs: [range] }] });
+      route(name, [rule("/admin", "app", name), rule("/de", "app", name, prefix("/"))]);
+      gets(name, `gets the same answer behind a rewrite, from ${name} the excepted addresses`, {
+        "/admin/users": answer,
+        "/de/admin/users": answer,
+        "/de/other": "app /other",
+      });
+    }
   });
 
   cases.listener("shared", { protocol: "HTTP", tls: undefined, allowedRoutes: { namespaces: { from: "All" } } });

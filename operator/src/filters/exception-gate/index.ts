@@ -1,5 +1,5 @@
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { type Filter, gateName } from "../kit/index.ts";
+import { type Filter, gateName, hostWideAnswer } from "../kit/index.ts";
 
 /**
  * A placeholder among a host's filters for an HTTPFilter that sets a property of a rule. It has that filter's
@@ -20,3 +20,17 @@ export const gateOf = (filter: Required<Pick<RequestFilter, "origin" | "except">
   origin: filter.origin,
   except: filter.except,
 });
+
+/** Whether this is a gate of a fixed response, which may be a refusal. */
+export const gatesAnswer = ({ filter, config }: RequestFilter): boolean =>
+  filter === gateName && (config === "answer" || config === hostWideAnswer);
+
+/**
+ * A second gate for a fixed response, with those of its exceptions that name no path and no route. Its mark stays true
+ * wherever a rewrite leads. Undefined if that would be all of the exceptions, or none.
+ */
+export function hostWideGateOf(gate: RequestFilter): RequestFilter | undefined {
+  const except = gate.except?.filter(({ path, routes }) => (path ?? routes) === undefined) ?? [];
+  const isNeeded = gatesAnswer(gate) && except.length > 0 && except.length !== gate.except?.length;
+  return isNeeded ? { ...gate, config: hostWideAnswer, except } : undefined;
+}

@@ -68,6 +68,9 @@ export const decisionKey = "envoy.filters.http.rbac:except_shadow_effective_poli
 /** The name of the filter that decides on the exceptions of a rule's setting, before the route is selected. */
 export const gateName = "exceptionGate";
 
+/** The config of the gate that `hostWideGateOf` returns. */
+export const hostWideAnswer = "hostWideAnswer";
+
 /** How many settings of a rule can have exceptions, and how many of its CORS filters. Each doubles the rule's routes. */
 export const maxExceptedSettings = 3;
 
@@ -84,10 +87,10 @@ export const credentialName = "backendCredential";
  * differs for each list of exceptions, since these depend on the route. Gates, credentials and extensions have a single
  * key: a gate has one list on a host, and the other two are read in a cluster or stage that all routes share.
  */
-export function markOf({ filter, origin, except, exceptOnHost = except }: RequestFilter): string {
+export function markOf({ filter, config, origin, except, exceptOnHost = except }: RequestFilter): string {
   if (filter === extensionGateName) return skipMarkOf(`${origin?.namespace}/${origin?.name}`);
   return filter === gateName || filter === credentialName
-    ? `${markPrefix}${origin?.namespace}/${origin?.name}`
+    ? `${markPrefix}${origin?.namespace}/${origin?.name}${config === hostWideAnswer ? "/host-wide" : ""}`
     : `${markPrefix}${hash("sha256", JSON.stringify([origin, exceptOnHost])).slice(0, 12)}`;
 }
 

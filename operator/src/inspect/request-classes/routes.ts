@@ -77,7 +77,7 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
       if (sent[next]?.parts.every((part) => parts.includes(part))) return [];
     const stated = conditionOfRule(rule.match);
     const isAdded = parts.join() !== partsOf(conditionOfMatch(create(RouteMatchSchema, buildMatch(rule.match)))).join();
-    const skipping = skippingOf(entrance, rule);
+    const skipping = skippingOf(entrance, rule, route);
     const narrowed = all([when, skipping.when]);
     const key = partsOf(narrowed).toSorted().join();
     const outcomes = outcomesOfRule(entrance, route, rule, { when: narrowed, isAdded }, space);
@@ -86,11 +86,11 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
   return [...routes, last(outcomesOf(undefined, ownAnswer(entrance, 404), always, space))];
 }
 
-/** The requests that skip the settings which this copy of a rule lacks. */
-function skippingOf({ host }: Entrance, route: Rule): Described {
-  const { skips = [] } = route;
-  const { listener: ofListener } = wayOf(host ?? {}, route);
-  const gates = skips.flatMap((gate) => ofListener.find((each) => markOf(each) === markOf(gate)) ?? []);
+/** The requests that have the marks which this route of a rule matches. */
+function skippingOf({ host }: Entrance, rule: Rule, { match }: SentRoute): Described {
+  const marks = new Set(match?.filterState.map(({ key }) => key));
+  const { listener: ofListener } = wayOf(host ?? {}, rule);
+  const gates = [...marks].flatMap((mark) => ofListener.find((each) => markOf(each) === mark) ?? []);
   const inForm = (form: keyof Described) => all(gates.map((gate) => any(exceptionsOf(gate).map((each) => each[form]))));
   return { when: inForm("when"), shown: inForm("shown") };
 }

@@ -8,11 +8,12 @@ import {
   filtersOfRoute,
   holdsFor,
   mapRouteFilters,
+  pathChangeOf,
   type RequestFilter,
   type Route,
   type VirtualHost,
 } from "../../../core/ir/index.ts";
-import { markOf, pathsOf, traitsOf } from "../../../filters/index.ts";
+import { hostWideGateOf, markOf, pathsOf, traitsOf } from "../../../filters/index.ts";
 import { intersectHostnames } from "../../attach/index.ts";
 import { withCorsCopies } from "./skipped-settings.ts";
 
@@ -43,7 +44,9 @@ export function withGates(host: VirtualHost): VirtualHost {
   if (!host.routes.some(({ skips }) => skips)) return host;
   const fitted = createFitting(host);
   const routes = host.routes.filter((route) => route.skips?.every((gate) => fitted(gate, route).except) ?? true);
-  const gates = new Map(routes.flatMap(({ skips = [] }) => skips).map((gate) => [markOf(gate), fitted(gate)]));
+  const stated = routes.flatMap(({ skips = [] }) => skips);
+  const hostWide = routes.some(pathChangeOf) ? stated.flatMap((gate) => hostWideGateOf(gate) ?? []) : [];
+  const gates = new Map([...hostWide, ...stated].map((gate) => [markOf(gate), fitted(gate)]));
   const { filters = [] } = host;
   // The listener's CORS filter applies the policy of the request's route, so the gates of such policies must come before it.
   const hasCors = filters.some((filter) => traitsOf(filter).isCors);
