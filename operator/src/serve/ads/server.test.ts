@@ -7,6 +7,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { appending, systemClock } from "../../core/lib/index.ts";
+import { lobbySeats, seatMs } from "./lobby.ts";
 import type { SecretsClient } from "./own-secrets.ts";
 import type { Answer } from "./resource.ts";
 import { traits } from "./resource-types.ts";
@@ -126,6 +127,18 @@ describe("the ADS server", () => {
     for (let count = 0; count < clients; count++) open().call.write(firstRequest);
     for (; admittedAt.length < clients; turn++) await new Promise((next) => setImmediate(next));
     assert.equal(new Set(admittedAt).size, clients);
+  });
+
+  it("admits a crowd that has waited behind silent clients", async () => {
+    await start();
+    for (let count = 0; count < lobbySeats; count++) open();
+    await until(() => clock.waiting() === lobbySeats);
+    for (let count = 0; count < 2 * lobbySeats; count++)
+      open().call.write(encodeRequest(clusterRequest, { ...node, id: `envoy-${count}` }));
+    await new Promise((next) => setTimeout(next, 200));
+    assert.equal(server.held().streams, 0);
+    clock.advance(seatMs);
+    await until(() => server.held().streams === 2 * lobbySeats);
   });
 
   for (const protocol of ["delta", "sotw"] as const)

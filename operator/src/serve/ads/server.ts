@@ -23,6 +23,7 @@ import {
   status,
   type TlsCredentials,
 } from "./grpc/index.ts";
+import { Lobby } from "./lobby.ts";
 import { Outflow } from "./outflow.ts";
 import type { OwnSecrets, SecretsClient } from "./own-secrets.ts";
 import type { Policy, PolicyStream } from "./policy.ts";
@@ -203,6 +204,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     (connection) => connection.serve(),
     () => outflow.hasRoom,
   );
+  const lobby = new Lobby(clock);
   let serial = 0;
   let awayReason: string | undefined;
 
@@ -332,6 +334,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     let proxy: Proxy | undefined;
 
     function admit(claimed: Node, peer: Peer): Admission {
+      lobby.leave(call);
       if (awayReason !== undefined) return { kind: "elsewhere", message: awayReason };
       const request = { nodeId: claimed.id, nodeCluster: claimed.cluster, peer };
       const authorization = authorize(request);
@@ -369,6 +372,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     }
 
     function onEnd(stream: Stream | undefined, reason: string): void {
+      lobby.leave(call);
       turns.drop(connection);
       if (stream === undefined) return;
       connections.delete(stream);
@@ -390,7 +394,13 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       connection.cut("it has stopped reading");
     }
 
-    const onRequest = (isNew: boolean) => (isNew ? turns.takeNewcomer(connection) : turns.take([connection]));
+    function onRequest(isNew: boolean): void {
+      if (!isNew) return turns.take([connection]);
+      lobby.heard(call);
+      turns.takeNewcomer(connection);
+    }
+
+    lobby.enter(call);
     const connection: Connection = createConnection(
       { call, protocol, logger, admit, onEnd, onRequest },
       outflow.open(onStuck),
