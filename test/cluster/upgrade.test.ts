@@ -12,6 +12,7 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
 import { patienceMs } from "./support/case-places.ts";
+import { describeFullBudget } from "./support/full-budget.ts";
 import { describeKeptInputs } from "./support/kept-inputs.ts";
 import { meshConfig, operatorRole, systemNamespace } from "./support/manifests.ts";
 import { buildReleasedVersion, type ReleasedVersion, releases } from "./support/released-version.ts";
@@ -27,6 +28,7 @@ describeInLab("an upgrade", function () {
     describeFor(each)(`while the release with ${each.title} keeps a guard, a certificate and settings`, () =>
       describeKeptInputs(each.commit),
     );
+  slow.describe("of a namespace that fills its budget", () => describeFullBudget(releases[6].commit));
   const kubernetes = supportedReleases.kubernetes.oldest;
   slow.describe("on the oldest Kubernetes", () => describeUpgrade(releases[1], { kubernetes }));
   slow.describe("into the mode for some namespaces", () => describeUpgrade(releases[1], {}, ["shop"]));

@@ -135,3 +135,4 @@ export { identityOfMatch } from "./warnings/index.ts";
 export { titleOf, warningMs } from "./trust/index.ts";
 export { guardedTargetsOf, isKept, prunedGuardWarning } from "./status/index.ts";
 export { translateBuffers } from "./buffers.ts";
+export { budgetOf } from "./namespace-budget.ts";

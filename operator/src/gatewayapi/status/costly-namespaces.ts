@@ -9,7 +9,10 @@ const percentOf = ({ bytes, budget }: NamespaceCost): number => 10 * Math.floor(
 
 function describe(cost: NamespaceCost): string {
   const { size } = cost.excesses;
-  return `${cost.namespace} ${percentOf(cost)} %${size > 0 ? ` and ${size} route${size > 1 ? "s" : ""} past it` : ""}`;
+  const share = `${cost.namespace} ${percentOf(cost)} %`;
+  if (size === 0) return share;
+  const served = [...cost.excesses.values()].filter(({ standIns }) => standIns === undefined).length;
+  return `${share} and ${size} route${size > 1 ? "s" : ""} past it${served > 0 ? ` (${served} still served)` : ""}`;
 }
 
 /** Keyed by Gateway key, for the Gateways at which a namespace uses a tenth of its budget, or has a route that does not fit. */

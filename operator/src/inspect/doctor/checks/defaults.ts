@@ -1,12 +1,14 @@
 import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import { fieldAt, removedFields } from "../../../core/lib/index.ts";
+import { budgetOf } from "../../../gatewayapi/index.ts";
 import { settingsOf } from "../class-settings.ts";
 import type { Check } from "../cluster-facts.ts";
-import { ok } from "../result.ts";
+import { ok, warning } from "../result.ts";
+import { costsAt } from "./budgets.ts";
 
 /** Says what the latest defaults would change for an older class. Keeping older defaults is not an error. */
 export const checkDefaults: Check = async (cluster) => {
-  const { classes = [] } = (await cluster.served()) ?? {};
+  const { classes = [], gateways = [] } = (await cluster.served()) ?? {};
   const older = classes.filter(({ metadata }) => metadata.annotations?.[defaultsAnnotation] !== latestDefaults);
   return await Promise.all(
     older.map(async (each) => {
@@ -16,10 +18,17 @@ export const checkDefaults: Check = async (cluster) => {
       );
       const effect = added.length === 0 ? "would change nothing" : `would add ${added.join(", ")}`;
       const { name } = each.metadata;
-      return {
-        ...ok(`GatewayClass ${name} does not have the defaults ${latestDefaults}, which ${effect}`),
-        advice: `to get them, run kubectl annotate gatewayclass ${name} ${defaultsAnnotation}=${latestDefaults} --overwrite`,
-      };
+      const lack = `GatewayClass ${name} does not have the defaults ${latestDefaults}`;
+      const command = `kubectl annotate gatewayclass ${name} ${defaultsAnnotation}=${latestDefaults} --overwrite`;
+      const overBudget = gateways
+        .filter((gateway) => gateway.spec.gatewayClassName === name && costsAt(gateway)?.reason === "OverBudget")
+        .map(({ metadata }) => `Gateway ${metadata.namespace}/${metadata.name}`);
+      if (overBudget.length === 0 || budgetOf(next, "configuration") === undefined)
+        return { ...ok(`${lack}, which ${effect}`), advice: `to get them, run ${command}` };
+      return warning(
+        `${lack}, which would refuse all routes that are past their budget at ${overBudget.join(", ")}; otherwise they ${effect}`,
+        `first raise spec.namespaceBudget.configuration in the class's MeshConfig until this warning ends, and then run ${command}`,
+      );
     }),
   );
 };
