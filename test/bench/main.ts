@@ -5,6 +5,7 @@ import { parseArgs } from "node:util";
 import type { Layout } from "./routes.ts";
 import { benchChain } from "./chain.ts";
 import { benchChecks, benchDiff } from "./check.ts";
+import { benchReconnect } from "./cluster/fleet-return.ts";
 import { benchCluster } from "./cluster/main.ts";
 import { runComparison } from "./comparison.ts";
 import { compareConversion } from "./conversion/main.ts";
@@ -24,6 +25,7 @@ import { benchMtls } from "./mtls.ts";
 import { compareWithPeer } from "./neighbours/beside-peer.ts";
 import { runDrill } from "./neighbours/drill.ts";
 import { writePages } from "./pages.ts";
+import { benchTranslation } from "./production/translation.ts";
 import { runProperty } from "./property.ts";
 import { publicBenchmark } from "./public/index.ts";
 import { throughput } from "./public/throughput.ts";
@@ -39,6 +41,8 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- diff [10000]\`: \`gatewright diff\` of one edit among so many routes, beside \`check\`.
 \`npm run bench -- endpoints [routes [created a second [changes]]]\`: how soon a changed endpoint is served while routes are created.
 \`npm run bench -- filters [all|oidc,jwt [/,/api]]\`: what an edit costs Envoy beside 100 hosts with each typed filter, on rules for these paths.
+\`npm run bench -- reconnect [Envoys [Services]]\`: the operator's memory, and the wait for an endpoint, while many Envoys reconnect.
+\`npm run bench -- translation [hosts]\`: the CPU of translating hosts, with and without a Gateway's limit and gzip.
 \`npm run bench -- chain [--instructions]\`: what each part of our configuration costs Envoy for a request.
 \`npm run bench -- requests [commit]\`: the instructions of a plain, guarded, logged-in and traced request, with these sources or those of a commit.
 \`npm run bench -- code\`: those of a request that a filter, a script, a plugin, a module or a processor checks.
@@ -88,6 +92,8 @@ if (verb === "endpoints") {
   process.exit(0);
 }
 if (verb === "filters") process.exit(await benchFilterEdits(...verbArgs));
+if (verb === "reconnect") process.exit(await benchReconnect(...verbArgs.map(Number)));
+if (verb === "translation") process.exit(benchTranslation(...verbArgs.map(Number)));
 if (verb === "import") process.exit(await benchImport());
 if (verb === "chain") process.exit(await benchChain(verbArgs));
 if (verb === "requests" || verb === "code") {
