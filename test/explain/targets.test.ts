@@ -250,6 +250,24 @@ describe("the exceptions of an HTTPFilter", () => {
     assert.match(await check(spec), /^0 /);
   });
 
+  it("are told once behind a rewrite, and so is the reason for a refusal there", async () => {
+    const urlRewrite = { path: { type: "ReplacePrefixMatch", replacePrefixMatch: "/" } };
+    const own = [
+      { ...rules[0], name: "admin", matches: [{ path: { value: "/admin" } }] },
+      { ...rules[0], matches: [{ path: { value: "/public" } }], filters: [{ type: "URLRewrite", urlRewrite }] },
+    ];
+    const spec = { parentRefs: [{ name: "gw" }], hostnames: ["rewritten.io"], rules: own };
+    const files = joinDocuments(
+      base,
+      manifest("HTTPRoute", "team-a/rewritten", spec, { labels: { guarded: "true" } }),
+      guard({ ...selected, rbac: undefined, directResponse: { status: 403 }, except }),
+    );
+    const ask = async (client: string) =>
+      (await run(["http://rewritten.io/public/admin", "-", "--from", client], files)).text;
+    assert.deepEqual((await ask("192.0.2.7")).match(/is skipped|becomes \/admin/g), ["is skipped", "becomes /admin"]);
+    assert.match(await ask("198.51.100.7"), /403: the matching rule would rewrite.*matches too, but the backend/);
+  });
+
   for (const [name, form] of Object.entries({
     rbac: {},
     directResponse: { rbac: undefined, directResponse: { status: 503 } },

@@ -1,6 +1,13 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { parseExtensionName, type RequestFilter } from "../../core/ir/index.ts";
-import { contextOf, finalScriptNames, markOf, pickerHeaderFilter, respond } from "../../filters/index.ts";
+import {
+  contextOf,
+  finalScriptNames,
+  hostWideAnswer,
+  markOf,
+  pickerHeaderFilter,
+  respond,
+} from "../../filters/index.ts";
 import { buildRequestFilter } from "../../xds/index.ts";
 import { clusterTitle } from "./backends.ts";
 import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
@@ -56,6 +63,8 @@ export function traceFilters(context: Context, filters: readonly RequestFilter[]
       if (event.filter === undefined) return addEvent(draft, event);
       const skipped = filters.find((each) => each.except && markOf(each) === event.name);
       if (skipped !== undefined) {
+        // The filter's main gate tells the same.
+        if (skipped.config === hostWideAnswer) return;
         const ref = objectOf(skipped);
         const text = `${nameOf(context, ref)} ${excepted}`;
         return addEvent(draft, { ...event, text }, sourceOf(context, ref));

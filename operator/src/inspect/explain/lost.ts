@@ -8,7 +8,7 @@ import {
   type ParentView,
   type Standing,
 } from "../../gatewayapi/index.ts";
-import type { Route } from "../../core/ir/index.ts";
+import { isStandIn, type Route } from "../../core/ir/index.ts";
 import { compareText, editDistance, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import { buildMatch } from "../../xds/index.ts";
 import { type Context, isSame, isVisible, parseRef, type Ref, refOf, sourceOf } from "./context.ts";
@@ -198,7 +198,7 @@ function losingRules(
           distance: distances.condition,
         };
       if (winner && comparePrecedence(winner, own) <= 0) return { ...about, ...precededBy(context, winner, own) };
-      return { ...about, ...(route.action.kind === "respond" ? invalid() : diverted) };
+      return { ...about, ...(isStandIn(route.action) ? invalid() : diverted) };
     });
   });
 }
