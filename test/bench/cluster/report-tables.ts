@@ -193,7 +193,8 @@ function targetLines(source: FigureSource, targets: readonly Target[]): readonly
           ? `${value < base ? "−" : "+"} ${format(Math.abs(value - base))}`
           : `${(value / base).toFixed(value < base / 10 ? 3 : 2)} ×`;
     const isMet = value <= base * (times ?? 1) + plus;
-    return [[title, routes.toLocaleString("en"), limit, measured, isMet ? "yes" : "**no**"]];
+    const printed = !isMet && measured === limit ? `just over ${measured}` : measured;
+    return [[title, routes.toLocaleString("en"), limit, printed, isMet ? "yes" : "**no**"]];
   });
 }
 
