@@ -29,7 +29,7 @@ import {
 import { allPaths, coversPaths } from "./paths.ts";
 import { admitsOthers, lostGuards, satisfies } from "./route-guards.ts";
 import { bypasses, type Rule, type Rules, sharesBackend } from "./rules.ts";
-import { atPaths, byPath, type Step, stepOf } from "./step.ts";
+import { atPaths, byPath, type Step, stepOf, withQuery } from "./step.ts";
 
 /** The later rules that may get a request for the same method. */
 export const rivalsOf = (own: Rule, { near }: Rules): readonly Rule[] =>
@@ -78,22 +78,33 @@ export function otherSpellings(own: Rule, takers: readonly Rule[]): Step {
   };
 }
 
-/** If `taker` has all the guards and only exempts some paths from them, no other path needs the guarded rule. */
+/**
+ * If `taker` has all the guards and only exempts some paths from them, no other path needs the guarded rule. A limit
+ * that `taker` lacks adds only the paths with parameters.
+ */
 export function whereSkipped(taker: Rule, guarded: Rule): readonly HeaderTest[] {
-  const paths = lostGuards(taker.guards, guarded.guards).flatMap(({ id, except }) => {
+  const patterns = lostGuards(taker.guards, guarded.guards).flatMap(({ id, except, choosesClients }) => {
     const own = taker.guards.all?.find((each) => each.id === id)?.except;
-    return (
-      own?.filter((entry) => !except.some((each) => deepEqual(each, entry))).map(({ path }) => path) ?? [undefined]
-    );
+    const entries = own?.filter((entry) => !except.some((each) => deepEqual(each, entry))) ?? [{}];
+    return entries.map(({ path }) => (path ? atPaths(path).pattern : choosesClients ? undefined : anyParameters));
   });
-  const pattern = paths.map((path = allPaths) => atPaths(path).pattern).join("|");
-  return paths.every(Boolean) && fitsEnvoy(pattern) ? [byPath(pattern)] : [];
+  const pattern = patterns.join("|");
+  // `otherSpellings` already tests for parameters if only limits are at stake.
+  const narrows = patterns.every(Boolean) && patterns.some((each) => each !== anyParameters);
+  return narrows && fitsEnvoy(pattern) ? [byPath(pattern)] : [];
 }
 
 const sparingTwins = (own: Rule, rivals: readonly Rule[]) =>
   rivals
     .filter((rival) => areTwins(own, rival) && matchesByPathAlone(rival.route.match))
     .map(({ route }) => atPaths(route.match.path, true));
+
+/**
+ * A pattern for one path with parameters, such as `;jsessionid=1`, in any segment. Case and slashes stay as they are, so
+ * a backend reads it either as that path or as it was sent.
+ */
+export const withOwnParameters = (path: string): string =>
+  withQuery(path.replaceAll(/[^/]+/g, (segment) => `${pathPattern(segment)}(?:;[^/?%]*)?`));
 
 /** Tests for the paths that may match a regex only through their parameters, as `/admin;.css` matches `.*\.css`. */
 export function disguisesAs(regex: string): readonly (readonly HeaderTest[])[] {

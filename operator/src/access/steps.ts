@@ -34,6 +34,7 @@ import {
   spellingsOf,
   takesParameters,
   whereSkipped,
+  withOwnParameters,
 } from "./spellings.ts";
 import {
   alsoMatching,
@@ -137,9 +138,10 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
       // rule.
       if (deepEqual(path, open)) return of && isNested ? undefined : spellingsOf(guarded);
       if (path.kind === "exact") return undefined;
+      const ofRule = of && open.kind === "exact" ? `|${withOwnParameters(open.value)}` : "";
       if (mount === "" || !coversPaths({ kind: "prefix", value: mount }, open))
-        return open.kind === "exact" ? withQuery(skippingParameters(pathPattern(open.value))) : undefined;
-      return withQuery(head + wholePathPattern({ ...open, value: open.value.slice(mount.length) }));
+        return open.kind === "exact" ? withQuery(skippingParameters(pathPattern(open.value))) + ofRule : undefined;
+      return withQuery(head + wholePathPattern({ ...open, value: open.value.slice(mount.length) })) + ofRule;
     }
     // Guards that check no clients, such as rate limits and body limits, matter only for path parameters, and a regex
     // may match a path only because of its parameters.

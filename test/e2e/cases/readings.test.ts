@@ -58,6 +58,33 @@ describe("an honest request", function () {
     "/api;v=1/users": 401,
   });
 
+  route("session", [
+    rule({ path: { type: "Exact", value: "/admin/help" } }),
+    rule(regex("/admin/[a-z/]+"), "app", "login"),
+    rule("/"),
+  ]);
+  gets("session", "keeps its session ID on an open path below a guarded regex", {
+    "/admin/help;jsessionid=1?a=b": "app /admin/help;jsessionid=1?a=b",
+    "/admin;v=1/help;jsessionid=1": "app /admin;v=1/help;jsessionid=1",
+    "/admin/users;jsessionid=1": 401,
+    "/admin/help;x/users": 401,
+    "/admin/help;x%2Fusers": 401,
+    "/admin/HELP;x": 401,
+  });
+
+  const hook = { path: { type: "Exact", value: "/hooks/github" } };
+  const toRoot = { type: "URLRewrite", urlRewrite: { path: { type: "ReplaceFullPath", replaceFullPath: "/" } } };
+  filter("but-hook", { basicAuth, except: [hook] });
+  filter("hook-limit", { localRateLimit: { requests: 1_000 } });
+  route("limited-hook", [rule(hook, "app", "but-hook", "hook-limit", toRoot), rule("/", "app", "but-hook")]);
+  gets(
+    "limited-hook",
+    "leaves its rule for another rule's limit only through parameters",
+    { "/Hooks/github": "app /Hooks/github", "/hooks;x/github": "app /" },
+    { headers: password() },
+  );
+  gets("limited-hook", "needs the password outside of the exception", { "/Hooks/github": 401, "/hooks;x/github": 401 });
+
   route("posts", [
     rule({ ...regex("/(api|dav)/.*"), method: "POST" }),
     rule("/api/hooks"),

@@ -252,7 +252,8 @@ export function expectationOf(host: Host, request: Request): Expectation {
         method === request.method,
     );
   const canPass = canRunGuards || (request.has === "all" && canGuardRewrite(host, own, request));
-  const all = [...attachedTo(host, own), ...stricter.flatMap(mayRunOn)];
+  // A guard also removes its credentials from the requests that it excepts.
+  const all = [own, ...stricter.map(({ rule }) => rule)].flatMap((rule) => attachedTo(host, rule));
   const hasGuards =
     host.guard ?? host.rules.some((each) => each.namespace === own.namespace && (each.guard ?? isDenial(each)));
   return {
