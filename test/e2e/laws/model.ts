@@ -132,8 +132,10 @@ function possibleReadings({ rules }: Host, own: Rule, request: Request): readonl
 function certainReadings(host: Host, own: Rule, request: Request): readonly Reading[] {
   const [{ rules }, { path: sent }] = [host, request];
   const atBackend = rewritten(own, sent);
-  // The author of a match with capitals tells cases apart.
-  const lowerCase = /[A-Z]/.test(own.match.path.value) ? [] : [atBackend.toLowerCase()];
+  // The author of a match with capitals tells cases apart, also for the requests that a rewrite leads to that match.
+  const direct = ruleFor(rules, { method: request.method, path: atBackend });
+  const hasCapitals = [own, direct].some((each) => each?.to === own.to && /[A-Z]/.test(each.match.path.value));
+  const lowerCase = hasCapitals ? [] : [atBackend.toLowerCase()];
   return [atBackend, withoutParameters(atBackend), ...lowerCase].flatMap((path) =>
     methodsOf(request).flatMap((method) => {
       const rule = ruleFor(rules, { method, path });
