@@ -89,8 +89,8 @@ function describeCompany(): void {
     await writeFile(file, content instanceof Uint8Array ? content : JSON.stringify(content));
     return file;
   }
-  const apply = async (...items: readonly object[]) =>
-    lab.kubectl(["apply", `--filename=${await fileWith("objects.json", { apiVersion: "v1", kind: "List", items })}`]);
+  const apply = (...items: readonly object[]) =>
+    lab.kubectl(["apply", "--filename=-"], JSON.stringify({ apiVersion: "v1", kind: "List", items }));
   const installWith = async (chosen: object) =>
     install(["--server-side=false", `--values=${await fileWith("values.json", chosen)}`]);
   const installProxy = (proxy: object, more: object = {}) =>

@@ -29,9 +29,11 @@ export async function callKubectl(socketPath: string, args: readonly string[], i
 
 /**
  * kubectl reads the cluster's OpenAPI documents before it applies, which takes most of its CPU. A server-side apply
- * does not need them, because the API server rejects unknown fields in it anyway.
+ * does not need them, because the API server rejects unknown fields in it anyway. For a List or a review, kubectl waits
+ * at most 32 seconds for one document with all schemas, and a busy API server needs longer to merge our CRDs into it.
  */
-export const withoutSchemas = (args: readonly string[]): readonly string[] =>
-  args.includes("--server-side") && !args.some((arg) => arg.startsWith("--validate"))
-    ? [...args, "--validate=false"]
-    : args;
+export function withoutSchemas(args: readonly string[], input: string): readonly string[] {
+  const readsAllSchemas = args.some((arg) => /^(apply|create)$/.test(arg)) && /"kind":"(List|\w+Review)"/.test(input);
+  const isChosen = args.some((arg) => arg.startsWith("--validate"));
+  return (args.includes("--server-side") || readsAllSchemas) && !isChosen ? [...args, "--validate=false"] : args;
+}

@@ -74,13 +74,14 @@ function describeLab(): void {
   describe("with the conformance suite's own backends", () => {
     const infra = "gateway-conformance-infra";
     let base: string;
-    before(async () => {
+    before(async function () {
+      this.timeout(10 * 60_000);
       const files = await gatewayApiCrds("experimental");
       await lab.kubectl(["apply", "--server-side", ...files.map((file) => `--filename=${file}`)]);
       await untilEstablished(lab);
       const suite = await gatewayApiFolder("sigs.k8s.io/gateway-api/conformance");
       base = path.join(suite, "base", "manifests.yaml");
-      await lab.kubectl(["apply", `--filename=${base}`]);
+      await lab.kubectl(["apply", "--server-side", `--filename=${base}`]);
       const { certificate, privateKey } = makeCertificate({ dnsNames: ["abc.example.com"] });
       const files_ = ["tls.crt", "tls.key"].map((name) => path.join(folder, name));
       for (const [i, content] of [certificate, privateKey].entries()) await writeFile(files_[i] ?? "", content);

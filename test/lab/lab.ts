@@ -154,7 +154,7 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
       ? callKubectl(kubectlSocket(folder), args, input)
       : runCommand(await kubectlCommand(args), { env: environment, input });
   const kubectl = async (args: readonly string[], input = "") =>
-    outputOf(["kubectl", ...args], await tryKubectl(withoutSchemas(args), input));
+    outputOf(["kubectl", ...args], await tryKubectl(withoutSchemas(args, input), input));
 
   /** Waits for a condition of a running component, and reports the duration. */
   const waitFor = async (component: ComponentName, what: string, isSo: () => Promise<boolean>): Promise<void> => {
