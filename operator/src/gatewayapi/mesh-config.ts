@@ -48,8 +48,8 @@ export const classFieldsOfProxy = [
 const gatewayFields = new Set(["proxy", "clients", "paths", "routeDefaults", "requireGuards", "telemetry"]);
 
 /**
- * The settings of an access log that only a class may have: a file as its path, and format commands that read more than
- * the request, such as `%ENVIRONMENT(…)%`.
+ * The fields of an access log that only a class may set: a path other than /dev/stdout, and format commands that read
+ * more than the request, such as `%ENVIRONMENT(…)%`.
  */
 export function classFieldsOfLog({ path = "/dev/stdout", format = "", json = {} }: AccessLog = {}): readonly string[] {
   const readsMore = (text: string) => formatProblem(text) !== undefined && formatProblem(text, "log") === undefined;

@@ -6,11 +6,13 @@
 // `credential_injector` crashes Envoy 1.40 there. Routes can read request headers during the response, so the header is
 // hidden from all routes.
 //
-// A new injector accepts requests before it has a token, and only Envoy knows when it has one, or why not. A script
-// cannot bridge that time: its memory belongs to one worker. If scripts fetched tokens, each worker would fetch its
-// own. Tokens fetched by the operator would expire while the operator is down. So requests wait for the first token by
-// calling an internal listener, as Lua cannot sleep. After 10 s they get 503 at once, so that they cannot pile up.
-// Envoy never retries after a 200 that it cannot parse, so a script rewrites the token server's responses.
+// A new injector accepts requests before it has a token. They wait for it by calling an internal listener, because Lua
+// cannot sleep, and only Envoy knows whether it has a token. After 10 s they get 503 at once, so that they cannot pile
+// up. Envoy never retries after a 200 that it cannot parse, so a script rewrites the token server's responses.
+//
+// Two other designs do not work:
+// - A script's memory belongs to one worker, so each worker would have to fetch and keep its own token.
+// - Tokens that the operator fetches would expire while the operator is down.
 import { hash } from "node:crypto";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { CredentialInjectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/credential_injector/v3/credential_injector_pb";

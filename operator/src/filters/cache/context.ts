@@ -34,8 +34,8 @@ type CacheContext = JsonObject & {
   /** Whether a filter or extension may have replaced the credentials of a request by other headers. */
   readonly mayHaveLogin: boolean;
   /**
-   * Overrides of `bypass` and `mayHaveLogin` for requests that skip filters. The first entry applies for which the
-   * request has the marks of all listed filters.
+   * Overrides of `bypass` and `mayHaveLogin` for requests that skip filters. An entry matches if the request has all
+   * its `marks`. The first match wins.
    */
   readonly whenSkipped?: { marks: string[]; bypass?: string; mayHaveLogin: boolean }[];
   /** In seconds. */

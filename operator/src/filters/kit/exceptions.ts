@@ -94,7 +94,7 @@ export function markOf({ filter, config, origin, except, exceptOnHost = except }
     : `${markPrefix}${hash("sha256", JSON.stringify([origin, exceptOnHost])).slice(0, 12)}`;
 }
 
-/** The namespace of a route's metadata in which it has its flags. */
+/** The metadata namespace that holds a route's flags. */
 export const flagsNamespace = "gatewright.except";
 
 /**

@@ -276,7 +276,7 @@ function idleSelectors(filter: HTTPFilter, { backends, parents, places, lost }: 
   });
 }
 
-/** The filters that some class or the mesh allows. Undefined while there is no class. */
+/** The filters that some class or the mesh allows. Undefined while no class is in effect. */
 export function allowedAnywhere(classes: Table<ClassView>, mesh: Table<MeshView>): readonly string[] | undefined {
   const views = [...classes.keys()].flatMap((name) => classes.get(name) ?? []).filter(({ isInEffect }) => isInEffect);
   const ofMesh = meshSettingsOf(mesh)?.filters.allowed ?? [];

@@ -66,6 +66,7 @@ function isOutlastedAmong(all: readonly PhasedAuthority[], field: "title" | "ide
 /**
  * The CAs that Envoy gets. Its TLS library takes the first trusted certificate with the issuer's name, and tries no other if
  * that one is not valid now. So such certificates are left out, unless none would be left: Envoy needs at least one.
+ * A renewed CA is left out shortly before it expires.
  */
 export function inUse<T extends PhasedAuthority>(all: readonly T[]): readonly T[] {
   const isRenewed = isOutlastedAmong(all, "identity");

@@ -6,7 +6,7 @@ import { mergeSettings } from "../../gatewayapi/index.ts";
 import type { ClusterFacts } from "./cluster-facts.ts";
 import { pathOf } from "./reader.ts";
 
-/** The settings of a class, with its named defaults or with others. */
+/** The class's settings over the set of defaults `name`. Without that argument, the class's annotation names the set. */
 export async function settingsOf(
   ofClass: GatewayClass | undefined,
   { reader, namespace }: ClusterFacts,

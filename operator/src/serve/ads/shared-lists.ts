@@ -161,8 +161,8 @@ export class SharedLists {
 
   /**
    * Call it when the client has rejected a response. Returns true if the cause may be a list that was new in a table.
-   * The tables are then sent again without their lists, so that a bad filter causes the rejection of a host, where the
-   * quarantine looks for it. `isTemporary` says that the cause is known to be something else.
+   * The tables are then sent again without their lists. So Envoy rejects the host that has the bad filter, and the
+   * quarantine can find it. `isTemporary` says that the cause is known to be something else.
    */
   fallsBack(type: ResourceType, isTemporary: boolean): boolean {
     if (type === "virtualHost") this.#sentHosts.clear();

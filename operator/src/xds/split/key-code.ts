@@ -2,10 +2,11 @@
 // assembler's listing, and need no compiler. Each line has the bytes of an instruction, and its source for GNU as. The
 // tests assemble the source, and compare.
 //
-// The labels that start with `on_` are the functions that Envoy calls. The first two return the version of Envoy's interface, since any
-// pointer will do as the configuration. `version`, `authority`, `header` and `imports` are at the `addresses` of key-module.ts.
+// The labels that start with `on_` are the functions that Envoy calls. The first returns the version of Envoy's
+// interface. The second shares that code, because it may return any pointer as the configuration. `version`,
+// `authority`, `header` and `imports` are at the `addresses` of key-module.ts.
 //
-// A cross compiler would be a download for 2 kB, and nobody could review built files. The delivery of users' modules
+// 2 kB of code do not justify a cross compiler, and nobody could review built files. The delivery of users' modules
 // does not fit, since this one is part of the listener. It uses no C library, so it loads in any Linux image, but not
 // on macOS. To change it, edit both listings, copy the bytes from `as -al`, and give it a new name, because a running
 // Envoy keeps the old code. `GATEWRIGHT_CROSS_ARM64=1` tests arm64 in an emulator.

@@ -132,7 +132,8 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   const unchanged = options.isInPlace ? [] : routes.filter(({ isCopied }) => !isCopied);
   const files = new Map(conversion.output.files());
   noteConflicts(placing, files);
-  // Until a route with exceptions is attached, a wider route would get its requests without a guard.
+  // Routes that may have exceptions are attached first. Otherwise a wider route would serve their requests meanwhile,
+  // without their guards.
   const mayHaveExceptions = (route: Route) =>
     [security, backend, extensions].some(({ chain }) =>
       route.rules.some((rule) => chain(route, rule, undefined).length > 0),
