@@ -219,5 +219,5 @@ notes:
   - "ClientTrafficPolicy clients http2.connectionKeepalive: differs, clients.http2; only interval and timeout are imported"
   - "ClientTrafficPolicy clients tls.session.resumption.stateless: differs, clients.tls.sessionResumption; both tickets and IDs resume
     sessions, unless the port verifies client certificates"
-  - "ClientTrafficPolicy clients tls.fingerprints: same, clients.tlsFingerprints"
+  - "ClientTrafficPolicy clients tls.fingerprints: differs, clients.tlsFingerprints; all listeners compute both JA3 and JA4"
   - "EnvoyProxy proxy routingType: differs, routeTo: ClusterIP, for the Services of the routes in the input"

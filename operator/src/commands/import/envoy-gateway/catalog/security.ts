@@ -55,9 +55,10 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
   same("oidc.provider.{authorizationEndpoint,tokenEndpoint,endSessionEndpoint}", "oidc"),
   ...serverRulings("oidc.provider"),
   same(
-    `oidc.{clientID,{clientIDRef,clientSecret}.${reference},scopes[],logoutPath,cookieDomain,forwardAccessToken,refreshToken}`,
+    `oidc.{clientID,{clientIDRef,clientSecret}.${reference},scopes[],cookieDomain,forwardAccessToken,refreshToken}`,
     "oidc",
   ),
+  differs("oidc.logoutPath", "logoutPath; a logout without an ID token sends no empty id_token_hint"),
   differs("oidc.redirectURL", "callbackPath; the scheme and the host are those that the browser has used"),
   same("oidc.passThroughAuthHeader", "bearerTokens"),
   same("oidc.forwardIDToken.header=X-ID-Token|X-Id-Token|x-id-token", "forwardIDToken"),

@@ -266,7 +266,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
     `${validation}.crl.*`,
     "put the revocation lists into the entry ca.crl beside ca.crt, and then ignore this field",
   ),
-  setting("tls.fingerprints.*", "clients.tlsFingerprints", () => true),
+  setting("tls.fingerprints.*", "clients.tlsFingerprints", () => true, "all listeners compute both JA3 and JA4"),
   leftOut("tls.{ecdhCurves,signatureAlgorithms}.*", "Envoy's default applies"),
   setting(
     "tls.session.resumption.{stateless,stateful}.*",
