@@ -32,7 +32,7 @@ import { never } from "./conditions/condition.ts";
 import { plainEffectsOf } from "./effects.ts";
 import { type Lead, leadOf, targetOf } from "./leads.ts";
 import { asksServer, filtersAt, naming, overridden } from "./overrides.ts";
-import { allPaths, coversPaths, lower, overlap, takesPath } from "./paths.ts";
+import { allPaths, coversPaths, literalOf, lower, overlap, takesPath } from "./paths.ts";
 import { isExact, pathsAtBackend, pathsLeadingTo } from "./rewritten-paths.ts";
 import { admitsOthers, type Guard, lostGuards } from "./route-guards.ts";
 import { bypasses, type Opening, openingsOf, type Rule, type Rules, rulesOf } from "./rules.ts";
@@ -51,7 +51,7 @@ export type Detour = {
   readonly paths?: { readonly pattern: string; readonly usual: PathMatch };
   /** The guards whose exception is ignored for these paths. */
   readonly excepting: readonly Guard[];
-  /** Set if the rule lacks other guards. It then runs the filters of `past` for these paths, or refuses them. */
+  /** Set if ignoring exceptions is not enough. The rule then runs the filters of `past` for these paths, or refuses them. */
   readonly remedy?: "borrow" | "refuse";
   /** Set if the rule's author needs no warning: the bypass takes a method override, or an unusual spelling of a path. */
   readonly isSettled?: boolean;
@@ -99,11 +99,23 @@ function detourOf(own: Rule, past: Rule, rules: Rules): readonly Detour[] {
   const excepting = kind === "whole" && !past.route.match.method ? [] : skipped;
   // Two different kinds of authentication are alternatives, and neither admits unauthenticated clients.
   const isLaxer = !own.guards.isGuarded || !admitsOthers(past.guards, own.guards);
-  if (paths && isLaxer && lacked.length > 0 && kind !== "unknown")
-    return [{ past, paths, excepting, isSettled, remedy: canBorrow(own, past, lacked) ? "borrow" : "refuse" }];
+  const isMisjudged = excepting.some((guard) => namesPathsOf(guard, [own, past]));
+  if (paths && (isMisjudged || (isLaxer && lacked.length > 0)) && kind !== "unknown") {
+    const remedy = !isMisjudged && canBorrow(own, past, lacked) ? "borrow" : "refuse";
+    return [{ past, paths, excepting, isSettled, remedy }];
+  }
   if (paths && excepting.length > 0) return [{ past, paths, excepting, isSettled }];
   const isTold = kind === "some" || (isLaxer && !needsNoWarning(own, past, kind));
   return isTold && !isSettled ? [{ past, excepting: [] }] : [];
+}
+
+/** Whether a guard's policies may test for paths of these rules. A guard sees a path before it is rewritten. */
+function namesPathsOf({ filter }: Guard, rules: readonly Rule[]): boolean {
+  const starts = rules.map(({ route }) => literalOf(route.match.path).toLowerCase());
+  return (filter ? testsDecidingAt(filter) : []).some(({ on, by, value }) => {
+    const named = literalOf({ kind: by, value }).toLowerCase();
+    return on === "path" && starts.some((start) => start.startsWith(named) || named.startsWith(start));
+  });
 }
 
 /**

@@ -274,6 +274,25 @@ describe("an honest request", function () {
     gets(name, `passes the guard that its route skips elsewhere (${name})`, entitled, { headers: password() });
   }
 
+  const forPaths = (pathPrefix: string) => ({ name: "paths", permissions: [{ pathPrefix }] });
+  const forClients = (cidr: string) => ({ name: "clients", principals: [{ cidr }] });
+  for (const [name, rbac, answer] of [
+    ["denies-target", { action: "DENY", policies: [forPaths("/admin")] }, 403],
+    ["allows-source", { policies: [forClients("192.0.2.0/24"), forPaths("/de")] }, 403],
+    ["allows-others", { policies: [forClients("192.0.2.0/24"), forPaths("/health")] }, 403],
+    ["allows-client", { policies: [forClients("127.0.0.0/8"), forPaths("/health")] }, "app /admin/a"],
+  ] as const) {
+    const targetRefs = [name, `${name}-open`].map((each) => ({ kind: "HTTPRoute", name: each }));
+    filter(name, { rbac, targetRefs, except: [{ routes: [{ name: `${name}-open` }] }] });
+    route(name, [rule(regex("/admin/[a-z]+"))]);
+    route(`${name}-open`, [rule("/de", "app", prefix("/"))], { hostnames: [`${name}.example`] });
+    gets(name, `gets the same answer from a policy for paths behind the rewrite of an excepted route (${name})`, {
+      "/admin/a": answer,
+      "/de/admin/a": answer,
+      "/de/a": "app /a",
+    });
+  }
+
   const nested = ["nested", "nested-open"].map((name) => ({ kind: "HTTPRoute", name }));
   filter("nested", { basicAuth, targetRefs: nested, except: [{ routes: [{ name: "nested-open" }] }] });
   route("nested", [rule(regex("/(api|dav)/.*"))]);
