@@ -99,14 +99,17 @@ function detourOf(own: Rule, past: Rule, rules: Rules): readonly Detour[] {
   const excepting = kind === "whole" && !past.route.match.method ? [] : skipped;
   // Two different kinds of authentication are alternatives, and neither admits unauthenticated clients.
   const isLaxer = !own.guards.isGuarded || !admitsOthers(past.guards, own.guards);
-  const isMisjudged = excepting.some((guard) => namesPathsOf(guard, [own, past]));
-  if (paths && (isMisjudged || (isLaxer && lacked.length > 0)) && kind !== "unknown") {
-    const remedy = !isMisjudged && canBorrow(own, past, lacked) ? "borrow" : "refuse";
-    return [{ past, paths, excepting, isSettled, remedy }];
-  }
+  const remedy = paths && kind !== "unknown" && remedyOf(own, past, excepting, isLaxer ? lacked : []);
+  if (remedy) return [{ past, paths, excepting, isSettled, remedy }];
   if (paths && excepting.length > 0) return [{ past, paths, excepting, isSettled }];
   const isTold = kind === "some" || (isLaxer && !needsNoWarning(own, past, kind));
   return isTold && !isSettled ? [{ past, excepting: [] }] : [];
+}
+
+function remedyOf(own: Rule, past: Rule, excepting: readonly Guard[], lacked: readonly Guard[]): Detour["remedy"] {
+  if (excepting.some((guard) => namesPathsOf(guard, [own, past]))) return "refuse";
+  if (lacked.length === 0) return undefined;
+  return canBorrow(own, past, lacked) ? "borrow" : "refuse";
 }
 
 /** Whether a guard's policies may test for paths of these rules. A guard sees a path before it is rewritten. */
