@@ -34,6 +34,13 @@ export const overlap = (left: PathMatch | undefined, right: PathMatch): boolean 
 export const literalOf = ({ kind, value }: { readonly kind: string; readonly value: string }): string =>
   kind === "regex" ? literalPrefix(value.replace("(?i)", "")) : value;
 
+/** Whether a path of this match may start with `text`, case-insensitively. No path of the prefix `/de` starts with `/debug`. */
+export function mayStartWith(match: PathMatch, text: string): boolean {
+  const [literal, start] = [literalOf(match).toLowerCase(), text.toLowerCase()];
+  if (!start.startsWith(literal)) return literal.startsWith(start);
+  return match.kind === "regex" || literal.endsWith("/") || !/^[\w-]/.test(start.slice(literal.length));
+}
+
 /** The common prefix of all paths of a match, after a slash is appended to each. */
 export const startOf = ({ kind, value }: PathMatch): string =>
   kind === "regex" ? literalPrefix(value) : value === "/" && kind === "prefix" ? value : `${value}/`;

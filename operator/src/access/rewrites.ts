@@ -32,7 +32,7 @@ import { never } from "./conditions/condition.ts";
 import { plainEffectsOf } from "./effects.ts";
 import { type Lead, leadOf, targetOf } from "./leads.ts";
 import { asksServer, filtersAt, naming, overridden } from "./overrides.ts";
-import { allPaths, coversPaths, literalOf, lower, overlap, takesPath } from "./paths.ts";
+import { allPaths, coversPaths, literalOf, lower, mayStartWith, overlap, takesPath } from "./paths.ts";
 import { isExact, pathsAtBackend, pathsLeadingTo } from "./rewritten-paths.ts";
 import { admitsOthers, type Guard, lostGuards } from "./route-guards.ts";
 import { bypasses, type Opening, openingsOf, type Rule, type Rules, rulesOf } from "./rules.ts";
@@ -113,13 +113,11 @@ function remedyOf(own: Rule, past: Rule, excepting: readonly Guard[], lacked: re
 }
 
 /** Whether a guard's policies may test for paths of these rules. A guard sees a path before it is rewritten. */
-function namesPathsOf({ filter }: Guard, rules: readonly Rule[]): boolean {
-  const starts = rules.map(({ route }) => literalOf(route.match.path).toLowerCase());
-  return (filter ? testsDecidingAt(filter) : []).some(({ on, by, value }) => {
-    const named = literalOf({ kind: by, value }).toLowerCase();
-    return on === "path" && starts.some((start) => start.startsWith(named) || named.startsWith(start));
-  });
-}
+const namesPathsOf = ({ filter }: Guard, rules: readonly Rule[]): boolean =>
+  (filter ? testsDecidingAt(filter) : []).some(
+    ({ on, by, value }) =>
+      on === "path" && rules.some(({ route }) => mayStartWith(route.match.path, literalOf({ kind: by, value }))),
+  );
 
 /**
  * The guards of `past` that a rule bypasses: `skipped` through an exception, and `lacked` because it never had them.

@@ -281,6 +281,8 @@ describe("an honest request", function () {
     ["allows-source", { policies: [forClients("192.0.2.0/24"), forPaths("/de")] }, 403],
     ["allows-others", { policies: [forClients("192.0.2.0/24"), forPaths("/health")] }, 403],
     ["allows-client", { policies: [forClients("127.0.0.0/8"), forPaths("/health")] }, "app /admin/a"],
+    ["allows-longer-source", { policies: [forClients("127.0.0.0/8"), forPaths("/debug")] }, "app /admin/a"],
+    ["allows-below-source", { policies: [forClients("192.0.2.0/24"), forPaths("/de/admin")] }, 403],
   ] as const) {
     const targetRefs = [name, `${name}-open`].map((each) => ({ kind: "HTTPRoute", name: each }));
     filter(name, { rbac, targetRefs, except: [{ routes: [{ name: `${name}-open` }] }] });
