@@ -1,4 +1,5 @@
 import type { PerClientLimit } from "@gatewright/crd-types/config/v1";
+import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import { parseRanges, withMappedRanges } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import { cidrOf, isByNetwork, ipv6Warnings, keyEntries, keysProblem, type TypedForm } from "../kit/index.ts";
@@ -14,10 +15,15 @@ export const form: TypedForm<"localRateLimit"> = {
   field: "localRateLimit",
   warnings: ({ keys, perClient }) =>
     perClient ? ipv6Warnings("perClient", { ...perClient, clientAddress: true }) : ipv6Warnings("keys", keys),
-  problem: ({ keys, perClient }) =>
-    keys && perClient
-      ? { field: "keys", message: "cannot be combined with perClient; use keys.clientAddress" }
-      : keysProblem(keys),
+  problem: ({ keys, perClient, status = 429 }) => {
+    if (keys && perClient)
+      return { field: "keys", message: "cannot be combined with perClient; use keys.clientAddress" };
+    if (Object.values<number>(StatusCode).includes(status)) return keysProblem(keys);
+    return {
+      field: "status",
+      message: `Envoy does not know the code ${status}; use a registered one, such as 429 or 503`,
+    };
+  },
   config: ({ requests, per = "1s", burst = requests, mode = "ENFORCE", perClient, keys, status }) => {
     // An invalid duration becomes 0, which validation rejects.
     const fillInterval = `${(parseDurationMs(per) ?? 0) / 1000}s`;

@@ -87,6 +87,15 @@ describe("check: rate limits", () => {
       ["error spec.localRateLimit.keys: cannot be combined with perClient; use keys.clientAddress"],
     ));
 
+  it("rejects a status that Envoy does not know, and accepts one that it knows", () => {
+    const found = (status: number) =>
+      findings({ localRateLimit: { requests: 1, status }, ...onGateway }, { backendRefs });
+    assert.deepEqual(found(432), [
+      "error spec.localRateLimit.status: Envoy does not know the code 432; use a registered one, such as 429 or 503",
+    ]);
+    assert.deepEqual(found(503), []);
+  });
+
   it("rejects a timeout of 0, with which Envoy would wait forever", () =>
     assert.deepEqual(findings({ globalRateLimit: { requests: 1, timeout: "0s" }, ...onGateway }, { backendRefs }), [
       "error spec.globalRateLimit.timeout: must be from 1ms to 1m",
