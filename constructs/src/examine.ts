@@ -146,7 +146,7 @@ export function examine(
       .map((copy) => ({
         ...warning,
         rule: "duplicate-object",
-        message: `the surroundings have ${idOf(copy)} twice, and only the first is checked: ${[sampled.distinct.find((each) => idOf(each) === idOf(copy))?.name, copy.name].join(" and ").replaceAll("surroundings: ", "")}`,
+        message: `${idOf(copy)} is in the surroundings twice, and only the first copy is checked; the copies are ${[sampled.distinct.find((each) => idOf(each) === idOf(copy))?.name, copy.name].join(" and ").replaceAll("surroundings: ", "")}`,
         hint: "name only this cluster's files, or pass the other app",
       }));
     const failures = checked()

@@ -116,7 +116,7 @@ function bypassOf(rule: Rule, rivals: readonly Rule[], space: Space): Problem | 
     if (typeof request === "string") continue;
     if (typeof tryFindRequest(all([requestsOf(rival), not(conditionOfPath(route.match.path))]), space) === "string")
       continue;
-    const message = `${nameOf(rival.route, route)} takes some of its requests, such as ${request.get("path")?.[0]}, to the same backend without ${titleOf(guard)}${byExpression}`;
+    const message = `${nameOf(rival.route, route)} sends some requests of this match, such as ${request.get("path")?.[0]}, to the same backend without ${titleOf(guard)}${byExpression}`;
     return warningOf("hidden-rule", message, fieldOf(route));
   }
   return undefined;
