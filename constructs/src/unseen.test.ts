@@ -51,7 +51,7 @@ describe("a strict app and its assertions", () => {
     assert.deepEqual(Findings.of(createShop("a.shop.io", { surroundings: [edge(80), edge(80)] }).app), []);
     const { app } = createShop("a.shop.io", { surroundings: [edge(80), edge(81)] });
     for (const use of [() => app.synthYaml(), () => Routing.of(app)])
-      assert.throws(use, /Gateway edge\/web twice, .*surroundings\[0\] and surroundings\[1\]/);
+      assert.throws(use, /Gateway edge\/web is in the surroundings twice, .*surroundings\[0\] and surroundings\[1\]/);
   });
 
   it("fail if a step of the checks crashes", () => {
