@@ -193,6 +193,17 @@ describe("leader election", () => {
     assert.ok(b.log.includes("a leads"));
   });
 
+  for (const latencyMs of [3_000, 4_900])
+    it(`takes over and keeps leading while each response takes ${latencyMs} ms`, async () => {
+      const a = join("a");
+      await time.settle();
+      const b = join("b");
+      b.latencyMs = latencyMs;
+      await a.election.stop();
+      await time.advance(120_000);
+      assert.deepEqual(b.changes, [true]);
+    });
+
   for (const hours of [-12, 12])
     it(`waits 15 s for a leader that is gone, even if its clock is ${hours} hours off`, async () => {
       const a = join("a");

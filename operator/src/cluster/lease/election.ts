@@ -76,7 +76,8 @@ export type LeaderElectionStats = {
 };
 
 type Attempt =
-  | { readonly kind: "held" }
+  /** `sentMs` is when the write that took or renewed the Lease was sent. */
+  | { readonly kind: "held"; readonly sentMs: number }
   | { readonly kind: "taken"; readonly holder: string }
   /** An operator in another namespace leads for the same controller name. */
   | { readonly kind: "yielded"; readonly to: Lease }
@@ -119,20 +120,22 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
 
   function run(): void {
     if (isStopped) return;
-    const sentMs = monotonicMs();
+    const startedMs = monotonicMs();
     attempt = tryToLead()
       .catch(unreachable)
-      .then((result) => conclude(result, sentMs))
+      .then(conclude)
       .catch((error: unknown) => lead.error({ err: error }, "leader election failed; this is a bug"))
       .finally(() => {
         attempt = undefined;
         if (isStopped) return;
-        const delayMs = isLeader() ? retryPeriodMs : retryPeriodMs * (1 + random() * jitterFactor);
+        // A slow response has already used up part of the leader's term, so it shortens the pause.
+        const leaderMs = Math.max(0, Math.ceil(startedMs + retryPeriodMs - monotonicMs()));
+        const delayMs = isLeader() ? leaderMs : retryPeriodMs * (1 + random() * jitterFactor);
         cancelRetry = clock.after(delayMs, run);
       });
   }
 
-  function conclude(result: Attempt, sentMs: number): void {
+  function conclude(result: Attempt): void {
     if (result.kind === "failed") {
       failures++;
       // Log a failure once until it changes or ends.
@@ -145,7 +148,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     }
     // Count from when we sent the renewal. Other replicas count from when they see it, which is later, so we stop
     // leading before they can take over.
-    if (result.kind === "held" && !isStopped) leadsUntilMs = sentMs + renewDeadlineMs;
+    if (result.kind === "held" && !isStopped) leadsUntilMs = result.sentMs + renewDeadlineMs;
     if (result.kind === "taken" || result.kind === "yielded") leadsUntilMs = -Infinity;
     if (result.kind === "taken") tellOfHolder(result.holder);
     if (result.kind === "yielded") tellOfNamesake(result.to);
@@ -230,6 +233,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   async function create(): Promise<Attempt> {
     const spec = claimed(undefined, claim());
     const body: Lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name, namespace }, spec };
+    const sentMs = monotonicMs();
     const response = await send({
       method: "POST",
       path: resourcePath(path),
@@ -240,10 +244,11 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       return { kind: "failed", scope: "namespace", message: `the namespace ${namespace} of the lease does not exist` };
     if (!isSuccess(response)) return refusal("create", response);
     learn(response);
-    return { kind: "held" };
+    return { kind: "held", sentMs };
   }
 
   async function put(lease: Lease, spec: Lease["spec"]): Promise<Attempt> {
+    const sentMs = monotonicMs();
     const response = await send({
       method: "PUT",
       path: leasePath(),
@@ -252,7 +257,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     if (response.status === 409 || response.status === 404) return { kind: "missed" };
     if (!isSuccess(response)) return refusal("update", response);
     learn(response);
-    return { kind: "held" };
+    return { kind: "held", sentMs };
   }
 
   const leasePath = () => resourcePath({ ...path, name });
