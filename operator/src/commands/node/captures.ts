@@ -34,6 +34,8 @@ export type Capture = {
   readonly isClosed: boolean;
 };
 
+export const failsOpen = ({ isClosed }: Capture): boolean => !isClosed;
+
 /**
  * Reads what to capture from Envoy's `/config_dump?resource=dynamic_listeners`. Only active listeners count, because
  * one that is still warming up cannot take connections yet.

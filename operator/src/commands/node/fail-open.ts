@@ -5,7 +5,7 @@
 // Waiting for the rules to expire would refuse connections for 5 minutes after a kill. Relying on a refusal alone would
 // let a client provoke one, to switch the guards off. `tproxy` could see whether Envoy listens, but needs another
 // kernel module. The price is that the first connection after a kill is always refused.
-import type { Capture } from "./captures.ts";
+import { type Capture, failsOpen } from "./captures.ts";
 import { addSet, elementOf, type Family, openTimeout, replaceElements, table } from "./nft.ts";
 
 /** Declares two sets: `open` has the ports that fail open, and `down` contains the protocol TCP while Envoy is gone. */
@@ -27,7 +27,7 @@ export const passWhileDown = ({ suffix, ip }: Family): string =>
   `meta l4proto tcp meta l4proto @down ct original ${ip} daddr . ct original proto-dst @open${suffix} counter accept`;
 
 export const openElements = ({ suffix }: Family, captures: readonly Capture[]): readonly string[] =>
-  replaceElements(`open${suffix}`, captures.filter(({ isClosed }) => !isClosed).map(elementOf));
+  replaceElements(`open${suffix}`, captures.filter(failsOpen).map(elementOf));
 
 /**
  * The command that empties the set `down`. A process that writes captures knows whether Envoy runs, so it needs no

@@ -31,11 +31,31 @@ describe("createLapses()", () => {
     assert.deepEqual([count(), count()], [1, 1]);
   });
 
+  it("logs and counts a release of captures whose first write has not ended", () => {
+    const { logged, lapses, count } = setUp();
+    lapses.onWritten(0, []);
+    lapses.onRelease("Envoy has exited", [open]);
+    for (const captures of [[open], []]) lapses.onWritten(0, captures);
+    assert.deepEqual([count(), logged], [1, [{ reason: "Envoy has exited" }]]);
+  });
+
+  it("counts a release of expired captures only if they were renewed in between", () => {
+    const { clock, lapses, count } = setUp();
+    lapses.onWritten(0, [open]);
+    clock.ms = 300_000;
+    assert.equal(count(), 1);
+    lapses.onRelease("Envoy has exited", [open]);
+    assert.equal(count(), 1);
+    lapses.onWritten(clock.ms, [open]);
+    lapses.onRelease("Envoy has exited", [open]);
+    assert.equal(count(), 2);
+  });
+
   it("finds no lapse in a mesh that fails closed", () => {
     const { clock, lapses, count } = setUp();
     lapses.onWritten(0, [{ ...open, isClosed: true }]);
     clock.ms = 900_000;
-    lapses.onRelease("Envoy has exited");
+    lapses.onRelease("Envoy has exited", [{ ...open, isClosed: true }]);
     assert.deepEqual([lapses.problem(), count()], [undefined, 0]);
   });
 });

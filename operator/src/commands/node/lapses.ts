@@ -1,5 +1,5 @@
 import type { Logger } from "../../core/lib/index.ts";
-import type { Capture } from "./captures.ts";
+import { type Capture, failsOpen } from "./captures.ts";
 import { openTimeoutMs } from "./nft.ts";
 
 /**
@@ -9,8 +9,11 @@ import { openTimeoutMs } from "./nft.ts";
 export type Lapses = {
   /** Call it when the kernel has these captures, by a write that began at `startedMs`. */
   readonly onWritten: (startedMs: number, captures: readonly Capture[]) => void;
-  /** Call it when the node gives up the captures that fail open. */
-  readonly onRelease: (reason: string) => void;
+  /**
+   * Call it before the node releases the captures that fail open. Pass all wanted captures, not only the written ones:
+   * the kernel uses a capture before `nft` exits.
+   */
+  readonly onRelease: (reason: string, captures: readonly Capture[]) => void;
   /**
    * For a while after captures have expired, a message that says so. Captures that were released on purpose
    * (`onRelease`) get no message, because their cause already keeps the node unready.
@@ -30,12 +33,15 @@ const metric = "gatewright_mesh_capture_lapses_total";
 
 export function createLapses(logger: Logger, now = () => performance.now()): Lapses {
   let count = 0;
+  /** Whether a lapse was reported since the last write. */
+  let isReported = false;
   /** When the captures that fail open were last renewed. Undefined while the kernel has none. */
   let renewedMs: number | undefined;
   let expiry: { readonly noticedMs: number; readonly reason: string } | undefined;
 
   function report(reason: string): void {
     count++;
+    isReported = true;
     renewedMs = undefined;
     logger.error({ reason }, "captures have lapsed: connections bypass routes and filters");
   }
@@ -50,10 +56,11 @@ export function createLapses(logger: Logger, now = () => performance.now()): Lap
   return {
     onWritten: (startedMs, captures) => {
       noticeExpiry();
-      renewedMs = captures.some(({ isClosed }) => !isClosed) ? startedMs : undefined;
+      isReported = false;
+      renewedMs = captures.some(failsOpen) ? startedMs : undefined;
     },
-    onRelease: (reason) => {
-      if (renewedMs !== undefined) report(reason);
+    onRelease: (reason, captures) => {
+      if (!isReported && captures.some(failsOpen)) report(reason);
     },
     problem: () => {
       noticeExpiry();

@@ -14,12 +14,17 @@ const pause = { minMs: 150, maxMs: 1_000, factor: 50 };
 
 const timeoutMs = 15_000;
 
+/** An Envoy that exits closes its socket before we learn of the exit. This pause lets the exit be the reported cause. */
+const retryMs = 1_000;
+
 /**
  * Asks Envoy's admin interface, and asks again if it does not answer. One timeout does not mean that Envoy hangs: this
  * process or the whole node may have stalled.
  */
-const askTwice = async (admin: AdminAddress, path: string) =>
-  (await askAdmin(admin, "GET", path, timeoutMs)) ?? (await askAdmin(admin, "GET", path, timeoutMs));
+async function askTwice(admin: AdminAddress, path: string) {
+  const ask = () => askAdmin(admin, "GET", path, timeoutMs);
+  return (await ask()) ?? (await sleep(retryMs).then(ask));
+}
 
 /** Calls `onCaptures` whenever Envoy's listeners change, and with undefined while Envoy does not respond. Returns how to stop. */
 export function watchListeners(

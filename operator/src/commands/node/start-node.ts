@@ -70,7 +70,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
   }
 
   function lapse(): Promise<void> {
-    if (keeper?.wanted()?.some(({ isClosed }) => !isClosed)) lapses.onRelease(problem ?? "");
+    lapses.onRelease(problem ?? "", keeper?.wanted() ?? []);
     return release();
   }
 
