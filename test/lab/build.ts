@@ -5,7 +5,7 @@ import { access, mkdir, mkdtemp, readdir, rename, rm, stat, utimes } from "node:
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { withLock } from "../../codegen/src/run/lock.ts";
-import { userCacheFolder } from "../../operator/src/core/lib/index.ts";
+import { sharedCacheFolder } from "../support/cache-folders.ts";
 import { LabError } from "./lab-error.ts";
 import { programKey } from "./program-key.ts";
 import type { GoProgram } from "./programs.ts";
@@ -21,7 +21,7 @@ export type BuildOptions = {
 /** The number of cached versions of each program; another checkout may use an older one. */
 const keptVersions = 3;
 
-export const defaultCacheFolder = (): string => path.join(userCacheFolder(), "lab");
+export const defaultCacheFolder = (): string => sharedCacheFolder("lab");
 
 /** Returns a program's path in the cache, and whether it has been built. */
 export async function findProgram(

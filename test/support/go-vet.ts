@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { goBuildFlags, goEnvironment } from "../../codegen/src/go/go.ts";
-import { userCacheFolder } from "../../operator/src/core/lib/cache-folder.ts";
+import { sharedCacheFolder } from "./cache-folders.ts";
 import { withProgress } from "./progress.ts";
 
 type Module = {
@@ -19,7 +19,7 @@ type Module = {
 const root = path.resolve(import.meta.dirname, "../..");
 
 /** Vetting the lab's Kubernetes dependencies takes 90 s the first time, so it runs only on request or if the lab has been built. */
-const withLab = process.env["GATEWRIGHT_LAB"] === "1" || existsSync(path.join(userCacheFolder(), "lab", "node"));
+const withLab = process.env["GATEWRIGHT_LAB"] === "1" || existsSync(path.join(sharedCacheFolder("lab"), "node"));
 
 const goModules: readonly Module[] = [
   { folder: "crd-types/go" },

@@ -3,12 +3,12 @@ import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { withLock } from "../../codegen/src/run/lock.ts";
-import { userCacheFolder } from "../../operator/src/core/lib/index.ts";
 import { mustRun } from "../lab/run-command.ts";
+import { sharedCacheFolder } from "./cache-folders.ts";
 import { withProgress } from "./progress.ts";
 
 export async function installOnce(name: string, commandFor: (folder: string) => readonly string[]): Promise<string> {
-  const folder = path.join(userCacheFolder(process.env), "tools", name.replaceAll(/[^\w.]+/g, "-"));
+  const folder = path.join(sharedCacheFolder("tools"), name.replaceAll(/[^\w.]+/g, "-"));
   const done = path.join(folder, "installed");
   await withLock(
     `${folder}.lock`,

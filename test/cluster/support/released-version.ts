@@ -1,8 +1,8 @@
 // The releases that users have, built from their sources. The first time takes some minutes.
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
-import { userCacheFolder } from "../../../operator/src/core/lib/index.ts";
 import { mustRun } from "../../lab/index.ts";
+import { sharedCacheFolder } from "../../support/cache-folders.ts";
 import { fromSources } from "../../support/commands.ts";
 import { makeOnce } from "../../support/make-once.ts";
 
@@ -71,7 +71,7 @@ export type ReleasedVersion = {
 
 /** Returns a folder with the commit's sources, its dependencies and its generated code. */
 export async function releasedSources(commit: string): Promise<string> {
-  const folder = path.join(userCacheFolder(process.env), "releases", commit);
+  const folder = path.join(sharedCacheFolder("releases"), commit);
   await makeOnce(folder, async (unfinished) => {
     await mkdir(unfinished, { recursive: true });
     const archive = path.join(unfinished, "sources.tar");

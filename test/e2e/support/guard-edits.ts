@@ -58,7 +58,7 @@ export async function startGuardedGateway() {
   const product = await startStandalone({
     // With one worker, what one connection sees holds for all.
     args: ["--concurrency", "1"],
-    env: { XDG_RUNTIME_DIR: folder, XDG_CACHE_HOME: folder },
+    env: { XDG_RUNTIME_DIR: folder },
     files: { "app.yaml": service("app", [app]) },
   });
   const agents = { open: new Agent({ keepAlive: true }), new: new Agent() };

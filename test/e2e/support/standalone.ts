@@ -139,9 +139,9 @@ export async function startStandalone({ files, args = [], ...options }: Standalo
       if (child.exitCode !== null) break;
       await new Promise((resolve) => setTimeout(resolve, 25));
     }
-    throw new Error(
-      `${kind} ${namespace}/${name}: status not as expected: ${JSON.stringify(last?.status, undefined, 1)}\n${output.slice(-4000)}`,
-    );
+    // One condition a line, because the runner's summary has only the first lines of an error.
+    const found = JSON.stringify(last?.status ?? null).replaceAll('{"type"', '\n{"type"');
+    throw new Error(`${kind} ${namespace}/${name}: status not as expected: ${found}\n${output.slice(-4000)}`);
   };
 
   const outputWhen = async (accept: (text: string) => boolean) => {

@@ -1,0 +1,4 @@
+// Mocha loads this file before the tests.
+import { useOwnCache } from "./cache-folders.ts";
+
+useOwnCache();
