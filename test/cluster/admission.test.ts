@@ -58,6 +58,9 @@ function describeAdmission(): void {
       `--namespace=${systemNamespace}`,
       "--timeout=240s",
     ]);
+    // A rollout counts as complete while old pods are still terminating.
+    const ending = ["get", "pods", `--namespace=${systemNamespace}`, "--output=jsonpath={..deletionTimestamp}"];
+    await until("the old operators are gone", async () => (await lab.kubectl(ending)) === "" || undefined, 120_000);
   };
   const operators = async () =>
     (await lab.kubectl(["get", "pods", `--namespace=${systemNamespace}`, "--output=name"])).split("\n").filter(Boolean);
@@ -65,8 +68,13 @@ function describeAdmission(): void {
   const steadily = async (work: () => Promise<unknown>) => {
     assert.ok(writer);
     await writer.ask({ atOnce: 4 });
-    await work();
-    const { admitted, failures } = await writer.ask({ atOnce: 0 });
+    let report: WriterReport;
+    try {
+      await work();
+    } finally {
+      report = await writer.ask({ atOnce: 0 });
+    }
+    const { admitted, failures } = report;
     assert.deepEqual(failures, []);
     assert.ok(admitted > 0);
     return admitted;
