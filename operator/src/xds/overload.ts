@@ -78,7 +78,7 @@ export function buildOverloadManager({
     heaps.map(({ name, share }) => between(name, from * share, to * share));
   return {
     // A worker resets at most 50 streams in each interval, and that must keep up with the streams that it starts.
-    refreshInterval: durationFromMs(50),
+    refreshInterval: durationFromMs(20),
     resourceMonitors: [
       typed(connectionMonitor, connections),
       ...[withReserve, ...heaps].map(({ name, config }) => typed(name, packAny(FixedHeapConfigSchema, config))),
@@ -92,9 +92,10 @@ export function buildOverloadManager({
         name: "envoy.overload_actions.reset_high_memory_stream",
         triggers: reserves.map(({ name, share }) => between(name, 0.7 * share, 1)),
       },
+      // An HTTP/2 connection needs some seconds to close, and more arrive meanwhile. So this scale is short.
       {
         name: "gatewright.close_idle_connections",
-        triggers: [...heapBetween(0.7, 0.8), between(connectionMonitor, 0.8, 0.9)],
+        triggers: [...heapBetween(0.7, 0.71), between(connectionMonitor, 0.8, 0.9)],
         typedConfig: shortening(2_000, Timer.HTTP_DOWNSTREAM_CONNECTION_IDLE),
       },
       // Envoy cannot tell what a stream of HTTP/1.1 or HTTP/3 holds, only that it makes no progress.
