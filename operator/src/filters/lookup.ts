@@ -1,7 +1,7 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig, RequestFilter, VirtualHost } from "../core/ir/index.ts";
-import { compareText, type DatabaseKind, deepEqual, isFraming, remembering } from "../core/lib/index.ts";
+import { compareText, type DatabaseKind, deepEqual, isFraming, remembering, sumOf } from "../core/lib/index.ts";
 import type { FilterReplay } from "../core/replay/index.ts";
 import {
   asksForKeys,
@@ -212,7 +212,7 @@ export function filterSettingsIn(spec: MeshConfigSpec = {}): ClassSettings<Reado
 
 /** The most that each worker of Envoy keeps of stored responses. */
 export const storedBytesIn = (spec: MeshConfigSpec = {}): number =>
-  all.reduce((sum, filter) => sum + (filter.storedBytesIn?.(spec) ?? 0), 0);
+  sumOf(all, (filter) => filter.storedBytesIn?.(spec) ?? 0);
 
 export const hasSettings = ({ filter }: RequestFilter): boolean => byName.get(filter)?.settingsIn !== undefined;
 

@@ -1,6 +1,6 @@
 import { copyFile, readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import type { Clock } from "../core/lib/index.ts";
+import { type Clock, sumOf } from "../core/lib/index.ts";
 import { parse } from "yaml";
 import { fieldOf, textOf } from "../core/lib/index.ts";
 import { download } from "./download.ts";
@@ -179,7 +179,7 @@ async function fetchImage(
   const versions = [...annotations, config?.labels[versionAnnotation]];
   if (isNative) expectVersion(claimOf(versions, undefined), policy);
 
-  if (image.layers.reduce((sum, { size }) => sum + size, 0) > policy.maxBytes)
+  if (sumOf(image.layers, ({ size }) => size) > policy.maxBytes)
     throw new ModuleFault("TooLarge", `${name} has more than ${policy.maxBytes} bytes`);
   const collector = createCollector(folder, request.kind);
   const budget = new Budget(policy.maxBytes);

@@ -2,6 +2,7 @@
 // parallel on all strings, shortest first, until no new combination of states appears.
 import { CannotSay } from "../../core/replay/index.ts";
 import { type Compiled, compile } from "./sample.ts";
+import { sumOf } from "../../core/lib/index.ts";
 
 type Instruction = {
   readonly op: number;
@@ -144,7 +145,7 @@ function search(wanted: readonly string[], unwanted: readonly string[], alphabet
   const patterns = [...wanted, ...unwanted];
   // The operator searches with a limit, and must not keep the states of every regex that it has seen.
   const all = patterns.map(limit === Infinity ? automatonOf : createAutomaton);
-  const size = patterns.reduce((sum, pattern) => sum + compile(pattern).programSize(), 0);
+  const size = sumOf(patterns, (pattern) => compile(pattern).programSize());
   let steps = 256 * size;
   const mayGoOn = () => (steps += size) <= limit;
   const alike = Map.groupBy(alphabet, (character) => all.map(({ groups }) => groups[character.charCodeAt(0)]).join());

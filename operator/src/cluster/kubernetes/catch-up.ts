@@ -1,6 +1,6 @@
 // A watch never says that it is up to date, and Kubernetes promises no bookmarks. Only a list without a resourceVersion
 // shows all that was stored before it. So we compare such a list with what we know.
-import { type Clock, pause } from "../../core/lib/index.ts";
+import { type Clock, pause, sumOf } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
 import { createListing, createPageSize, type Page } from "./listing.ts";
@@ -206,7 +206,7 @@ export function createCatchUp(follower: Follower): CatchUp {
       const { scopes } = wanted;
       const isWhole = scopes === undefined || known.size <= fewObjects || scopes.length > maxScopes;
       const parts = isWhole ? [undefined] : scopes;
-      const compared = parts.reduce((sum, scope) => sum + countIn(scope), 0);
+      const compared = sumOf(parts, countIn);
       if (compared > fewObjects && wanted.enough === undefined && (await confirmByMark())) return undefined;
       try {
         const failures = await Promise.all(parts.map((scope) => confirm(scope, wanted)));

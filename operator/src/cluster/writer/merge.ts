@@ -1,5 +1,5 @@
 import type { DesiredStatus } from "../../gatewayapi/index.ts";
-import { deepEqual } from "../../core/lib/index.ts";
+import { deepEqual, sumOf } from "../../core/lib/index.ts";
 import { ownConditions } from "./own-conditions.ts";
 
 /** A `status` as it is stored: with transition times, and possibly with entries of other controllers. */
@@ -95,7 +95,7 @@ export function ownConditionsIn(status: Status | undefined, controllerName: stri
 export function entriesWithoutRoom(desired: DesiredStatus["status"], merged: Status, controllerName: string): number {
   const ours = (value: unknown) => entriesOf(value).filter((entry) => entry.controllerName === controllerName).length;
   const fields = [...sharedLists.keys()].filter((field) => field in desired);
-  return fields.reduce((sum, field) => sum + ours(desired[field]) - ours(merged[field]), 0);
+  return sumOf(fields, (field) => ours(desired[field]) - ours(merged[field]));
 }
 
 function mergeConditions(

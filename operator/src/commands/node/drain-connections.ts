@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AdminAddress, askAdmin } from "../../serve/envoy/index.ts";
 import type { Flags } from "./flags.ts";
+import { sumOf } from "../../core/lib/index.ts";
 
 /**
  * The pause between two counts of open connections. Connections that were still being established when the captures
@@ -40,8 +41,7 @@ export async function drainConnections(admin: AdminAddress, awaited: "all" | "tc
  */
 async function countConnections(admin: AdminAddress): Promise<{ readonly all: number; readonly tcp: number }> {
   const answer = await askAdmin(admin, "GET", "/stats?usedonly&filter=downstream_cx_active%24", 10_000);
-  const sum = (gauges: RegExp) =>
-    [...(answer?.body ?? "").matchAll(gauges)].reduce((total, [, value]) => total + Number(value), 0);
+  const sum = (gauges: RegExp) => sumOf([...(answer?.body ?? "").matchAll(gauges)], ([, value]) => Number(value));
   const all = sum(/^listener\.(?!admin\.|.*\.(?:worker_\d+|main_thread)\.).* (\d+)$/gm);
   return { all, tcp: all - sum(/^http\.(?!admin\.).* (\d+)$/gm) };
 }

@@ -4,6 +4,7 @@ import { labelValue } from "../../cluster/infra/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
 import type { Answers, EnvoyPod } from "../../serve/delivery/index.ts";
 import type { RuntimeOf } from "./proxy-crashes.ts";
+import { sumOf } from "../../core/lib/index.ts";
 
 export type EnvoyPods = {
   readonly observe: (events: readonly ObjectEvent[]) => void;
@@ -93,8 +94,7 @@ function parseAnswers(text: string): Answers {
   const lines = text
     .split("\n")
     .filter((line) => line.startsWith("envoy_http_downstream_rq_xx{") && !/prefix="(admin|gatewright-)/.test(line));
-  const sum = (some: readonly string[]) =>
-    some.reduce((total, line) => total + (Number(line.split(" ").at(-1)) || 0), 0);
+  const sum = (some: readonly string[]) => sumOf(some, (line) => Number(line.split(" ").at(-1)) || 0);
   return { all: sum(lines), errors: sum(lines.filter((line) => line.includes('code_class="5"'))) };
 }
 

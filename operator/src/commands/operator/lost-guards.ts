@@ -1,5 +1,5 @@
 import type { EventRecorder } from "../../cluster/writer/index.ts";
-import { fieldsOf, parseJson } from "../../core/lib/index.ts";
+import { fieldsOf, parseJson, sumOf } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import {
   listed,
@@ -176,7 +176,7 @@ function remember(before: Memory | undefined, rules: readonly RuleAccess[], open
   const counts = { ...noCounts };
   for (const { kind } of rules) counts[kind]++;
   if (before === undefined || counts.guarded >= before.counts.guarded) return { counts, isLost: false };
-  const openIn = (all: Counts) => open.reduce((sum, kind) => sum + all[kind], 0);
+  const openIn = (all: Counts) => sumOf(open, (kind) => all[kind]);
   if (openIn(counts) > openIn(before.counts)) return { ...before, isLost: true };
   // A rule that returns 500 because its guard is missing may start to forward requests again, without a guard.
   return { counts: counts["no-backend"] > before.counts["no-backend"] ? before.counts : counts, isLost: false };

@@ -71,6 +71,7 @@ export { compareText } from "./compare-text.ts";
 export { bytesOf, compileRegex, parseRegex, type Regex, regexProblem } from "./regex.ts";
 export { expressionsProblem, maxStepsOfObject, regexSteps, withoutCounts } from "./regex-size.ts";
 export { embedRegex, escapeRegex, literalPrefix, mapEncoded, regexTokens } from "./regex-text.ts";
+export { sumOf } from "./sum-of.ts";
 export { Sensitive } from "./sensitive.ts";
 export { type FormatPlace, type FormatProblem, formatProblem } from "./substitution.ts";
 export { maxTrustBundleBytes, readTrustBundle, type TrustBundleReading } from "./trust-bundle.ts";

@@ -1,5 +1,6 @@
 // A short regex can compile to a huge program, since RE2 expands each counted repetition. These functions read only the
 // text, in linear time and even if it is invalid, so they can estimate the size before compiling.
+import { sumOf } from "./sum-of.ts";
 
 /** A quotation, an escape, a character class, the start of a group, a counted repetition, or a single character. */
 const token =
@@ -44,7 +45,7 @@ export function expressionsProblem(expressions: Iterable<string>): string | unde
   const sizes = [...new Set(expressions)].map(regexSteps);
   // A single oversized regex is reported at its own field, so it counts only up to `maxCompiledSteps`, which leaves
   // room for the others.
-  if (sizes.reduce((sum, steps) => sum + Math.min(steps, maxCompiledSteps), 0) <= maxStepsOfObject) return undefined;
+  if (sumOf(sizes, (steps) => Math.min(steps, maxCompiledSteps)) <= maxStepsOfObject) return undefined;
   return (
     `the regular expressions have about ${sizes.reduce((sum, steps) => sum + steps)} steps together, and one object ` +
     `may have ${maxStepsOfObject}; write + or * in place of large counts such as {1,1000}, or use fewer expressions`

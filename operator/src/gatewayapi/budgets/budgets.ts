@@ -1,5 +1,5 @@
 // The budget of configuration that each namespace has on a Gateway: docs/reference/budgets.md
-import { formatMebibytes, type Graph, namespaceOf, remembering, type Table } from "../../core/lib/index.ts";
+import { formatMebibytes, type Graph, namespaceOf, remembering, sumOf, type Table } from "../../core/lib/index.ts";
 import { budgetOf, initialBudget } from "../namespace-budget.ts";
 import { describeProblem, type Problem, warningOf } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
@@ -7,7 +7,7 @@ import { mergedStandIns, standInsOf, unavailableTo } from "../routes/index.ts";
 import type { GatewaySide, RankedRoute, RulesView } from "../views.ts";
 import { type Claim, type ClaimSources, createClaims, hostsAt } from "./claims.ts";
 import { type Budget, type Entry, type Excess, type Ledger, maxRouteBytes, settleLedger } from "./ledger.ts";
-import { costIn, sumOf } from "./weight.ts";
+import { costIn } from "./weight.ts";
 
 /** What the routes of a namespace cost each Envoy of a Gateway. */
 export type NamespaceCost = Ledger & { readonly gateway: string; readonly namespace: string; readonly budget: Budget };

@@ -1,12 +1,12 @@
 // Each route's usage of its namespace's budget, at each of its Gateways.
 import { takesAll } from "../../access/index.ts";
 import { configurationTraits, parseVirtualHostKey, type RouteDefaults, virtualHostKey } from "../../core/ir/index.ts";
-import type { Graph, Table } from "../../core/lib/index.ts";
+import { type Graph, sumOf, type Table } from "../../core/lib/index.ts";
 import { widerHostnames } from "../attach/index.ts";
 import { hostKeysOf } from "../routes/index.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
 import { costOfAddressLists, costOfConnections, costOfRetries } from "./added-costs.ts";
-import { sumOf, type Weight, weigh } from "./weight.ts";
+import { type Weight, weigh } from "./weight.ts";
 
 export type Claim = {
   readonly gateway: string;

@@ -1,10 +1,10 @@
 // Decides which routes of a namespace fit into its budget. The result depends only on the objects, and not on the order
 // in which they arrived, so all replicas reject the same routes.
-import { compareText, remembering } from "../../core/lib/index.ts";
+import { compareText, remembering, sumOf } from "../../core/lib/index.ts";
 import { standInsOf } from "../routes/index.ts";
 import type { RulesView } from "../views.ts";
 import type { Claim } from "./claims.ts";
-import { costIn, sumOf, weigh } from "./weight.ts";
+import { costIn, weigh } from "./weight.ts";
 
 export type Budget = {
   readonly bytes: number;

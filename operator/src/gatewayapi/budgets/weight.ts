@@ -9,7 +9,7 @@ import {
   sequenceOf,
   waysOf,
 } from "../../core/ir/index.ts";
-import { parseRegex, remembering, Sensitive } from "../../core/lib/index.ts";
+import { parseRegex, remembering, Sensitive, sumOf } from "../../core/lib/index.ts";
 import { isEnvoyFilter, traitsOf, treatsUpgradesApart } from "../../filters/index.ts";
 import type { RankedRoute } from "../views.ts";
 
@@ -45,9 +45,6 @@ export type Weight = {
   /** The filters with which most lists start. A host can store one such common prefix for all its routes. */
   readonly start?: { readonly id: string; readonly bytes: number; readonly savedBytes: number };
 };
-
-export const sumOf = <T>(items: readonly T[], valueOf: (item: T) => number): number =>
-  items.reduce((sum, item) => sum + valueOf(item), 0);
 
 function costOfData(value: unknown): number {
   if (typeof value === "string" || value instanceof Uint8Array) return prices.byte * value.length;

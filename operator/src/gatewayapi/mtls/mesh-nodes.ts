@@ -1,6 +1,6 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { accountId, type MeshNode, type NodePod, nodesConfiguration } from "../../core/ir/index.ts";
-import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table, sumOf } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { accountOf, addressesOf, type EnrolledPods } from "./enrolled-pods.ts";
@@ -50,7 +50,7 @@ export function createMeshNodes(
     const { uid = keyOf(pod), namespace = "" } = metadata;
     const own = enrolledPods.get(keyOf(pod))?.ports.map(({ rival: _rival, ...port }) => port);
     const account = accountOf(pod);
-    const restarts = containerStatuses.reduce((sum, { restartCount }) => sum + restartCount, 0);
+    const restarts = sumOf(containerStatuses, ({ restartCount }) => restartCount);
     return addressesOf(pod).map((address) => ({
       address,
       uid,

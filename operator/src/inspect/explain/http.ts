@@ -2,7 +2,7 @@
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Problem } from "../../gatewayapi/index.ts";
 import { partKeyOf, partKeys, type Route, virtualHostKey } from "../../core/ir/index.ts";
-import { deepEqual } from "../../core/lib/index.ts";
+import { deepEqual, sumOf } from "../../core/lib/index.ts";
 import { filtersOfRoute } from "../../xds/index.ts";
 import { clusterTitle, credentialHeadersAt, describeCluster, shareLabel, tellPolicy } from "./backends.ts";
 import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
@@ -161,7 +161,7 @@ function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule:
   const all = followRoute(routing, route, filters.isSecret);
   const isOneResponse = all.every(({ response }) => response !== undefined && deepEqual(response, all[0]?.response));
   const outcomes = isOneResponse ? all.slice(0, 1) : all;
-  const total = outcomes.reduce((sum, { weight }) => sum + weight, 0);
+  const total = sumOf(outcomes, ({ weight }) => weight);
   const isUniform = outcomes.every(
     ({ cluster, events }) => cluster === undefined || deepEqual(events, outcomes[0]?.events),
   );

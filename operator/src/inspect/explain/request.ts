@@ -27,6 +27,7 @@ import {
   withoutPort,
 } from "./replay/index.ts";
 import { type Invalid, invalid, isEncrypted, isHttp, type Target } from "./target.ts";
+import { sumOf } from "../../core/lib/index.ts";
 
 type Attempt = {
   readonly context: Context;
@@ -307,7 +308,7 @@ function tellProxy(
   Object.assign(draft, { route: ref.key, summary }, sourceOf(context, ref));
   const problems = isImplicit ? [] : problemsOfRule(context, ref, proxy, position.routeTable);
   requireRead(context, problems);
-  const total = clusters.reduce((sum, { weight }) => sum + weight, 0);
+  const total = sumOf(clusters, ({ weight }) => weight);
   for (const { name, weight } of clusters) {
     const { text, data, ...cluster } = describeCluster(context, sentTo(context, proxy), name);
     const isEmpty = cluster.isEmpty || !mayConnect({ context, draft, proxy, namespace: question.fromNamespace }, name);

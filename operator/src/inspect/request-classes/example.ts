@@ -19,6 +19,7 @@ import { isHttp, originOf } from "./describe.ts";
 import { revealing } from "./policies.ts";
 import { type Entrance, mapPair, type Site } from "./sites.ts";
 import { usualClient } from "./space.ts";
+import { sumOf } from "../../core/lib/index.ts";
 
 export type Example = {
   readonly curl: string;
@@ -160,7 +161,7 @@ function replay(entrance: Entrance, site: Site, sample: Sample): string | undefi
     const ends = routing.route
       ? followRoute(routing, routing.route, () => false)
       : [{ ...routing, weight: 1, cluster: undefined }];
-    const total = ends.reduce((sum, { weight }) => sum + weight, 0);
+    const total = sumOf(ends, ({ weight }) => weight);
     const seen = ends.map(({ weight, cluster, request: { authority, path, headers }, response }) => [
       weight / total,
       response ? [response.status, response.location] : [cluster, authority, path, [...headers]],

@@ -1,5 +1,5 @@
 // What happens to the requests of a class, in a form that can be compared. Names of routes and filters do not count.
-import { compareText } from "../../core/lib/index.ts";
+import { compareText, sumOf } from "../../core/lib/index.ts";
 import { type Access, codeRefuses, type Judgement, verdictOn } from "../../access/index.ts";
 import type { Ref } from "../overview/index.ts";
 import type { Backend } from "./backends.ts";
@@ -105,7 +105,7 @@ export function describeEnds(shares: readonly Share[], isWhole = true): Setting 
   const groups = [...Map.groupBy(shares, ({ end }) => end.id)].map(([id, own]) => ({
     id,
     text: own[0]?.end.text ?? "",
-    weight: own.reduce((sum, { weight }) => sum + weight, 0),
+    weight: sumOf(own, ({ weight }) => weight),
   }));
   const isAlone = isWhole && groups.length === 1;
   return join(

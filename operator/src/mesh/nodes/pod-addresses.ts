@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import type { PodAddress } from "../../core/ir/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
-import { compareText, deepEqual, fieldOf } from "../../core/lib/index.ts";
+import { compareText, deepEqual, fieldOf, sumOf } from "../../core/lib/index.ts";
 
 type Pod = { readonly node: string; readonly startedAt: string; readonly addresses: readonly PodAddress[] };
 
@@ -57,9 +57,10 @@ function addressesOf(pods: ReadonlySet<Pod>): readonly PodAddress[] {
  * containers restart, and the new count makes the node learn the MAC address again.
  */
 const restartsOf = (status: unknown): number =>
-  ["initContainerStatuses", "containerStatuses"]
-    .flatMap((name) => fieldOf(status, name))
-    .reduce((sum: number, container) => sum + Number(fieldOf(container, "restartCount") ?? 0), 0);
+  sumOf(
+    ["initContainerStatuses", "containerStatuses"].flatMap((name) => fieldOf(status, name)),
+    (container) => Number(fieldOf(container, "restartCount") ?? 0),
+  );
 
 /**
  * Reads the node and addresses of a pod. Undefined if it has no address of its own, or has finished: a finished pod

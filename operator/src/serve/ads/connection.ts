@@ -1,4 +1,4 @@
-import type { Logger } from "../../core/lib/index.ts";
+import { type Logger, sumOf } from "../../core/lib/index.ts";
 import { type Call, type CallHandlers, type Peer, status } from "./grpc/index.ts";
 import type { Pipe } from "./outflow.ts";
 import type { Relay, Relayed } from "./relay.ts";
@@ -121,7 +121,7 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
     if (ended) return;
     waiting.push(bytes);
     const isNew = admission === undefined;
-    const waitingBytes = waiting.reduce((sum, { length }) => sum + length, 0);
+    const waitingBytes = sumOf(waiting, ({ length }) => length);
     if (!isPaused && (isNew || waiting.length >= maxWaiting.requests || waitingBytes >= maxWaiting.bytes)) {
       isPaused = true;
       call.pause();

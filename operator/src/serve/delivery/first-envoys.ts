@@ -12,7 +12,7 @@
 // them, we notice only crashes and hangs. Load reports and the metrics service would need a new bootstrap, and load
 // reports omit a module's local replies. A Gateway's owner can make a build look bad, but the previous build then
 // stays, so no guard is lost.
-import { compareText, namespaceOf } from "../../core/lib/index.ts";
+import { compareText, namespaceOf, sumOf } from "../../core/lib/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
 import { isSameRuntime, type Runtime } from "./crash-attribution.ts";
 
@@ -101,7 +101,7 @@ export function watchFirst(first: readonly string[]): (fleet: Fleet, nowMs: numb
   async function observe(pod: EnvoyPod, pods: readonly EnvoyPod[], nowMs: number): Promise<Observation> {
     const compared = pods.filter((each) => each !== pod && each.isReady).slice(0, maxCompared);
     const [own, ...rest] = await Promise.all([pod, ...compared].map(answersOf));
-    const sum = (field: keyof Answers) => rest.reduce((total, each) => total + (each?.[field] ?? 0), 0);
+    const sum = (field: keyof Answers) => sumOf(rest, (each) => each?.[field] ?? 0);
     const others = { all: sum("all"), errors: sum("errors") };
     // Also compare with the Envoy's own past: a client that keeps its connection can give one Envoy all errors,
     // whatever the module.

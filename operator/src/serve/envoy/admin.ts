@@ -1,4 +1,5 @@
 import { request } from "node:http";
+import { sumOf } from "../../core/lib/index.ts";
 
 /** The Unix socket of an Envoy's admin interface, which other users cannot access. */
 export type AdminAddress = { readonly socketPath: string };
@@ -49,5 +50,5 @@ export async function activeRequests(admin: AdminAddress): Promise<number | unde
   if (answer?.status !== 200) return undefined;
   // Lines look like `http.<prefix>.downstream_rq_active: 1`. The admin interface counts its own requests, too.
   const lines = answer.body.split("\n").filter((line) => line !== "" && !line.startsWith("http.admin."));
-  return lines.reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(" ") + 1)), 0);
+  return sumOf(lines, (line) => Number(line.slice(line.lastIndexOf(" ") + 1)));
 }

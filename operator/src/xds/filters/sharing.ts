@@ -3,7 +3,7 @@
 import { hash } from "node:crypto";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { Route, VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { remembering } from "../../core/lib/index.ts";
+import { remembering, sumOf } from "../../core/lib/index.ts";
 import { switchedOff, switchedOn } from "./chain.ts";
 import { filtersIn, type ListedFilter } from "./lists.ts";
 import { inListEntry, inSlotEntry, listEntry, slotEntry, slotNames } from "./sections.ts";
@@ -50,7 +50,7 @@ type Start = { readonly filters: List["filters"]; readonly lists: readonly List[
  */
 function bestStart(lists: readonly List[], length: number): Start {
   const filters = lists[0]?.filters.slice(0, length) ?? [];
-  const savedBytes = (lists.length - 1) * filters.reduce((sum, { typedConfig }) => sum + bytesOf(typedConfig), 0);
+  const savedBytes = (lists.length - 1) * sumOf(filters, ({ typedConfig }) => bytesOf(typedConfig));
   const byNext = Map.groupBy(
     lists.filter((list) => list.filters.length > length),
     ({ filters: { [length]: next } }) => `${next?.name} ${keyOf(next?.typedConfig)}`,

@@ -1,5 +1,5 @@
 import type { Path } from "@gatewright/crd-types/schema";
-import { type Fields, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
+import { type Fields, fieldsOf, isFields, textOf, sumOf } from "../../../core/lib/index.ts";
 import { decodeBase64 } from "./base64.ts";
 import { type Violation, violationAt, invalid, required, tooLong } from "./violation.ts";
 import { dataKeyViolations } from "./names.ts";
@@ -128,4 +128,4 @@ const keyViolation = (path: readonly string[], key: string, violation: string): 
 });
 
 const sizeOf = (data: Fields, encoding: "utf8" | "base64"): number =>
-  Object.values(data).reduce((sum: number, text) => sum + Buffer.byteLength(textOf(text), encoding), 0);
+  sumOf(Object.values(data), (text) => Buffer.byteLength(textOf(text), encoding));

@@ -1,5 +1,5 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
-import { fieldOf, type Fields, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
+import { fieldOf, type Fields, fieldsOf, listOf, textOf, sumOf } from "../../../core/lib/index.ts";
 import { activePortsAnnotations } from "../../../core/store/index.ts";
 
 /**
@@ -22,9 +22,10 @@ export function readPod({ metadata, spec, status }: Fields): Pod | undefined {
     .filter((port) => port.name !== "");
   const ready = listOf(conditions).find((condition) => fieldOf(condition, "type") === "Ready");
   const addresses = listOf(podIPs).map((each) => ({ ip: textOf(fieldOf(each, "ip")) }));
-  const restartCount = ["initContainerStatuses", "containerStatuses"]
-    .flatMap((list) => listOf(fieldOf(status, list)))
-    .reduce((sum: number, container) => sum + Number(fieldOf(container, "restartCount") ?? 0), 0);
+  const restartCount = sumOf(
+    ["initContainerStatuses", "containerStatuses"].flatMap((list) => listOf(fieldOf(status, list))),
+    (container) => Number(fieldOf(container, "restartCount") ?? 0),
+  );
   const placement = {
     ...(typeof nodeName === "string" && { nodeName }),
     ...(typeof serviceAccountName === "string" && { serviceAccountName }),

@@ -1,6 +1,7 @@
 // Explains YAML syntax errors by what the author did wrong and where; the parser only says where it gave up. Words of
 // the text are never quoted, because they may be passwords.
 import { type CST, LineCounter, Parser, parseDocument } from "yaml";
+import { sumOf } from "../../../core/lib/index.ts";
 
 export type SyntaxProblem = {
   readonly message: string;
@@ -29,7 +30,7 @@ const maxExplainedLength = 256 * 1024;
 export function explainSyntax(text: string, failure: Failure): SyntaxProblem {
   if (text.length > maxExplainedLength) return { ...failure, message: inWords(failure.message) };
   const lines = text.split("\n").map((line) => line.replace(/\r$/, ""));
-  const offset = lines.slice(0, failure.line - 1).reduce((sum, line) => sum + line.length + 1, 0) + failure.column - 1;
+  const offset = sumOf(lines.slice(0, failure.line - 1), (line) => line.length + 1) + failure.column - 1;
   const context: Context = { ...failure, text, lines, here: lines[failure.line - 1] ?? "", offset };
   for (const diagnose of diagnoses) {
     const found = diagnose(context);

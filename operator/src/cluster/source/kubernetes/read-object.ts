@@ -1,7 +1,7 @@
 import { kinds } from "@gatewright/crd-types";
 import { applyDefaults } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { fieldOf, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
+import { fieldOf, fieldsOf, isFields, textOf, sumOf } from "../../../core/lib/index.ts";
 import type { RawObject } from "../../kubernetes/index.ts";
 import { type Change, keyOf, type StoredKind } from "../../../core/store/index.ts";
 // These checks are imported directly, because the index of their folder would also load the CEL library.
@@ -69,7 +69,7 @@ const withoutData = (object: Fields): Fields =>
   Object.fromEntries(Object.entries(object).filter(([field]) => !dataFields.includes(field)));
 
 const countEntries = (object: Fields): number =>
-  dataFields.reduce((sum, field) => sum + Object.keys(fieldsOf(object[field])).length, 0);
+  sumOf(dataFields, (field) => Object.keys(fieldsOf(object[field])).length);
 
 /**
  * Says which entries of a ConfigMap or Secret are kept in memory although nothing refers to the object. We keep those

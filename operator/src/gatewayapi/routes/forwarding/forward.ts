@@ -10,7 +10,7 @@ import {
   type RouteAction,
   type WeightedBackend,
 } from "../../../core/ir/index.ts";
-import { deepEqual } from "../../../core/lib/index.ts";
+import { deepEqual, sumOf } from "../../../core/lib/index.ts";
 import { restrictsAccess, traitsOf } from "../../../filters/index.ts";
 import { upgradeClustersOf, withRuleRetries } from "../../backends/index.ts";
 import type { RuleNeed, WeightedCluster } from "../../views.ts";
@@ -85,8 +85,8 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
     sessionOwner !== undefined && (valid.length > 1 || valid[0]?.weight === 0)
       ? shareSessions(sessionOwner, valid, context)
       : undefined;
-  const total = used.reduce((sum, { weight }) => sum + weight, 0);
-  const served = valid.reduce((sum, { weight }) => sum + weight, 0);
+  const total = sumOf(used, ({ weight }) => weight);
+  const served = sumOf(valid, ({ weight }) => weight);
   const backends = (kept === undefined ? valid : [{ ...kept.backend, weight: served }]).map((backend) =>
     withUpgrades(backend, kept?.weighted.cluster, context),
   );

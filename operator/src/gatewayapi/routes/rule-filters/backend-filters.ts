@@ -16,6 +16,7 @@ import { type Problem, unusableFilter } from "../../problem.ts";
 import type { RuleNeed } from "../../views.ts";
 import type { Filters } from "./filters.ts";
 import type { Unavailable } from "../unavailable.ts";
+import { sumOf } from "../../../core/lib/index.ts";
 
 /** The filters for a backend: those of its reference, and those that the Service's owner applies to all requests. */
 export type TranslatedBackendFilters = {
@@ -108,7 +109,7 @@ export function withoutFilters(
     ({ filters }) => !filtersOfBackend(filters).some((filter) => missed(filter, "backend")),
   );
   if (served.length === 0) return unavailable;
-  const weightOf = (backends: ForwardAction["backends"]) => backends.reduce((sum, { weight }) => sum + weight, 0);
+  const weightOf = (backends: ForwardAction["backends"]) => sumOf(backends, ({ weight }) => weight);
   const { weight: failing = 0, total = weightOf(action.backends) } = action.failing ?? {};
   const weight = failing + weightOf(action.backends) - weightOf(served);
   return {

@@ -1,4 +1,4 @@
-import { compareText, printable } from "../../../core/lib/index.ts";
+import { compareText, printable, sumOf } from "../../../core/lib/index.ts";
 import type { CheckResult } from "../check.ts";
 import { type Finding, formatIdentity, withHint } from "../finding.ts";
 
@@ -34,8 +34,8 @@ export function formatJunit({ findings, objects }: CheckResult, isStrict: boolea
         text: `  <testsuite name="${name}" tests="${all.length}" failures="${failed}" errors="0">\n${body}  </testsuite>\n`,
       };
     });
-  const total = suites.reduce((sum, { all }) => sum + all.length, 0);
-  const failures = suites.reduce((sum, { failed }) => sum + failed, 0);
+  const total = sumOf(suites, ({ all }) => all.length);
+  const failures = sumOf(suites, ({ failed }) => failed);
   const text = suites.map((suite) => suite.text).join("");
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="gatewright check" tests="${total}" failures="${failures}" errors="0">\n${text}</testsuites>\n`;
 }

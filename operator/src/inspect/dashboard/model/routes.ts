@@ -27,6 +27,7 @@ import { uncoveredHosts } from "./certificates.ts";
 import type { FailingClusters } from "./connections.ts";
 import { describeFilters, describeStated, extensionsBySite } from "./filters.ts";
 import { backendId, listenerId, nameOf, parseName } from "./names.ts";
+import { sumOf } from "../../../core/lib/index.ts";
 
 type StatedRule = { readonly name?: string; readonly backendRefs?: readonly BackendRef[] };
 
@@ -106,7 +107,7 @@ const whyUnattached = (parents: AttachmentView["parents"]): string =>
 function describeRule({ name, backendRefs = [] }: StatedRule, index: number, view: RulesView, namespace: string): Rule {
   const routes = view.rules[index]?.routes.flatMap(({ route }) => (route.skips ? [] : route)) ?? [];
   const [sample] = routes.flatMap(({ match }) => sampleOf(match) ?? []);
-  const total = backendRefs.reduce((sum, { weight = 1 }) => sum + weight, 0);
+  const total = sumOf(backendRefs, ({ weight = 1 }) => weight);
   const backends = backendRefs.map((ref, at): RuleBackend => {
     const home = ref.namespace ?? namespace;
     const problem = view.problems?.find(({ field }) => field?.startsWith(`spec.rules[${index}].backendRefs[${at}]`));
