@@ -546,15 +546,81 @@ describeRule("futile-setting", {
 
 const filtered = (spec: object) => filter("own", spec) + shop(rule("/", "app", ["own"]));
 
-const limited = (limits: object) =>
-  gatewayWith([listener("HTTP", 80)], {
-    infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } },
-  }) + manifest("MeshConfig", "edge/own", { proxy: { resources: { limits } } });
+const limited = (limits: object, clients = {}, ports = [80]) =>
+  gatewayWith(
+    ports.map((port) => ({ ...listener("HTTP", port), name: `http${port}` })),
+    {
+      infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } },
+    },
+  ) + manifest("MeshConfig", "edge/own", { proxy: { resources: { limits } }, clients });
 const scripted =
   withClass({ trafficExtensions: { luaNamespaces: ["shop"] } }) +
   filtered({ lua: { inlineCode: "function envoy_on_response(handle) end" } });
 
+const limitOf = (limit: object) => ({ localRateLimit: { requests: 10, ...limit } });
+const countedOn = (ports: number[], memory: string, limit: object) =>
+  limited({ memory }, {}, ports) + filtered(limitOf(limit));
+const inRules = (count: number, limit: object) =>
+  limited({ memory: "256Mi" }) +
+  filter("own", limitOf(limit)) +
+  Array.from({ length: count }, (_, index) => route(`shop/r${index}`, [rule(`/${index}`, "app", ["own"])])).join("");
+function inOneRule(...specs: readonly object[]) {
+  const names = specs.map((_, index) => `own${index}`);
+  const filters = specs.map((spec, index) => filter(`own${index}`, spec));
+  return limited({ memory: "256Mi" }) + filters.join("") + shop(rule("/", "app", names));
+}
+const behindLogin = (exceptedHost: string) =>
+  limited({ memory: "256Mi" }) +
+  onGateway("login", { ...basicAuth, except: [{ hostnames: [exceptedHost] }] }) +
+  onGateway("outer", limitOf(byHeader)) +
+  shop(rule("/", "app")) +
+  route("shop/admin", [rule("/", "app")], "admin.io");
+const remembering = (maxDynamicDescriptors: number) => {
+  const [tokenBucket, always] = [{ maxTokens: 10, fillInterval: "1s" }, { defaultValue: { numerator: 100 } }];
+  const typedConfig = {
+    "@type": "type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit",
+    statPrefix: "own",
+    tokenBucket,
+    filterEnabled: always,
+    filterEnforced: always,
+    rateLimits: [{ actions: [{ requestHeaders: { headerName: "x-key", descriptorKey: "key" } }] }],
+    descriptors: [{ entries: [{ key: "key" }], tokenBucket }],
+    maxDynamicDescriptors,
+  };
+  return { filter: "envoy.filters.http.local_ratelimit", typedConfig };
+};
+const [byAddress, byHeader] = [{ perClient: { ipv6PrefixLength: 64 } }, { keys: { headers: ["x-key"] } }];
+
 describeRule("memory-limit", {
+  "a limit by address in little memory": [
+    countedOn([80], "128Mi", byAddress),
+    /remembers can need .* 183 MiB, but Envoy has 128/,
+  ],
+  "a limit by address on two ports": [countedOn([80, 81], "256Mi", byAddress)],
+  "a limit by header on one port": [countedOn([80], "256Mi", byHeader)],
+  "a limit by header on two ports": [countedOn([80, 81], "256Mi", byHeader), /300 MiB/],
+  "a limit between two fill times": [countedOn([80], "256Mi", { ...byAddress, per: "3s" }), /289 MiB/],
+  "20 rules that limit by header": [inRules(20, byHeader), /385 MiB/],
+  "20 rules that limit by address": [inRules(20, byAddress)],
+  "a limit by header on a rule, and one on the Gateway": [
+    countedOn([80], "256Mi", byHeader) + onGateway("outer", limitOf(byHeader)),
+    /300 MiB/,
+  ],
+  "a limit by header that is enforced, and one that is audited": [
+    inOneRule(limitOf(byHeader), limitOf({ ...byHeader, mode: "AUDIT" })),
+    /300 MiB/,
+  ],
+  "two limits by header with one fill time": [inOneRule(limitOf(byHeader), limitOf({ ...byHeader, requests: 20 }))],
+  "a limit by header on each side of a login": [inOneRule(limitOf(byHeader), basicAuth, limitOf(byHeader)), /300 MiB/],
+  "a limit behind a login that all hosts run": [behindLogin("other.io")],
+  "a limit behind a login that one of two hosts skips": [behindLogin("shop.io"), /289 MiB/],
+  "two limits by header behind a login": [inOneRule(basicAuth, limitOf(byHeader), limitOf(byHeader))],
+  "20 rules that limit by header with globalRateLimit": [
+    inRules(20, byHeader).replaceAll("localRateLimit", "globalRateLimit"),
+  ],
+  "an opaque limit that remembers a million clients": [inOneRule(remembering(1e6)), /1127 MiB/],
+  "an opaque limit that remembers a thousand clients": [inOneRule(remembering(1e3))],
+  "a limit without keys": [countedOn([80], "128Mi", {})],
   "a cache in 64 workers": [
     limited({ cpu: "64", memory: "2Gi" }) + filtered({ cache: {} }),
     /64 workers, each with a cache of 32 MiB, needs a memory limit of 9216 MiB, but has 2048 MiB/,
@@ -563,6 +629,12 @@ describeRule("memory-limit", {
   "a cache without a memory limit": [limited({ cpu: "64" }) + filtered({ cache: {} })],
   "64 workers with one script": [limited({ cpu: "64", memory: "2Gi" }) + scripted],
   "a script in workers that barely fit": [limited({ cpu: "64", memory: "100Mi" }) + scripted, /1 Lua script,/],
+  "large buffers for clients": [
+    limited({ memory: "256Mi" }, { bufferSize: "1Mi" }),
+    /1000 paused downloads need a memory limit of 1912 MiB, but Envoy has 256 MiB.* lower clients\.bufferSize/,
+  ],
+  "large buffers that fit": [limited({ memory: "2Gi" }, { bufferSize: "1Mi" })],
+  "the default buffer, spelled out": [limited({ memory: "80Mi" }, { bufferSize: "32Ki" })],
 });
 
 describeRule("hindered-filter", {

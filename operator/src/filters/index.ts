@@ -22,9 +22,12 @@ export { buildRespond, refuseAll } from "./respond/index.ts";
 export {
   backstopBuckets,
   type Counting,
+  clientsIn,
+  countingIn,
   countingOf,
   differenceFromBackstop,
   fillTimeOf,
+  fillTimesNear,
   isRefilledByEdits,
 } from "./local-ratelimit/index.ts";
 export { headerModifier, type Kept, keeping, keptHeaders, notesKey } from "./owned-headers/index.ts";

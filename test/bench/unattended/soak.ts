@@ -98,9 +98,18 @@ async function start(started: AsyncDisposableStack) {
   return { ...gateway, ask, names: [...filters.map(([name]) => name), "session", "unknown"] };
 }
 
+/** More than a backstop remembers. At the rate of the soak, its tables would still be growing after an hour. */
+const clientsToFill = 110_000;
+
 export async function benchSoak([seconds = "3600", roundsPerSecond = "20"]: readonly string[]): Promise<boolean> {
   await using started = new AsyncDisposableStack();
   const { ask, names, admin, pid } = await start(started);
+  const heapBytes = async () => Number(JSON.parse(await admin("/memory")).allocated);
+  const emptyBytes = await heapBytes();
+  console.log(`filling the tables of two limits with ${clientsToFill} clients each`);
+  for (let done = 0; done < clientsToFill; done += 5)
+    await Promise.all(Array.from({ length: 5 }, () => [ask("address"), ask("header")]).flat());
+  console.log(`each takes ${Math.round(((await heapBytes()) - emptyBytes) / 2 / 2 ** 20)} MiB`);
   const answers: Record<string, number> = {};
   const samples = [];
   const startMs = performance.now();
@@ -116,7 +125,7 @@ export async function benchSoak([seconds = "3600", roundsPerSecond = "20"]: read
     }
     samples.push({
       requests,
-      heapBytes: Number(JSON.parse(await admin("/memory")).allocated),
+      heapBytes: await heapBytes(),
       residentBytes: (await memory(pid)).residentMiB * 2 ** 20,
       series: (await admin("/stats")).split("\n").length,
     });

@@ -22,7 +22,7 @@ export const maxRegexProgramSize = 10_000;
 /** The largest module that Envoy can download, which it holds in memory until it has all of it. */
 export const maxModuleBytes = 256 * 1024 * 1024;
 
-/** What Envoy takes before any client connects, in bytes. `npm run bench -- unattended sizes` measures it. */
+/** What Envoy takes, in bytes. `npm run bench -- unattended` measures it, in `sizes` and `soak`. */
 export const memoryCosts = {
   envoy: 66 * 1024 ** 2,
   worker: 512 * 1024,
@@ -30,4 +30,8 @@ export const memoryCosts = {
   script: 190 * 1024,
   /** A full cache takes about so many times its `maxSize`. */
   cacheFactor: 1.5,
+  /** A paused download over HTTP/1.1, besides its buffer. */
+  download: 110 * 1024,
+  /** The bucket of one client, in a local limit or in a backstop. */
+  limitedClient: 667,
 } as const;

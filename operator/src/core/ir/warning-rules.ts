@@ -25,7 +25,7 @@ export const warningRules = {
     "A Gateway's own MeshConfig, or a class's new one, drops a protection of the class, such as source ranges.",
   "over-budget": "The routes of a namespace cost Envoy more than its budget, but the class does not refuse them.",
   "autoscaling-target": "Envoy cannot use the CPU at which its autoscaler would add a pod.",
-  "memory-limit": "The workers of a Gateway's Envoy, with their scripts and caches, do not fit into its memory limit.",
+  "memory-limit": "An Envoy's workers, scripts, caches, buffers or rate limits do not fit into its memory limit.",
   certificate: "The certificate, CA or revocation list has expired, expires soon, or is not valid yet.",
 
   // Backends and servers

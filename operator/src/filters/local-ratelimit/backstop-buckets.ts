@@ -12,10 +12,19 @@ export const backstopBuckets = {
   fillTimes: [0.1, 1, 2, 5, 10, 30, 60, 120, 300, 600, 900, 1800, 3600, 21_600, 86_400, 604_800],
   /** The tokens in a bucket. Envoy accepts no cost above this. */
   capacity: 1_000_000_000,
+  /** The buckets for each fill time and kind of key. Beyond that, Envoy forgets the one that was used least recently. */
+  perPool: 100_000,
 };
 
 /** The seconds in which a limit's own bucket fills. */
 export const fillTimeOf = ({ burst, perSecond }: Counting): number => Number((burst / perSecond).toPrecision(12));
+
+/** The fill times of the buckets in which a backstop counts a limit: its own, or else the two next to it. */
+export function fillTimesNear(counting: Counting): readonly number[] {
+  const [{ fillTimes }, own] = [backstopBuckets, fillTimeOf(counting)];
+  const near = [fillTimes.findLast((time) => time <= own), fillTimes.find((time) => time >= own)];
+  return [...new Set(near)].filter((time) => time !== undefined);
+}
 
 /** A cost is a whole number. Up to this burst, rounding it changes a limit by at most 0.01 %. */
 const maxRoundedBurst = 100_000;

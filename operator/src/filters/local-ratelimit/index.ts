@@ -19,10 +19,10 @@ import {
   type Traits,
 } from "../kit/index.ts";
 import { rateLimitChecks } from "./checks.ts";
-import { countingOf, digestOf } from "./counting.ts";
+import { type Counting, countingOf, digestOf } from "./counting.ts";
 import { form } from "./form.ts";
 
-export { backstopBuckets, differenceFromBackstop, fillTimeOf } from "./backstop-buckets.ts";
+export { backstopBuckets, differenceFromBackstop, fillTimeOf, fillTimesNear } from "./backstop-buckets.ts";
 export { type Counting, countingOf } from "./counting.ts";
 
 const traits = { keepsPath: true, limit: "local", isGuard: true } as const;
@@ -63,6 +63,25 @@ export const localRatelimit = envoyFilter({
   replay: (config) => mayAnswer(unpack(LocalRateLimitSchema, config).status?.code ?? 429, "the limit is reached"),
 });
 
+/** How the filter counts, if it is a local limit that has a backstop. */
+export const countingIn = (filter: RequestFilter): Counting | undefined =>
+  isOf(localRatelimit, filter) ? countingOf({ name: "", typedConfig: filter.config }) : undefined;
+
+/**
+ * How many clients the filter remembers, if it is a local limit. Envoy has a table for each descriptor in which an
+ * entry has no value.
+ */
+export const clientsIn = (filter: RequestFilter): number =>
+  isOf(localRatelimit, filter) ? clientsOf(filter.config).count : 0;
+
+const clientsOf = remembering((typedConfig: ExtensionConfig) => {
+  const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
+  // 20 is Envoy's default.
+  const { descriptors = [], maxDynamicDescriptors = 20 } = config ?? {};
+  const tables = descriptors.filter(({ entries }) => entries.some(({ value }) => value === ""));
+  return { count: tables.length * maxDynamicDescriptors };
+});
+
 /**
  * Whether the filter is a local limit whose buckets are refilled by each edit of the route table. Other limits are
  * protected by a backstop (a second limit that survives edits), but no backstop can reproduce how this one counts.
@@ -71,7 +90,5 @@ export function isRefilledByEdits(filter: RequestFilter): boolean {
   if (!isOf(localRatelimit, filter)) return false;
   const config = anyUnpack(create(AnySchema, filter.config), LocalRateLimitSchema);
   // An edit does not refill a limit per connection: its bucket lasts as long as the connection.
-  return (
-    config?.localRateLimitPerDownstreamConnection === false && !countingOf({ name: "", typedConfig: filter.config })
-  );
+  return config?.localRateLimitPerDownstreamConnection === false && !countingIn(filter);
 }

@@ -29,6 +29,7 @@ export { withUsersForExtensions } from "./guards/service-logins.ts";
 export { misordersAt, misordersOf, overtakingIn, swapsOf, withMisorders } from "./written-order.ts";
 export { delaysFailover, missedStandby } from "./forwarding/slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./forwarding/defaults.ts";
+export { sidesIn } from "./hosts/shared-limits.ts";
 export { createSplitTables, type SplitView } from "./hosts/split-tables.ts";
 export { createRequiredGuards, type RequiredGuards } from "./guards/required-guards.ts";
 export { publicLabel } from "../route-objects.ts";

@@ -32,7 +32,7 @@ import { deriveStatuses, statusOf } from "./derive.ts";
 import { futileHttpsPorts } from "./futile-settings.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatuses } from "./http-filter.ts";
-import { createMemoryWarnings } from "./worker-memory.ts";
+import { createMemoryWarnings } from "./memory-limit.ts";
 import { createClosedRules } from "./order-gaps.ts";
 import { createUnusedSettings, type UnusedSettings } from "./unused-settings.ts";
 import type { ListenerSurroundings } from "./listener.ts";
@@ -239,7 +239,7 @@ function createGatewayStatuses(
   surround: Surround,
 ): Table<DesiredStatus> {
   const { budgets, gateways, listenerSets, proxies, clientSettings } = sources;
-  const memoryWarningOf = createMemoryWarnings(graph, sources);
+  const memoryWarningsOf = createMemoryWarnings(graph, sources);
   const { Gateway } = store.objects;
   const sets = graph.index("attachedListenerSets", listenerSets, ({ gateway, accepted: { status } }) =>
     status === "True" ? [gateway] : [],
@@ -259,7 +259,7 @@ function createGatewayStatuses(
         attachedListenerSets,
         hasRoutability,
         ports: () => proxies.get(key)?.ports ?? [],
-        warnings: [behindBalancer ? futileHttpsPorts(behindBalancer) : [], memoryWarningOf(key) ?? []].flat(),
+        warnings: [behindBalancer ? futileHttpsPorts(behindBalancer) : [], memoryWarningsOf(key)].flat(),
       };
       return { generation: view.generation, ...gatewayStatus(view, gateway, around) };
     },

@@ -12,6 +12,7 @@ import {
   type Counting,
   countingOf,
   fillTimeOf,
+  fillTimesNear,
   formatFilterState,
   mutatingRequest,
   type NamedFilter,
@@ -24,16 +25,10 @@ import type { FilterStep } from "./step.ts";
 /** The name of the filters that a route runs for a backstop. The names of the backstops themselves start with it. */
 export const backstopFilter = "gatewright.backstop";
 
-const { fillTimes, capacity } = backstopBuckets;
+const { fillTimes, capacity, perPool } = backstopBuckets;
 
 /** The number of buckets of one backstop in which a request can count. Each takes memory in every filter chain. */
 export const maxCharges = { enforce: 24, audit: 4 } as const;
-
-/**
- * The number of buckets for each fill time and kind of key. Beyond it, Envoy forgets the bucket that was used least
- * recently.
- */
-const maxBuckets = 100_000;
 
 /**
  * The header with which a backstop marks a request that is over a limit. The backstop does not refuse the request
@@ -103,7 +98,7 @@ export const buildBackstops = (section: string, side: Side): readonly NamedFilte
       entries: [{ key: "pool", value }, { key: "bucket" }],
       tokenBucket: bucketOf(capacity, seconds),
     }));
-    return limiter({ rateLimits, descriptors, maxDynamicDescriptors: maxBuckets, ...marking(mode) }, name);
+    return limiter({ rateLimits, descriptors, maxDynamicDescriptors: perPool, ...marking(mode) }, name);
   });
 
 const marking = (mode: Counting["mode"]) => ({
@@ -199,11 +194,8 @@ type Charge = { readonly limit: Counted; readonly seconds: number; readonly cost
  */
 function chargesOf(limit: Counted): readonly Charge[] {
   const { burst, perSecond } = limit;
-  const own = fillTimeOf(limit);
-  if (limit.spansParts) return [{ limit, seconds: own, cost: Math.floor(capacity / burst) }];
-  const neighbours = new Set([fillTimes.findLast((time) => time <= own), fillTimes.find((time) => time >= own)]);
-  return [...neighbours].flatMap((seconds) => {
-    if (seconds === undefined) return [];
+  if (limit.spansParts) return [{ limit, seconds: fillTimeOf(limit), cost: Math.floor(capacity / burst) }];
+  return fillTimesNear(limit).flatMap((seconds) => {
     // The cost is a little less than the exact share, so that the backstop never runs empty before a limit that was not
     // refilled.
     const cost = Math.floor((0.9999 * capacity) / Math.max(burst, perSecond * seconds));

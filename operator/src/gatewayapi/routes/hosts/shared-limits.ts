@@ -34,9 +34,14 @@ type Place = keyof typeof places;
 
 const isLimit = ({ counter }: RequestFilter): boolean => counter !== undefined;
 
-function placeAt(filters: readonly RequestFilter[], index: number): Place {
+/** Returns a function that says on which side of authentication the filter at an index runs. */
+export function sidesIn(filters: readonly RequestFilter[]): (index: number) => "anonymous" | "authenticated" {
   const login = filters.findIndex((filter) => traitsOf(filter).authenticates && !isAlwaysSkipped(filter));
-  const sideAt = (at: number) => (login === -1 || at < login ? "anonymous" : "authenticated");
+  return (index) => (login === -1 || index < login ? "anonymous" : "authenticated");
+}
+
+function placeAt(filters: readonly RequestFilter[], index: number): Place {
+  const sideAt = sidesIn(filters);
   const side = sideAt(index);
   if (filters.some((filter, at) => at !== index && isLimit(filter) && sideAt(at) === side)) return "crowded";
   const isOvertaken = side === "authenticated" && index < filters.length - 1 && filters.some(({ except }) => except);

@@ -164,6 +164,17 @@ describe("the doctor's checks of what a green status can hide", () => {
     ]);
   });
 
+  it("repeat the warning of an accepted Gateway, and leave a refused one to the check of Gateways", async () => {
+    const gateways = [
+      gatewayOf("good", [accepted]),
+      gatewayOf("small", [condition("Accepted", "True", "it can be killed")]),
+      gatewayOf("refused", [condition("Accepted", "False", "no such MeshConfig")]),
+    ];
+    assert.deepEqual(await diagnose({ gatewayclasses, gateways }, { checks: ["notes"] }), [
+      "warning Gateway shop/small: it can be killed",
+    ]);
+  });
+
   it("name a Gateway's Service that selects none of its Envoys, and the labels that they lack", async () => {
     const labels = { "gateway.networking.k8s.io/gateway-name": "web" };
     const pod = { metadata: { namespace: "shop", name: "web-1", labels } };
