@@ -30,7 +30,7 @@ export function describeApplications(title: string, applications: readonly Appli
         }),
         ...(firewallLibrary && { "firewall.yaml": firewallOf(firewallLibrary, applications, namespacesOf) }),
       };
-      standalone = await startStandalone({ files, args: ["--drain-seconds=0"] });
+      standalone = await startStandalone({ workers: 2, files, args: ["--drain-seconds=0"] });
     });
     after(() => standalone.close());
     for (const [at, application] of applications.entries())

@@ -33,7 +33,7 @@ export async function benchFilterEdits(names?: string, paths?: string): Promise<
     return 2;
   }
   const port = await freePort();
-  const gateway = await startStandalone({ files: { "gateway.yaml": surroundings(port, server.port) } });
+  const gateway = await startStandalone({ workers: 2, files: { "gateway.yaml": surroundings(port, server.port) } });
   started.defer(gateway.close);
 
   let versions = 0;

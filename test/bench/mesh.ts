@@ -19,7 +19,7 @@ export async function benchMesh(): Promise<number> {
   }
   const node = await openShop();
   try {
-    const { pid = 0 } = await node.startAgent(`--node-address=${node.network.addresses[0]}`);
+    const { pid = 0 } = await node.startAgent(`--node-address=${node.network.addresses[0]}`, "--concurrency=2");
     const rows = [];
     for (let run = 0; run < 3; run++) {
       await capture(node, true);

@@ -92,7 +92,7 @@ async function measureChanges(
 }
 
 async function measureEnvoy(bed: Bed, hasAgent: boolean): Promise<object> {
-  const proxy = await startModuleProxy({ ...bed, folder: join(bed.folder, "pod"), cluster, hasAgent });
+  const proxy = await startModuleProxy({ ...bed, folder: join(bed.folder, "pod"), cluster, hasAgent, workers: 2 });
   const greets = (tag: string | undefined) =>
     eventually({ port: bed.port, host: "any.example" }, "/", ({ headers }) => headers["x-greeting"] === tag, {
       withinMs: 60_000,

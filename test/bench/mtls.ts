@@ -28,7 +28,7 @@ export async function benchMtls(args: readonly string[]): Promise<number> {
   started.defer(() => rm(folder, { recursive: true }));
   const options = [
     "--node-address=10.0.0.1",
-    ...(isCounted ? ["--concurrency=1", `--envoy=${await counted(folder)}`] : []),
+    ...(isCounted ? [`--envoy=${await counted(folder)}`] : ["--concurrency=2"]),
   ];
   const node = await openMtlsNode(await createRoot(), false, ...options);
   started.defer(node.close);

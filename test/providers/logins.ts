@@ -95,6 +95,7 @@ function describeScenarios({ name: product, start, scopes, selectors, wrongSecre
       ...hosts.flatMap((host) => site(host, { issuer: provider.issuer, scopes })),
     );
     gateway = await startStandalone({
+      workers: 2,
       files: { "all.yaml": manifests },
       args: ["--drain-seconds=0"],
       env: { GATEWRIGHT_CACHE: cache },

@@ -140,7 +140,7 @@ describe(`diff against a real Envoy (seed ${seed})`, function () {
     if (product === undefined)
       product = await startStandalone({
         files: { "all.yaml": text },
-        args: ["--concurrency", "1", "--drain-seconds", "0"],
+        args: ["--drain-seconds", "0"],
         statusDirectory: false,
       });
     else await product.write("all.yaml", text);

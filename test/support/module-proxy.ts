@@ -20,6 +20,8 @@ export type ModuleProxyOptions = {
   /** `ca.crt`, `tls.crt` and `tls.key` in PEM. */
   readonly identity: Readonly<Record<string, string>>;
   readonly hasAgent: boolean;
+  /** Envoy's worker threads. Default: 1. */
+  readonly workers?: number;
   /** With it, the admin interface has a cluster and an allow-list, as in a pod. */
   readonly probePort?: number;
   /** The minor version that Envoy reports instead of its own. */
@@ -40,7 +42,7 @@ export type ModuleProxy = {
 export const serverName = "gatewright.gatewright-system.svc";
 
 export async function startModuleProxy(options: ModuleProxyOptions): Promise<ModuleProxy> {
-  const { folder, adsPort, hasAgent } = options;
+  const { folder, adsPort, hasAgent, workers = 1 } = options;
   const file = (name: string) => join(folder, name);
   await mkdir(file("tmp"), { recursive: true });
   await writeFiles(options);
@@ -69,7 +71,15 @@ export async function startModuleProxy(options: ModuleProxyOptions): Promise<Mod
   const agentArgs = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   const agent = hasAgent ? run(process.execPath, [...gatewrightMain, "agent", ...agentArgs]) : undefined;
   if (agent?.stderr) await once(agent.stderr, "data");
-  const envoyArgs = ["--disable-hot-restart", "--concurrency", "2", "-l", "warn", "--drain-strategy", "immediate"];
+  const envoyArgs = [
+    "--disable-hot-restart",
+    "--concurrency",
+    String(workers),
+    "-l",
+    "warn",
+    "--drain-strategy",
+    "immediate",
+  ];
   const [program = await envoyBinary(), ...leading] = options.command ?? [];
   run(program, [...leading, "-c", file("bootstrap.json"), ...envoyArgs]);
   return {

@@ -41,7 +41,7 @@ export async function startCountedGateway(
   await writeFile(wrapper, script, { mode: 0o755 });
   const gateway = await startStandalone({
     files: filesFor(port, backend.port),
-    args: ["--envoy", wrapper, "--concurrency=1", "--drain-seconds=0"],
+    args: ["--envoy", wrapper, "--drain-seconds=0"],
     env: { GATEWRIGHT_CACHE: folder },
     ...(commit !== undefined && { sources: await releasedSources(commit) }),
   });

@@ -183,7 +183,8 @@ describe("an HTTPFilter with oidc, at a strict provider", function () {
     cache = await mkdtemp(join(tmpdir(), "gatewright-oidc-"));
     gateway = await startStandalone({
       env: { GATEWRIGHT_CACHE: cache },
-      args: ["--drain-seconds", "0", "--concurrency", "2", "--admin-port", String(admin)],
+      workers: 2,
+      args: ["--drain-seconds", "0", "--admin-port", String(admin)],
       files: { "all.yaml": manifests() },
     });
     for (const at of gateways)

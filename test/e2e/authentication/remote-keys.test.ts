@@ -52,6 +52,7 @@ describe("JWT keys from a URL", function () {
     cache = await mkdtemp(join(tmpdir(), "gatewright-keys-"));
     const ca = manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } });
     gatewright = await startStandalone({
+      workers: 2,
       files: {
         "base.yaml": joinDocuments(gatewayClass, httpGateway(port), service("app", [backend]), ca, route("open")),
       },

@@ -143,7 +143,6 @@ describe("ServicePolicy", function () {
     ];
     gateway = await startStandalone({
       files: { "class.yaml": allowingClass([]), "all.yaml": joinDocuments(...objects) },
-      args: ["--concurrency", "1"],
     });
     await eventually({ port, host: "turns" }, "/", ({ status }) => status === 200, { withinMs: 30_000 });
   });

@@ -71,6 +71,7 @@ describe("sessions of rules, with real traffic", function () {
     who = await startHttpAuth({});
     port = await freePort();
     gateway = await startStandalone({
+      workers: 2,
       files: {
         "class.yaml": gatewayClass,
         "gateway.yaml": httpGateway(port),

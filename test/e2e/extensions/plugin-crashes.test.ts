@@ -13,7 +13,7 @@ describe("a wasm plugin without a fail strategy that a request crashes", functio
   const crash = { "x-crash": "1" };
 
   before(async () => {
-    gateway = await startExtendedGateway({ hasTrials: false, hasDashboard: true });
+    gateway = await startExtendedGateway({ hasTrials: false, hasDashboard: true, workers: 2 });
     wasm = await gateway.ship(refusingPlugin("x-crash", "good", "crashes"));
     await gateway.apply(extension("my-plugin", { wasm }));
     await gateway.answers(503, "/", { headers: crash });

@@ -30,7 +30,7 @@ describe("an update of TrafficExtensions", function () {
   const slow = createServer();
   before(async () => {
     await once(slow.listen(0, "127.0.0.1"), "listening");
-    gateway = await startExtendedGateway();
+    gateway = await startExtendedGateway({ workers: 2 });
     const held = { ...atPath("/held"), backendRefs: [{ name: "slow", port: 80 }], timeouts: { request: "0s" } };
     await gateway.product.write("slow.yaml", service("slow", [slow.address() as AddressInfo]));
     await gateway.product.write(

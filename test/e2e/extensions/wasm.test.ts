@@ -17,7 +17,7 @@ describe("a TrafficExtension with wasm", function () {
   const plugin = (wasm: object, spec = {}) => extension("plugin", { ...spec, wasm: { ...file, ...wasm } });
   before(async () => {
     // Each trial would compile this large plugin again, for five seconds.
-    gateway = await startExtendedGateway({ hasTrials: false });
+    gateway = await startExtendedGateway({ hasTrials: false, workers: 2 });
     file = await gateway.ship(await buildWasmPlugin());
     // Only native code needs modules.enabled.
     await gateway.configure({});

@@ -90,7 +90,7 @@ describe("filters on open connections", function () {
     one = await startEchoBackend("one");
     port = await freePort();
     gateway = await startStandalone({
-      args: ["--concurrency", "2"],
+      workers: 2,
       files: {
         "class.yaml": meshConfig([]),
         "gateway.yaml": gatewayOf(port),

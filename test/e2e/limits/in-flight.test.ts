@@ -67,7 +67,7 @@ describe("the requests of one namespace", function () {
     });
 
   before(async () => {
-    gateway = await startExtendedGateway();
+    gateway = await startExtendedGateway({ workers: 2 });
     await budget({});
     slow = await startHttpServer((_, response) => void held.push(response));
     const rewrite = { type: "URLRewrite", urlRewrite: { path: { type: "ReplaceFullPath", replaceFullPath: "/" } } };

@@ -139,7 +139,7 @@ describe("a limit of requests, while other objects change", function () {
         rules({ filters: [filterRef("two")], backendRefs: [{ name: "app", port: 80 }] }),
       ).replace("HTTPRoute", "GRPCRoute"),
     );
-    gateway = await startStandalone({ files: { "all.yaml": all }, args: ["--admin-port", String(admin)] });
+    gateway = await startStandalone({ workers: 2, files: { "all.yaml": all }, args: ["--admin-port", String(admin)] });
     await gateway.outputWhen((text) => text.includes("Envoy is ready"));
     await eventually({ port, host: "shop.test" }, "/many", ({ status }) => status === 200);
   });

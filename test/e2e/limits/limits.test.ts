@@ -48,6 +48,7 @@ describe("a limit of requests", function () {
       { ...atPath("/free"), ...to("one") },
     );
     gateway = await startStandalone({
+      workers: 2,
       files: {
         "five.yaml": limit("five", 5),
         "all.yaml": joinDocuments(

@@ -64,7 +64,7 @@ describe("an Envoy that gets modules from the mirror", function () {
     await operator.modules.settled();
     const cluster = "team-a/gw";
     const identity = await operator.identityOf(cluster);
-    proxy = await startModuleProxy({ folder, cluster, adsPort: operator.port, identity, hasAgent: false });
+    proxy = await startModuleProxy({ folder, cluster, adsPort: operator.port, identity, hasAgent: false, workers: 2 });
   }
 
   async function build(use: "http" | "network" | "threaded", macros: Record<string, string>) {

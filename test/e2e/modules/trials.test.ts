@@ -146,7 +146,6 @@ describe("a bad module in standalone mode", function () {
     await gateway.stamps("x-greeting", "good");
     const bad = await build({ CRASH_ON_PATH: "", GREETING: "bad" });
     await use(bad);
-    // Envoy's workers switch one after the other.
     await gateway.stamps("x-greeting", "bad");
     await assert.rejects(async () => {
       for (;;) await send(gateway.target, "/boom", { headers: { cookie: "id=SECRET" } });

@@ -49,7 +49,7 @@ export async function startCachedGateway(filesFor: (port: number) => Readonly<Re
   ]);
   const services = joinDocuments(service("app", [app]), service("other", [other]), service("app", [other], "team-b"));
   const files = { "services.yaml": services, ...filesFor(port) };
-  const product = await startStandalone({ files, args: ["--concurrency", "1", "--admin-port", String(adminPort)] });
+  const product = await startStandalone({ files, args: ["--admin-port", String(adminPort)] });
   const close = async () => {
     await product.close();
     for (const backend of [app, other]) backend.close();

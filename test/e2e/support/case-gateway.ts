@@ -102,7 +102,7 @@ export function useCaseGateway(
       parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" },
     };
     object(api, "Gateway", "gw", { spec: { gatewayClassName: "gatewright", infrastructure, listeners: placed } });
-    gateway = await startStandalone({ files: { "cases.yaml": joinDocuments(...documents) } });
+    gateway = await startStandalone({ workers: 2, files: { "cases.yaml": joinDocuments(...documents) } });
     if (isHttp3) http3 = await startHttp3Client();
     const tls = isHttp3 && { tls: { ca: certificate.certificate } };
     await eventually({ port: ports.http, host: "app.example", ...tls }, "/", ({ status }) => status === 200, {

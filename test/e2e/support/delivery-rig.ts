@@ -104,6 +104,7 @@ export function useDeliveryRig(delivery: "Mirror" | "Agent", options: Parameters
       adsPort: operator.port,
       identity: await operator.identityOf(cluster),
       hasAgent,
+      workers: 2,
       ...more,
     });
   }

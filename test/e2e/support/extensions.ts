@@ -25,7 +25,7 @@ async function passingTrials(folder: string): Promise<string> {
 }
 
 /** It has two HTTP ports. At `app.example`, the rule `admin` for `/admin` requires `x-ok: 1`. */
-export async function startExtendedGateway({ hasTrials = true, hasDashboard = false } = {}) {
+export async function startExtendedGateway({ hasTrials = true, hasDashboard = false, workers = 1 } = {}) {
   const folder = await mkdtemp(join(tmpdir(), "gatewright-extensions-"));
   const [app, helper, port, secondPort, adminPort] = await Promise.all([
     startEchoBackend("app"),
@@ -36,6 +36,7 @@ export async function startExtendedGateway({ hasTrials = true, hasDashboard = fa
   ]);
   const admin = { name: "admin", ...atPath("/admin"), filters: [filterRef("guard")], backendRefs };
   const product = await startStandalone({
+    workers,
     args: [
       "--admin-port",
       String(adminPort),

@@ -56,8 +56,6 @@ export async function startGuardedGateway() {
     plugin: (mark: string, build: number) => code.ship(Buffer.from([...refusingPlugin(mark), 0, 2, 0, build])),
   };
   const product = await startStandalone({
-    // With one worker, what one connection sees holds for all.
-    args: ["--concurrency", "1"],
     env: { XDG_RUNTIME_DIR: folder },
     files: { "app.yaml": service("app", [app]) },
   });

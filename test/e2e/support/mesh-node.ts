@@ -159,6 +159,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
         "--folder",
         join(folder, `node-${agents.length + 1}`),
         "--drain-seconds=5",
+        "--concurrency=1",
         ...more,
       ];
       const child = network.start("setpriv", [...asInChart, process.execPath, ...gatewrightMain, "node", ...options]);

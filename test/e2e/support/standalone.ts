@@ -70,6 +70,8 @@ export type StandaloneOptions = {
   readonly files: Readonly<Record<string, string>>;
   readonly args?: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
+  /** Envoy's worker threads. Default: 1, so that what one response shows holds for the next (CONTRIBUTING.md). */
+  readonly workers?: number;
   /** Beside the manifests unless given; false: no statuses are written. */
   readonly statusDirectory?: string | false;
   /** The folder of the project. Default: this one. */
@@ -101,8 +103,7 @@ export async function startStandalone({ files, args = [], ...options }: Standalo
         ...(options.statusDirectory === false ? [] : ["--status-dir", statusDirectory]),
         "--envoy",
         envoy,
-        "--concurrency",
-        "2",
+        `--concurrency=${options.workers ?? 1}`,
         ...args,
       ],
       { cwd: root, env: { ...withoutProxy, ...options.env }, stdio: ["ignore", "pipe", "pipe"] },
