@@ -229,6 +229,17 @@ describe("an update of TrafficExtensions", function () {
     }
   });
 
+  it("runs the new code of a module whose type changes from HTTP to NETWORK and back", async () => {
+    const http = await build("http", { GREETING: "before" });
+    const network = { ...(await build("network", { REPLY: "after" })), type: "NETWORK" };
+    await gateway.apply(extension("module", { dynamicModule: http }));
+    await gateway.stamps("x-greeting", "before");
+    await gateway.apply(extension("module", { dynamicModule: network }));
+    await gateway.when(({ headers }) => headers["x-network"] === "after");
+    await gateway.apply(extension("module", { dynamicModule: http }));
+    await gateway.stamps("x-greeting", "before");
+  });
+
   it("loads a module, and restarts Envoy, after a cleaner has deleted the temporary files", async () => {
     await replaceAll();
     const [runFolder] = globSync(`${gateway.folder}/gatewright-*`);

@@ -50,7 +50,8 @@ export function createExtensionGroups(graph: Graph, listeners: Table<Listener>):
 function groupOf({ name: listener, extensions = [] }: Listener, name: string): ExtensionGroup | undefined {
   const stage = httpStages.find((each) => stageName(each, listener) === name);
   if (stage === undefined) {
-    const extension = extensions.find(({ origin }) => extensionName(origin) === name);
+    // During an edit of its type, the listener also has the extension's old version in an HTTP stage.
+    const extension = extensions.find((each) => each.stage === "network" && extensionName(each.origin) === name);
     return extension && { stage: "network", extensions: [extension] };
   }
   return {
