@@ -1,5 +1,6 @@
 // A limit counts once, however many routes Envoy has for its rule, Service or listener.
 import assert from "node:assert/strict";
+import { Agent } from "node:http";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
@@ -109,7 +110,10 @@ describe("a limit of requests", function () {
   it("follows an edit", async () => {
     await passing("shop.test/second");
     await gateway.write("five.yaml", limit("five", 1000));
-    await eventually({ port, host: "shop.test" }, "/second", ({ status }) => status === 200);
-    assert.equal(await passing("shop.test/second"), 12);
+    // One connection, since Envoy's workers switch one after the other.
+    const [target, agent] = [{ port, host: "shop.test" }, new Agent({ keepAlive: true, maxSockets: 1 })];
+    await eventually(target, "/second", ({ status }) => status === 200, { agent });
+    for (let count = 0; count < 12; count++) assert.equal((await send(target, "/second", { agent })).status, 200);
+    agent.destroy();
   });
 });

@@ -79,9 +79,15 @@ for (const delivery of ["Mirror", "Agent"] as const)
       await reports(/ModuleCompatible=True/);
     });
 
+    /** A new module reaches Envoy before the routes with its override. */
+    async function addWithOverride(module: object): Promise<void> {
+      await rig.operator.apply(overriding("hello"), moduleExtension(module));
+      await eventually(rig.target, "/", ({ headers }) => headers["x-greeting-config"] === '{"of":"route"}');
+      await reports(/Programmed=True/);
+    }
+
     it("keeps a route's override in every response while the module reloads", async () => {
-      await rig.operator.apply(overriding("hello"), moduleExtension(await push("r0")));
-      await greets("r0");
+      await addWithOverride(await push("r0"));
       const seen = new Set<unknown>();
       try {
         for (const name of ["r1", "r2", "r3"]) {
@@ -132,8 +138,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
 
     it("keeps the last good build with its override in place of one that only its trial could load", async () => {
       const good = await push("good");
-      await rig.operator.apply(overriding("hello"), moduleExtension(good));
-      await greets("good");
+      await addWithOverride(good);
       try {
         for (const fault of ["UNKNOWN_IMPORT", "NO_INIT"]) {
           await use(await pushFile(fault, (await buildModule("faulty", { [fault]: "" })).bytes));
