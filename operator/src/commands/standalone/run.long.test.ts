@@ -74,6 +74,7 @@ describe("gatewright standalone", function () {
         started.emit("output");
       });
     }
+    started.once("close", () => started.emit("output"));
     child = started;
     return started;
   }
@@ -86,7 +87,7 @@ describe("gatewright standalone", function () {
     for (;;) {
       const found = words.exec(output);
       if (found !== null) return found;
-      assert(child !== undefined && child.exitCode === null, `it exited without printing ${words}:\n${output}`);
+      assert(child?.stderr?.readable, `it exited without printing ${words}:\n${output}`);
       await once(child, "output");
     }
   }
