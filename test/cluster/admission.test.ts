@@ -13,6 +13,7 @@ import type { MoverOptions, MoverCommand, MoverReport } from "./support/endpoint
 import type { WriterOptions, WriterCommand, WriterReport } from "./support/filter-writer.ts";
 import { backend, gateway, meshConfig, route, secret, systemNamespace } from "./support/manifests.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
+import { untilNoPodTerminates } from "./support/terminating-pods.ts";
 
 describeInLab("admission in a cluster", function () {
   this.timeout(30 * 60_000);
@@ -58,9 +59,7 @@ function describeAdmission(): void {
       `--namespace=${systemNamespace}`,
       "--timeout=240s",
     ]);
-    // A rollout counts as complete while old pods are still terminating.
-    const ending = ["get", "pods", `--namespace=${systemNamespace}`, "--output=jsonpath={..deletionTimestamp}"];
-    await until("the old operators are gone", async () => (await lab.kubectl(ending)) === "" || undefined, 120_000);
+    await untilNoPodTerminates(lab, systemNamespace);
   };
   const operators = async () =>
     (await lab.kubectl(["get", "pods", `--namespace=${systemNamespace}`, "--output=name"])).split("\n").filter(Boolean);

@@ -18,6 +18,7 @@ import {
   systemNamespace,
 } from "./support/manifests.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
+import { untilNoPodTerminates } from "./support/terminating-pods.ts";
 
 describeInLab("ClusterTrustBundles of a cluster", function () {
   this.timeout(600_000);
@@ -317,10 +318,7 @@ function describeBundles(): void {
     // Rights are looked at when a watch begins.
     await restartOperator();
     // The replaced pod is not ready while it ends.
-    await until("the replaced pod is gone", async () => {
-      const ending = "--output=jsonpath={.items[*].metadata.deletionTimestamp}";
-      return (await lab.kubectl(["get", "pods", `--namespace=${systemNamespace}`, ending])).trim() === "" || undefined;
-    });
+    await untilNoPodTerminates(lab, systemNamespace);
     await policiesSay("ResolvedRefs=False InvalidCACertificateRef", "Accepted=False NoValidCACertificate");
     const { status } = await read("backendtlspolicy/bundled");
     assert.match(status?.ancestors?.[0]?.conditions[0]?.message ?? "", /cannot be read: .*403.*forbidden/i);

@@ -23,6 +23,7 @@ import {
 import { type OwnLab, ownLab } from "../../lab/testing/own-lab.ts";
 import type { RivalOptions, RivalReport } from "./rival.ts";
 import { startSteadyLoad } from "./steady-load.ts";
+import { untilNoPodTerminates } from "./terminating-pods.ts";
 
 const namespace = "faults";
 export const steadyGateway = { namespace, name: "steady" };
@@ -148,7 +149,7 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
   );
   const rollout = async (what: string, where = namespace) => {
     await lab.kubectl(["rollout", "status", what, `--namespace=${where}`, "--timeout=240s"]);
-    if (where === systemNamespace) await oldOperatorsGone(lab);
+    if (where === systemNamespace) await untilNoPodTerminates(lab, where);
   };
   await rollout("deployment/echo");
   await kubectl("wait", "--for=condition=Programmed", "gateway/steady", "--timeout=240s");
@@ -331,19 +332,6 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
 
 /** Allows for a busy machine. */
 const patienceMs = 120_000;
-
-/** A rollout is complete while old pods still terminate; their metrics and logs must not count. */
-const oldOperatorsGone = (lab: Lab) =>
-  until(
-    "the old operators are gone",
-    async () => {
-      const output = "--output=jsonpath={.items[*].metadata.deletionTimestamp}";
-      return (await lab.kubectl(["get", "pods", `--namespace=${systemNamespace}`, output])).trim() === ""
-        ? true
-        : undefined;
-    },
-    patienceMs,
-  );
 
 function startFaultProxy(lab: Lab): Promise<AskedProgram<FaultCommand, FaultReport>> {
   const pki = pkiFiles(path.join(lab.folder, "pki"));

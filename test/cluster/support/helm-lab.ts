@@ -7,6 +7,7 @@ import { until } from "../../lab/testing/until.ts";
 import { patienceMs } from "./case-places.ts";
 import { systemNamespace } from "./manifests.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
+import { untilNoPodTerminates } from "./terminating-pods.ts";
 
 export type HelmLab = {
   readonly lab: Lab;
@@ -43,8 +44,7 @@ export function useHelmLab(name: string, options: UpOptions = {}): HelmLab {
       const command = [helm, "upgrade", "--install", ...chart, "--create-namespace", "--set=replicas=1", ...flags];
       await mustRun(lab.inside(command), { env: { ...lab.environment, ...home } });
       await lab.kubectl(["rollout", "status", "deployment/gatewright", `--namespace=${namespace}`, "--timeout=240s"]);
-      const ending = ["get", "pods", `--namespace=${namespace}`, "-o=jsonpath={.items[*].metadata.deletionTimestamp}"];
-      await until("the old operator is gone", async () => (await lab.kubectl(ending)) === "" || undefined, patienceMs);
+      await untilNoPodTerminates(lab, namespace);
     },
     answers: (address, host, status) =>
       until(

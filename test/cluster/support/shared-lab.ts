@@ -1,8 +1,8 @@
 // One fault lab for the files that only add routes and filters to its Gateway. The runner gives these files one process.
 import type { Suite } from "mocha";
-import { until } from "../../lab/testing/until.ts";
 import { patienceMs } from "./case-places.ts";
-import { type FaultLab, openFaultLab } from "./fault-lab.ts";
+import { type FaultLab, openFaultLab, steadyGateway } from "./fault-lab.ts";
+import { untilNoPodTerminates } from "./terminating-pods.ts";
 
 let shared: Promise<FaultLab> | undefined;
 
@@ -33,7 +33,6 @@ async function restore(faults: FaultLab): Promise<void> {
   const hosts = await faults.field("httproutes", ".items[*].spec.hostnames[0]");
   await faults.remove("httproutes,httpfilters", "--field-selector=metadata.name!=steady,metadata.name!=spare");
   await faults.rollout("deployment/steady-gatewright");
-  const isCalm = async () => (await faults.field("pods", ".items[*].metadata.deletionTimestamp")).trim() === "";
-  await until("no pod terminates", async () => (await isCalm()) || undefined, patienceMs);
+  await untilNoPodTerminates(faults.lab, steadyGateway.namespace);
   for (const host of hosts.split(" ")) await faults.allAnswer(host, /^(steady|spare)\./.test(host) ? "200" : "404");
 }
