@@ -1,7 +1,8 @@
 import { isIP } from "node:net";
 import type { PodAddress } from "../../core/ir/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
-import { compareText, deepEqual, fieldOf, sumOf } from "../../core/lib/index.ts";
+import { compareText, deepEqual, fieldOf } from "../../core/lib/index.ts";
+import { restartsIn } from "../../core/store/index.ts";
 
 type Pod = { readonly node: string; readonly startedAt: string; readonly addresses: readonly PodAddress[] };
 
@@ -53,16 +54,6 @@ function addressesOf(pods: ReadonlySet<Pod>): readonly PodAddress[] {
 }
 
 /**
- * Counts the restarts of a pod's containers. A recreated sandbox can keep its IP address with a new MAC address. Its
- * containers restart, and the new count makes the node learn the MAC address again.
- */
-const restartsOf = (status: unknown): number =>
-  sumOf(
-    ["initContainerStatuses", "containerStatuses"].flatMap((name) => fieldOf(status, name)),
-    (container) => Number(fieldOf(container, "restartCount") ?? 0),
-  );
-
-/**
  * Reads the node and addresses of a pod. Undefined if it has no address of its own, or has finished: a finished pod
  * still reports the address that it has released.
  */
@@ -76,6 +67,6 @@ function readPod({ metadata: { namespace = "", uid }, spec, status }: RawObject)
     addresses: podIPs
       .map((each) => fieldOf(each, "ip"))
       .filter((ip): ip is string => typeof ip === "string" && isIP(ip) !== 0)
-      .map((address) => ({ address, namespace, incarnation: `${String(uid)}/${restartsOf(status)}` })),
+      .map((address) => ({ address, namespace, incarnation: `${String(uid)}/${restartsIn(status)}` })),
   };
 }

@@ -1,6 +1,6 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
-import { fieldOf, type Fields, fieldsOf, listOf, textOf, sumOf } from "../../../core/lib/index.ts";
-import { activePortsAnnotations } from "../../../core/store/index.ts";
+import { fieldOf, type Fields, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
+import { activePortsAnnotations, restartsIn } from "../../../core/store/index.ts";
 
 /**
  * Reads the fields of a pod that backends and mTLS need. Returns undefined if the pod has no address, or has finished:
@@ -22,10 +22,7 @@ export function readPod({ metadata, spec, status }: Fields): Pod | undefined {
     .filter((port) => port.name !== "");
   const ready = listOf(conditions).find((condition) => fieldOf(condition, "type") === "Ready");
   const addresses = listOf(podIPs).map((each) => ({ ip: textOf(fieldOf(each, "ip")) }));
-  const restartCount = sumOf(
-    ["initContainerStatuses", "containerStatuses"].flatMap((list) => listOf(fieldOf(status, list))),
-    (container) => Number(fieldOf(container, "restartCount") ?? 0),
-  );
+  const restartCount = restartsIn(status);
   const placement = {
     ...(typeof nodeName === "string" && { nodeName }),
     ...(typeof serviceAccountName === "string" && { serviceAccountName }),
