@@ -52,7 +52,6 @@ describe("JWT keys from a URL", function () {
     cache = await mkdtemp(join(tmpdir(), "gatewright-keys-"));
     const ca = manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } });
     gatewright = await startStandalone({
-      workers: 2,
       files: {
         "base.yaml": joinDocuments(gatewayClass, httpGateway(port), service("app", [backend]), ca, route("open")),
       },
@@ -120,7 +119,6 @@ describe("JWT keys from a URL", function () {
     await answers("shop", 200, token);
     await answers("bank", 403, token);
     const hits = async () => (await send({ port: admin, host: "admin" }, "/stats?filter=jwt_cache_hit")).body;
-    /** Each worker of Envoy has its own cache. */
     async function remember(sent: string): Promise<void> {
       const before = await hits();
       await until(

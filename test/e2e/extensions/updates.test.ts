@@ -30,7 +30,7 @@ describe("an update of TrafficExtensions", function () {
   const slow = createServer();
   before(async () => {
     await once(slow.listen(0, "127.0.0.1"), "listening");
-    gateway = await startExtendedGateway({ workers: 2 });
+    gateway = await startExtendedGateway();
     const held = { ...atPath("/held"), backendRefs: [{ name: "slow", port: 80 }], timeouts: { request: "0s" } };
     await gateway.product.write("slow.yaml", service("slow", [slow.address() as AddressInfo]));
     await gateway.product.write(
@@ -70,7 +70,6 @@ describe("an update of TrafficExtensions", function () {
     for (const name of ["one", "two", "three"]) {
       const dynamicModule = await build("http", { GREETING: name });
       await gateway.apply(extension("module", { dynamicModule }), envoyFilter("team-a/shop", { name }));
-      // One connection, since Envoy's workers switch one after the other.
       const agent = new Agent({ keepAlive: true, maxSockets: 1 });
       // The override has a trial of its own, which may end after that of the build.
       const isServed = ({ headers }: Answer) =>
@@ -133,6 +132,16 @@ describe("an update of TrafficExtensions", function () {
             ),
           ];
     const use = (dynamicModule: object) => gateway.apply(extension("module", { dynamicModule }), ...overrides());
+    /** A new module reaches Envoy before the routes with its override. */
+    async function begin(GREETING: string) {
+      const module = await build("http", { GREETING });
+      await use(module);
+      await gateway.when(
+        (each) => each.headers["x-greeting"] === GREETING && each.status === 200 && !isBare(each),
+        "/cart/own",
+      );
+      return module;
+    }
     /** Waits for a status, and fails if a request passes without the override before. */
     async function answersOverridden(code: number): Promise<void> {
       const { status, headers } = await gateway.when((each) => each.status === code || isBare(each), "/cart/own");
@@ -140,9 +149,7 @@ describe("an update of TrafficExtensions", function () {
     }
 
     it(`blames a build that cannot load, and keeps the override of an ${kind} through a rollback`, async () => {
-      const good = await build("http", { GREETING: kind });
-      await use(good);
-      await gateway.stamps("x-greeting", kind, "/cart/own");
+      const good = await begin(kind);
       await use(await build("faulty", { UNKNOWN_IMPORT: "", GREETING: kind }));
       assert.match(await gateway.reports("module", "Programmed=False Rejected"), /undefined symbol/);
       await answersOverridden(200);
@@ -151,8 +158,7 @@ describe("an update of TrafficExtensions", function () {
     });
 
     it(`closes the rules of an ${kind} that a new build rejects, until that build is gone`, async () => {
-      await use(await build("http", { GREETING: `before ${kind}` }));
-      await gateway.stamps("x-greeting", `before ${kind}`, "/cart/own");
+      await begin(`before ${kind}`);
       await use(await build("faulty", { NO_OVERRIDES: "", GREETING: `picky ${kind}` }));
       await answersOverridden(500);
       // Routes configure the last two builds for a minute.

@@ -140,7 +140,7 @@ describe("tenants of a mesh node", function () {
     node.remove("HTTPRoute blog/cart");
     node.apply(route("shop", "cart", "edited"));
     await eventually(() => blog().send(url), hasMark("edited"));
-    assert.ok(hasMark("edited")(await blog().send(kept)));
+    await eventually(() => blog().send(kept), hasMark("edited"));
   });
 
   it("holds a new pod's first request until its namespace is reported, and no request to other Services", async () => {

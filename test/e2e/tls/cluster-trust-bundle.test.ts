@@ -301,9 +301,9 @@ ${listener("anybody", anybody)}`,
     assert.equal(await countOf(first), 1);
     backend.show(issued(second));
     await gateway.write("shared.yaml", bundle("shared", second));
+    await until(async () => (await countOf(first)) === 0);
     for (const { name } of many) await statusOf(name, 200);
     assert.equal(await countOf(second), 1);
-    await until(async () => (await countOf(first)) === 0);
     backend.close();
   });
 });

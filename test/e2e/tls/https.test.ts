@@ -4,7 +4,7 @@ import { connect } from "node:tls";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { makeCertificate } from "../../support/certificates.ts";
-import { send } from "../../support/http-client.ts";
+import { eventually, send } from "../../support/http-client.ts";
 import { askByTls } from "../../support/tls-client.ts";
 import { gatewayClass, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
@@ -148,10 +148,9 @@ describe("HTTPS listeners, with real traffic", function () {
   });
 
   it("answers 421 on a connection for another listener", async () => {
-    const { status } = await send(
-      { port, host: names.bad, tls: { ca: certificates.wild.certificate, serverName: "a.wild.example.com" } },
-      "/",
-    );
+    const tls = { ca: certificates.wild.certificate, serverName: "a.wild.example.com" };
+    // The listener is new, and each route table learns of it by itself.
+    const { status } = await eventually({ port, host: names.bad, tls }, "/", (answer) => answer.status !== 404);
     assert.equal(status, 421);
   });
 
