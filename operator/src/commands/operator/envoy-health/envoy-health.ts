@@ -12,7 +12,7 @@ import {
 } from "./roll-call.ts";
 import { createRolloutWatch } from "./stuck-rollouts.ts";
 
-export type EnvoyHealthOptions = Omit<RollCallOptions, "envoys" | "onRound"> & {
+export type EnvoyHealthOptions = Omit<RollCallOptions, "envoys" | "storedSince" | "onRound"> & {
   /** The Envoys of the mesh, each with the name of its node. */
   readonly nodes: () => readonly Omit<ExpectedEnvoy, "proxy">[];
   /** Gets the state of a configuration's Envoys with their faults, whenever either changes. */
@@ -54,6 +54,7 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
         for (const { key, obstacle } of envoys.pods) yield { proxy, nodeId: key, isReady: obstacle === undefined };
       for (const node of options.nodes()) yield { ...node, proxy: nodesConfiguration };
     },
+    storedSince: ({ proxy, nodeId }) => sinceIn(storedFaults(proxy).behind, nodeId),
     onRound: () => {
       rounds++;
       for (const [proxy, entry] of entries) tell(proxy, entry);
@@ -134,6 +135,13 @@ function faultOf(envoys: readonly LaggingEnvoy[] = []): EnvoyFault | undefined {
   const named = envoys.slice(0, maxNamed).map((each) => `Envoy ${each.nodeId} ${describeLag(each)}`);
   const rest = envoys.length > maxNamed ? [`and ${more(envoys.length - maxNamed, "Envoy")}`] : [];
   return { reason: first.reason, message: [...named, ...rest].join("; ") };
+}
+
+/** Reads the time that `faultOf` has written for an Envoy, in seconds. */
+function sinceIn(fault: EnvoyFault | undefined, nodeId: string): number | undefined {
+  const [, rest = ""] = fault?.message.split(`Envoy ${nodeId} has been behind since `) ?? [];
+  const sinceMs = Date.parse(rest.slice(0, rest.indexOf(",")));
+  return Number.isNaN(sinceMs) ? undefined : sinceMs / 1000;
 }
 
 /** The words that follow the name of an Envoy that is behind. */

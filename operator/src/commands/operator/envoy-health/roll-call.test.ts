@@ -143,6 +143,25 @@ describe("the roll call of Envoys", () => {
     assert.equal(one.behind()?.reason, "Disconnected");
   });
 
+  it("keeps the time of a stored fault if no earlier replica is left, but not for another Envoy or a later fault", async () => {
+    const { world, one, two } = await twoReplicas();
+    two.attendees = [];
+    await world.pass(100);
+    const behind = one.behind() ?? assert.fail();
+    for (const each of [one, two]) each.health.close();
+    Object.assign(world, { stored: { behind }, serving: ["three"] });
+    const three = world.start("three", []);
+    await world.pass(100);
+    const [ofOther = "", ofStored] = three.behind()?.message.split("; ") ?? [];
+    assert.equal(ofStored, behind.message);
+    assert.match(ofOther, /^Envoy shop\/a has been behind since 1970-01-01T00:02:41Z/);
+    three.attendees = [attendee("a"), attendee("b")];
+    await world.pass(10);
+    three.attendees = [attendee("a")];
+    await world.pass(45);
+    assert.match(three.behind()?.message ?? "", /^Envoy shop\/b has been behind since 1970-01-01T00:04:3\dZ/);
+  });
+
   it("gives every replica the same words, also one that starts later", async () => {
     const { world, one, two } = await twoReplicas();
     two.attendees = [];

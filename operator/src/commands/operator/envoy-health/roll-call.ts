@@ -19,6 +19,8 @@ export type RollCallOptions = {
   readonly envoys: () => Iterable<ExpectedEnvoy>;
   /** The replicas that serve Envoys. Those of an earlier release write no report. */
   readonly replicas?: () => Iterable<string>;
+  /** Since when an Envoy has been behind, in seconds, if the stored status says so. */
+  readonly storedSince: (envoy: ExpectedEnvoy) => number | undefined;
   /** Called after each round, also after one that has failed. */
   readonly onRound: () => void;
   readonly clock: Clock;
@@ -97,6 +99,11 @@ export function createRollCall(options: RollCallOptions): RollCall {
   let isClosed = false;
   let cancel: (() => void) | undefined;
 
+  const isStarting = () => rounds <= 2 * graceRounds;
+
+  /** In a quick rollout, the earlier replicas end before this one has confirmed their reports. */
+  const storedTimeOf = (envoy: ExpectedEnvoy) => (isStarting() ? options.storedSince(envoy) : undefined) ?? Infinity;
+
   const timesOf = (isWanted: (suspect: Suspect) => boolean) =>
     new Map([...suspects].flatMap(([id, each]) => (isWanted(each) ? [[id, each.sinceSeconds] as const] : [])));
 
@@ -163,7 +170,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
         ...envoy,
         cause: before === undefined || before.latest.detail === found.detail ? found : before.cause,
         latest: found,
-        sinceSeconds: Math.min(before?.sinceSeconds ?? nowSeconds - found.forSeconds, ...times),
+        sinceSeconds: Math.min(before?.sinceSeconds ?? nowSeconds - found.forSeconds, storedTimeOf(envoy), ...times),
         rounds: Math.max(before?.rounds ?? 0, isShared ? graceRounds : 0) + 1,
       });
     }
@@ -171,7 +178,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     const all = [...next.values()].toSorted((left, right) => compareText(left.nodeId, right.nodeId));
     const byProxy = Map.groupBy(all.filter(isReported), ({ proxy }) => proxy);
     behind = new Map(byProxy.entries().map(([proxy, ofProxy]) => [proxy, ofProxy.map(laggingEnvoyOf)]));
-    doubtful = new Set(rounds > 2 * graceRounds ? [] : all.flatMap((each) => (isReported(each) ? [] : each.proxy)));
+    doubtful = new Set(isStarting() ? all.flatMap((each) => (isReported(each) ? [] : each.proxy)) : []);
   }
 
   return {
