@@ -80,14 +80,15 @@ for (const delivery of ["Mirror", "Agent"] as const)
     });
 
     /** A new module reaches Envoy before the routes with its override. */
-    async function addWithOverride(module: object): Promise<void> {
+    async function addWithOverride(module: object, greeting: string): Promise<void> {
       await rig.operator.apply(overriding("hello"), moduleExtension(module));
+      await greets(greeting);
       await eventually(rig.target, "/", ({ headers }) => headers["x-greeting-config"] === '{"of":"route"}');
       await reports(/Programmed=True/);
     }
 
     it("keeps a route's override in every response while the module reloads", async () => {
-      await addWithOverride(await push("r0"));
+      await addWithOverride(await push("r0"), "r0");
       const seen = new Set<unknown>();
       try {
         for (const name of ["r1", "r2", "r3"]) {
@@ -138,7 +139,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
 
     it("keeps the last good build with its override in place of one that only its trial could load", async () => {
       const good = await push("good");
-      await addWithOverride(good);
+      await addWithOverride(good, "good");
       try {
         for (const fault of ["UNKNOWN_IMPORT", "NO_INIT"]) {
           await use(await pushFile(fault, (await buildModule("faulty", { [fault]: "" })).bytes));
