@@ -59,7 +59,7 @@ describe("the sandbox of Lua", function () {
   async function use(name: string, spec: object): Promise<void> {
     await gateway.apply(extension(name, { backendRefs, ...spec }), calloutGrant);
     await gateway.reports(name, "Programmed=True");
-    // Envoy's workers switch after its answer.
+    // Envoy's worker may switch after Envoy has acknowledged the change.
     await gateway.when(({ headers }) => headers["x-script"] === name, "/ready");
   }
 

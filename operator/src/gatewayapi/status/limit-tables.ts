@@ -1,5 +1,6 @@
-// The tables in which Envoy remembers the clients of local limits. A client can fill all that count by a header. So many
-// addresses or identities seldom reach more than one listener and limit, so we count their tables only once.
+// The tables in which Envoy remembers the clients of local limits. One client can fill every table that is keyed by a
+// header, so we count each of those. A table that is keyed by address or identity fills only with many real clients,
+// which seldom happens at several limits at once, so we count such tables only once.
 import { filtersOfRoute, type RequestFilter, sequenceOf, type VirtualHost, waysOf } from "../../core/ir/index.ts";
 import { backstopBuckets, clientsIn, countingIn, fillTimesNear, traitsOf } from "../../filters/index.ts";
 import { sidesIn } from "../routes/index.ts";

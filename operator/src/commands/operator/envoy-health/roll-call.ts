@@ -19,7 +19,7 @@ export type RollCallOptions = {
   readonly envoys: () => Iterable<ExpectedEnvoy>;
   /** The replicas that serve Envoys. Those of an earlier release write no report. */
   readonly replicas?: () => Iterable<string>;
-  /** Since when an Envoy has been behind, in seconds, if the stored status says so. */
+  /** When an Envoy fell behind, in seconds since 1970, if the stored status names it. */
   readonly storedSince: (envoy: ExpectedEnvoy) => number | undefined;
   /** Called after each round, also after one that has failed. */
   readonly onRound: () => void;
