@@ -78,10 +78,10 @@ function describeUpgrade(
 
   const traffic = closesConnections ? "closes only open connections" : "fails no request";
   it(`${traffic}, and keeps guards, settings, stored objects, the CA, Services and addresses`, async () => {
-    const image = `${imageName}:${await loadImage(lab, { version: "0.7.0" })}`;
+    const image = `${imageName}:${await loadImage(lab, { version: "0.8.0" })}`;
     const isLimited = watchNamespaces.length > 0;
     if (isLimited) await writeFile(path.join(folder, "values.yaml"), JSON.stringify({ watchNamespaces }));
-    else await copyRelease(folder, "0.7.0", image);
+    else await copyRelease(folder, "0.8.0", image);
     const commands = await upgradeCommands(isLimited ? "upgrade=options" : "upgrade=files");
     const settings = () =>
       lab.kubectl([
