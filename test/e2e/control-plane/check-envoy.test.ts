@@ -58,6 +58,23 @@ describe("gatewright check --envoy", function () {
     );
   });
 
+  // With a logger of statistics, Envoy crashes once it has given its verdict. A log's folder exists only in the pod.
+  for (const telemetry of [
+    { routeMetrics: true },
+    { backendResponseMetrics: false },
+    { accessLog: { path: "/no/such/access.log" } },
+  ])
+    it(`reports Envoy's verdict for the setting ${JSON.stringify(telemetry)}`, async () => {
+      const settings = extensionClass({ telemetry, extensionFilters: { allowed: extensionFilterNames } });
+      const withSetting = (input: string) => input.replace(allowingClass(extensionFilterNames), settings);
+      assert.match(withSetting(good), /telemetry/);
+      assert.partialDeepStrictEqual(await check(withSetting(good), ["--envoy"]), { code: 0, out: "" });
+      assert.match(
+        (await check(withSetting(joinDocuments(good, used("first", badTemplate))), ["--envoy"])).out,
+        /^[^\n]* HTTPFilter team-a\/first spec: Envoy rejects it: transcoding_filter: (?!.*Caught)[^\n]*\n$/,
+      );
+    });
+
   for (const [where, targetRefs] of Object.entries({
     "two Gateways": [],
     "a Service in the mesh": [{ kind: "Service", name: "cart" }],

@@ -71,6 +71,19 @@ describe("check of extensions", () => {
     assertOnly(findingsOf(...rest, envoyFilter("team-a/pap", {})), /^warning spec.configPatches: no patch is in/);
   });
 
+  for (const [mistake, spec, expected] of [
+    ["lacks a hash", {}, /^error spec.dynamicModule: .*sha256/],
+    ["has an unknown phase", { phase: "LAST" }, /^error spec.phase: Unsupported value/],
+  ] as const)
+    it(`reports only the mistake of an overridden module that ${mistake}`, () => {
+      const hash = "phase" in spec && { sha256: "a".repeat(64) };
+      const module = extension("module", {
+        ...spec,
+        dynamicModule: { url: "example.com/m", filterName: "f", ...hash },
+      });
+      assertOnly(findingsOf(app, allowing, module, envoyFilter("team-a/app", {})), expected);
+    });
+
   it("prints the TrafficExtension that replaces a WasmPlugin", () => {
     const wasm = { url: "example.com/auth", pluginName: "a", pluginConfig: { mode: "on" }, failStrategy: "FAIL_OPEN" };
     const place = { priority: 3, match: [{ mode: "CLIENT" }] };

@@ -32,6 +32,7 @@ export function tellWithStandIns(
   const { reporter } = options;
   const assumed = new Set(options.assumed);
   const standIns: Change[] = [];
+  const madeUp = new Set<string>();
   const told = new Set<string>();
   /**
    * The warnings about references that bypass a guard. They are collected before any ReferenceGrant is made up, since a
@@ -44,6 +45,8 @@ export function tellWithStandIns(
     if (!hasMadeUpGrant) skips = [];
     const others: (() => void)[] = [];
     const sort = (from: Ref, subject: Subject | undefined, tell: () => void): void => {
+      // A stand-in can have the name of an invalid object in the files, which has none of the stand-in's problems.
+      if (madeUp.has(nameOf(from))) return;
       if (subject?.trouble !== "missing" && subject?.trouble !== "not-granted") return void others.push(tell);
       lacks.push({ from, subject });
       // Each reference is reported once: if its grant is missing, a later pass does not add that its target is missing
@@ -72,6 +75,7 @@ export function tellWithStandIns(
     }
     for (const change of next) {
       assumed.add(nameOf(change));
+      madeUp.add(nameOf(change));
       standIns.push(change);
     }
     translated.add(next);

@@ -1,9 +1,9 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
-import { machineAuthorities, rejectionMessage, usualCaFile } from "../../core/lib/index.ts";
+import { isFields, machineAuthorities, rejectionMessage, usualCaFile } from "../../core/lib/index.ts";
 
 const timeoutMs = 300_000;
 
@@ -13,7 +13,7 @@ export async function validateConfig(envoy: string, config: object): Promise<str
   const folder = await mkdtemp(join(tmpdir(), "gatewright-validate-"));
   try {
     const file = join(folder, "envoy.json");
-    await writeFile(file, await withLocalAuthorities(JSON.stringify(config), folder));
+    await writeFile(file, await withLocalAuthorities(JSON.stringify(config, withoutLogFiles), folder));
     const args = [
       "--mode",
       "validate",
@@ -27,16 +27,26 @@ export async function validateConfig(envoy: string, config: object): Promise<str
       "1",
     ];
     return await new Promise((resolve) => {
-      execFile(envoy, args, { maxBuffer: 2 ** 28, timeout: timeoutMs }, (error, _, stderr) => {
-        if (error === null) resolve(undefined);
-        else if (typeof error.code !== "number") resolve(`Envoy ended with ${error.signal ?? error.code}`);
-        else resolve(rejectionMessage(stderr.replace(`error initializing configuration '${file}': `, "")));
+      execFile(envoy, args, { maxBuffer: 2 ** 28, timeout: timeoutMs }, (error, stdout, stderr) => {
+        // Envoy prints its verdict before it frees the configuration, and in this mode it can crash while it does so.
+        const [said = ""] = stderr.split(/^Caught \w/m);
+        const prefix = `error initializing configuration '${file}': `;
+        if (error === null || stdout.includes(`configuration '${file}' OK`)) resolve(undefined);
+        else if (typeof error.code === "number" || said.includes(prefix))
+          resolve(rejectionMessage(said.replace(prefix, "")));
+        else resolve(`Envoy ended with ${error.signal ?? error.code}`);
       });
     });
   } finally {
     await rm(folder, { recursive: true });
   }
 }
+
+/** Envoy opens log files even in this mode. Their folders are in its pod, and a check must not write to this machine. */
+const withoutLogFiles = (_: string, value: unknown): unknown =>
+  isFields(value) && value["@type"] === fileLog ? { ...value, path: devNull } : value;
+
+const fileLog = "type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog";
 
 /** A configuration names the file of CAs in Envoy's images, which this machine may lack. */
 async function withLocalAuthorities(json: string, folder: string): Promise<string> {
