@@ -101,6 +101,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
       - name: infra/from-infra/0/0
         origin:
@@ -117,6 +121,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
       - name: red/from-red/0/0
         origin:
@@ -133,6 +141,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|80/a.blue.example.com:
     proxy: infra/gw
@@ -154,6 +166,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|80/a.same.example.com:
     proxy: infra/gw
@@ -175,6 +191,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|80/b.all.example.com:
     proxy: infra/gw
@@ -196,6 +216,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|80/b.same.example.com:
     proxy: infra/gw
@@ -217,6 +241,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|8080/*:
     proxy: infra/gw
@@ -238,6 +266,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
 virtualHostsOf:
   infra/gw|80:

@@ -124,6 +124,14 @@ virtualHosts:
           failing:
             weight: 1
             total: 3
+            causes:
+              - reason: BackendNotFound
+                field: spec.rules[0].backendRefs[0]
+                subject:
+                  kind: Service
+                  key: team-a/nowhere
+                  trouble: missing
+                message: Service team-a/nowhere does not exist
         extensions: []
       - name: team-a/route/0/0
         origin:

@@ -80,6 +80,21 @@ virtualHosts:
           status: 500
           standsFor:
             - infra/app|80
+          causes:
+            - reason: NotAllowed
+              subject:
+                kind: HTTPFilter
+                key: infra/fault
+                trouble: not-allowed
+              message: "HTTPFilter infra/fault cannot be used: GatewayClass strict does not allow envoy.filters.http.fault; it allows none"
+              field: spec.rules[0].filters[0].extensionRef
+            - reason: NotAllowed
+              subject:
+                kind: HTTPFilter
+                key: infra/guard
+                trouble: not-allowed
+              message: "HTTPFilter infra/guard cannot be used: GatewayClass strict does not allow envoy.filters.http.rbac; it allows none"
+              field: spec.rules[0].filters[1].extensionRef
         extensions: []
       - name: infra/app/1/0
         origin:

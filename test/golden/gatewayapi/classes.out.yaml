@@ -122,6 +122,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
 virtualHostsOf:
   infra/plain|80:

@@ -170,6 +170,9 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: Rejected
+              message: "Envoy rejected the configuration: regex is too large"
         extensions: []
   infra/mended|80/filters.example.com:
     proxy: infra/mended
@@ -191,6 +194,15 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: InvalidFilter
+              field: spec.rules[0].filters[0].extensionRef
+              subject:
+                kind: HTTPFilter
+                key: infra/refused
+                trouble: invalid
+              message: "HTTPFilter infra/refused cannot be used: Envoy rejected the configuration: one of on_header_present and on_header_missing is
+                needed"
         extensions: []
       - name: infra/with-filters/1/0
         origin:
@@ -207,6 +219,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[1]
+              message: the rule has no backend
         extensions:
           - filter: envoy.filters.http.header_to_metadata
             config:
@@ -231,6 +247,9 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: Rejected
+              message: "Envoy rejected the configuration: regex is too large"
         extensions: []
   infra/refused|80/a.example.com:
     proxy: infra/refused

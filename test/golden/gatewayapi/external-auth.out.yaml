@@ -50,6 +50,14 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: RefNotPermitted
+              field: spec.rules[4].filters[0].externalAuth.backendRef
+              subject:
+                kind: Service
+                key: infra/who
+                trouble: not-granted
+              message: no ReferenceGrant in namespace infra permits HTTPRoutes in team-a to refer to Service who
           standsFor:
             - team-a/app|80
         extensions: []
@@ -68,6 +76,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[5].filters[0].externalAuth.http.allowedHeaders[1]
+              message: '"x b" is not a valid header name'
           standsFor:
             - team-a/app|80
         extensions: []
@@ -112,6 +124,14 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[3].filters[0].externalAuth.backendRef
+              subject:
+                kind: Service
+                key: team-a/nobody
+                trouble: missing
+              message: Service team-a/nobody does not exist
           standsFor:
             - team-a/app|80
         extensions: []

@@ -139,6 +139,11 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: RefNotPermitted
+              field: spec.rules[0].backendRefs[0]
+              message: externalName "db.other.svc.cluster.local" of Service team-a/inside is an in-cluster name; refer to the Service in backendRefs
+                instead
           standsFor: []
         extensions: []
   team-a/strict|80/*:

@@ -105,6 +105,10 @@ virtualHosts:
             weight: 1
             total: 2
             status: 503
+            causes:
+              - reason: UnsupportedProtocol
+                field: spec.rules[2].backendRefs[0]
+                message: port 443 of Service team-a/app has the appProtocol https, which is not supported
         extensions: []
       - name: team-a/route/service/0
         origin:
@@ -167,6 +171,14 @@ virtualHosts:
         action:
           kind: respond
           status: 503
+          causes:
+            - reason: RefNotPermitted
+              field: spec.rules[3].backendRefs[0]
+              subject:
+                kind: Service
+                key: team-b/elsewhere
+                trouble: not-granted
+              message: no ReferenceGrant in namespace team-b permits GRPCRoutes in team-a to refer to Service elsewhere
           standsFor: []
         extensions: []
   team-a/gw|80/web.example.com:

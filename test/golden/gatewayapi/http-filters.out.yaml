@@ -68,6 +68,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: InvalidFilter
+              field: spec.rules[3].filters[0].extensionRef
+              message: HTTPFilter team-a/for-services has scope chain, so a rule cannot refer to it
           standsFor:
             - team-a/app|80
         extensions: []
@@ -86,6 +90,14 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: FilterNotFound
+              field: spec.rules[4].filters[0].extensionRef
+              subject:
+                kind: HTTPFilter
+                key: team-a/elsewhere
+                trouble: missing
+              message: HTTPFilter team-a/elsewhere does not exist
           standsFor:
             - team-a/app|80
         extensions: []
@@ -104,6 +116,14 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: InvalidFilter
+              field: spec.rules[2].filters[0].extensionRef
+              subject:
+                kind: HTTPFilter
+                key: team-a/refused
+                trouble: invalid
+              message: "HTTPFilter team-a/refused cannot be used: Envoy rejected the configuration: no rules"
           standsFor:
             - team-a/app|80
         extensions: []
@@ -175,6 +195,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: IncompatibleFilters
+              field: spec.rules[6].filters[1].extensionRef
+              message: "HTTPFilters store and store both configure cache, which a rule can configure only once: a request uses one cache"
           standsFor:
             - team-a/app|80
         extensions: []
@@ -224,6 +248,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: InvalidKind
+              field: spec.rules[5].filters[0].extensionRef
+              message: '"HttpFilter.config.aether.io" is not supported as a filter; use HTTPFilter.config.aether.io'
           standsFor:
             - team-a/app|80
         extensions: []
@@ -242,6 +270,14 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: InvalidFilter
+              field: spec.rules[1].filters[0].extensionRef
+              subject:
+                kind: HTTPFilter
+                key: team-a/bad
+                trouble: invalid
+              message: "HTTPFilter team-a/bad cannot be used: spec.typedConfig: is bad"
           standsFor:
             - team-a/app|80
         extensions: []

@@ -68,6 +68,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|80/*.example.com:
     proxy: infra/gw
@@ -89,6 +93,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
       - name: infra/on-all/0/0
         origin:
@@ -105,6 +113,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|80/*.foo.example.com:
     proxy: infra/gw
@@ -126,6 +138,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|80/abc.foo.example.com:
     proxy: infra/gw
@@ -147,6 +163,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|80/bar.com:
     proxy: infra/gw
@@ -168,6 +188,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
       - name: infra/on-all/0/0
         origin:
@@ -184,6 +208,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|8080/abc.foo.example.com:
     proxy: infra/gw

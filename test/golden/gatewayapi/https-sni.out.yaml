@@ -153,6 +153,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|443|https/second-example.org:
     proxy: infra/gw
@@ -234,6 +238,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|443|wild/*:
     proxy: infra/gw
@@ -280,6 +288,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
   infra/gw|443|wild/second-example.org:
     proxy: infra/gw
@@ -321,6 +333,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
 virtualHostsOf:
   infra/gw|443|https:

@@ -159,6 +159,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
 virtualHostsOf:
   infra/broken-does-not-count|443|ok:

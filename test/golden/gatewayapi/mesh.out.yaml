@@ -352,6 +352,14 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: RefNotPermitted
+              field: spec.rules[0].backendRefs[0]
+              subject:
+                kind: Service
+                key: shop/tcp-only
+                trouble: not-granted
+              message: no ReferenceGrant in namespace shop permits HTTPRoutes in empty to refer to Service tcp-only
           standsFor: []
         extensions: []
 virtualHostsOf:

@@ -50,6 +50,14 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[2].backendRefs[0]
+              subject:
+                kind: Service
+                key: team-a/missing
+                trouble: missing
+              message: Service team-a/missing does not exist
           standsFor:
             - team-a/missing|80
         extensions: []
@@ -74,6 +82,33 @@ virtualHosts:
           failing:
             weight: 6
             total: 8
+            causes:
+              - reason: BackendNotFound
+                field: spec.rules[0].backendRefs[1]
+                subject:
+                  kind: Service
+                  key: team-a/missing
+                  trouble: missing
+                message: Service team-a/missing does not exist
+              - reason: RefNotPermitted
+                field: spec.rules[0].backendRefs[2]
+                subject:
+                  kind: Service
+                  key: team-b/forbidden
+                  trouble: not-granted
+                message: no ReferenceGrant in namespace team-b permits HTTPRoutes in team-a to refer to Service forbidden
+              - reason: UnsupportedProtocol
+                field: spec.rules[0].backendRefs[3]
+                message: port 83 of Service team-a/app has the appProtocol https, which is not supported
+              - reason: UnsupportedProtocol
+                field: spec.rules[0].backendRefs[4]
+                message: port 53 of Service team-a/app is UDP, not TCP
+              - reason: BackendNotFound
+                field: spec.rules[0].backendRefs[5]
+                message: Service team-a/app has no port 54
+              - reason: InvalidKind
+                field: spec.rules[0].backendRefs[6]
+                message: '"Pod" is not supported as a backend'
         extensions: []
       - name: team-a/nobody/0/0
         origin:
@@ -90,6 +125,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[0]
+              message: the rule has no backend
         extensions: []
       - name: team-a/nobody/1/0
         origin:
@@ -106,6 +145,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: BackendNotFound
+              field: spec.rules[1]
+              message: all backends of the rule have the weight 0
           standsFor:
             - team-a/app|80
         extensions: []

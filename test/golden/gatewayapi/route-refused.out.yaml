@@ -50,6 +50,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[3].filters[0].requestHeaderModifier.remove[0]
+              message: "A is already in set: a header can have only one action"
           standsFor:
             - team-a/app|80
         extensions: []
@@ -68,6 +72,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[1].filters[0].requestHeaderModifier.set[0].name
+              message: content-length is a connection header and cannot be changed; delete the entry
           standsFor:
             - team-a/app|80
         extensions: []
@@ -86,6 +94,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[2].filters[0].requestHeaderModifier.remove[0]
+              message: '":path" is not a valid header name'
           standsFor:
             - team-a/app|80
         extensions: []
@@ -104,6 +116,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: IncompatibleFilters
+              field: spec.rules[0].filters[1].urlRewrite.hostname
+              message: "the host is changed twice: by URLRewrite and by a request header"
           standsFor:
             - team-a/app|80
         extensions: []
@@ -146,6 +162,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[1].matches[0].path.value
+              message: "RE2 rejects it: error parsing regexp: invalid or unsupported Perl syntax: `(?=`"
           standsFor:
             - team-a/app|80
         extensions: []
@@ -188,6 +208,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[1].filters[0].urlRewrite.path
+              message: ReplacePrefixMatch needs exactly one match in its rule, of type PathPrefix
           standsFor:
             - team-a/app|80
         extensions: []
@@ -206,6 +230,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[3].backendRefs[0].filters[0]
+              message: RequestMirror is supported on rules, not on backends
           standsFor:
             - team-a/app|80
         extensions: []
@@ -224,6 +252,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[2].sessionPersistence.absoluteTimeout
+              message: is supported for permanent cookies only
           standsFor:
             - team-a/app|80
         extensions: []
@@ -242,6 +274,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[0].timeouts.backendRequest
+              message: is longer than the timeout of the whole request
           standsFor:
             - team-a/app|80
         extensions: []
@@ -265,6 +301,9 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: Rejected
+              message: "Envoy rejected the configuration: regex '/b.*': too odd"
           standsFor:
             - team-a/app|80
         extensions: []

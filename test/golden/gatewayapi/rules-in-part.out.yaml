@@ -67,6 +67,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: IncompatibleFilters
+              field: spec.rules[0].filters
+              message: RequestRedirect and URLRewrite cannot be combined
         extensions: []
   infra/gw|80/whole.example.com:
     proxy: infra/gw
@@ -88,6 +92,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: IncompatibleFilters
+              field: spec.rules[0].filters
+              message: RequestRedirect and URLRewrite cannot be combined
         extensions: []
 virtualHostsOf:
   infra/gw|80:

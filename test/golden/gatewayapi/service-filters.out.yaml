@@ -95,6 +95,14 @@ virtualHosts:
           failing:
             weight: 1
             total: 2
+            causes:
+              - reason: InvalidFilter
+                field: spec.rules[2].backendRefs[0]
+                subject:
+                  kind: HTTPFilter
+                  key: team-a/broken-guard
+                  trouble: invalid
+                message: HTTPFilter team-a/broken-guard, which guards the Service, is invalid
         extensions: []
       - name: team-a/web/3/0
         origin:
@@ -261,6 +269,14 @@ virtualHosts:
         action:
           kind: respond
           status: 503
+          causes:
+            - reason: InvalidFilter
+              field: spec.rules[0].backendRefs[0]
+              subject:
+                kind: HTTPFilter
+                key: team-a/broken-guard
+                trouble: invalid
+              message: HTTPFilter team-a/broken-guard, which guards the Service, is invalid
           standsFor:
             - team-a/unguarded|80
         extensions: []
@@ -301,6 +317,14 @@ virtualHosts:
           failing:
             weight: 1
             total: 2
+            causes:
+              - reason: InvalidFilter
+                field: spec.rules[2].backendRefs[0]
+                subject:
+                  kind: HTTPFilter
+                  key: team-a/broken-guard
+                  trouble: invalid
+                message: HTTPFilter team-a/broken-guard, which guards the Service, is invalid
         extensions: []
       - name: team-a/web/3/0
         origin:
@@ -349,6 +373,15 @@ virtualHosts:
           status: 500
           standsFor:
             - team-a/app|81
+          causes:
+            - reason: NotAllowed
+              subject:
+                kind: HTTPFilter
+                key: team-a/admins
+                trouble: not-allowed
+              message: "HTTPFilter team-a/admins cannot be used: GatewayClass narrow does not allow envoy.filters.http.rbac; allowed are
+                envoy.filters.http.csrf"
+              field: spec.rules[1].backendRefs[0]
         extensions: []
       - name: team-a/web/0/0
         origin:

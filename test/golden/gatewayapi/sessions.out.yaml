@@ -138,6 +138,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[2].sessionPersistence
+              message: "session persistence is not possible across these backends: their protocols or BackendTLSPolicies differ"
           standsFor:
             - team-a/app|80
             - team-a/http2|80
@@ -167,6 +171,14 @@ virtualHosts:
           failing:
             weight: 1
             total: 2
+            causes:
+              - reason: BackendNotFound
+                field: spec.rules[1].backendRefs[2]
+                subject:
+                  kind: Service
+                  key: team-a/missing
+                  trouble: missing
+                message: Service team-a/missing does not exist
         filters:
           - filter: sessionPersistence
             config:
@@ -223,6 +235,10 @@ virtualHosts:
         action:
           kind: respond
           status: 500
+          causes:
+            - reason: UnsupportedValue
+              field: spec.rules[3].sessionPersistence
+              message: "session persistence is not possible across these backends: Service team-a/elsewhere is an external name"
           standsFor:
             - team-a/app|80
             - team-a/elsewhere|80

@@ -215,7 +215,8 @@ export {
   type Tracing,
 } from "./telemetry.ts";
 export { statsNameOf, withBounds } from "./cluster.ts";
-export { type BackendReceiver, isClosed, isGuardedLater, isStandIn, pathChangeOf } from "./route-action.ts";
+export { type Cause, causeKey, distinctCauses, type Subject } from "./cause.ts";
+export { type BackendReceiver, causesOf, isClosed, isGuardedLater, isStandIn, pathChangeOf } from "./route-action.ts";
 export type { FurtherContainer } from "./proxy.ts";
 export {
   accountId,

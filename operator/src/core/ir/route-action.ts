@@ -1,3 +1,4 @@
+import type { Cause } from "./cause.ts";
 import type { HeaderChange } from "./header-change.ts";
 import type { Origin } from "./origin.ts";
 import type { BackendFilters } from "./request-filter.ts";
@@ -15,6 +16,8 @@ export type RouteAction =
        * Omitted if the rule names none.
        */
       readonly standsFor?: readonly string[];
+      /** Set if the rule fails closed: why. */
+      readonly causes?: readonly Cause[];
       /** Set if an HTTPFilter defines the response. Its headers are the route's. */
       readonly answer?: {
         readonly filter: string;
@@ -31,6 +34,10 @@ export const isStandIn = (action: RouteAction): boolean => action.kind === "resp
 /** Whether the action returns an error for every request. */
 export const isClosed = (action: RouteAction): boolean => action.kind === "respond" && action.status >= 400;
 
+/** Why all requests of an action fail closed, or a share of them. */
+export const causesOf = (action: RouteAction): readonly Cause[] =>
+  (action.kind === "respond" ? action.causes : action.kind === "forward" ? action.failing?.causes : undefined) ?? [];
+
 export type ForwardAction = {
   readonly kind: "forward";
   /**
@@ -39,7 +46,12 @@ export type ForwardAction = {
    */
   readonly backends: readonly WeightedBackend[];
   /** Set if some backends are invalid: their share of the requests (`weight` of `total`) gets 500, or `status`. */
-  readonly failing?: { readonly weight: number; readonly total: number; readonly status?: number };
+  readonly failing?: {
+    readonly weight: number;
+    readonly total: number;
+    readonly status?: number;
+    readonly causes?: readonly Cause[];
+  };
   /**
    * The values whose hash chooses among the backends. If undefined, or if a request has none of them, the choice is
    * random.

@@ -3,7 +3,7 @@ import { formatMebibytes, type Graph, namespaceOf, remembering, sumOf, type Tabl
 import { budgetOf, initialBudget } from "../namespace-budget.ts";
 import { describeProblem, type Problem, warningOf } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import { mergedStandIns, standInsOf, unavailableTo } from "../routes/index.ts";
+import { closedStatus, closeRoute, mergedStandIns, standInsOf } from "../routes/index.ts";
 import type { GatewaySide, RankedRoute, RulesView } from "../views.ts";
 import { type Claim, type ClaimSources, createClaims, hostsAt } from "./claims.ts";
 import { type Budget, type Entry, type Excess, type Ledger, maxRouteBytes, settleLedger } from "./ledger.ts";
@@ -27,8 +27,8 @@ type Sources = ClaimSources & Pick<GatewaySide, "classes" | "classFilters">;
 const unenforced: Budget = { bytes: initialBudget("configuration"), isEnforced: false };
 
 const standIns = {
-  each: remembering(standInsOf),
-  merged: remembering((view: RulesView) => mergedStandIns(standInsOf(view))),
+  each: remembering((view: RulesView) => standInsOf(view, [])),
+  merged: remembering((view: RulesView) => mergedStandIns(standInsOf(view, []))),
 };
 
 export function createBudgets(graph: Graph, sources: Sources): Budgets {
@@ -45,7 +45,10 @@ export function createBudgets(graph: Graph, sources: Sources): Budgets {
       const excess = excesses.get(route)?.get(gateway);
       if (excess?.standIns === undefined || (excess.part === "copies" && !isCopy)) return undefined;
       const view = sources.rules.get(route);
-      return view && standIns[excess.standIns](view);
+      const { isPartial: _, ...cause } = problemOf(route, excess);
+      return (
+        view && standIns[excess.standIns](view).map((each) => ({ ...each, route: closeRoute(each.route, [cause]) }))
+      );
     },
     problemAt: (route, gateway) => {
       const excess = excesses.get(route)?.get(gateway);
@@ -133,7 +136,7 @@ function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }
   const requests = form === "merged" ? "all requests below the prefix that their paths share" : "their requests";
   const isHttp = kind === "HTTPRoute" || kind === "GRPCRoute";
   const refusal = isHttp
-    ? `so ${requests} get ${unavailableTo(kind).status}${isPartial ? " there" : ""}`
+    ? `so ${requests} get ${closedStatus(kind)}${isPartial ? " there" : ""}`
     : "so the route takes no connections";
   const leniency = budget.isEnforced
     ? "but only a class with named defaults refuses routes for their retries, timeouts and connections"

@@ -42,7 +42,7 @@ export type Ledger = {
   readonly excesses: ReadonlyMap<string, Excess>;
 };
 
-const weighStandIns = remembering((view: RulesView) => weigh(standInsOf(view)));
+const weighStandIns = remembering((view: RulesView) => weigh(standInsOf(view, [])));
 
 const byAge = (left: Entry, right: Entry): number =>
   compareText(left.view.createdAt, right.view.createdAt) || compareText(left.key, right.key);

@@ -67,7 +67,8 @@ const costOfFilter = (filter: RequestFilter): number =>
 
 function costWithoutFilters(route: Route): number {
   const { match, action, requestHeaders, responseHeaders, cors, overrides } = route;
-  const ofAction = action.kind === "forward" ? [action.rewrite, action.mirrors, action.retry] : [action];
+  const ofAction =
+    action.kind === "forward" ? [action.rewrite, action.mirrors, action.retry] : [{ ...action, causes: undefined }];
   const ofBackends = backendsOf(route).flatMap((each) => [each.cluster, each.requestHeaders, each.responseHeaders]);
   const parts = [match, requestHeaders, responseHeaders, cors, overrides, ...ofAction, ...ofBackends];
   return prices.route + prices.backend * backendsOf(route).length + sumOf(parts, costOfData);

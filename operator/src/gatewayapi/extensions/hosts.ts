@@ -1,9 +1,13 @@
 import {
   backendsOf,
+  type Cause,
   extensionName,
   filtersOfRoute,
   type HttpStage,
+  keyOfOrigin,
   listsOfBackend,
+  type ModuleOverride,
+  parseExtensionName,
   mapBackends,
   type RequestFilter,
   type Route,
@@ -17,7 +21,7 @@ import { objectKey, type Store } from "../../core/store/index.ts";
 import { extensionGate, extensionMark } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { isSameOverride } from "../refs/index.ts";
-import { closedAction, withFittedExceptions, withheld as closedRoute } from "../routes/index.ts";
+import { causeAt, closedAction, closeRoute, withFittedExceptions } from "../routes/index.ts";
 import { withEarlyAuthentication } from "./authentication.ts";
 import type { EnvoyFilterView, RoutePatch } from "./envoy-filters.ts";
 import { matchesContext, matchesHost, matchesRoute } from "./patch.ts";
@@ -51,9 +55,28 @@ const keyOfService = ({ namespace, name }: Target): string => objectKey(namespac
 /** Makes the rules that forward to a Service with one of these extensions fail closed. */
 function closedFor(forbidden: readonly string[], host: VirtualHost): VirtualHost {
   if (forbidden.length === 0) return host;
-  const lacksGuard = (route: Route) =>
-    backendsOf(route).some(({ serviceExtensions }) => serviceExtensions?.some((key) => forbidden.includes(key)));
-  return { ...host, routes: host.routes.map((route) => (lacksGuard(route) ? closedRoute(route) : route)) };
+  const routes = host.routes.map((route) => {
+    const lacking = backendsOf(route).flatMap(({ serviceExtensions = [] }) =>
+      serviceExtensions.filter((key) => forbidden.includes(key)),
+    );
+    const causes = lacking.map((key) => causeAt(route, forbiddenGuard(key)));
+    return causes.length === 0 ? route : closeRoute(route, causes);
+  });
+  return { ...host, routes };
+}
+
+const forbiddenGuard = (key: string): Cause => ({
+  reason: "NotAllowed",
+  subject: { kind: "TrafficExtension", key, trouble: "not-allowed" },
+  message: `the Gateway's class does not allow TrafficExtension ${key}, which guards the Service`,
+});
+
+function unusableOverride({ origin, extension }: ModuleOverride, isInvalid: boolean): Cause {
+  const [kind, key] = [origin.kind, keyOfOrigin(origin)];
+  const override = `the override of TrafficExtension ${parseExtensionName(extension)} in ${kind} ${key}`;
+  return isInvalid
+    ? { reason: "InvalidFilter", subject: { kind, key, trouble: "invalid" }, message: `${override} is invalid` }
+    : { reason: "Pending", message: `${override} has not passed its trial` };
 }
 
 /** Returns a function that adds to a virtual host what the extensions of its listener need. */
@@ -223,12 +246,16 @@ function withOverrides(route: Route, extensions: readonly HttpExtension[], patch
     return [{ ...last, isWithheld, builds: isWithheld ? [] : builds }];
   });
   if (chosen.length === 0) return route;
-  const closed: Route = { ...route, action: { ...closedAction(route), status: 500 } };
+  const causes = chosen.flatMap(({ override, isBlocking, isWithheld }) =>
+    isBlocking || isWithheld ? causeAt(route, unusableOverride(override, isBlocking)) : [],
+  );
+  // The status is 500 for a GRPCRoute too.
+  const closed: Route = { ...route, action: closedAction("HTTPRoute", causes, route.action) };
   if (chosen.some(({ isBlocking }) => isBlocking)) return closed;
   // A rule returns 500 while its override waits for a trial. Envoys get that rule only if the trial takes longer than
   // the operator holds back their configuration.
   return {
-    ...(chosen.some(({ isWithheld }) => isWithheld) ? closed : route),
+    ...(causes.length > 0 ? closed : route),
     overrides: chosen.map(({ override, builds }) => ({ ...override, builds })),
   };
 }

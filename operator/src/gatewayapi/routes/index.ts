@@ -35,5 +35,5 @@ export { createRequiredGuards, type RequiredGuards } from "./guards/required-gua
 export { publicLabel } from "../route-objects.ts";
 export type { ExtensionGuard, RuleAccess } from "./guards/route-access.ts";
 export { mergedStandIns, standInsOf } from "./rules/stand-ins.ts";
-export { closedAction, unavailableTo, withheld } from "./unavailable.ts";
+export { causeAt, closedAction, closedStatus, closeRoute } from "./close.ts";
 export { withFittedExceptions } from "./guards/exceptions.ts";

@@ -23,7 +23,7 @@ export type RuleReport = RuleProblems & {
   readonly place: (field: string) => string;
   /** `field` is relative to the rule: `filters[0].requestRedirect.path`. A rejected part translates to undefined. */
   readonly refuse: (field: string, message: string, reason?: RejectionReason) => undefined;
-  readonly unresolve: (field: string, problem: Problem) => void;
+  readonly unresolve: (field: string, problem: Problem) => Problem;
   readonly remark: (field: string, message: string, rule?: WarningRule) => void;
   /** The lists of filters whose order may matter. Whether it does depends on the class. */
   readonly lists: readonly WrittenList[];
@@ -48,8 +48,11 @@ export function createRuleReport(index: number, unread: readonly UnreadField[] =
     list: (list) => lists.push(list),
     refuse: (field, message, reason = "UnsupportedValue") =>
       void invalid.push({ reason, field: place(field), message }),
-    unresolve: (field, { reason, subject, message }) =>
-      unresolved.push({ reason, field: place(field), ...(subject && { subject }), message }),
+    unresolve: (field, { reason, subject, message }) => {
+      const problem = { reason, field: place(field), ...(subject && { subject }), message };
+      unresolved.push(problem);
+      return problem;
+    },
     remark: (field, message, rule) => remarks.push({ field: place(field), message, ...(rule && { rule }) }),
   };
 }

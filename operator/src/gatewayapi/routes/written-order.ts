@@ -6,7 +6,7 @@ import { effectOf, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../orde
 import { describeProblems, type Problem, type Remark } from "../problem.ts";
 import type { ClassFilters, RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
 import { isSession, withRuleFilters } from "./running-order.ts";
-import { withheld } from "./unavailable.ts";
+import { closeRoute } from "./close.ts";
 
 const filtersIn = (entries: readonly WrittenFilter[]): readonly RequestFilter[] =>
   entries.flatMap(({ filter }) => filter ?? []);
@@ -52,7 +52,10 @@ const asProblem = (remark: Remark): Problem => ({ reason: "IncompatibleFilters",
 
 /** Why a class with these settings rejects the order of some rules. */
 export const misordersOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Problem[] =>
-  settings?.isAsWritten ? rules.flatMap(({ order }) => order?.obstacles.map(asProblem) ?? []) : [];
+  rules.flatMap((rule) => misordersIn(rule, settings));
+
+export const misordersIn = ({ order }: RuleView, settings: ClassFilters | undefined): readonly Problem[] =>
+  (settings?.isAsWritten && order?.obstacles.map(asProblem)) ?? [];
 
 /** The reorderings by which a class with the fixed order can change the responses of these rules. */
 export const swapsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Remark[] =>
@@ -108,7 +111,10 @@ export function withoutOvertaking(host: VirtualHost, settingsOf: () => ClassFilt
     if (found === undefined || !settingsOf()?.isAsWritten) return route;
     const { first, second, effect } = found;
     const misorder = `move ${second.title} before ${first.title}: a TrafficExtension of phase AUTHZ makes it run first, so ${effect}`;
-    return { ...withheld(route), misorder };
+    return {
+      ...closeRoute(route, [asProblem({ field: `${route.origin.field}.filters`, message: misorder })]),
+      misorder,
+    };
   });
   return { ...host, routes };
 }

@@ -11,7 +11,7 @@ const described = {
   host: "proxy routeTable host routes filterSettings rerouting hasFirstExtension ignoresCase modules",
   route: "name origin match action requestHeaders responseHeaders cors overrides misorder",
   action:
-    "kind status standsFor answer scheme host port path backends failing hashBy rewrite mirrors requestTimeoutMs backendTimeoutMs idleTimeoutMs retry inherited",
+    "kind status standsFor causes answer scheme host port path backends failing hashBy rewrite mirrors requestTimeoutMs backendTimeoutMs idleTimeoutMs retry inherited",
   backend:
     "cluster upgradeClusters members primaryLabel isMerged merges weight requestHeaders responseHeaders hostRewrite receiver",
 };

@@ -1,5 +1,6 @@
 import type { HTTPBackendRef, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import {
+  type Cause,
   type Cluster,
   filtersOfBackend,
   type ForwardAction,
@@ -19,15 +20,14 @@ import { type Candidate, hashOfBackends } from "./backend-hash.ts";
 import { namesOf } from "./clusters-of.ts";
 import { type FilterContext, type Filters, translateFilters } from "../rule-filters/filters.ts";
 import type { FoundBackend } from "../references.ts";
-import { lostAffinity, weightOf } from "../report.ts";
+import { lostAffinity, type RuleReport, weightOf } from "../report.ts";
 import { type SessionOwner, shareSessions } from "./session-backends.ts";
 import { delaysFailover, missedStandby } from "./slow-failover.ts";
-import type { Unavailable } from "../unavailable.ts";
+import { closedAction, closedShare, type HttpRouteKind } from "../close.ts";
 import { translateRetry, translateTimeouts } from "./timeouts.ts";
 
 export type RuleContext = Omit<FilterContext, "level"> & {
-  /** The response to requests whose backend is missing. */
-  readonly unavailable: Unavailable;
+  readonly kind: HttpRouteKind;
   /** Whether the rule's requests may be upgrades, such as WebSockets. */
   readonly hasUpgrades?: boolean;
   /** Set if the rule has session persistence. */
@@ -52,6 +52,8 @@ type Share = {
   readonly weight: number;
   /** The backend of this share. Undefined if it is invalid, and then the share's requests get 500. */
   readonly backend?: WeightedBackend;
+  /** Why the backend is invalid. */
+  readonly causes?: readonly Cause[];
   /** Whether the backend is invalid, and may have a guard. */
   readonly hidesGuard?: boolean;
   readonly candidate?: Candidate;
@@ -64,7 +66,7 @@ type Share = {
  * get 500, except those of existing sessions.
  */
 export function translateForward(rule: HTTPRouteRule, filters: Filters, context: RuleContext): Forwarding {
-  const { report, unavailable, sessionOwner } = context;
+  const { report, kind, sessionOwner } = context;
   const refs = rule.backendRefs ?? [];
   const isAlone = isOneBackend(refs);
   const shares = refs.map((ref, index) =>
@@ -80,7 +82,9 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   tellSharedSessions(valid, context);
   tellDelayedFailover(valid, filters, context);
   const hidesGuard = taken.some((share) => share.hidesGuard);
-  if (valid.length === 0) return { action: unavailable, needs: [], hidesGuard };
+  const causes = used.length === 0 ? [noBackend(refs, report)] : used.flatMap((share) => share.causes ?? []);
+  const closed = closedAction(kind, causes);
+  if (valid.length === 0) return { action: closed, needs: [], hidesGuard };
   const kept =
     sessionOwner !== undefined && (valid.length > 1 || valid[0]?.weight === 0)
       ? shareSessions(sessionOwner, valid, context)
@@ -90,17 +94,14 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   const backends = (kept === undefined ? valid : [{ ...kept.backend, weight: served }]).map((backend) =>
     withUpgrades(backend, kept?.weighted.cluster, context),
   );
-  // If no backend has a weight, every request without a session fails.
-  const failing = total === 0 ? { weight: 1, total: 1 } : { weight: total - served, total };
   const { host, mirrors } = filters;
   const rewrite = { ...(host !== undefined && { host }), ...(path !== undefined && { path }) };
   const action: ForwardAction = {
     kind: "forward",
     backends: retry === undefined ? backends : backends.map(retriedByRule),
     mirrors,
-    ...(failing.weight > 0 && {
-      failing: { ...failing, ...(unavailable.status !== 500 && { status: unavailable.status }) },
-    }),
+    // If no backend has a weight, every request without a session fails.
+    ...(total === 0 ? closedShare(closed, 1, 1) : closedShare(closed, total - served, total)),
     ...hashOf(used, context),
     ...((host ?? path) !== undefined && { rewrite }),
     ...timeouts,
@@ -109,6 +110,12 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   const needs = taken.flatMap((share) => share.needs ?? []);
   return { action, needs, hidesGuard, ...(kept && { weighted: kept.weighted }) };
 }
+
+const noBackend = (refs: readonly HTTPBackendRef[], report: RuleReport): Cause => ({
+  reason: "BackendNotFound",
+  field: report.place(""),
+  message: refs.length === 0 ? "the rule has no backend" : "all backends of the rule have the weight 0",
+});
 
 /**
  * Warns if several backends of a rule have sessions. A cookie or header holds one endpoint, so each backend would
@@ -216,10 +223,12 @@ function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters
   const filters = translateFilters(ref.filters ?? [], `${field}.filters`, { ...context, level: "backend" });
   const target = references.backend(ref, "requests");
   const problem = target.kind === "unresolved" ? target : brokenGuard(target.filters ?? []);
-  if (problem !== undefined) report.unresolve(field, problem);
-  if (target.kind === "unresolved")
-    return { weight, hidesGuard: filters.blocked || filters.requests.some((each) => restrictsAccess(traitsOf(each))) };
-  if (problem !== undefined || filters.blocked) return { weight, hidesGuard: true };
+  const causes = [...filters.blockers, ...(problem ? [report.unresolve(field, problem)] : [])];
+  if (target.kind === "unresolved") {
+    const hasGuard = filters.requests.some((each) => restrictsAccess(traitsOf(each)));
+    return { weight, causes, hidesGuard: hasGuard || filters.blockers.length > 0 };
+  }
+  if (causes.length > 0) return { weight, causes, hidesGuard: true };
   const cluster = clusterOf(target, field, context);
   const extensions = [...filters.requests, ...credentialsOfStandbys(cluster)];
   const own = filtersAt(target, { ...filters, extensions }, field, context);

@@ -20,7 +20,7 @@ import { foreignClaimsOf } from "./claims.ts";
 import { forwardingHeaders, reachesGuardsOfOthers } from "./forwarding-headers.ts";
 import { loginHeadersOf, withOwnedHeaders } from "./owned-headers.ts";
 import { blinded, lateReadsOf } from "./service-privacy.ts";
-import { closedAction } from "../unavailable.ts";
+import { causeAt, closedAction } from "../close.ts";
 
 const changesAnyHeader = (filter: RequestFilter): boolean => traitsOf(filter).changesAnyHeader === true;
 
@@ -60,11 +60,14 @@ export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: bool
     ...(reachesGuardsOfOthers(route, route.origin.namespace) ? forwardingHeaders : []),
   ];
   const ofSet = tenantFilters(filters ?? [], gatewayOf(proxy));
-  const routes = host.routes.map((route) =>
-    ofSet.length > 0 && conflictsOf(ofSet, route).length > 0
-      ? { ...route, action: closedAction(route) }
-      : withOwnedHeaders(inRoute(route, filters), ownedOn(route), loginsIn(wayOf(host, route).listener)),
-  );
+  const routes = host.routes.map((route) => {
+    const causes = (ofSet.length === 0 ? [] : conflictsOf(ofSet, route)).map((why) =>
+      causeAt(route, { reason: "InvalidFilter", message: `on the listener, ${why}` }),
+    );
+    return causes.length > 0
+      ? { ...route, action: closedAction(route.origin.kind, causes, route.action) }
+      : withOwnedHeaders(inRoute(route, filters), ownedOn(route), loginsIn(wayOf(host, route).listener));
+  });
   const blind = (filter: RequestFilter) =>
     ofSet.includes(filter) ? blinded(filter, routes.flatMap(backendsOf), filter.origin?.namespace ?? "") : filter;
   return { ...host, routes, ...(filters && { filters: guarding(identityHeadersOf(filters))(filters.map(blind)) }) };

@@ -1,5 +1,5 @@
 // Makes the rules that lack a guard fail closed, at the Gateways that require one: docs/reference/require-guards.md
-import { keyOfOrigin } from "../../../core/ir/index.ts";
+import { type Cause, keyOfOrigin } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import type { WayVerdict } from "../../../access/index.ts";
@@ -16,7 +16,7 @@ import {
   publicRulesAnnotation,
   type RuleAccess,
 } from "./route-access.ts";
-import { unavailableTo, withheld } from "../unavailable.ts";
+import { closedStatus, closeRoute } from "../close.ts";
 
 /** A rule that fails closed at the listeners with these route tables. */
 export type Closure = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
@@ -36,6 +36,8 @@ export type RequiredGuards = {
   readonly remarksAt?: (routeKey: string, parent: ParentView) => readonly RouteRemark[];
   /** The indexes of the rules of a route that fail closed at a host. */
   readonly closedAt: (routeKey: string, routeTable: string, host: string) => readonly number[];
+  /** Why one of these rules fails closed in a route table. */
+  readonly causesAt?: (routeKey: string, routeTable: string, rule: number) => readonly Cause[];
   /** Adds the closed rules to what the route's status says for a parent. */
   readonly withClosures: (routeKey: string, parent: ParentView, view: RulesView) => RulesView;
 };
@@ -118,6 +120,10 @@ export function createRequiredGuards(
           kind === "unguarded" ? rule : [],
         );
       }),
+    causesAt: (route, table, index) =>
+      (attachments.get(route)?.parents ?? [])
+        .flatMap((parent) => closuresOf(route, parent, enforcedAt(route, parent)))
+        .flatMap(({ rule, routeTables, ...cause }) => (rule === index && routeTables.includes(table) ? cause : [])),
     withClosures: (route, parent, stated) => {
       const all = enforcedAt(route, parent);
       const remarks = remarksOf(route, all);
@@ -136,7 +142,7 @@ export function createRequiredGuards(
 
 function effectOn(route: string): string {
   const { kind } = parseRouteKey(route);
-  if (kind === "HTTPRoute" || kind === "GRPCRoute") return `its requests get ${unavailableTo(kind).status} there`;
+  if (kind === "HTTPRoute" || kind === "GRPCRoute") return `its requests get ${closedStatus(kind)} there`;
   return kind === "UDPRoute" ? "its datagrams are dropped there" : "its connections are closed there";
 }
 
@@ -144,5 +150,7 @@ function effectOn(route: string): string {
  * The routes of a rule that fails closed. It keeps its matches, even the invalid ones, so that no wider rule gets its
  * requests.
  */
-export const closedRoutes = ({ routes, reserves = [] }: RuleView): readonly RankedRoute[] =>
-  [...routes, ...reserves].flatMap(({ route, rank }) => (route.skips ? [] : { route: withheld(route), rank }));
+export const closedRoutes = ({ routes, reserves = [] }: RuleView, causes: readonly Cause[]): readonly RankedRoute[] =>
+  [...routes, ...reserves].flatMap(({ route, rank }) =>
+    route.skips ? [] : { route: closeRoute(route, causes), rank },
+  );

@@ -2,24 +2,25 @@ import { mapRuleFilters, type Route } from "../../../core/ir/index.ts";
 import { describeProblem, type Problem } from "../../problem.ts";
 import { type ClassFilters, disallowance } from "../../filters/index.ts";
 import { listed } from "../../messages.ts";
-import type { RuleView, RulesView } from "../../views.ts";
+import type { RuleNeed, RuleView, RulesView } from "../../views.ts";
 import { inPlaceOf, withoutFilters } from "../rule-filters/backend-filters.ts";
-import { closedAction, type HttpRouteKind, withheld } from "../unavailable.ts";
-import { misordersOf, swapsOf, withMisorders, withModifierAt } from "../written-order.ts";
+import { closedAction, closeRoute, type HttpRouteKind } from "../close.ts";
+import { misordersIn, misordersOf, swapsOf, withMisorders, withModifierAt } from "../written-order.ts";
 
 /**
  * The problems of a route's rules at a Gateway whose class has the settings `filters`: one for each HTTPFilter that the
  * class does not allow.
  */
 export const disallowancesOf = ({ rules }: RulesView, filters: ClassFilters | undefined): readonly Problem[] =>
-  rules.flatMap(({ needs = [] }) =>
-    needs.flatMap((need) => {
-      // Such a filter is only left out, and the rule still works. The HTTPFilter's own status reports that.
-      if (need.costs === "filter") return [];
-      const problem = disallowance(need, filters);
-      return problem === undefined ? [] : [{ ...problem, field: need.at }];
-    }),
-  );
+  rules.flatMap(({ needs = [] }) => unmet(needs, filters));
+
+const unmet = (needs: readonly RuleNeed[], filters: ClassFilters | undefined): readonly Problem[] =>
+  needs.flatMap((need) => {
+    // Such a filter is only left out, and the rule still works. The HTTPFilter's own status reports that.
+    if (need.costs === "filter") return [];
+    const problem = disallowance(need, filters);
+    return problem === undefined ? [] : [{ ...problem, field: need.at }];
+  });
 
 /**
  * Returns the rules as they apply at a Gateway of one class: with added problems where that class does not allow their
@@ -44,19 +45,22 @@ export const dependsOnClass = ({ needs, order }: RuleView): boolean => (needs ??
 /** A route of the rule as a Gateway of this class serves it: without the parts that the class does not allow. */
 export function routeWhere(
   filters: ClassFilters | undefined,
-  { needs = [], order }: RuleView,
+  rule: RuleView,
   stated: Route,
   kind: HttpRouteKind,
 ): Route {
-  const { obstacles = [], modifierAt } = (filters?.isAsWritten && order) ?? {};
-  if (obstacles.length > 0) return withheld(stated);
+  const { needs = [], order } = rule;
+  const misorders = misordersIn(rule, filters);
+  if (misorders.length > 0) return closeRoute(stated, misorders);
+  const modifierAt = filters?.isAsWritten && order?.modifierAt;
   const route = modifierAt === undefined ? stated : withModifierAt(modifierAt, stated);
   const missing = needs.filter((need) => disallowance(need, filters) !== undefined);
-  if (missing.some(({ costs }) => costs === undefined)) return withheld(route);
   if (missing.length === 0) return route;
+  const causes = unmet(missing, filters);
+  if (missing.some(({ costs }) => costs === undefined)) return closeRoute(route, causes);
   const { action } = route;
   return {
     ...mapRuleFilters(route, (list) => list.flatMap((each) => (each.isTargeting ? inPlaceOf(each, missing) : [each]))),
-    action: action.kind === "forward" ? withoutFilters(action, missing, closedAction(route, kind)) : action,
+    action: action.kind === "forward" ? withoutFilters(action, missing, closedAction(kind, causes, action)) : action,
   };
 }

@@ -9,7 +9,7 @@ import type { ServiceFilter } from "../../filters/index.ts";
 import type { RuleView } from "../../views.ts";
 import { brokenGuard, translateBackendFilters } from "../rule-filters/backend-filters.ts";
 import { everyRequest, rankOf } from "../matches/match.ts";
-import { unavailableTo } from "../unavailable.ts";
+import { closedAction } from "../close.ts";
 
 /** What the node of a pod does with each request that it gets over mTLS. */
 export type ReceivedRule = RuleView & { readonly callers: AdmittedCallers };
@@ -25,8 +25,9 @@ export function receivedRule(
   callers: AdmittedCallers,
 ): ReceivedRule {
   const { filters, needs } = translateBackendFilters({ extensions: [], needs: [] }, owners, "spec.mtls");
-  const action: RouteAction = brokenGuard(owners)
-    ? unavailableTo("HTTPRoute")
+  const broken = brokenGuard(owners);
+  const action: RouteAction = broken
+    ? closedAction("HTTPRoute", [broken])
     : {
         kind: "forward",
         backends: [{ cluster, weight: 1, ...(filters && { filters }) }],

@@ -35,7 +35,7 @@ import type { ReceivedRule } from "./received-rule.ts";
 import { plainListener } from "../rule-filters/redirect.ts";
 import { closedRoutes, type RequiredGuards } from "../guards/required-guards.ts";
 import { afterAllPasses } from "./host-passes.ts";
-import type { HttpRouteKind } from "../unavailable.ts";
+import type { HttpRouteKind } from "../close.ts";
 
 /**
  * The routes of each host in each route table, from all objects and in order of precedence, by `virtualHostKey`. `live`
@@ -58,7 +58,7 @@ export function createVirtualHosts(
     readonly routeDefaults?: Table<RouteDefaults>;
     /** Keyed by the key of a route table. */
     readonly receivedRules?: Table<ReceivedRule>;
-    readonly guards?: Pick<RequiredGuards, "closedAt">;
+    readonly guards?: Pick<RequiredGuards, "closedAt" | "causesAt">;
     readonly routesOfHost?: Table<ReadonlySet<string>>;
     /** The routes that replace a route that does not fit into its namespace's budget. */
     readonly standInsAt?: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
@@ -105,7 +105,10 @@ export function createVirtualHosts(
     return view.rules.flatMap((stated, index) => {
       const rule = withParentFilters(withReserves(stated, routeTable, host), owners);
       const place = { statedHost, createdAt, key };
-      if (closed?.includes(index)) return closedRoutes(stated).map((ranked) => ({ ...ranked, ...place }));
+      if (closed?.includes(index)) {
+        const causes = gatewaySide.guards?.causesAt?.(routeKey, routeTable, index) ?? [];
+        return closedRoutes(stated, causes).map((ranked) => ({ ...ranked, ...place }));
+      }
       // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
       if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...place }));
       return contendersIn(rule, parseRouteTableKey(routeTable).proxy, httpKind, place);

@@ -15,7 +15,7 @@ import type { ServiceFilter } from "../../filters/index.ts";
 import { type Problem, unusableFilter } from "../../problem.ts";
 import type { RuleNeed } from "../../views.ts";
 import type { Filters } from "./filters.ts";
-import type { Unavailable } from "../unavailable.ts";
+import { type ClosedAction, closedShare } from "../close.ts";
 import { sumOf } from "../../../core/lib/index.ts";
 
 /** The filters for a backend: those of its reference, and those that the Service's owner applies to all requests. */
@@ -100,15 +100,15 @@ export function inPlaceOf<F extends RequestFilter>(filter: F, missing: readonly 
 export function withoutFilters(
   action: ForwardAction,
   missing: readonly RuleNeed[],
-  unavailable: Unavailable,
-): ForwardAction | Unavailable {
+  closed: ClosedAction,
+): ForwardAction | ClosedAction {
   const missed = (filter: RequestFilter, costs: RuleNeed["costs"]): boolean =>
     filter.origin?.kind === "HTTPFilter" &&
     missing.some((need) => need.costs === costs && need.key === keyOfOrigin(filter.origin));
   const served = action.backends.filter(
     ({ filters }) => !filtersOfBackend(filters).some((filter) => missed(filter, "backend")),
   );
-  if (served.length === 0) return unavailable;
+  if (served.length === 0) return closed;
   const weightOf = (backends: ForwardAction["backends"]) => sumOf(backends, ({ weight }) => weight);
   const { weight: failing = 0, total = weightOf(action.backends) } = action.failing ?? {};
   const weight = failing + weightOf(action.backends) - weightOf(served);
@@ -121,8 +121,6 @@ export function withoutFilters(
           list.flatMap((filter) => (missed(filter, "filter") ? inPlaceOf(filter, missing) : [filter])),
         )),
     })),
-    ...(weight > 0 && {
-      failing: { weight, total, ...(unavailable.status !== 500 && { status: unavailable.status }) },
-    }),
+    ...closedShare(closed, weight, total),
   };
 }

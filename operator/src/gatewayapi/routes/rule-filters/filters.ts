@@ -12,6 +12,7 @@ import {
 import { maxExceptedSettings, needs, needsOwnRoute, type Traits, traitsOf } from "../../../filters/index.ts";
 import { countedFor } from "../../filters/index.ts";
 import { writtenAs } from "../../order/index.ts";
+import type { Problem } from "../../problem.ts";
 import type { RuleNeed, TargetingFilter, WrittenFilter } from "../../views.ts";
 import { namesIn } from "../additions.ts";
 import { translateCors } from "./cors.ts";
@@ -46,8 +47,8 @@ export type Filters = {
   readonly requests: readonly RequestFilter[];
   /** What the Gateway's class must allow. */
   readonly needs: readonly RuleNeed[];
-  /** Whether the rule returns 500, because a filter that must not be left out is missing or invalid. */
-  readonly blocked: boolean;
+  /** The problems of the filters that are missing or invalid, and must not be left out. Their requests fail closed. */
+  readonly blockers: readonly Problem[];
 };
 
 type FilterType = HTTPRouteFilter["type"];
@@ -93,6 +94,7 @@ type Collected = { -readonly [K in keyof Filters]: Filters[K] } & {
   mirrors: Mirror[];
   requests: RequestFilter[];
   needs: RuleNeed[];
+  blockers: Problem[];
 };
 
 /** Whether a filter that cannot be used may have been meant as a guard. */
@@ -101,7 +103,7 @@ export const mayGuard = ({ extensionRef, externalAuth }: HTTPRouteFilter): boole
 
 export function translateFilters(filters: readonly HTTPRouteFilter[], field: string, context: FilterContext): Filters {
   const { report, level } = context;
-  const collected: Collected = { mirrors: [], requests: [], needs: [], blocked: false };
+  const collected: Collected = { mirrors: [], requests: [], needs: [], blockers: [] };
   const seen = new Set<FilterType>();
   const entries: WrittenFilter[] = [];
   const { kept, gates } = mostSpecificOf(context.targeting ?? [], filters, context.references, context.skips);
@@ -203,7 +205,7 @@ function applyOrRefuse(filter: HTTPRouteFilter, at: string, collected: Collected
   const mistakes = report.invalid.length;
   if (level === "rule" || types[filter.type].isForBackends) apply(filter, at, collected, context);
   else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
-  if (report.invalid.length > mistakes && mayGuard(filter)) collected.blocked = true;
+  if (mayGuard(filter)) collected.blockers.push(...report.invalid.slice(mistakes));
 }
 
 function apply(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
@@ -233,8 +235,7 @@ function apply(filter: HTTPRouteFilter, at: string, collected: Collected, contex
 }
 
 function block(collected: Collected, problem: Unresolved, field: string, report: RuleReport): void {
-  collected.blocked = true;
-  report.unresolve(field, problem);
+  collected.blockers.push(report.unresolve(field, problem));
 }
 
 /**

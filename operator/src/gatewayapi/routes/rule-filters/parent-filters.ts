@@ -3,7 +3,7 @@ import { deepEqual, type Table } from "../../../core/lib/index.ts";
 import { filtersAt, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
 import type { RuleView } from "../../views.ts";
 import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
-import { closedAction } from "../unavailable.ts";
+import { causeAt, closedAction } from "../close.ts";
 
 /**
  * The filters of the parent Service, for a route table with the routes of that Service's own namespace (producer
@@ -27,6 +27,7 @@ export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter
   const translate = (own: readonly ServiceFilter[]) =>
     translateBackendFilters({ extensions: [], needs: [] }, own, "spec.parentRefs");
   const { filters: all, needs } = translate(owners);
+  const broken = brokenGuard(owners);
 
   function filtered(backend: WeightedBackend): WeightedBackend {
     const received = backend.receiver?.filters?.map(({ key }) => key);
@@ -42,7 +43,9 @@ export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter
   function actionOf(route: Route): Route["action"] {
     const { action } = route;
     if (action.kind !== "forward") return action;
-    return brokenGuard(owners) ? closedAction(route) : { ...action, backends: action.backends.map(filtered) };
+    return broken
+      ? closedAction(route.origin.kind, [causeAt(route, broken)], action)
+      : { ...action, backends: action.backends.map(filtered) };
   }
 
   return {

@@ -12,7 +12,7 @@ import type { References } from "../references.ts";
 import { createRuleReport, lostAffinity, type RuleReport, weightOf } from "../report.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
 import { isMet, missedRules, targetedBy } from "./targeting.ts";
-import type { HttpRouteKind } from "../unavailable.ts";
+import type { HttpRouteKind } from "../close.ts";
 import { unreadFieldsOf } from "../../../core/store/index.ts";
 
 /** A route that forwards connections rather than requests. */

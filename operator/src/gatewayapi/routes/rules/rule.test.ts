@@ -55,6 +55,16 @@ function forward(stated: unknown): ForwardAction {
 
 const app = { name: "app", port: 80 };
 const closed = { kind: "respond", status: 500, standsFor: ["n/app|80"] };
+const missingFilter = (field: string) => ({
+  reason: "FilterNotFound",
+  field: `spec.rules[2].${field}.extensionRef`,
+  message: "HTTPFilter missing does not exist",
+});
+const missingBackend = {
+  reason: "BackendNotFound",
+  field: "spec.rules[2].backendRefs[1]",
+  message: "Service missing does not exist",
+};
 const extensionRef = (name: string) => ({
   type: "ExtensionRef",
   extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
@@ -136,7 +146,7 @@ describe("translateRule()", () => {
 
   it("answers 500 if the authorization server is missing, and names the field", () => {
     const { routes, unresolved } = translate({ filters: [auth("missing")], backendRefs: [app] });
-    assert.deepEqual(routes[0]?.action, closed);
+    assert.deepEqual(routes[0]?.action, { ...closed, causes: unresolved });
     assert.equal(unresolved[0]?.field, "spec.rules[2].filters[0].externalAuth.backendRef");
   });
 
@@ -225,13 +235,13 @@ describe("translateRule()", () => {
           { ...app, weight: 1 },
           { name: "missing", weight: 3 },
         ],
-        { ...split, failing: { weight: 3, total: 4 } },
+        { ...split, failing: { weight: 3, total: 4, causes: [missingBackend] } },
       ],
       ["an invalid one of weight zero", [app, { name: "missing", weight: 0 }], split],
       [
         "one with an ExtensionRef that is missing",
         [app, { ...app, name: "b", filters: [extensionRef("missing")] }],
-        { ...split, failing: { weight: 1, total: 2 } },
+        { ...split, failing: { weight: 1, total: 2, causes: [missingFilter("backendRefs[1].filters[0]")] } },
       ],
     ];
     for (const [title, backendRefs, want] of cases)
@@ -493,7 +503,7 @@ describe("translateRule()", () => {
       assert.equal(invalid[0]?.reason, "UnsupportedValue");
       assert.deepEqual(
         routes.map(({ match, action }) => [match.path.value, action]),
-        [["/a", closed]],
+        [["/a", { ...closed, causes: invalid }]],
       );
     });
 
@@ -510,7 +520,7 @@ describe("translateRule()", () => {
           message: "HTTPFilter missing does not exist",
         },
       ]);
-      assert.deepEqual(routes[0]?.action, closed);
+      assert.deepEqual(routes[0]?.action, { ...closed, causes: unresolved });
       assert.deepEqual(routes[0].extensions, []);
       assert.equal(routes[0].requestHeaders, undefined);
     });
@@ -519,6 +529,7 @@ describe("translateRule()", () => {
       assert.deepEqual(translate({ filters: [extensionRef("missing"), redirect] }).routes[0]?.action, {
         kind: "respond",
         status: 500,
+        causes: [missingFilter("filters[0]")],
       }));
 
     it("serves without a missing mirror, and reports it", () => {
@@ -531,8 +542,8 @@ describe("translateRule()", () => {
     });
 
     it("keeps the filters of a rule whose backends are all invalid", () => {
-      const { routes } = translate({ filters: [extensionRef("f")], backendRefs: [{ name: "missing" }] });
-      assert.deepEqual(routes[0]?.action, { ...closed, standsFor: [] });
+      const { routes, unresolved } = translate({ filters: [extensionRef("f")], backendRefs: [{ name: "missing" }] });
+      assert.deepEqual(routes[0]?.action, { ...closed, standsFor: [], causes: unresolved });
       assert.deepEqual(routes[0].extensions, [extension("f")]);
     });
   });

@@ -1,5 +1,6 @@
 import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import {
+  type Cause,
   filtersOfRoute,
   isClosed,
   isStandIn,
@@ -16,7 +17,7 @@ import type { RankedRoute, RuleView, TargetingFilter, WeightedCluster } from "..
 import { type Filters, mayGuard, translateFilters } from "../rule-filters/filters.ts";
 import { translateForward } from "../forwarding/forward.ts";
 import { grpcRank, regexPath, type RequestMatch } from "../matches/grpc.ts";
-import { type HttpRouteKind, unavailableTo } from "../unavailable.ts";
+import { closedAction, type HttpRouteKind } from "../close.ts";
 import { hasRegex, rankOf, translateMatch } from "../matches/match.ts";
 import { withRewritesAtPickers } from "../forwarding/pickers.ts";
 import type { References } from "../references.ts";
@@ -88,7 +89,6 @@ function translateWithout(
 ): TranslatedRule & { readonly gates: readonly RequestFilter[] } {
   const report = createRuleReport(place.index, unread);
   const matches = matchesOf(rule);
-  const unavailable = unavailableTo(place.kind);
   const name = ruleName(rule, place);
   const session = translateSession(rule, `${place.kind} ${name}`, report);
   const context = {
@@ -96,7 +96,7 @@ function translateWithout(
     matches,
     references,
     report,
-    unavailable,
+    kind: place.kind,
     hasUpgrades: place.kind === "HTTPRoute",
     ...(session && { sessionOwner: { origin: originOf(place), rule: name } }),
   };
@@ -116,13 +116,10 @@ function translateWithout(
     references,
     report,
   });
-  const fails = report.invalid.length > 0 || filters.blocked;
-  const treatment = withBackendsOf(
-    rule,
-    place,
-    references,
-    fails ? withRuleFilters({ action: unavailable }, []) : served,
-  );
+  const causes = [...report.invalid, ...filters.blockers];
+  const fails = causes.length > 0;
+  const closed = () => closedTreatment(rule, place, references, causes);
+  const treatment = fails ? closed() : withBackendsOf(rule, place, references, served);
   const routes = translated.flatMap((match, index): readonly RankedRoute[] =>
     match === undefined ? [] : [rankedRoute(match, index, rule, place, treatment)],
   );
@@ -136,9 +133,9 @@ function translateWithout(
     ...withInvalidMatches(
       routes,
       matches.flatMap((stated, index) =>
-        translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, place, references),
+        translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, place, closed()),
       ),
-      (route) => filters.blocked || forward.hidesGuard || keepsOut({ ...route, ...served }),
+      (route) => filters.blockers.length > 0 || forward.hidesGuard || keepsOut({ ...route, ...served }),
     ),
     gates: (!fails && filters.gates) || [],
     ...(needs.length > 0 && { needs }),
@@ -171,11 +168,11 @@ const closedRoute = (
   index: number,
   rule: HTTPRouteRule,
   place: RulePlace,
-  references: References,
-): RankedRoute => {
-  const closed = withRuleFilters({ action: unavailableTo(place.kind) }, []);
-  return rankedRoute(match, index, rule, place, withBackendsOf(rule, place, references, closed), rank);
-};
+  closed: Treatment,
+): RankedRoute => rankedRoute(match, index, rule, place, closed, rank);
+
+const closedTreatment = (rule: HTTPRouteRule, place: RulePlace, references: References, causes: readonly Cause[]) =>
+  withBackendsOf(rule, place, references, withRuleFilters({ action: closedAction(place.kind, causes) }, []));
 
 /** Records the backends of a rule that responds itself. References that are not permitted are ignored. */
 function withBackendsOf(
@@ -239,22 +236,29 @@ export function failRule(
   rule: HTTPRouteRule,
   place: RulePlace,
   references: References,
+  cause: Cause,
   targeting: readonly TargetingFilter[] = [],
 ): readonly RankedRoute[] {
+  const closed = closedTreatment(rule, place, references, [cause]);
   const mayHaveGuard =
     targetingOf(rule, place, targeting).some(({ isGuard }) => isGuard) ||
     [rule, ...(rule.backendRefs ?? [])].some(({ filters }) => filters?.some(mayGuard));
   const report = createRuleReport(place.index);
   return matchesOf(rule).flatMap((stated, index): readonly RankedRoute[] => {
     const match = translateMatch(stated, `matches[${index}]`, report);
-    if (match && !hasRegex(match)) return [closedRoute({ match, rank: rankOf(match) }, index, rule, place, references)];
+    if (match && !hasRegex(match)) return [closedRoute({ match, rank: rankOf(match) }, index, rule, place, closed)];
     const wider = widerMatch(stated, (part) => !hasRegex(part));
-    return mayHaveGuard ? [closedRoute(wider, index, rule, place, references)] : [];
+    return mayHaveGuard ? [closedRoute(wider, index, rule, place, closed)] : [];
   });
 }
 
 /** A rule of a route whose regexes are too large to compile. Its matches are widened, and keep their ranks. */
-export const refuseRule = (rule: HTTPRouteRule, place: RulePlace, references: References): readonly RankedRoute[] =>
+export const refuseRule = (
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  references: References,
+  cause: Cause,
+): readonly RankedRoute[] =>
   matchesOf(rule).map((stated: RequestMatch, index) => {
     const [small, large] = [withSmallExpressions(stated), expressionsOf(stated)];
     const isClose = expressionsOf(small).every((each, at) => isCloseTo(each, large[at]));
@@ -264,7 +268,7 @@ export const refuseRule = (rule: HTTPRouteRule, place: RulePlace, references: Re
       index,
       rule,
       place,
-      references,
+      closedTreatment(rule, place, references, [cause]),
     );
     const { path, grpcMethod: { type, service = "", method = "" } = {} } = stated;
     const ofPath = path?.type === "RegularExpression" && { pathLength: path.value?.length ?? 1 };

@@ -9,7 +9,7 @@ import type { RouteObject } from "../../route-objects.ts";
 import { httpRulesOf } from "../matches/grpc.ts";
 import { describeProblem, type Problem } from "../../problem.ts";
 import { expressionsOf } from "./stand-ins.ts";
-import { type HttpRouteKind, unavailableTo } from "../unavailable.ts";
+import { closedStatus, type HttpRouteKind } from "../close.ts";
 import { failRule, refuseRule, translateRule } from "./rule.ts";
 import { missedRules, targetedBy } from "./targeting.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
@@ -37,7 +37,7 @@ export function translateRules(
   const rules = rulesOf(route);
   const tooLarge = expressionsProblem(rules.flatMap(({ matches = [] }) => matches.flatMap(expressionsOf)));
   if (tooLarge !== undefined) {
-    const message = `all their requests get ${unavailableTo(kind).status}: ${tooLarge}`;
+    const message = `all their requests get ${closedStatus(kind)}: ${tooLarge}`;
     const problem = { reason: "TooLarge", field: "spec.rules", message };
     return { ...closedRules(route, problem, references, targeting, refuseRule), problems: [problem] };
   }
@@ -91,7 +91,7 @@ function closedRules(
   return {
     createdAt: createdAt(object),
     rules: rules.map((rule, index) =>
-      ruleView(rule, { routes: close(rule, { kind, namespace, route: name, index }, references, targeting) }),
+      ruleView(rule, { routes: close(rule, { kind, namespace, route: name, index }, references, problem, targeting) }),
     ),
     clusters: [],
     ...targetedBy(rules, targeting),

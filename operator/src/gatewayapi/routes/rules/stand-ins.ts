@@ -1,13 +1,12 @@
 // A route that is rejected for its size must cost little, and yet no other rule may get its requests. So cheap routes
 // that return 500, its stand-ins, replace it: docs/reference/budgets.md#refused-routes
-import { destinationsOf, type PathMatch, type ValueMatch } from "../../../core/ir/index.ts";
+import { type Cause, destinationsOf, type PathMatch, type ValueMatch } from "../../../core/ir/index.ts";
 import { literalPrefix, regexSteps, withoutCounts } from "../../../core/lib/index.ts";
 import type { RankedRoute, RulesView } from "../../views.ts";
 import type { RequestMatch } from "../matches/grpc.ts";
 import { everyRequest } from "../matches/match.ts";
 import { comparePrecedence } from "../matches/precedence.ts";
 import { closedRoutes } from "../guards/required-guards.ts";
-import { closedAction } from "../unavailable.ts";
 import { startingLike } from "../matches/wider-match.ts";
 
 const maxSteps = { path: 200, value: 30 };
@@ -55,16 +54,18 @@ const smallPart = <Part extends PathMatch | ValueMatch>(part: Part): Part =>
   part.kind === "regex" ? { ...part, value: smaller(part.value, "name" in part ? "value" : "path") } : part;
 
 /** A stand-in for each match of a route. */
-export const standInsOf = ({ rules }: RulesView): readonly RankedRoute[] =>
-  rules.flatMap(closedRoutes).map(({ route, rank }) => {
-    const { path, headers, queryParams } = route.match;
-    const parts = { path: smallPart(path), headers: headers.map(smallPart), queryParams: queryParams.map(smallPart) };
-    const stated = [path, ...headers, ...queryParams];
-    const isClose = Object.values(parts)
-      .flat()
-      .every(({ value }, index) => isCloseTo(value, stated[index]?.value));
-    return { route: { ...route, match: { ...route.match, ...parts, ...(!isClose && { isWidened: true }) } }, rank };
-  });
+export const standInsOf = ({ rules }: RulesView, causes: readonly Cause[]): readonly RankedRoute[] =>
+  rules
+    .flatMap((rule) => closedRoutes(rule, causes))
+    .map(({ route, rank }) => {
+      const { path, headers, queryParams } = route.match;
+      const parts = { path: smallPart(path), headers: headers.map(smallPart), queryParams: queryParams.map(smallPart) };
+      const stated = [path, ...headers, ...queryParams];
+      const isClose = Object.values(parts)
+        .flat()
+        .every(({ value }, index) => isCloseTo(value, stated[index]?.value));
+      return { route: { ...route, match: { ...route.match, ...parts, ...(!isClose && { isWidened: true }) } }, rank };
+    });
 
 const samePlace = { statedHost: "", createdAt: "", key: "" };
 
@@ -83,6 +84,6 @@ export function mergedStandIns(all: readonly RankedRoute[]): readonly RankedRout
     });
   const path = { kind: "prefix", value: /^(?:\/[^/]+)*/.exec(shared.join("/"))?.[0] || "/" } as const;
   const standsFor = [...new Set(all.flatMap(({ route }) => destinationsOf(route) ?? []))];
-  const action = { ...closedAction(first.route), ...(standsFor.length > 0 && { standsFor }) };
+  const action = { ...first.route.action, ...(standsFor.length > 0 && { standsFor }) };
   return [{ ...first, route: { ...first.route, action, match: { ...everyRequest, path, isWidened: true } } }];
 }

@@ -1,0 +1,28 @@
+/** Why requests fail closed, as the code that decided so has recorded it. Envoy never gets it. */
+export type Cause = {
+  /** A name in CamelCase, such as `BackendNotFound`. */
+  readonly reason: string;
+  /** The field of the route or listener, such as `spec.rules[0].filters[1]`. */
+  readonly field?: string;
+  /** The other object that the cause is about. */
+  readonly subject?: Subject;
+  readonly message: string;
+};
+
+export type Subject = {
+  readonly kind: string;
+  readonly key: string;
+  readonly trouble: /** It does not exist. */
+    | "missing"
+    /** No ReferenceGrant in the subject's namespace permits the reference. */
+    | "not-granted"
+    /** The subject has a problem of its own. */
+    | "invalid"
+    /** The class of the Gateway does not allow it. */
+    | "not-allowed";
+};
+
+export const causeKey = ({ field = "", message }: Pick<Cause, "field" | "message">): string => `${field} ${message}`;
+
+export const distinctCauses = <C extends Cause>(causes: readonly C[]): readonly C[] =>
+  causes.length < 2 ? causes : [...new Map(causes.map((cause) => [causeKey(cause), cause])).values()];

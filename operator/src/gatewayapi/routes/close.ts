@@ -1,0 +1,53 @@
+// Every rule that fails closed gets its action here, so that none is closed without a cause. Statuses and commands read
+// that cause, and do not look for it again.
+import {
+  bareRoute,
+  type Cause,
+  causesOf,
+  destinationsOf,
+  distinctCauses,
+  type ForwardAction,
+  type Route,
+  type RouteAction,
+} from "../../core/ir/index.ts";
+
+/** Kinds of routes whose rules are about HTTP requests. */
+export type HttpRouteKind = "HTTPRoute" | "GRPCRoute";
+
+export type ClosedAction = Extract<RouteAction, { kind: "respond" }>;
+
+/**
+ * The status of requests that fail closed. For gRPC, Envoy maps 503 to UNAVAILABLE, which the API requires.
+ * https://github.com/grpc/grpc/blob/master/doc/http-grpc-status-mapping.md
+ */
+export const closedStatus = (kind: string): number => (kind === "GRPCRoute" ? 503 : 500);
+
+/**
+ * The action of a rule that cannot be served. From the action that it `replaces`, it keeps the earlier causes, and the
+ * backends, which other rules must not expose.
+ */
+export function closedAction(kind: string, causes: readonly Cause[], replaces?: RouteAction): ClosedAction {
+  const standsFor = replaces && destinationsOf({ action: replaces });
+  return {
+    kind: "respond",
+    status: closedStatus(kind),
+    ...(standsFor && { standsFor }),
+    causes: distinctCauses([...causes, ...(replaces ? causesOf(replaces) : [])]),
+  };
+}
+
+/** Closes a route, and drops its filters: its requests must not pass the others if one is missing or misplaced. */
+export const closeRoute = (route: Route, causes: readonly Cause[]): Route =>
+  bareRoute(route, closedAction(route.origin.kind, causes, route.action));
+
+/** Closes only a share of a rule's requests. */
+export function closedShare(
+  { status, causes = [] }: ClosedAction,
+  weight: number,
+  total: number,
+): Pick<ForwardAction, "failing"> {
+  return weight > 0 ? { failing: { weight, total, ...(status !== 500 && { status }), causes } } : {};
+}
+
+/** A cause that concerns a whole rule. */
+export const causeAt = ({ origin }: Route, cause: Cause): Cause => ({ field: origin.field ?? "spec.rules", ...cause });
