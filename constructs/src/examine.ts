@@ -5,6 +5,7 @@ import { resolutionOf } from "./kubernetes-object.ts";
 import { withSamples, withValues } from "./late-values.ts";
 import { withoutNamespaceErrors } from "./missing-namespaces.ts";
 import { existingOf, routeOfOtherTeam } from "./missing-objects.ts";
+import { blockedEnvoys } from "./network-policies.ts";
 import { createServers, standInsForOthers } from "./other-controllers.ts";
 import { productOf } from "./origins.ts";
 import { contentOf, idOf, inNamespace, type Input, type Rendered } from "./rendered.ts";
@@ -174,6 +175,7 @@ export function examine(
       ...(canFollow ? bypassedGuards(rendered, options) : []).filter(
         (each) => isOwn(each) || surroundings !== undefined,
       ),
+      ...blockedEnvoys(rendered, isOwn, (each) => !servers.isOfOther(each), places.rootNamespace),
       ...(canFollow
         ? gapsOfSharedRoutes(
             servers.shared.filter(({ route }) => isOwn(route)),

@@ -1,5 +1,6 @@
 import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
-import type { Construct } from "constructs";
+import type { Construct, IConstruct } from "constructs";
+import { type PodSelectorConfig, selectEnvoys } from "./envoy-pods.ts";
 import * as api from "./generated/gateway.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
 import { type ListenerInput, listenerOf, listenersOf } from "./listener.ts";
@@ -57,5 +58,19 @@ export class Gateway extends api.Gateway {
     this.#spec.listeners = append(this.#spec.listeners, listenerOf(this.metadata.namespace, name, listener));
     const origin = originOf(this);
     return withOrigin({ ...nameOf(origin), sectionName: name }, origin);
+  }
+
+  /** Makes the Gateway's Envoys a peer for cdk8s-plus, as in `deployment.connections.allowFrom(gateway)`. */
+  toNetworkPolicyPeerConfig(): { readonly podSelector: PodSelectorConfig } {
+    const { namespace } = this.metadata;
+    return { podSelector: selectEnvoys(this, namespace === undefined ? undefined : [namespace]) };
+  }
+
+  /**
+   * cdk8s-plus writes a policy for the peer in each namespace of this selector. That policy would cut the Envoys off
+   * from the operator, their clients and all other backends, so the selector has no namespace.
+   */
+  toPodSelector(): IConstruct & { toPodSelectorConfig(): PodSelectorConfig } {
+    return { node: this.node, with: this.with.bind(this), toPodSelectorConfig: () => selectEnvoys(this, []) };
   }
 }

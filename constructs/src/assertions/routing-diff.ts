@@ -1,10 +1,11 @@
 import { type Change, type ChangeKind, type Diff, diffObjects } from "@gatewright/check";
 import type { IConstruct } from "constructs";
+import { withStatedDefaults } from "../class-defaults.ts";
 import { examine } from "../examine.ts";
 import { manifestsIn } from "../surroundings.ts";
 import { asWritten } from "../written.ts";
 import { withNamesOf } from "./generated-names.ts";
-import { renderValidApp, withLateValues } from "./valid-app.ts";
+import { examineValidApp, withLateValues } from "./valid-app.ts";
 
 const knownKinds: readonly ChangeKind[] = [
   "lost-guard",
@@ -30,13 +31,14 @@ export class RoutingDiff {
    * has errors.
    */
   static between(before: IConstruct | readonly object[], after: IConstruct): RoutingDiff {
-    const later = renderValidApp("RoutingDiff.between", after);
-    const { cluster } = isManifests(before) ? later : renderValidApp("RoutingDiff.between", before);
+    const later = examineValidApp("RoutingDiff.between", after);
+    const { cluster } = isManifests(before) ? later : examineValidApp("RoutingDiff.between", before);
     const objects = isManifests(before)
       ? manifestsIn(before).map((object, index) => ({ name: `before[${index}]`, object }))
       : asWritten(cluster);
     const earlier = examine(cluster, objects, later.placeholders);
-    const [old, now] = [earlier.unsettled ?? earlier, later.unsettled ?? later];
+    const old = withStatedDefaults(withStatedDefaults(earlier.unsettled ?? earlier, cluster), later.cluster);
+    const now = withStatedDefaults(later.unsettled ?? later, later.cluster, old.rendered);
     const options = { ...now.options, samples: { ...old.options.samples, ...now.options.samples } };
     const diff = diffObjects(withNamesOf(later.cluster, cluster, old.rendered), now.rendered, options);
     return new RoutingDiff({ ...diff, text: withLateValues(diff.text, earlier, later) });

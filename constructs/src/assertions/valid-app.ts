@@ -1,4 +1,5 @@
 import { Construct, type IConstruct } from "constructs";
+import { withStatedDefaults } from "../class-defaults.ts";
 import { type Examination, examine } from "../examine.ts";
 import { describeProblem, problemsIn } from "../findings.ts";
 import { clusterOf } from "../settings.ts";
@@ -6,11 +7,21 @@ import { clusterOf } from "../settings.ts";
 /** The app-wide warnings that mean that the checks could not examine the app. */
 const obstacles = new Set(["internal", "duplicate-object"]);
 
+/** As `examineValidApp`, but each class of the app has only the defaults that it states. */
+export function renderValidApp(caller: string, scope: IConstruct): Examination {
+  const examination = examineValidApp(caller, scope);
+  const { cluster, unsettled } = examination;
+  return {
+    ...withStatedDefaults(examination, cluster),
+    ...(unsettled && { unsettled: withStatedDefaults(unsettled, cluster) }),
+  };
+}
+
 /**
  * Renders the whole cluster that `scope` is deployed to. Throws if it has errors, or if the checks could not examine
  * it.
  */
-export function renderValidApp(caller: string, scope: IConstruct): Examination {
+export function examineValidApp(caller: string, scope: IConstruct): Examination {
   if (!Construct.isConstruct(scope)) throw new TypeError(`${caller}: pass an app, or a construct in one`);
   const cluster = clusterOf(caller, scope);
   if (cluster.objects.length === 0) throw new Error(`${caller}: the app has no objects; create its charts first`);

@@ -5,4 +5,5 @@ export { entriesIn, isWithin } from "./entries.ts";
 export * from "./gitops.ts";
 export * from "./placeholders.ts";
 export * from "./samples.ts";
+export { matchesSelector } from "./selectors.ts";
 export { imageIn } from "./installation.ts";

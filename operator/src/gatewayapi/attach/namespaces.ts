@@ -1,7 +1,10 @@
 import type { Namespace } from "@gatewright/crd-types/core/v1";
+import { matchesSelector } from "@gatewright/crd-types/internal";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { AllowedNamespaces } from "../views.ts";
+
+export { matchesSelector };
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -58,30 +61,4 @@ export function allowsNamespace(
     default:
       return false;
   }
-}
-
-/**
- * Whether labels match a selector. As in Kubernetes, all terms must match. An empty selector matches everything, a
- * malformed one nothing.
- */
-export function matchesSelector({ matchLabels = {}, matchExpressions = [] }: LabelSelector, labels: Labels): boolean {
-  const valueOf = (key: string) => (Object.hasOwn(labels, key) ? labels[key] : undefined);
-  return (
-    Object.entries(matchLabels).every(([key, value]) => valueOf(key) === value) &&
-    matchExpressions.every(({ key, operator, values = [] }) => {
-      const value = valueOf(key);
-      switch (operator) {
-        case "In":
-          return value !== undefined && values.includes(value);
-        case "NotIn":
-          return values.length > 0 && (value === undefined || !values.includes(value));
-        case "Exists":
-          return value !== undefined;
-        case "DoesNotExist":
-          return value === undefined;
-        default:
-          return false;
-      }
-    })
-  );
 }
