@@ -11,7 +11,7 @@ const containers = [{ image: "front", portNumber: 8080 }];
 const front = new kplus.Deployment(shop, "front", { containers, isolate: true }).exposeViaService();
 
 const settings = new gw.MeshConfig(platform, "settings", {
-  spec: { trafficExtensions: { luaLimits: { exemptNamespaces: ["shop"] } } },
+  spec: { trafficExtensions: { luaNamespaces: ["shop"], luaLimits: { exemptNamespaces: ["shop"] } } },
 });
 const named = new gw.GatewayClass(platform, "named", { settings, defaults: "0.7" });
 const unnamed = new gw.GatewayClass(platform, "unnamed", { settings });
