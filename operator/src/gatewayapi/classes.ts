@@ -24,6 +24,7 @@ import { keptConfig, recall, recallReference } from "./memory.ts";
 import { mergeSettings } from "./merge-settings.ts";
 import { effectivePart, meshConfigProblem, neglectedPart } from "./mesh-config.ts";
 import { formatKind, listed } from "./messages.ts";
+import { withGoodOwners } from "./owner-list.ts";
 import { describeProblem, type Problem, type Subject } from "./problem.ts";
 import type { ClassView, DesiredCondition } from "./views.ts";
 import { unreadProblem } from "./unread.ts";
@@ -141,7 +142,7 @@ type Last = { readonly config: MeshConfig; readonly defaults?: DefaultsName };
 function viewOf(parameters: Parameters, named: string, last: () => Last | undefined, inputs: Inputs): ClassView {
   const { quarantine, settings } = inputs;
   const { mesh } = parameters.kind === "mesh" ? parameters : {};
-  const usable = mesh && effectivePart(mesh, quarantine);
+  const usable = mesh && withGoodOwners(effectivePart(mesh, quarantine), () => last()?.config);
   const defaults = isDefaultsName(named) ? named : last()?.defaults;
   const { contradiction, ...present } = settingsOf(usable, defaults, settings.rootNamespace);
   const unusable = parameters.kind === "invalid" ? parameters.problem : contradiction;

@@ -136,3 +136,4 @@ export { titleOf, warningMs } from "./trust/index.ts";
 export { guardedTargetsOf, isKept, prunedGuardWarning } from "./status/index.ts";
 export { translateBuffers } from "./buffers.ts";
 export { budgetOf } from "./namespace-budget.ts";
+export { type HostShare, includesPath, isNothing, withinShare } from "./attach/index.ts";

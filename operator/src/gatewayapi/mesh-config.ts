@@ -2,6 +2,7 @@ import { type AccessLog, type MeshConfig, MeshConfigReasonInvalid } from "@gatew
 import { formatProblem, type Table } from "../core/lib/index.ts";
 import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
+import { idleGuests, ownerProblems } from "./owner-list.ts";
 import { databaseProblems } from "./databases.ts";
 import { budgetProblems } from "./namespace-budget.ts";
 import type { Rejection } from "./inputs.ts";
@@ -14,7 +15,7 @@ import { unreadProblem } from "./unread.ts";
 /**
  * Why a MeshConfig as a whole has no effect; undefined if it has one. Outside of the root namespace, a MeshConfig may
  * configure only the Gateways that name it: how their proxies are deployed, who their clients are, the
- * defaults of their routes, whether these need guards, and what they report.
+ * defaults of their routes, whether these need guards, who owns their hosts, and what they report.
  */
 export function meshConfigProblem(mesh: MeshConfig, rootNamespace: string): Problem | undefined {
   const unread = unreadProblem(mesh, MeshConfigReasonInvalid);
@@ -45,7 +46,15 @@ export const classFieldsOfProxy = [
   "patches",
 ] as const;
 
-const gatewayFields = new Set(["proxy", "clients", "paths", "routeDefaults", "requireGuards", "telemetry"]);
+const gatewayFields = new Set([
+  "proxy",
+  "clients",
+  "paths",
+  "routeDefaults",
+  "requireGuards",
+  "hostOwners",
+  "telemetry",
+]);
 
 /**
  * The fields of an access log that only a class may set: a path other than /dev/stdout, and format commands that read
@@ -73,6 +82,7 @@ export const overriddenFields = (mesh: MeshConfig): readonly Problem[] => [
   ...overriddenScale(mesh),
   ...replacedLabels(mesh),
   ...unusedRoot(mesh),
+  ...idleGuests(mesh),
 ];
 
 function unusedRoot({ spec }: MeshConfig): readonly Problem[] {
@@ -158,6 +168,7 @@ export const neglectedPart = (mesh: MeshConfig, quarantine: Table<Rejection>): P
 /** The values that the CRD admits, but that no operator can use. */
 const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
   ...signerProblems(mesh),
+  ...ownerProblems(mesh),
   ...budgetProblems(mesh.spec),
   ...filterSettingsIn(mesh.spec).problems.map(({ field, message }) => ({
     reason: MeshConfigReasonInvalid,

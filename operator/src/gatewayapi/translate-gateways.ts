@@ -5,9 +5,13 @@ import type { Graph, Table } from "../core/lib/index.ts";
 import {
   createAttachments,
   createAttachPoints,
+  createHostBorders,
   createListenerHosts,
   createNamespaceLabels,
   createServedHosts,
+  type HostBorders,
+  type HostShares,
+  type ServedHosts,
 } from "./attach/index.ts";
 import {
   type BackendReports,
@@ -62,6 +66,7 @@ import {
   createPorts,
   createPortsWithHttp3,
   createProxies,
+  createSharesOfGateways,
   createStatedListeners,
   type GatewayParameters,
   indexDefaultGateways,
@@ -117,6 +122,9 @@ export function createGatewaySide(
     readonly backendTraffic: BackendTrafficPolicies;
     readonly backendReports: BackendReports;
     readonly overlapsOf: OverlapsOf;
+    readonly served: ServedHosts;
+    readonly shares: HostShares;
+    readonly borders: HostBorders;
     readonly grants: Grants;
     readonly serviceFilters: Table<ServiceFilters>;
     readonly telemetry: Table<TelemetryView>;
@@ -202,6 +210,7 @@ export function createGatewaySide(
     backendLimits,
     clientCertificates,
   });
+  const shares = createSharesOfGateways(graph, { own, classes, parameters });
   // Listeners are validated before conflict detection, which depends on whether each can serve.
   const stated = createStatedListeners(graph, inputs, {
     own,
@@ -212,6 +221,7 @@ export function createGatewaySide(
     filterTables,
     gatewayTls,
     backendLimits,
+    shares,
   });
   const guardRequirements = createGuardRequirements(graph, { own, classes, parameters });
   const ofListeners = {
@@ -222,7 +232,7 @@ export function createGatewaySide(
   // A ListenerSet is served only if its Gateway is.
   const gateways = createGateways(graph, inputs, { ...ofListeners, own, classes, gatewayTls, parameters });
   const listenerSets = createListenerSets(graph, inputs, { ...ofListeners, admissions, gateways });
-  const listenerGroups = createListenerGroups(graph, gateways, listenerSets);
+  const listenerGroups = createListenerGroups(graph, gateways, listenerSets, shares);
   // Attachment needs the hostnames of all listeners of a port, because the most specific listener gets a request.
   const served = createServedHosts(graph, listenerGroups);
   const { routeObjects, services, filteredPorts } = createMeshRoutes(
@@ -232,7 +242,9 @@ export function createGatewaySide(
     enrolments.portsOf,
     filterTargets,
   );
-  const attachPoints = createAttachPoints(graph, listenerGroups, served);
+  const attachPoints = createAttachPoints(graph, listenerGroups, served, shares);
+  const defaultGateways = indexDefaultGateways(graph, gateways);
+  const attachments = createAttachments(graph, routeObjects, attachPoints, labels, services, defaultGateways, shares);
   return {
     classes,
     classFilters,
@@ -244,14 +256,10 @@ export function createGatewaySide(
     gateways,
     listenerSets,
     listenerGroups,
-    attachments: createAttachments(
-      graph,
-      routeObjects,
-      attachPoints,
-      labels,
-      services,
-      indexDefaultGateways(graph, gateways),
-    ),
+    attachments,
+    served,
+    shares,
+    borders: createHostBorders(graph, attachments, shares, served),
     ...createListenerHosts(graph, listenerGroups, served),
     overlapsOf: createOverlaps(listenerGroups, served),
     ...certificates,

@@ -9,6 +9,7 @@ import {
   type VirtualHost,
 } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
+import type { HostBorders } from "./attach/index.ts";
 import {
   type BackendReader,
   createBackends,
@@ -97,6 +98,7 @@ export type RouteSources = {
   readonly mesh: Table<MeshView>;
   readonly enrolments?: Enrolments;
   readonly routeObjects: RouteObjects;
+  readonly borders?: HostBorders;
   /** Keyed by Gateway key. */
   readonly guardRequirements?: Table<GuardRequirement>;
   /** Keyed by HTTPFilter key. */
@@ -233,6 +235,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
       serviceFilters,
       routeDefaults,
       routesOfHost,
+      borders: gatewaySide.borders,
       standInsAt: budgets.standInsAt,
       receivedRules: receivers.rules,
       guards,

@@ -29,6 +29,7 @@ import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/ind
 import { createSplitTables, type RequiredGuards } from "./routes/index.ts";
 import { withRouteAttributes } from "./observability/index.ts";
 import { createStatuses } from "./status/index.ts";
+import type { HostShares } from "./attach/index.ts";
 import { createGatewaySide } from "./translate-gateways.ts";
 import { createRouteSide } from "./translate-routes.ts";
 import type { Authorities } from "./trust/index.ts";
@@ -83,6 +84,8 @@ export type Translation = {
   readonly clientSettings?: Table<ClientSettings>;
   /** The parameters of each Gateway that names some, by its key. */
   readonly parameters?: Table<GatewayParameters>;
+  /** Which namespaces may use which hosts. */
+  readonly hostShares?: HostShares;
   /** Keyed by BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
   /** The mesh's settings. Read them with `meshSettingsOf`. */
@@ -134,6 +137,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     rules,
     ...guards,
     ...(routes.budgets && { standInsAt: routes.budgets.standInsAt }),
+    borders: side.borders,
     telemetry,
   });
   const ofServices = createCapturedListeners(graph, inputs, {
@@ -207,6 +211,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     classFilters,
     clientSettings,
     parameters: side.parameters,
+    hostShares: side.shares,
     tlsPolicies: routes.tlsPolicies,
     mesh,
     enrolments,

@@ -126,6 +126,8 @@ export type ListenerView = {
    * filters or its client CA.
    */
   readonly closesHost?: true;
+  /** Set for a copy of a listener that keeps a host from another team's wildcard: `gateway/passed-hosts.ts`. */
+  readonly isCopy?: true;
   /** Set if the listener verifies clients by a CA that its own options name. */
   readonly hasOwnAuthority?: true;
   /**
@@ -184,6 +186,8 @@ export type ParentView = {
   readonly listeners: readonly AttachedListener[];
   /** The Accepted condition, without `observedGeneration`. */
   readonly accepted: DesiredCondition;
+  /** Set if `hostOwners` may leave the route only some requests of its hosts: it is a guest, or has a wildcard. */
+  readonly isBounded?: true;
 };
 
 export type AttachedListener = {

@@ -8,9 +8,9 @@ import (
 
 // MeshConfig has the settings of a GatewayClass or of a Gateway. A class's `parametersRef` refers to a MeshConfig in the
 // operator's namespace. A Gateway's `infrastructure.parametersRef` refers to one in the Gateway's namespace, which can only
-// have the fields `proxy`, `clients`, `paths`, `routeDefaults`, `telemetry` and `requireGuards`. These override the class's,
-// but cannot turn `requireGuards` off. The documented defaults apply unless the class's annotation `gatewright.dev/defaults`
-// selects others.
+// have the fields `proxy`, `clients`, `paths`, `routeDefaults`, `telemetry`, `requireGuards` and `hostOwners`. These override
+// the class's, but the last two only add to them. The documented defaults apply unless the class's annotation
+// `gatewright.dev/defaults` selects others.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -126,6 +126,15 @@ type MeshConfigSpec struct {
 	//
 	// +optional
 	RequireGuards *bool `json:"requireGuards,omitempty"`
+
+	// HostOwners says which namespaces may use a host in routes and ListenerSets, on all ports. The Gateway's own namespace may
+	// use each host. If the class and the Gateway both have a list, both must allow the use. It does not apply to TCP, UDP or
+	// the mesh. Default: a host that no entry covers is open to all namespaces that a listener admits.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=2048
+	HostOwners []HostOwner `json:"hostOwners,omitempty"`
 
 	// NamespaceBudget limits each namespace's use of a Gateway's Envoys.
 	//

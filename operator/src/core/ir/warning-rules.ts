@@ -23,6 +23,7 @@ export const warningRules = {
   // Settings of classes and Gateways
   "dropped-protection":
     "A Gateway's own MeshConfig, or a class's new one, drops a protection of the class, such as source ranges.",
+  "foreign-host": "A route loses a hostname that `hostOwners` does not give to its namespace.",
   "over-budget": "The routes of a namespace cost Envoy more than its budget, but the class does not refuse them.",
   "autoscaling-target": "Envoy cannot use the CPU at which its autoscaler would add a pod.",
   "memory-limit": "An Envoy's workers, scripts, caches, buffers or rate limits do not fit into its memory limit.",

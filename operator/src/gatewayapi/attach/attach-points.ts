@@ -2,6 +2,7 @@ import type { ConfigurationKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
+import type { HostShares } from "./share-tables.ts";
 import { anyHost } from "./hostnames.ts";
 import type { ServedHosts } from "./served-hosts.ts";
 
@@ -20,11 +21,13 @@ export type AttachPoints = {
   readonly listeners: readonly AttachPoint[];
   /** Set if routes cannot attach here, and says why. */
   readonly closed?: string;
+  /** Set if the Gateway or its class has `hostOwners`. Routes then look up their hosts. */
+  readonly hasOwners?: true;
 };
 
 export type AttachPoint = Pick<
   ListenerView,
-  "name" | "port" | "hostname" | "programmable" | "supportedKinds" | "allowedNamespaces" | "routeTable"
+  "name" | "port" | "hostname" | "programmable" | "supportedKinds" | "allowedNamespaces" | "routeTable" | "isCopy"
 > & {
   /** The hostnames that this listener's own hostname covers, but that more specific listeners of the port serve. */
   readonly rivals: ReadonlySet<string>;
@@ -34,6 +37,7 @@ export const createAttachPoints = (
   graph: Graph,
   groups: Table<ListenerGroup>,
   served: ServedHosts,
+  shares?: HostShares,
 ): Table<AttachPoints> =>
   graph.map("attachPoints", {
     from: groups,
@@ -47,6 +51,7 @@ export const createAttachPoints = (
         namespace,
         listeners: listeners.map((listener) => pointOf(listener, gateway, served)),
         ...(closed !== undefined && { closed }),
+        ...(shares?.hasOwners(gateway) && { hasOwners: true }),
       };
     },
   });
@@ -57,6 +62,7 @@ function pointOf(listener: ListenerView, gateway: string, served: ServedHosts): 
     name,
     port,
     ...(hostname !== undefined && { hostname }),
+    ...(listener.isCopy && { isCopy: true }),
     programmable,
     supportedKinds,
     allowedNamespaces,

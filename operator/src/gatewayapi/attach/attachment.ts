@@ -9,15 +9,18 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import { objectKey } from "../../core/store/index.ts";
-import { trimmed } from "../../core/lib/index.ts";
+import { namespaceOf, trimmed } from "../../core/lib/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { parentKey } from "../listener-parents.ts";
 import { listed } from "../messages.ts";
+import { type Problem, warningOf } from "../problem.ts";
 import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts";
 import type { AttachPoint, AttachPoints } from "./attach-points.ts";
+import type { HostShares } from "./share-tables.ts";
 import { anyHost, compareSpecificity, intersectHostnames, normalizeHostname, widerHostnames } from "./hostnames.ts";
 import type { RouteKind } from "./kinds.ts";
 import { allowsNamespace, type Labels } from "./namespaces.ts";
+import { type MatchedPath, type RouteHosts, routeHostsAt } from "./route-hosts.ts";
 import { isServiceParent, type ServiceParents } from "./service-parents.ts";
 
 /** The fields of any kind of route that attachment needs. */
@@ -27,6 +30,7 @@ export type AttachableRoute = {
   readonly parentRefs: readonly ParentReference[];
   /** Empty if the route or its kind has no hostnames. */
   readonly hostnames: readonly string[];
+  readonly paths?: () => readonly MatchedPath[] | undefined;
 };
 
 export type AttachContext = {
@@ -34,6 +38,7 @@ export type AttachContext = {
   /** Looks up a parent by its `parentKey`. Undefined if the Gateway is not ours. */
   readonly parent: (key: string) => AttachPoints | undefined;
   readonly labels: (namespace: string) => Labels;
+  readonly shares?: HostShares | undefined;
   /** Resolves parents that are Services. If it is undefined, such parents get no status. */
   readonly service?: ServiceParents;
 };
@@ -67,13 +72,13 @@ function attachTo(
   points: AttachPoints,
   parentRef: ParentReference,
   route: AttachableRoute,
-  { kind, labels }: AttachContext,
+  { kind, labels, shares }: AttachContext,
 ): ParentView {
-  const answer = (accepted: DesiredCondition, listeners: readonly AttachedListener[] = []): ParentView => ({
+  const answer = (accepted: DesiredCondition, attached: readonly AttachedListener[] = []): ParentView => ({
     parentRef,
     gateway: points.gateway,
     parent,
-    listeners: trimmed(listeners),
+    listeners: trimmed(attached),
     accepted,
   });
   const refuse = (reason: string, message: string) => answer(isFalse(RouteConditionAccepted, { reason, message }));
@@ -95,14 +100,36 @@ function attachTo(
     );
 
   const stated = route.hostnames.length === 0 ? [anyHost] : route.hostnames.map(normalizeHostname);
-  const attached = willing.flatMap((listener) => attachListener(listener, points.proxy, stated));
-  return attached.length === 0
-    ? refuse(
-        RouteReasonNoMatchingListenerHostname,
-        `no hostname of the route (${listed(stated)}) matches ${listeners(willing, ({ hostname }) => hostname ?? anyHost)}`,
-      )
-    : answer(isTrue(RouteConditionAccepted, RouteReasonAccepted), attached);
+  const isExempt =
+    kind.kind === "TCPRoute" || kind.kind === "UDPRoute" || route.namespace === namespaceOf(points.gateway);
+  const own =
+    shares && points.hasOwners && !isExempt
+      ? routeHostsAt(shares, points.gateway, route.namespace, () => route.paths?.())
+      : undefined;
+  const attached = willing.flatMap((listener) => attachListener(listener, points.proxy, stated, own));
+  const lost = own ? lostHosts(willing, stated, own) : [];
+  if (attached.length === 0)
+    return lost.length > 0
+      ? refuse(RouteReasonNotAllowedByListeners, listed([...new Set(lost.map(({ message }) => message))], "; "))
+      : refuse(
+          RouteReasonNoMatchingListenerHostname,
+          `no hostname of the route (${listed(stated)}) matches ${listeners(willing, ({ hostname }) => hostname ?? anyHost)}`,
+        );
+  // A route without hostnames asks for no particular host.
+  const warnings = route.hostnames.length === 0 ? [] : lost;
+  const view = answer(isTrue(RouteConditionAccepted, RouteReasonAccepted, warnings), attached);
+  return own && attached.some(({ hosts }) => hosts.some(own.isBounded)) ? { ...view, isBounded: true } : view;
 }
+
+/** A warning for each hostname of a route that a listener matches, but that `hostOwners` refuses. */
+const lostHosts = (points: readonly AttachPoint[], stated: readonly string[], own: RouteHosts): readonly Problem[] =>
+  stated.flatMap((candidate, index) => {
+    const hosts = points.flatMap(({ hostname = anyHost, isCopy }) =>
+      isCopy ? [] : (intersectHostnames(candidate, hostname) ?? []),
+    );
+    const message = hosts.map(own.refusal).find((each) => each !== undefined);
+    return message === undefined ? [] : warningOf("foreign-host", message, `spec.hostnames[${index}]`);
+  });
 
 const isChosen = ({ name, port }: AttachPoint, ref: ParentReference): boolean =>
   (ref.sectionName === undefined || ref.sectionName === "" || ref.sectionName === name) &&
@@ -113,8 +140,10 @@ function noMatch({ title, listeners: all }: AttachPoints, { sectionName, port }:
   return `${title} has no listener ${wanted}; it has ${listeners(all, (listener) => String(listener.port))}`;
 }
 
-const listeners = (points: readonly AttachPoint[], detail?: (point: AttachPoint) => string): string =>
-  `listener${points.length === 1 ? "" : "s"} ${listed(points.map((point) => (detail ? `${point.name} (${detail(point)})` : point.name)))}`;
+function listeners(all: readonly AttachPoint[], detail?: (point: AttachPoint) => string): string {
+  const points = all.filter(({ isCopy }) => !isCopy);
+  return `listener${points.length === 1 ? "" : "s"} ${listed(points.map((point) => (detail ? `${point.name} (${detail(point)})` : point.name)))}`;
+}
 
 /**
  * Attaches a route to one listener, with the hosts that it serves there. Empty if no hostname of the route matches the
@@ -124,13 +153,16 @@ function attachListener(
   { name, port, hostname = anyHost, programmable, routeTable = "", rivals }: AttachPoint,
   proxy: ConfigurationKey,
   stated: readonly string[],
+  own: RouteHosts | undefined,
 ): readonly AttachedListener[] {
   const statedByHost = new Map<string, string>();
   for (const candidate of stated) {
-    const host = intersectHostnames(candidate, hostname);
-    if (host === undefined) continue;
-    const known = statedByHost.get(host);
-    if (known === undefined || compareSpecificity(candidate, known) < 0) statedByHost.set(host, candidate);
+    const matched = intersectHostnames(candidate, hostname);
+    if (matched === undefined) continue;
+    for (const host of own?.hostsFor(matched) ?? [matched]) {
+      const known = statedByHost.get(host);
+      if (known === undefined || compareSpecificity(candidate, known) < 0) statedByHost.set(host, candidate);
+    }
   }
   if (statedByHost.size === 0) return [];
   // A host belongs to the most specific listener of the port, even if that listener has no route for it.

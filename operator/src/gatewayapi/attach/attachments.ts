@@ -5,6 +5,8 @@ import type { AttachmentView } from "../views.ts";
 import { attachRoute } from "./attachment.ts";
 import type { AttachPoints } from "./attach-points.ts";
 import type { RouteObjects } from "../route-objects.ts";
+import type { HostShares } from "./share-tables.ts";
+import { pathsOfRoute } from "./route-hosts.ts";
 import { routeKinds } from "./kinds.ts";
 import type { Labels } from "./namespaces.ts";
 
@@ -18,6 +20,7 @@ export const createAttachments = (
   labels: (namespace: string) => Labels,
   service?: ServiceParents,
   defaultGateways?: Table<ReadonlySet<string>>,
+  shares?: HostShares,
 ): Table<AttachmentView> =>
   graph.join<AttachmentView>("attachments", {
     sharesParts: true,
@@ -31,8 +34,8 @@ export const createAttachments = (
       const hostnames = "hostnames" in spec ? (spec.hostnames ?? []) : [];
       const { namespace = "", name = "" } = route.object.metadata;
       const parents = attachRoute(
-        { namespace, name, parentRefs, hostnames },
-        { kind: routeKinds[route.kind], parent: attachPoints.get, labels, ...(service && { service }) },
+        { namespace, name, parentRefs, hostnames, paths: () => pathsOfRoute(route) },
+        { kind: routeKinds[route.kind], parent: attachPoints.get, labels, shares, ...(service && { service }) },
       );
       return parents.length === 0 ? undefined : { parents };
     },

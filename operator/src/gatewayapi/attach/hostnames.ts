@@ -8,7 +8,7 @@ export const anyHost = "*";
 export const normalizeHostname = (hostname: string | undefined): string =>
   hostname === undefined || hostname === "" ? anyHost : hostname.toLowerCase();
 
-const isWildcard = (hostname: string): boolean => hostname.startsWith("*");
+export const isWildcard = (hostname: string): boolean => hostname.startsWith("*");
 
 /** Whether `outer` matches every host that `inner` matches. */
 export const covers = coversHost;

@@ -4,6 +4,7 @@ export {
   compareSpecificity,
   covers,
   intersectHostnames,
+  isWildcard,
   normalizeHostname,
   widerHostnames,
 } from "./hostnames.ts";
@@ -18,6 +19,11 @@ export {
   type Labels,
 } from "./namespaces.ts";
 export { type GatewayListener, hostsOwnedByOthers, listenersOfGateway, ownerOfHost } from "./host-owners.ts";
+export { createHostBorders, type HostBorders } from "./host-borders.ts";
+export { createHostShares, type HostShares } from "./share-tables.ts";
+export { type HostShare, includesPath, isNothing } from "./host-share.ts";
+export { withinShare } from "./guest-routes.ts";
+export { foreignHost } from "./route-hosts.ts";
 export { isServiceParent, type RouteName, type ServiceParents } from "./service-parents.ts";
 export type { AllowedNamespaces } from "../views.ts";
 export { matchesSelector } from "./namespaces.ts";

@@ -1,7 +1,7 @@
 import { TLSProtocolType, UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
 import { type FilterChain, gatewayOf, parseRouteTableKey, type TcpProxy, type UdpProxy } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
-import { anyHost, compareSpecificity, isHttp } from "../attach/index.ts";
+import { anyHost, compareSpecificity, type HostBorders, isHttp, widerHostnames } from "../attach/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import { presentingTarget, type RequiredGuards } from "../routes/index.ts";
 import type { GatewaySide, ListenerView, RulesView } from "../views.ts";
@@ -14,6 +14,7 @@ type Sources = Pick<GatewaySide, "attachments" | "clientCertificates"> & {
   readonly rules: Table<RulesView>;
   readonly guards?: Pick<RequiredGuards, "closedAt">;
   readonly standInsAt?: StandInsAt;
+  readonly borders?: HostBorders;
 };
 
 /** The filter chains of a listener that proxies connections. */
@@ -40,7 +41,7 @@ const closed = { tcp: nowhere, reencrypted: nowhere, udp: {} };
 
 export function createConnectionChains(
   graph: Graph,
-  { attachments, clientCertificates, rules, guards, standInsAt }: Sources,
+  { attachments, clientCertificates, rules, guards, standInsAt, borders }: Sources,
 ): ConnectionChains {
   const routesOf = graph.index("connectionRoutes", attachments, ({ parents }, key) => {
     const { kind } = parseRouteKey(key);
@@ -54,9 +55,9 @@ export function createConnectionChains(
     return guards?.closedAt(route, table, host).length ? closed : undefined;
   }
 
-  /** The route that serves each host of a listener: the most specific hostname wins, then the oldest route. */
-  function winnersOf(routeTable: string): ReadonlyMap<string, Candidate> {
-    const winners = new Map<string, Candidate>();
+  /** The routes that are attached to each host of a listener. */
+  function candidatesOf(routeTable: string): ReadonlyMap<string, readonly Candidate[]> {
+    const candidates = new Map<string, Candidate[]>();
     for (const routeKey of routesOf.get(routeTable) ?? []) {
       const view = rules.get(routeKey);
       if (view?.tcp === undefined && view?.udp === undefined) continue;
@@ -74,12 +75,24 @@ export function createConnectionChains(
               ...(udp && { udp }),
               ...closing(routeKey, routeTable, host),
             };
-            const rival = winners.get(host);
-            if (rival === undefined || compareCandidates(candidate, rival) < 0) winners.set(host, candidate);
+            if (candidates.get(host)?.push(candidate) === undefined) candidates.set(host, [candidate]);
           }
         }
     }
-    return winners;
+    return candidates;
+  }
+
+  /** The route that serves each host of a listener: the most specific hostname wins, then the oldest route. */
+  function winnersOf(routeTable: string): ReadonlyMap<string, Candidate | undefined> {
+    const candidates = candidatesOf(routeTable);
+    const winnerAt = (host: string) =>
+      [host, ...widerHostnames(host)]
+        .flatMap((hostname) => candidates.get(hostname) ?? [])
+        .filter(({ key }) => (borders?.shareOf(key, routeTable, host) ?? "all") === "all")
+        .toSorted(compareCandidates)[0];
+    return new Map(
+      [...candidates.keys(), ...(borders?.hostsIn(routeTable) ?? [])].map((host) => [host, winnerAt(host)]),
+    );
   }
 
   function chainsOf(listener: ListenerView): readonly FilterChain[] {
@@ -125,7 +138,9 @@ const presentingTcp = ({ backends, ...rest }: TcpProxy, certificate: string | un
   ...rest,
 });
 
-const compareCandidates = (left: Candidate, right: Candidate): number =>
+type Standing = Pick<Candidate, "stated" | "createdAt" | "key">;
+
+export const compareCandidates = (left: Standing, right: Standing): number =>
   compareSpecificity(left.stated, right.stated) ||
   compareText(left.createdAt, right.createdAt) ||
   compareText(left.key, right.key);

@@ -37,4 +37,6 @@ export { type CertificateView, parseTlsSecret } from "./certificate.ts";
 export { createGuardRequirements } from "./guard-requirements.ts";
 export { createGuardedRoutes } from "./guarded-routes.ts";
 export { createInFlight, createInFlightSettings, type InFlight } from "./in-flight.ts";
+export { compareCandidates } from "./connection-chains.ts";
+export { createSharesOfGateways } from "./owner-lists.ts";
 export { lostProtections } from "./overrides.ts";

@@ -7,6 +7,7 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { configurationOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
+import type { HostShares } from "../attach/index.ts";
 import { isFalse } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import type { Inputs } from "../inputs.ts";
@@ -18,6 +19,7 @@ import { acceptedCondition, doubledName } from "./gateways.ts";
 import { portsOf } from "./listener-ports.ts";
 import type { HasGuardedRoute } from "./guarded-routes.ts";
 import { isServing, viewListener } from "./listener-view.ts";
+import { createPassedHosts } from "./passed-hosts.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 
 export type ListenerSetSources = {
@@ -94,7 +96,9 @@ export function createListenerGroups(
   graph: Graph,
   gateways: Table<GatewayView>,
   sets: Table<ListenerSetView>,
+  shares?: HostShares,
 ): Table<ListenerGroup> {
+  const copiesOf = shares && createPassedHosts(graph, gateways, sets, shares);
   const gatewayKeys = graph.index("gatewayParents", gateways, (_, key) => [parentKey("Gateway", key)]);
   const setKeys = graph.index("listenerSetParents", sets, (_, key) => [parentKey("ListenerSet", key)]);
 
@@ -106,7 +110,9 @@ export function createListenerGroups(
       const view = kind === "Gateway" ? gateways.get(key) : set;
       if (view === undefined) return undefined;
       const { gateway = key, closed } = set ?? {};
-      const { namespace, listeners, ports } = view;
+      const { namespace, ports } = view;
+      const copies = copiesOf?.(parent) ?? [];
+      const listeners = copies.length === 0 ? view.listeners : [...view.listeners, ...copies];
       const group = { gateway, proxy: configurationOf(gateway), namespace, listeners, ports };
       return closed === undefined ? group : { ...group, closed };
     },

@@ -14,7 +14,15 @@ import {
   UDPProtocolType,
 } from "@gatewright/crd-types/gateway/v1";
 import type { ClientValidation, TlsParameters } from "../../core/ir/index.ts";
-import { allowedNamespacesOf, type GroupKind, isHttp, kindsOfProtocol, normalizeHostname } from "../attach/index.ts";
+import {
+  allowedNamespacesOf,
+  foreignHost,
+  type GroupKind,
+  type HostShares,
+  isHttp,
+  kindsOfProtocol,
+  normalizeHostname,
+} from "../attach/index.ts";
 import { describeProblems, type Problem, warningOf } from "../problem.ts";
 import { formatKind, listed } from "../messages.ts";
 import type { Grants } from "../refs/index.ts";
@@ -68,7 +76,10 @@ export type CheckedListener = {
 };
 
 /** The owner of a listener, and the Gateway's settings for all its listeners. */
-export type ListenerOwner = Owner & { readonly gatewayTls: GatewayTlsView | undefined };
+export type ListenerOwner = Owner & {
+  readonly gatewayTls: GatewayTlsView | undefined;
+  readonly shares?: HostShares | undefined;
+};
 
 export function checkListener(
   listener: Listener | ListenerEntry,
@@ -85,7 +96,7 @@ export function checkListener(
     authorities: tables.authorities,
   });
   const frontend = closedBy(unread, stated);
-  const misstated = listenerProblem(listener);
+  const misstated = listenerProblem(listener, owner);
   const refusal = misstated ?? tlsProblem(frontend, protocol);
   const kinds = kindsOf(listener);
   const needsCertificate = terminates && refusal === undefined;
@@ -166,7 +177,7 @@ const handshakeOf = ({ clients, hasOwnAuthority, parameters }: ListenerTls) => (
 });
 
 /** Rejects a listener with unsupported settings. Ignoring them could expose routes that they should protect. */
-function listenerProblem(listener: Listener | ListenerEntry): Problem | undefined {
+function listenerProblem(listener: Listener | ListenerEntry, owner: ListenerOwner): Problem | undefined {
   const { protocol, tls } = listener;
   const unsupported = (message: string): Problem => ({ reason: ListenerReasonUnsupportedValue, message });
   if (!protocols.has(protocol)) {
@@ -180,7 +191,19 @@ function listenerProblem(listener: Listener | ListenerEntry): Problem | undefine
     return unsupported(`tls.mode ${mode} is not supported for protocol ${protocol}`);
   if (filtersOf(listener).length > 0 && !isHttp(protocol))
     return unsupported(`filters are not supported for protocol ${protocol}`);
-  return undefined;
+  return hostnameProblem(listener, owner);
+}
+
+/** A guest gets no listener, since the filters and the certificate of a listener apply to all paths. */
+function hostnameProblem(
+  { protocol, hostname }: Listener | ListenerEntry,
+  { shares, gateway, namespace }: ListenerOwner,
+): Problem | undefined {
+  if (protocol === TCPProtocolType || protocol === UDPProtocolType) return undefined;
+  const host = normalizeHostname(hostname);
+  return (shares?.shareOf(gateway, namespace, host) ?? "all") === "all"
+    ? undefined
+    : { reason: "HostnameNotAllowed", field: "hostname", message: foreignHost(gateway, namespace, host) };
 }
 
 const protocols: ReadonlySet<string> = new Set([

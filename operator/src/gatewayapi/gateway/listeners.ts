@@ -13,7 +13,7 @@ import {
 } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
-import { isHttp } from "../attach/index.ts";
+import { type HostBorders, isHttp } from "../attach/index.ts";
 import type { RequiredGuards } from "../routes/index.ts";
 import type { AttachmentView, GatewayView, ListenerGroup, ListenerView, RulesView } from "../views.ts";
 import { transportOf } from "./conflicts.ts";
@@ -32,6 +32,7 @@ export type ListenerSources = {
   readonly rules: Table<RulesView>;
   readonly guards?: Pick<RequiredGuards, "closedAt">;
   readonly standInsAt?: StandInsAt;
+  readonly borders?: HostBorders;
   /** Keyed by Gateway key. */
   readonly telemetry: Table<Telemetry>;
 };

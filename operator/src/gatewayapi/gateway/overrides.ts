@@ -18,7 +18,7 @@ const protections = [
 /** The same for the fields of a whole MeshConfig. */
 const protectionsOfClass = [
   ...protections,
-  /^(requireGuards|gatewayOverrides|defaultGateways|namespaceBudget|paths\.escapedSlashes|telemetry\.accessLog)/,
+  /^(requireGuards|hostOwners|gatewayOverrides|defaultGateways|namespaceBudget|paths\.escapedSlashes|telemetry\.accessLog)/,
   /^(mesh\.(enabled|failureMode)|modules\.(signatures|fetch\.blockedCIDRs)|backends\.externalNames)/,
   /^(extensionFilters\.(allowed|ordering)|trafficExtensions\.atGateways)$/,
 ];

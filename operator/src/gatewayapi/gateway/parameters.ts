@@ -15,6 +15,7 @@ import { recallGateway } from "../memory.ts";
 import { mergeSettings } from "../merge-settings.ts";
 import { classFieldsOf, gatewaysTelemetry, meshConfigProblem } from "../mesh-config.ts";
 import { formatKind, listed } from "../messages.ts";
+import { withGoodOwners } from "../owner-list.ts";
 import { describeProblem, type Problem, type Subject } from "../problem.ts";
 import type { ClassView } from "../views.ts";
 import { unreachableTarget } from "./autoscaling.ts";
@@ -59,7 +60,11 @@ export function createParameters(
   return graph.map("gatewayParameters", {
     from: own,
     compute: (gateway): GatewayParameters | undefined => {
-      const stated = resolveParameters(gateway, inputs.settings.rootNamespace, MeshConfig, classes);
+      const usable = (key: string) => {
+        const config = MeshConfig.get(key);
+        return config && withGoodOwners(config, () => recallGateway(inputs, gateway)?.config);
+      };
+      const stated = resolveParameters(gateway, inputs.settings.rootNamespace, usable, classes);
       if (stated?.kind !== "invalid") return stated;
       const { config, stated: last = config?.spec } = recallGateway(inputs, gateway) ?? {};
       if (config === undefined) return stated;
@@ -83,7 +88,7 @@ const invalid = (message: string, subject?: Subject): GatewayParameters => ({
 function resolveParameters(
   { metadata, spec }: Gateway,
   rootNamespace: string,
-  meshConfigs: Table<MeshConfig>,
+  configAt: (key: string) => MeshConfig | undefined,
   classes: Table<ClassView>,
 ): GatewayParameters | undefined {
   const ref = spec.infrastructure?.parametersRef;
@@ -92,7 +97,7 @@ function resolveParameters(
   if (ref.group !== group || ref.kind !== "MeshConfig")
     return invalid(`kind ${formatKind(ref)} is not supported; use ${group}/MeshConfig`);
   const key = objectKey(metadata.namespace ?? "", ref.name);
-  const mesh = meshConfigs.get(key);
+  const mesh = configAt(key);
   if (mesh === undefined)
     return invalid(`MeshConfig ${key} does not exist`, { kind: "MeshConfig", key, trouble: "missing" });
   const problem = meshConfigProblem(mesh, rootNamespace);

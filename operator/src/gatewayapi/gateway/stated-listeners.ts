@@ -1,5 +1,6 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
+import type { HostShares } from "../attach/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { Inputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
@@ -35,13 +36,24 @@ export type StatedSources = {
   readonly filterTables: FilterTables;
   readonly gatewayTls: Table<GatewayTlsView>;
   readonly backendLimits: Table<BackendLimits>;
+  readonly shares?: HostShares;
 };
 
 /** The listeners of our Gateways, and of the ListenerSets that they admit. */
 export function createStatedListeners(
   graph: Graph,
   { store }: Inputs,
-  { own, admissions, grants, certificates, authorities, filterTables, gatewayTls, backendLimits }: StatedSources,
+  {
+    own,
+    admissions,
+    grants,
+    certificates,
+    authorities,
+    filterTables,
+    gatewayTls,
+    backendLimits,
+    shares,
+  }: StatedSources,
 ): Table<StatedListeners> {
   const { ListenerSet } = store.objects;
   const gateways = graph.index("ownGatewayParents", own, (_, key) => [parentKey("Gateway", key)]);
@@ -58,7 +70,14 @@ export function createStatedListeners(
       const gateway = isSet ? admissions.get(key)?.gateway : key;
       if (object === undefined || gateway === undefined) return undefined;
       const { namespace = "" } = object.metadata;
-      const owner = { kind, namespace, ...(isSet && { set: key }), gateway, gatewayTls: gatewayTls.get(gateway) };
+      const owner = {
+        kind,
+        namespace,
+        ...(isSet && { set: key }),
+        gateway,
+        gatewayTls: gatewayTls.get(gateway),
+        shares,
+      };
       const listenerBackends = backendsWithin(filterTables.listenerBackends, backendLimits.get(gateway));
       const tables = { ...certificates, ...filterTables, authorities, listenerBackends };
       const inherited = isSet ? (owner.gatewayTls?.unread ?? []) : [];

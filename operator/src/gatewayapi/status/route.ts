@@ -62,7 +62,10 @@ function conditionsOf(
   if (attached.status !== "True") return [attached, resolved];
   if (accepted.kind === "problem") return [isFalse(RouteConditionAccepted, accepted), resolved];
   const ofRules = remarks.map(({ rule = "no-effect", ...remark }) => ({ reason: rule, ...remark }));
-  const taken = withWarnings(saying(isTrue(RouteConditionAccepted, attached.reason), ofRules), warnings);
+  const taken = withWarnings(saying(isTrue(RouteConditionAccepted, attached.reason), ofRules), [
+    ...(attached.warnings ?? []),
+    ...warnings,
+  ]);
   // The API allows this condition only on accepted routes, and prescribes the start of its message.
   return accepted.kind === "partial"
     ? [taken, resolved, isTrue(RouteConditionPartiallyInvalid, accepted.reason, droppedRule(accepted.message))]

@@ -5,13 +5,15 @@ import {
   compareSpecificity,
   covers,
   decidingCriterion,
+  isNothing,
   type ParentView,
   type Standing,
+  withinShare,
 } from "../../gatewayapi/index.ts";
 import { isStandIn, type Route } from "../../core/ir/index.ts";
 import { compareText, editDistance, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import { buildMatch } from "../../xds/index.ts";
-import { type Context, isSame, isVisible, parseRef, type Ref, refOf, sourceOf } from "./context.ts";
+import { type Context, isSame, isVisible, namespaceOf, parseRef, type Ref, refOf, sourceOf } from "./context.ts";
 import type { Position } from "./draft.ts";
 import type { Criterion, Lost } from "./explanation.ts";
 import { problemsOfRule, routeKeyOf, routeKinds } from "./problems.ts";
@@ -122,7 +124,9 @@ const anyMatch = {
 } as const;
 
 /** What decides a route's precedence; undefined unless it is attached to the request's listener for its host. */
-function standingOf(context: Context, { listener, routeTable, host }: Position, ref: Ref): Candidate | undefined {
+function standingOf(context: Context, position: Position, ref: Ref): Candidate | undefined {
+  if (whyForeign(context, position, ref) !== undefined) return undefined;
+  const { listener, routeTable, host } = position;
   const key = routeKeyOf(ref);
   const [statedHost] = (context.attachments.get(key)?.parents ?? [])
     .filter(({ parent }) => (listener?.parent ?? parent) === parent)
@@ -135,6 +139,20 @@ function standingOf(context: Context, { listener, routeTable, host }: Position, 
   return statedHost === undefined
     ? undefined
     : { ref, key: ref.key, statedHost, createdAt: context.rules.get(key)?.createdAt ?? "", rank: anyMatch };
+}
+
+/** Why `hostOwners` keeps a route from the host, which may be one of many that the route's wildcard matches. */
+function whyForeign({ hostShares, rules }: Context, { entry, host }: Position, ref: Ref): Loss | undefined {
+  if (entry?.owner.kind !== "Gateway" || ref.kind === "TCPRoute" || ref.kind === "UDPRoute") return undefined;
+  const namespace = namespaceOf(ref.key);
+  const share = hostShares?.shareOf(entry.owner.key, namespace, host) ?? "all";
+  if (share === "all") return undefined;
+  const routes = rules.get(routeKeyOf(ref))?.rules.flatMap((rule) => rule.routes) ?? [];
+  if (withinShare(share, routes).length > 0) return undefined;
+  const text = isNothing(share)
+    ? `hostOwners does not give ${host} to namespace ${namespace}`
+    : `hostOwners gives namespace ${namespace} only ${share.join(", ")} of ${host}, and the route matches more`;
+  return { by: "host-owner", text, distance: distances.detached };
 }
 
 function standingOfRoute(context: Context, position: Position, { origin, name }: Route): Candidate | undefined {
@@ -274,7 +292,8 @@ function whyNotHere(context: Context, position: Position, ref: Ref): Loss {
     };
   const ports = new Set(here.flatMap(({ listeners }) => listeners.map(({ port }) => port)));
   const refused = here.find(({ listeners }) => listeners.length === 0)?.accepted;
-  if (entry !== undefined && ports.has(entry.port)) return { ...whyNotOnPort(context, position, here), distance };
+  if (entry !== undefined && ports.has(entry.port))
+    return whyForeign(context, position, ref) ?? { ...whyNotOnPort(context, position, here), distance };
   if (refused !== undefined)
     return {
       by: "not-attached",

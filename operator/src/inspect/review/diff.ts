@@ -15,6 +15,7 @@ import { createClassifier, type Verdict, withOtherSettings } from "./classify.ts
 import { describeEdits } from "./edits.ts";
 import { forbiddenKinds, notesOn, notesOnEdits, objectsWithoutNamespace, unseenObjects, usersOf } from "./gaps.ts";
 import { createListenerJudge, notesOnAdmission } from "./listeners.ts";
+import { weakerOwners } from "./owners.ts";
 import { type Change, type ChangeKind, changeKinds, type Diff, type Gap } from "./results.ts";
 import { distinct, requestsOf, treatmentOf } from "./treatment.ts";
 import { unexplained } from "./unexplained.ts";
@@ -59,12 +60,15 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
     )
     .map(({ each }) => each);
   const findCauses = createCauseFinder(versions, changed);
+  const ofOwners = weakerOwners(versions, changed, renamed);
   const chosen = new Set(inTurns(sorted, rankOf).slice(0, maxClasses));
-  const changes = sorted
+  const described = sorted
     .filter((each) => chosen.has(each))
     .map((each) =>
       withEdits({ ...describe(each), causes: findCauses(each.of), ...(isMinor(each) && { isMinor: true }) }, versions),
     );
+  const changes = [...ofOwners.slice(0, maxClasses), ...described];
+  const moreOwners = ofOwners.slice(maxClasses);
   const rest = sorted.filter((each) => !chosen.has(each));
   const major = rest.filter((each) => !isMinor(each));
   const touched = new Map(
@@ -80,18 +84,19 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
     ...unexplained(versions, changed, renamed),
   ]);
   const kinds = [
-    ...[...changes.filter((change) => !change.isMinor), ...major].flatMap((each) => each.kinds),
+    ...[...changes.filter((change) => !change.isMinor), ...major, ...moreOwners].flatMap((each) => each.kinds),
     ...gaps.map(() => "cannot-say"),
   ];
   const counts = changeKinds.map((kind) => [kind, kinds.filter((each) => each === kind).length] as const);
-  const hosts = distinct(major.map(({ of }) => of.site.host));
+  const hosts = distinct([...moreOwners.map(({ url }) => url), ...major.map(({ of }) => of.site.host)]);
+  const leftOut = { count: major.length + moreOwners.length, hosts, minor: rest.length - major.length };
   return {
     v: 1,
     kind: "diff",
     counts: Object.fromEntries(counts.filter(([, count]) => count > 0)),
     changes,
     gaps,
-    ...(rest.length > 0 && { leftOut: { count: major.length, hosts, minor: rest.length - major.length } }),
+    ...(leftOut.count + leftOut.minor > 0 && { leftOut }),
     notes: [
       ...[...renamed].map(([from, to]) => `Gateway ${from} is compared with ${to}, which may get another address.`),
       ...notesOnEdits(versions, changed),

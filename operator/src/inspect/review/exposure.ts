@@ -24,6 +24,8 @@ export type Served = {
   /** Equal for the lines of one host on one port. */
   readonly site: string;
   readonly rule: Ref | undefined;
+  /** Set if `hostOwners` keeps other namespaces from the host. */
+  readonly hasOwner?: boolean;
   /** Set if the rule is for a less specific hostname, and takes the requests that no rule of this host matches. */
   readonly isFallback: boolean;
   /** `pods` is equal for Services that select the same port of the same pods. */
@@ -39,7 +41,14 @@ function servedBy(of: RequestClass | Undecided): readonly Served[] {
     handling?.rule ? routeKeyOf(handling.rule.ref) : "",
   )?.parents;
   const isFallback = parents?.every(({ listeners }) => listeners.every(({ hosts }) => !hosts.includes(host))) ?? false;
-  const common = { isFallback, host, site: `${gateway} ${scheme} ${port} ${host}`, rule: handling?.rule?.ref };
+  const hasOwner = (of.entrances[1].configuration.hostShares?.shareOf(gateway ?? "", "*", host) ?? "all") !== "all";
+  const common = {
+    isFallback,
+    hasOwner,
+    host,
+    site: `${gateway} ${scheme} ${port} ${host}`,
+    rule: handling?.rule?.ref,
+  };
   if (handling === undefined) {
     const unknown = { rule: "", backends: [], answer: "", access: "cannot-say", guards: [], otherGuards: [] } as const;
     const remark = `exposure does not evaluate ${of.kind === "undecided" ? of.reason : ""}`;
@@ -110,7 +119,9 @@ export function tabulate(served: readonly Served[], maxLines: number): Omit<Expo
   });
   const shared = [...Map.groupBy(served, ({ site }) => site).values()].flatMap((own) => {
     const namespaces = distinct(own.flatMap(({ rule }) => (rule ? namespaceOf(rule.key) : []))).toSorted();
-    return namespaces.length > 1 ? { host: own[0]?.host ?? "", namespaces } : [];
+    return namespaces.length > 1
+      ? { host: own[0]?.host ?? "", namespaces, ...(own[0]?.hasOwner && { hasOwner: true as const }) }
+      : [];
   });
   const rest = served.slice(maxLines);
   return {

@@ -57,7 +57,9 @@ function sectionsOf({ lines, partlyGuarded, sharedHosts, notAllowed = [], gaps }
       ({ backend, guarded, unguarded }) =>
         `${backend}: without at ${listSome(unguarded, 3)}; with at ${listSome(guarded, 3)}`,
     ),
-    "Hosts that namespaces share": sharedHosts.map(({ host, namespaces }) => `${host}: ${listSome(namespaces)}`),
+    "Hosts that namespaces share": sharedHosts.map(
+      ({ host, namespaces, hasOwner }) => `${host}: ${listSome(namespaces)}${hasOwner ? ", as hostOwners allows" : ""}`,
+    ),
     "Cannot say": gapLines(gaps),
     "Not guarded, and not allowed to be open": notAllowed.map(
       (line) =>

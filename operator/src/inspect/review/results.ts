@@ -77,7 +77,7 @@ export type Difference = { readonly what: string; readonly before: string; reado
 
 export type Change = Requests & {
   readonly kinds: readonly ChangeKind[];
-  /** Both are absent if the requests could not be followed. */
+  /** Both are absent if the requests could not be followed, and for a host that `hostOwners` protects less. */
   readonly before?: Treatment;
   readonly after?: Treatment;
   readonly differences: readonly Difference[];
@@ -124,7 +124,12 @@ export type Exposure = {
     readonly unguarded: readonly string[];
   }[];
   /** The hosts that are shared by routes of several namespaces on one port. */
-  readonly sharedHosts: readonly { readonly host: string; readonly namespaces: readonly string[] }[];
+  readonly sharedHosts: readonly {
+    readonly host: string;
+    readonly namespaces: readonly string[];
+    /** Set if the host has an owner in `hostOwners`, so that no further namespace can use it. */
+    readonly hasOwner?: true;
+  }[];
   /** With a list of what may be open: the lines that are not guarded, and not listed. */
   readonly notAllowed?: readonly (Line & Place)[];
   readonly gaps: readonly Gap[];

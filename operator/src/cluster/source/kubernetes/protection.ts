@@ -83,7 +83,8 @@ function coverOf(object: Stored, isSelected: LabelTest): readonly string[] {
     case "EnvoyFilter":
       return texts([spec]);
     case "MeshConfig":
-      return spec["requireGuards"] === true ? ["requireGuards"] : [];
+      // A new entry can give a host away too, so the whole list is one part.
+      return texts([spec["requireGuards"] === true && "requireGuards", spec["hostOwners"]].filter(Boolean));
     case "Gateway":
     case "ListenerSet": {
       const filters = listOf(spec["listeners"]).flatMap((listener) => {

@@ -22,6 +22,9 @@ import type { Contender } from "../matches/precedence.ts";
  */
 const sharedPrefix = "/oauth2/";
 
+const asksFor = (route: Route, filter: RequestFilter, path: string): boolean =>
+  path.startsWith(sharedPrefix) || filtersOfRule(route).includes(filter);
+
 const takesExactly = (route: Route, path: string): boolean =>
   matchesByPathAlone(route.match) && route.match.path.kind === "exact" && route.match.path.value === path;
 
@@ -49,16 +52,18 @@ const byAge = (left: Contender, right: Contender): number =>
  * Adds a route for each path that a filter handles itself, such as an OIDC callback. The route has only that filter,
  * and no backend. If several filters claim a path, the more specific hostname gets it, and then the older claim. A
  * claim is as old as the younger of its route and its HTTPFilter, whose creation time `createdAtOf` returns.
+ * `mayClaim` is false for a path outside the prefixes of a guest of the host.
  */
 export function withOwnPaths(
   contenders: readonly Contender[],
   createdAtOf: (filter: string) => string,
+  mayClaim: (route: Route, path: string) => boolean = () => true,
 ): readonly Contender[] {
   const claims = new Map<string, Contender>();
   for (const { route, statedHost, createdAt: ofRoute } of contenders)
     for (const filter of filtersOfRoute(route))
       for (const { path } of pathsOf(filter)) {
-        if (!path.startsWith(sharedPrefix) && !filtersOfRule(route).includes(filter)) continue;
+        if (!asksFor(route, filter, path) || !mayClaim(route, path)) continue;
         const key = keyOfOrigin(filter.origin);
         const ofFilter = createdAtOf(key);
         const createdAt = compareText(ofRoute, ofFilter) > 0 ? ofRoute : ofFilter;
@@ -104,15 +109,17 @@ export function lostPathsOf({ host, routes, filters: ofListener = [] }: VirtualH
       if (first !== undefined && keyOfOrigin(first.origin) === filter) return [];
       const why = first
         ? `HTTPFilter ${keyOfOrigin(first.origin)} already handles that path; choose another path`
-        : whyTaken(route, path, routes);
+        : whyTaken(route, path, routes, owner);
       return [{ filter, field, isVital, message: `${path} of host ${host} does not reach the filter: ${why}` }];
     }),
   );
 }
 
-function whyTaken(route: Route | undefined, path: string, routes: readonly Route[]): string {
+function whyTaken(route: Route | undefined, path: string, routes: readonly Route[], filter: RequestFilter): string {
   if (route === undefined || !routes.some((each) => takesExactly(each, path)))
-    return `no rule with the filter matches it; choose a path below ${sharedPrefix}`;
+    return routes.some((each) => filtersOfRoute(each).includes(filter) && asksFor(each, filter, path))
+      ? "hostOwners gives the route's namespace only some paths of that host; choose a path below its prefixes"
+      : `no rule with the filter matches it; choose a path below ${sharedPrefix}`;
   const how = takesExactly(route, path) ? "exactly" : "with a more specific hostname";
   return `${route.origin.kind} ${keyOfOrigin(route.origin)} matches it ${how}; choose another path`;
 }

@@ -20,9 +20,18 @@ import {
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { restrictsAccess, traitsOf } from "../../../filters/index.ts";
-import { anyHost, compareSpecificity, widerHostnames } from "../../attach/index.ts";
+import {
+  anyHost,
+  compareSpecificity,
+  covers,
+  type HostBorders,
+  includesPath,
+  isNothing,
+  widerHostnames,
+  withinShare,
+} from "../../attach/index.ts";
 import type { ServiceFilters } from "../../filters/index.ts";
-import { parseRouteKey } from "../../route-objects.ts";
+import { parseRouteKey, routeKey as keyOfRoute } from "../../route-objects.ts";
 import type { AttachmentView, GatewaySide, RankedRoute, RulesView, RuleView } from "../../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
 import { createCertificateForwarders, createTenantAuthorities } from "../guards/certificate-header.ts";
@@ -60,6 +69,7 @@ export function createVirtualHosts(
     readonly receivedRules?: Table<ReceivedRule>;
     readonly guards?: Pick<RequiredGuards, "closedAt" | "causesAt">;
     readonly routesOfHost?: Table<ReadonlySet<string>>;
+    readonly borders?: HostBorders | undefined;
     /** The routes that replace a route that does not fit into its namespace's budget. */
     readonly standInsAt?: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
   },
@@ -73,7 +83,7 @@ export function createVirtualHosts(
   const tenantAt = createTenantAuthorities(graph, gatewaySide.listenerGroups);
   const filtersOf = createHostFilters(graph, gatewaySide, forwarders);
   const routesOf = gatewaySide.routesOfHost ?? indexRoutesOfHost(graph, attachments);
-  const { receivedRules } = gatewaySide;
+  const { receivedRules, borders } = gatewaySide;
   const receiving =
     receivedRules && graph.index("receivingHosts", receivedRules, (_, table) => [virtualHostKey(table, anyHost)]);
   // A table of this one setting, so that edits of other client settings do not recompute all hosts.
@@ -136,14 +146,19 @@ export function createVirtualHosts(
     const contenders = new Map<string, readonly Contender[]>();
     for (const stated of [host, ...widerHostnames(host)]) {
       const key = virtualHostKey(routeTable, stated);
-      for (const routeKey of routesOf.get(key) ?? [])
-        if (!contenders.has(routeKey))
-          contenders.set(routeKey, contendersOf(routeKey, routeTable, stated, stated !== host));
+      for (const routeKey of routesOf.get(key) ?? []) {
+        if (contenders.has(routeKey)) continue;
+        const share = borders?.shareOf(routeKey, routeTable, host) ?? "all";
+        if (!isNothing(share))
+          contenders.set(routeKey, withinShare(share, contendersOf(routeKey, routeTable, stated, stated !== host)));
+      }
       // Stop at the listener's hostname, or at a route that matches every request. The host then does not depend on
       // wider hosts, so most edits of a wildcard route recompute only the wildcard host.
       if (
         reservedHosts.get(key) !== undefined ||
-        [...contenders.values()].some((routes) => routes.some(({ route }) => takesAll(route.match)))
+        [...contenders.values()].some((routes) =>
+          routes.some(({ route, statedHost }) => takesAll(route.match) && covers(stated, statedHost)),
+        )
       )
         break;
     }
@@ -151,7 +166,7 @@ export function createVirtualHosts(
   }
 
   return graph.join<VirtualHost>("virtualHosts", {
-    keysOf: [routesOf, reservedHosts, misdirectedHosts, ...(receiving ? [receiving] : [])],
+    keysOf: [routesOf, reservedHosts, misdirectedHosts, ...[receiving ?? [], borders?.hosts ?? []].flat()],
     compute: (key) => {
       const { routeTable, host } = parseVirtualHostKey(key);
       if (live.get(routeTable) === undefined) return undefined;
@@ -164,7 +179,12 @@ export function createVirtualHosts(
       const contenders = received
         ? contendersIn(received, proxy, "HTTPRoute", { statedHost: anyHost, createdAt: "", key: "" })
         : contendersAt(routeTable, host);
-      const routes = inOrder(withOwnPaths(contenders, filterCreatedAt));
+      const mayClaim = ({ origin: { namespace, name } }: Route, path: string) =>
+        includesPath(
+          borders?.shareOf(keyOfRoute("HTTPRoute", `${namespace}/${name}`), routeTable, host) ?? "all",
+          path,
+        );
+      const routes = inOrder(withOwnPaths(contenders, filterCreatedAt, mayClaim));
       const own = { ...place, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
       return afterAllPasses(ignoringCase.get(gateway) ? { ...own, ignoresCase: true } : own, {
         listener: configurationTraits(proxy).hasForwardingClients

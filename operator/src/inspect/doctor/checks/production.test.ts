@@ -99,6 +99,28 @@ describe("the doctor's checklist for production", () => {
   ] as const)
     it(title, async () => assert.match(await diagnose(changes), expected));
 
+  it("names the listeners that several namespaces may use for any host", async () => {
+    const all = { namespaces: { from: "All" } };
+    const one = { namespaces: { from: "Selector", selector: { matchLabels: { "kubernetes.io/metadata.name": "a" } } } };
+    const listeners = [
+      { name: "web", protocol: "HTTP", hostname: "*.a.io", allowedRoutes: all },
+      { name: "tls", protocol: "TLS", hostname: "b.io", allowedRoutes: all },
+      { name: "tcp", protocol: "TCP", allowedRoutes: all },
+      { name: "own", protocol: "HTTP", allowedRoutes: one },
+    ];
+    const withOwners = (...hostOwners: readonly object[]) =>
+      diagnose({
+        ...gateways({}, { listeners, allowedListeners: all }),
+        "system/meshconfigs/default": {
+          spec: { paths, requireGuards: true, backends: { externalNames: "Deny" }, hostOwners },
+        },
+      });
+    assert.match(await withOwners(), /^warning .*shop\/web \(listener web, listener tls, allowedListeners\), so .*$/);
+    assert.match(await withOwners({ hostname: "shop.a.io", namespaces: ["a"] }), /^warning .*\(listener tls\), so .*$/);
+    assert.match(await withOwners({ hostname: "*", namespaces: ["a"], pathPrefixes: ["/a"] }), /listener web/);
+    assert.match(await withOwners({ hostname: "*", namespaces: [] }), /^ok .*$/);
+  });
+
   it("names a shared Gateway whose external names can lead anywhere", async () => {
     const shared = gateways({}, { listeners: [{ allowedRoutes: { namespaces: { from: "All" } } }] });
     assert.match(await diagnose(shared), /^warning .*shop\/web connect to any address/);

@@ -10,6 +10,7 @@ import type { Check, ClusterFacts } from "../cluster-facts.ts";
 import { pathOf } from "../reader.ts";
 import { orOk, type Result, warning } from "../result.ts";
 import { networkPoliciesIn } from "./network-policies.ts";
+import { openHosts } from "./open-hosts.ts";
 
 const prometheusRule = { group: "monitoring.coreos.com", version: "v1", plural: "prometheusrules" };
 const ours = { query: { labelSelector: "app.kubernetes.io/managed-by=gatewright" } };
@@ -94,6 +95,7 @@ async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, c
         "label the public routes gatewright.dev/public=true, and then set spec.requireGuards: true in the MeshConfig",
       ),
     );
+  problems.push(...openHosts(gateway, [...(inherited.hostOwners ?? []), ...(own.hostOwners ?? [])]));
 
   const pruner = prunerOf(gateway);
   if (pruner !== undefined)

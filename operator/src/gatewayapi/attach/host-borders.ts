@@ -1,0 +1,61 @@
+// Envoy sends a request to the closest virtual host or filter chain. If a team has a route for `*.example.com`, and
+// another team owns `shop.example.com`, that host needs one of its own without this route, even while it has no routes.
+import { gatewayOf, parseRouteTableKey, parseVirtualHostKey, virtualHostKey } from "../../core/ir/index.ts";
+import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { parseRouteKey } from "../route-objects.ts";
+import type { AttachmentView } from "../views.ts";
+import type { HostShares } from "./share-tables.ts";
+import { covers, isWildcard, widerHostnames } from "./hostnames.ts";
+import type { HostShare } from "./host-share.ts";
+import type { ServedHosts } from "./served-hosts.ts";
+
+export type HostBorders = {
+  /** Has the `virtualHostKey`s of the hosts that differ from a wildcard around them in who may use them. */
+  readonly hosts: Table<unknown>;
+  /** The same hosts for one route table. */
+  readonly hostsIn: (routeTable: string) => readonly string[];
+  /** What a route that is attached to a route table may use of a host. `route` is a `routeKey`. */
+  readonly shareOf: (route: string, routeTable: string, host: string) => HostShare;
+};
+
+const namespaceOfRoute = (route: string) => namespaceOf(parseRouteKey(route).key);
+
+export function createHostBorders(
+  graph: Graph,
+  attachments: Table<AttachmentView>,
+  shares: HostShares,
+  served: ServedHosts,
+): HostBorders {
+  const wildcards = graph.index("boundedWildcards", attachments, ({ parents }, route) =>
+    parents
+      .flatMap(({ isBounded, listeners }) => (isBounded ? listeners : []))
+      .flatMap(({ routeTable, hosts }) =>
+        hosts.filter(isWildcard).map((host) => `${namespaceOfRoute(route)} ${virtualHostKey(routeTable, host)}`),
+      ),
+  );
+  const borders = graph.join("bordersOfWildcard", {
+    keysOf: [wildcards],
+    compute: (key): readonly string[] => {
+      const [namespace = "", hostKey = ""] = key.split(" ");
+      const { routeTable, host: wildcard } = parseVirtualHostKey(hostKey);
+      const { proxy, port } = parseRouteTableKey(routeTable);
+      const gateway = gatewayOf(proxy);
+      const hasCloserListener = (host: string) =>
+        [host, ...widerHostnames(host)].some((each) => !covers(each, wildcard) && served.at(gateway, port, each).size);
+      return shares
+        .bordersWithin(gateway, namespace, wildcard)
+        .filter((host) => !hasCloserListener(host))
+        .map((host) => virtualHostKey(routeTable, host));
+    },
+  });
+  const hosts = graph.index("borderHosts", borders, (keys) => keys);
+  const ofTable = graph.index("borderHostsOfTable", hosts, (_, key) => [parseVirtualHostKey(key).routeTable]);
+  return {
+    hosts,
+    hostsIn: (routeTable) => [...(ofTable.get(routeTable) ?? [])].map((key) => parseVirtualHostKey(key).host),
+    shareOf: (route, routeTable, host) =>
+      attachments.get(route)?.parents.some(({ isBounded }) => isBounded)
+        ? shares.shareOf(gatewayOf(parseRouteTableKey(routeTable).proxy), namespaceOfRoute(route), host)
+        : "all",
+  };
+}

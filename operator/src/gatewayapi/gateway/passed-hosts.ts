@@ -1,0 +1,108 @@
+// A team's listener for `*.example.com` must not get `shop.example.com` if another team owns that host. The listener
+// that would get the host otherwise keeps it, through a copy of itself with that hostname. Later steps treat a copy like
+// any listener with a more specific hostname, and no status shows it.
+import { HTTPProtocolType, UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
+import { configurationOf, routeTableKey } from "../../core/ir/index.ts";
+import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { anyHost, compareSpecificity, type HostShares, isWildcard, widerHostnames } from "../attach/index.ts";
+import { parentKey } from "../listener-parents.ts";
+import type { GatewayView, ListenerSetView, ListenerView } from "../views.ts";
+
+type Placed = { readonly parent: string; readonly namespace: string; readonly listener: ListenerView };
+
+const takesHosts = ({ programmable, closesHost, protocol }: ListenerView): boolean =>
+  (programmable || closesHost === true) && protocol !== UDPProtocolType;
+
+/** Returns the copies of listeners that belong to a `parentKey`. */
+export function createPassedHosts(
+  graph: Graph,
+  gateways: Table<GatewayView>,
+  sets: Table<ListenerSetView>,
+  shares: HostShares,
+): (parent: string) => readonly ListenerView[] {
+  const portsOf = (isWanted: (listener: ListenerView, set: ListenerSetView) => boolean) => (set: ListenerSetView) =>
+    set.listeners.filter((each) => takesHosts(each) && isWanted(each, set)).map(({ port }) => `${set.gateway} ${port}`);
+  const onPort = graph.index(
+    "listenerSetsOfPort",
+    sets,
+    portsOf(() => true),
+  );
+  const withWildcards = graph.index(
+    "teamsWildcardsOfPort",
+    sets,
+    portsOf(({ hostname = anyHost }, set) => isWildcard(hostname) && set.namespace !== namespaceOf(set.gateway)),
+  );
+
+  function listenersOn(gateway: string, port: number): readonly Placed[] {
+    const ofSets = [...(onPort.get(`${gateway} ${port}`) ?? [])].toSorted();
+    return [
+      { parent: parentKey("Gateway", gateway), view: gateways.get(gateway) },
+      ...ofSets.map((key) => ({ parent: parentKey("ListenerSet", key), view: sets.get(key) })),
+    ].flatMap(({ parent, view }) =>
+      (view?.listeners ?? [])
+        .filter((listener) => listener.port === port && takesHosts(listener))
+        .map((listener) => ({ parent, namespace: view?.namespace ?? "", listener })),
+    );
+  }
+
+  const copies = graph.join<readonly Placed[]>("passedHostsOfPort", {
+    keysOf: [withWildcards],
+    compute: (key) => {
+      const [gateway = "", port] = key.split(" ");
+      if (!shares.hasOwners(gateway)) return undefined;
+      const all = listenersOn(gateway, Number(port));
+      // Of two listeners with one hostname, one has lost the conflict and can at most close the host.
+      const stated = new Map(
+        all
+          .toSorted((left, right) => Number(left.listener.programmable) - Number(right.listener.programmable))
+          .map((each) => [each.listener.hostname ?? anyHost, each]),
+      );
+      return copiesAmong(stated, gateway, shares);
+    },
+  });
+  const portsOfParent = graph.index("passedHostsOfParent", copies, (all) => all.map(({ parent }) => parent));
+
+  return (parent) =>
+    [...(portsOfParent.get(parent) ?? [])]
+      .toSorted()
+      .flatMap((port) => copies.get(port) ?? [])
+      .flatMap((copy) => (copy.parent === parent ? copy.listener : []));
+}
+
+/** `stated` has the listeners of a port by hostname. */
+function copiesAmong(stated: ReadonlyMap<string, Placed>, gateway: string, shares: HostShares): readonly Placed[] {
+  /** The listener that gets each hostname, copies included. Undefined if the hostname is closed. */
+  const takers = new Map<string, Placed | undefined>(stated);
+  const widestFirst = shares.listedWithin(gateway, anyHost).toSorted((left, right) => compareSpecificity(right, left));
+  return widestFirst.flatMap((host) => {
+    const hostnames = [host, ...widerHostnames(host)];
+    const covering = hostnames.flatMap((hostname) => stated.get(hostname) ?? []);
+    const [closest] = covering;
+    const allowed = covering.find(({ namespace }) => shares.shareOf(gateway, namespace, host) === "all");
+    if (closest === undefined || allowed === takers.get(hostnames.find((each) => takers.has(each)) ?? "")) return [];
+    takers.set(host, allowed);
+    const { listener, ...owner } = allowed ?? closest;
+    return { ...owner, listener: withHostname(allowed ? listener : closing(listener), host, gateway) };
+  });
+}
+
+function withHostname(listener: ListenerView, hostname: string, gateway: string): ListenerView {
+  const { port, protocol } = listener;
+  const id = `${listener.id}/${hostname}`;
+  const routeTable = routeTableKey(configurationOf(gateway), port, protocol === HTTPProtocolType ? undefined : id);
+  return { ...listener, id, hostname, routeTable, isCopy: true };
+}
+
+/** A listener without routes, filters or certificates. It returns 404 over HTTP, and closes connections with TLS. */
+const closing = ({ name, id, port, protocol, programmable }: ListenerView): ListenerView => ({
+  name,
+  id,
+  port,
+  protocol,
+  accepted: true,
+  ...(programmable && protocol === HTTPProtocolType ? { programmable } : { programmable: false, closesHost: true }),
+  certificates: [],
+  supportedKinds: [],
+  allowedNamespaces: { kind: "none" },
+  conditions: [],
+});

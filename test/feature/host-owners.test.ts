@@ -1,0 +1,226 @@
+// What statuses and tables say with `hostOwners`. test/e2e/laws/owners*.test.ts send requests.
+import assert from "node:assert/strict";
+import type { HostOwner } from "@gatewright/crd-types/config/v1";
+import { createTranslation, validateMeshConfig } from "../../operator/src/gatewayapi/index.ts";
+import { createMemory } from "../../operator/src/serve/reconcile/memory.ts";
+import {
+  basicsOf,
+  onPath,
+  platform,
+  settingsWith,
+  sharedGateway,
+  teamListeners,
+  type TeamRoute,
+  teamRoute,
+} from "../support/team-objects.ts";
+import { createWorld, type Manifest, rootNamespace } from "../support/translation.ts";
+
+const host = "shop.test";
+const shop = { hostname: host, namespaces: ["shop"] };
+const guest = { hostname: host, namespaces: ["pay"], pathPrefixes: ["/api/"] };
+const nobody = { hostname: "*", namespaces: [] };
+const listeners = [
+  { protocol: "HTTP", port: 80 },
+  { protocol: "TLS", port: 443 },
+  { protocol: "TCP", port: 53 },
+] as const;
+const basics = [platform, "shop", "blog", "pay"].flatMap((team) => basicsOf(team));
+
+function openWorld(ofClass: readonly HostOwner[] | undefined, ofGateway?: readonly HostOwner[]) {
+  const world = createWorld((graph, inputs) => {
+    const memory = createMemory(graph);
+    const translation = createTranslation(graph, { ...inputs, memory: memory.table });
+    return { ...translation, remember: memory.follow(inputs.store, translation) };
+  });
+  const apply = (objects: readonly Manifest[]) => {
+    world.apply(objects);
+    while (world.remember()) world.graph.settle();
+  };
+  apply([...basics, ...sharedGateway(listeners, ofClass, ofGateway)]);
+  world.place(`${platform}/gw`);
+
+  /** The first condition `Accepted` in the status of an object, or in the part `within` of it. */
+  function accepted(name: string, within?: string): string {
+    const { status } = world.statuses.get(name) ?? {};
+    const [found = "{}"] = /\{"type":"Accepted".*?\}/.exec(JSON.stringify(within ? status?.[within] : status)) ?? [];
+    const { status: verdict, reason, message } = JSON.parse(found.replace(/,"wording".*/, "}"));
+    return `${verdict} ${reason} ${message}`.trim();
+  }
+
+  function verdictOn(namespace: string, route: TeamRoute = { hostnames: [host] }): string {
+    apply([teamRoute(`${namespace}/r`, route)]);
+    return accepted(`${route.kind ?? "HTTPRoute"} ${namespace}/r`);
+  }
+
+  const teamsAt = (name: string) =>
+    world.ir.virtualHosts.get(`${platform}/gw|80/${name}`)?.routes.map(({ origin }) => origin.namespace);
+  return { ...world, apply, accepted, verdictOn, teamsAt };
+}
+
+const fine = "True Accepted";
+const foreign = (name: string, namespace: string) =>
+  `hostOwners of Gateway team-a/gw does not give ${name} to namespace ${namespace}`;
+const refused = (name: string, namespace: string) => `False NotAllowedByListeners ${foreign(name, namespace)}`;
+
+describe("hostOwners", () => {
+  it("refuses each kind of route for a host of others, except the Gateway's own and TCP", () => {
+    const { verdictOn } = openWorld([shop, nobody]);
+    for (const kind of ["HTTPRoute", "GRPCRoute", "TLSRoute"] as const) {
+      assert.equal(verdictOn("blog", { kind, hostnames: [host] }), refused(host, "blog"));
+      for (const team of ["shop", platform]) assert.match(verdictOn(team, { kind, hostnames: [host] }), /^True /);
+    }
+    assert.equal(verdictOn("blog", {}), refused("all hosts", "blog"));
+    assert.equal(verdictOn("blog", { kind: "TCPRoute" }), fine);
+  });
+
+  it("takes only the foreign host from a route, with a warning", () => {
+    const { verdictOn, teamsAt } = openWorld([shop]);
+    const verdict = verdictOn("blog", { hostnames: ["blog.test", host] });
+    assert.equal(verdict, `${fine} spec.hostnames[1]: ${foreign(host, "blog")}`);
+    assert.deepEqual([teamsAt("blog.test"), teamsAt(host)], [["blog"], undefined]);
+  });
+
+  it("leaves its other hosts to a route without hostnames", () => {
+    const open = openWorld([shop]);
+    assert.equal(open.verdictOn("blog", {}), fine);
+    assert.deepEqual([open.teamsAt("*"), open.teamsAt(host)], [["blog"], []]);
+    const closed = openWorld([shop, nobody]);
+    assert.equal(closed.verdictOn("shop", {}), fine);
+    assert.deepEqual([closed.teamsAt("*"), closed.teamsAt(host)], [undefined, ["shop"]]);
+    // A more specific hostname still has precedence.
+    closed.verdictOn(platform, { hostnames: ["*.test"] });
+    assert.deepEqual(closed.teamsAt(host), [platform, "shop"]);
+  });
+
+  it("admits a guest's HTTPRoute only if all its matches are below its prefixes", () => {
+    const { verdictOn } = openWorld([shop, guest]);
+    const withRules = (...rules: readonly object[]) => verdictOn("pay", { hostnames: [host], rules });
+    assert.equal(withRules(onPath("/api"), onPath("/api/v1", "Exact")), fine);
+    const limit = `False NotAllowedByListeners hostOwners of Gateway team-a/gw gives namespace pay only /api of ${host}`;
+    assert.equal(withRules(onPath("/api"), onPath("/apix")), `${limit}, but spec.rules[1].matches[0] matches /apix`);
+    assert.equal(withRules({}), `${limit}, but spec.rules[0].matches[0] matches /`);
+    assert.match(withRules(onPath("/api/.*", "RegularExpression")), /^False .* matches a regular expression$/);
+    assert.equal(verdictOn("pay", { kind: "GRPCRoute", hostnames: [host] }), `${limit}, and only for HTTPRoutes`);
+  });
+
+  it("needs the consent of both the class and the Gateway", () => {
+    const { verdictOn } = openWorld(
+      [{ hostname: host, namespaces: ["shop", "blog"] }, guest],
+      [{ hostname: "*.test", namespaces: ["shop", "pay"] }],
+    );
+    assert.equal(verdictOn("shop"), fine);
+    assert.equal(verdictOn("blog"), refused(host, "blog"));
+    assert.match(verdictOn("pay"), /^False .* only \/api of/);
+  });
+
+  it("refuses a listener before it claims its host or its port", () => {
+    const { apply, accepted } = openWorld([shop, guest]);
+    apply([
+      teamListeners("pay/set", [{ protocol: "TLS", port: 81, hostname: host }], 2018),
+      teamListeners("shop/set", [{ protocol: "HTTP", port: 81, hostname: host }]),
+    ]);
+    assert.equal(
+      accepted("ListenerSet pay/set", "listeners"),
+      `False HostnameNotAllowed hostname: ${foreign(host, "pay")}`,
+    );
+    assert.equal(accepted("ListenerSet shop/set", "listeners"), fine);
+  });
+
+  describe("with a contradictory entry", () => {
+    const other = { hostname: host, namespaces: ["blog"] };
+
+    it("names the entry", () => {
+      const problemsOf = (...hostOwners: HostOwner[]) => {
+        const config = {
+          apiVersion: "config.aether.io/v1",
+          kind: "MeshConfig",
+          metadata: {},
+          spec: { hostOwners },
+        } as const;
+        const { problems, warnings } = validateMeshConfig(config, rootNamespace);
+        return [...problems, ...warnings].map(({ field, message }) => `${field}: ${message}`).join("\n");
+      };
+      assert.equal(problemsOf(shop, guest, shop), "");
+      assert.match(
+        problemsOf(nobody, shop, other),
+        /^spec.hostOwners\[2\]: .* other namespaces than spec.hostOwners\[1\] /,
+      );
+      assert.match(
+        problemsOf({ ...guest, namespaces: ["shop"] }, shop),
+        /^spec.hostOwners\[0\]: limits namespace shop /,
+      );
+      assert.match(problemsOf(guest), /^spec.hostOwners\[0\].pathPrefixes: has no effect/);
+      for (const prefix of ["/", "api", "/a/../b", "/a//b", "/a%2Fb"])
+        assert.throws(() => settingsWith([{ ...guest, pathPrefixes: [prefix] }]), /pathPrefixes/, prefix);
+    });
+
+    for (const namespace of [rootNamespace, platform]) {
+      const open = (list?: readonly HostOwner[]) =>
+        namespace === platform ? openWorld(undefined, list) : openWorld(list);
+
+      it(`keeps the last good list of the MeshConfig in ${namespace}`, () => {
+        const { apply, accepted, verdictOn } = open([shop]);
+        for (const list of [
+          [shop, other],
+          [other, shop, nobody],
+        ]) {
+          apply([settingsWith(list, namespace)]);
+          assert.match(accepted(`MeshConfig ${namespace}/settings`), /^False Invalid spec.hostOwners\[1\]: /);
+          assert.deepEqual([verdictOn("shop"), verdictOn("blog")], [fine, refused(host, "blog")]);
+        }
+        apply([settingsWith([other], namespace)]);
+        assert.deepEqual([verdictOn("shop"), verdictOn("blog")], [refused(host, "shop"), fine]);
+      });
+
+      it(`refuses its host to all teams if the MeshConfig in ${namespace} never had a good list`, () => {
+        const { verdictOn } = open([shop, other, guest, { hostname: "blog.test", namespaces: ["blog"] }]);
+        for (const team of ["shop", "blog", "pay"])
+          assert.equal(verdictOn(team, { hostnames: [host], rules: [onPath("/api")] }), refused(host, team));
+        assert.equal(verdictOn("blog", { hostnames: ["blog.test"] }), fine);
+      });
+    }
+  });
+
+  it("serves no route until the list is read, and keeps the list if its MeshConfig is deleted", () => {
+    const { verdictOn, remove, teamsAt } = openWorld([shop]);
+    remove(`MeshConfig ${rootNamespace}/settings`);
+    assert.equal(verdictOn("blog"), refused(host, "blog"));
+    assert.equal(teamsAt(host), undefined);
+    const early = createWorld(createTranslation);
+    const objects = sharedGateway(listeners, [shop]).filter(({ metadata }) => metadata.namespace !== rootNamespace);
+    early.apply([...basics, ...objects, teamRoute("blog/r", { hostnames: [host] })]);
+    assert.equal(early.ir.virtualHosts.size(), 0);
+  });
+
+  // HOST_OWNERS=1000 counts with 1,000 entries and 10,000 routes.
+  describe("the work for an edit", function () {
+    this.timeout(300_000);
+    const size = Number(process.env["HOST_OWNERS"] ?? 30);
+
+    /** Each host has ten routes, and the team blog has a route for all hosts. */
+    function costsWith(hosts: number, hasList: boolean) {
+      const list = Array.from({ length: hosts }, (_, at) => ({ hostname: `h${at}.test`, namespaces: ["shop"] }));
+      const routeOf = (at: number, path = `/p${at % 10}`) =>
+        teamRoute(`shop/r${at}`, { hostnames: [`h${Math.floor(at / 10)}.test`], rules: [onPath(path)] });
+      const { apply, graph, attachments } = openWorld(hasList ? list : undefined);
+      apply([...Array.from({ length: hosts * 10 }, (_, at) => routeOf(at)), teamRoute("blog/all", {})]);
+      const costOf = (object: Manifest) => {
+        const before = graph.computations();
+        apply([{ ...object, metadata: { ...object.metadata, generation: 2 } }]);
+        return graph.computations() - before;
+      };
+      const route = costOf(routeOf(0, "/other"));
+      const changed = attachments.watch();
+      const entry = costOf(settingsWith(hasList ? list.with(1, { hostname: "h1.test", namespaces: ["pay"] }) : []));
+      return { route, entry, detached: changed.take().size };
+    }
+
+    it("hardly grows with the list for a route, and follows the routes of its host for an entry", () => {
+      const [without, few, many] = [costsWith(size, false), costsWith(10, true), costsWith(size, true)];
+      if (process.env["HOST_OWNERS"]) process.stdout.write(`${JSON.stringify({ without, few, many })}\n`);
+      assert.ok(many.route <= without.route + 2, JSON.stringify({ without, many }));
+      assert.equal(many.detached, 10);
+      assert.ok(many.entry <= few.entry + 10, JSON.stringify({ few, many }));
+    });
+  });
+});
