@@ -64,6 +64,19 @@ describe("an edit of an extension that guards", function () {
     }
   });
 
+  it("serves no guarded request if a module's default changes together with its overrides, or its routes", async () => {
+    const exemption = { form: "exemption" } as const;
+    const others: readonly Setup[] = [
+      setupOf({ form: "override" }),
+      setupOf({ form: "EnvoyFilter" }),
+      setupOf({ form: "override", phase: "AUTHZ" }),
+      setupOf({ ...exemption, mark: "x-blue" }, { form: "rule" }),
+    ];
+    await gateway.edit(setupOf(exemption));
+    for (const setup of others.flatMap((other) => [other, setupOf(exemption)]))
+      assert.deepEqual((await gateway.edit(setup)).served, new Set(), JSON.stringify(setup.guards));
+  });
+
   it("changes no answer if a plugin is renamed together with a change of routes", async () => {
     await gateway.edit(setupOf({ form: "wasm" }));
     assert.deepEqual(await gateway.edit({ ...setupOf({ form: "wasm", alias: "b" }), routes: "two" }), none);

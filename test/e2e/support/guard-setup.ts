@@ -10,8 +10,11 @@ export const marks = ["x-red", "x-blue", "x-green"] as const;
 export type Mark = (typeof marks)[number];
 
 export const extensionForms = ["lua", "wasm", "module"] as const;
-/** These guard only the path `/a`. The last two override a module that refuses nothing. */
-const ruleForms = ["rule", "override", "EnvoyFilter"] as const;
+/**
+ * These guard only the path `/a`. `override` and `EnvoyFilter` override a module that refuses nothing there, and
+ * `exemption` overrides a module that refuses on `/b`.
+ */
+const ruleForms = ["rule", "override", "EnvoyFilter", "exemption"] as const;
 export const forms = [...extensionForms, ...ruleForms, "listener", "Service", "none"] as const;
 
 export type Guard = {
@@ -89,7 +92,7 @@ export function manifestsOf(setup: Setup, surroundings: Surroundings): readonly 
   }));
   const backendRefs = [{ name: "app", port: 80 }];
   const a = { name: "a", ...atPath("/a"), filters: references("rule", "override"), backendRefs };
-  const b = { name: "b", ...atPath("/b"), backendRefs };
+  const b = { name: "b", ...atPath("/b"), filters: references("exemption"), backendRefs };
   const routes = { one: [[a, b]], two: [[b], [a]], "only /a": [[a]] }[setup.routes];
   const from = { group: "config.aether.io", kind: "HTTPFilter", namespace: "team-a" };
   return [
@@ -110,10 +113,10 @@ function manifestsOfGuard(guard: Guard, name: string, surroundings: Surroundings
     return [httpFilter(name, ["rbac", "RBACPerRoute", { rbac }], form === "Service" ? { targets: ["app"] } : {})];
   }
   const own = extension(name, { ...placeOf(guard, surroundings), ...codeOf(guard, surroundings) });
-  const filterConfig = { refuses: mark };
+  const filterConfig = form === "exemption" ? {} : { refuses: mark };
   if (form === "EnvoyFilter") return [own, patchOf(name, filterConfig)];
   const moduleOverride = { name, namespace: root, filterConfig };
-  return form === "override"
+  return form === "override" || form === "exemption"
     ? [own, object("config.aether.io/v1", "HTTPFilter", "team-a", name, { moduleOverride })]
     : [own];
 }
@@ -132,7 +135,7 @@ function codeOf(guard: Guard, { modules, plugin }: Surroundings): object {
   const { form, mark, build, failStrategy } = guard;
   if (form === "wasm") return { wasm: { ...plugin(mark, build), failStrategy } };
   if (form !== "lua") {
-    const filterConfig = form === "module" ? { refuses: mark } : {};
+    const filterConfig = form === "module" || form === "exemption" ? { refuses: mark } : {};
     return {
       dynamicModule: {
         ...modules[build],

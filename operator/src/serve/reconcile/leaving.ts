@@ -10,9 +10,11 @@ export type Edit = {
   readonly next: Extensions;
   /** Whether no other change is in flight to the listener's Envoys. */
   readonly isAlone: boolean;
+  /** Whether the edit also changes virtual hosts, which Envoy gets after their route table. */
+  readonly changesHosts: boolean;
   /**
    * When routes override the extension's settings, relative to the edit. With `throughout`, the route table has its own
-   * instance of the filter, so the old and the new version cannot run side by side.
+   * instance of the filter, so the old version can run beside the new one only under another name.
    */
   readonly overridden: (extension: TrafficExtension) => "never" | "before" | "after" | "throughout";
   readonly isRejected: (extension: TrafficExtension) => boolean;
@@ -27,12 +29,16 @@ const hasSameName = (left: TrafficExtension, right: TrafficExtension): boolean =
 const versionOf = (extension: TrafficExtension, extensions: Extensions): TrafficExtension | undefined =>
   extensions.find((each) => each.stage === extension.stage && hasSameName(each, extension));
 
+/** Whether a module treats the routes without an override differently. */
+const changesDefault = ({ code: old }: TrafficExtension, { code: next }: TrafficExtension): boolean =>
+  old.kind === "native" && next.kind === "native" && (old.config !== next.config || old.filterName !== next.filterName);
+
 /**
  * The extensions that a listener runs until its Envoys have applied an edit: the new ones, plus each old one that may
  * be a guard whose replacement is in another resource, and so may arrive later.
  */
 export function withLeaving(edit: Edit): Extensions {
-  const { before, isAlone, overridden, isRejected } = edit;
+  const { before, isAlone, changesHosts, overridden, isRejected } = edit;
   const next = isAlone ? edit.next : withEarlierBuilds(edit);
   const leaving = without(before, next).filter((old) => {
     if (old.code.kind === "allow" || old.code.kind === "pending") return false;
@@ -40,26 +46,29 @@ export function withLeaving(edit: Edit): Extensions {
     if (edited === undefined) return true;
     if (old.stage === "network" || isRejected(old)) return false;
     if (edited.code.kind !== old.code.kind) return true;
-    return overridden(old) === "never" ? isGuardExtension(old) : overridden(old) !== "throughout";
+    if (overridden(old) === "throughout") return isGuardExtension(old) && changesHosts && changesDefault(old, edited);
+    return overridden(old) !== "never" || isGuardExtension(old);
   });
   const coming = without(next, before);
   // Envoy applies all changes of one stage at once, so an edit within one stage needs no overlap.
   const isAtomic = coming.every(({ stage }) => stage !== "network" && leaving.every((old) => old.stage === stage));
   if (leaving.length === 0 || (isAlone && isAtomic)) return next;
 
+  const isReplacedByTable = (old: TrafficExtension) =>
+    overridden(old) === "after" || (overridden(old) === "throughout" && versionOf(old, next)?.code.kind === "native");
   return [...httpStages, "network"].flatMap((stage) => {
     const own = (extensions: Extensions) => extensions.filter((each) => each.stage === stage);
     const merged = [...own(next)];
     let at = 0;
     for (const old of own(before))
-      if (leaving.includes(old)) merged.splice(at++, 0, overridden(old) === "after" ? renamed(old) : old);
+      if (leaving.includes(old)) merged.splice(at++, 0, isReplacedByTable(old) ? renamed(old) : old);
       else at = merged.findIndex((each) => deepEqual(each, old)) + 1 || at;
     return merged;
   });
 }
 
 /**
- * Renames a leaving module that routes override only after the edit. The new route table would otherwise replace it, by
+ * Renames a leaving module that routes override after the edit. The new route table would otherwise replace it, by
  * its name, before the virtual hosts with the overrides have arrived.
  */
 const renamed = (extension: TrafficExtension): TrafficExtension =>

@@ -32,6 +32,8 @@ type Transition = {
 /** What a round has done to routes. */
 type RouteChanges = {
   readonly concern: (proxy: ConfigurationKey) => boolean;
+  /** The configurations whose virtual hosts have changed. */
+  readonly ofHosts: () => ReadonlySet<ConfigurationKey>;
   /** The extensions that have got their first override or lost their last, by `useKey`. */
   readonly overridden: ReadonlySet<string>;
 };
@@ -100,7 +102,7 @@ export function createTransitions(
   if (barrier === undefined)
     return { sync: () => false, isHeld: () => false, published: () => {}, answered: () => {}, close: () => {} };
   const changedListeners = ir.listeners.watch();
-  const changedRoutes = [xds.route.watch(), xds.virtualHost.watch()];
+  const [changedTables, changedHosts] = [xds.route.watch(), xds.virtualHost.watch()];
   const overriding = graph.index("hosts by overridden extension", ir.virtualHosts, ({ proxy, modules = [] }) =>
     modules.map(({ extension }) => useKey(proxy, extension)),
   );
@@ -116,6 +118,8 @@ export function createTransitions(
    * back.
    */
   let heldOverridden = new Set<string>();
+  /** The same for `RouteChanges.ofHosts`. */
+  let heldHosts = new Set<ConfigurationKey>();
   let cancelCheck: (() => void) | undefined;
 
   function begin(key: string, last: Extensions, listener: Listener, changes: RouteChanges): void {
@@ -125,6 +129,7 @@ export function createTransitions(
       before,
       next,
       isAlone: !changes.concern(proxy) && awaits === undefined && !held.has(proxy) && barrier?.(proxy)() === true,
+      changesHosts: changes.ofHosts().has(proxy),
       overridden: ({ origin }) => {
         const use = useKey(proxy, extensionName(origin));
         if (changes.overridden.has(use)) return overridden.get(use) ? "after" : "before";
@@ -146,11 +151,14 @@ export function createTransitions(
   }
 
   function takeRouteChanges(): RouteChanges {
-    const keys = changedRoutes.map((each) => each.take());
-    let proxies: ReadonlySet<ConfigurationKey> | undefined;
+    const proxiesOf = (keys: Iterable<string>, earlier: Iterable<ConfigurationKey> = []) => {
+      let proxies: ReadonlySet<ConfigurationKey> | undefined;
+      return () => (proxies ??= new Set([...earlier, ...[...keys].map((key) => parseUseKey(key).proxy)]));
+    };
+    const [ofTables, ofHosts] = [proxiesOf(changedTables.take()), proxiesOf(changedHosts.take(), heldHosts)];
     return {
-      concern: (proxy) =>
-        (proxies ??= new Set(keys.flatMap((own) => [...own].map((key) => parseUseKey(key).proxy)))).has(proxy),
+      concern: (proxy) => ofTables().has(proxy) || ofHosts().has(proxy),
+      ofHosts,
       overridden: heldOverridden.symmetricDifference(changedOverridden.take()),
     };
   }
@@ -183,6 +191,7 @@ export function createTransitions(
     if (!wasRunning && running.size === 0) return false;
     held = new Set([...running].flatMap(([key, { proxy }]) => (known.get(key)?.awaits === "briefly" ? [proxy] : [])));
     heldOverridden = new Set(changes.overridden.values().filter((use) => held.has(parseUseKey(use).proxy)));
+    heldHosts = new Set(held.values().filter((proxy) => changes.ofHosts().has(proxy)));
     const coming = new Set(running.values().flatMap((transition) => transition.coming));
     for (const key of coming.union(new Set(unapplied.keys()))) unapplied.set(key, coming.has(key) || undefined);
     return true;
