@@ -89,6 +89,20 @@ const routesOf = (namespace: string, ...names: readonly string[]) => [
 
 const everything = { app: [prefix("/")] };
 
+/** A site whose rule for `/` has one filter, beside a rule that rewrites `/de` to `/` and lacks it. */
+const translated = (site: object | undefined, requests: string, ...own: readonly Filter[]): Application => ({
+  ...(site && { filters: { site } }),
+  routes: { app: [prefix("/", "site"), prefix("/de", ...own, replacing("/"))] },
+  requests,
+});
+
+const pages = `GET /page
+  GET /de/page`;
+const script = (inlineCode: string) => ({ lua: { inlineCode } });
+const denying = (permission: object) => ({
+  rbac: { action: "DENY", policies: [{ name: "denied", permissions: [permission] }] },
+});
+
 /** The key is also the application's namespace. */
 export const applications: Readonly<Record<string, Application>> = {
   wordpress: {
@@ -402,5 +416,97 @@ export const applications: Readonly<Record<string, Application>> = {
     requests: `GET /api/items
       GET /api/orders
       GET /orders`,
+  },
+  "translated-without-bots": translated(
+    denying({ header: { name: "user-agent", value: "badbot" } }),
+    `${pages}
+      GET /page user-agent:badbot
+      GET /de/page user-agent:badbot`,
+  ),
+  "translated-without-metrics": translated(
+    denying({ pathPrefix: "/metrics" }),
+    `${pages}
+      GET /metrics
+      GET /de/metrics`,
+  ),
+  "translated-and-audited": translated({ rbac: { ...only("192.0.2.0/24").rbac, mode: "AUDIT" } }, pages, "limit"),
+  "translated-with-a-max-age": translated(
+    script(`function envoy_on_response(h)
+      if h:headers():get(":status") == "200" then h:headers():replace("cache-control", "max-age=60") end
+    end`),
+    pages,
+  ),
+  "translated-with-a-release": translated(
+    script('function envoy_on_response(h) h:headers():add("x-release", "7") end'),
+    pages,
+  ),
+  "translated-with-a-comment": translated(
+    script(`-- This corresponds to the release.
+    function envoy_on_request(h) h:headers():add("x-release", "7") end`),
+    pages,
+  ),
+  "translated-with-csrf": translated(
+    {
+      filter: "envoy.filters.http.csrf",
+      typedConfig: {
+        "@type": "type.googleapis.com/envoy.extensions.filters.http.csrf.v3.CsrfPolicy",
+        filterEnabled: { defaultValue: { numerator: 100 } },
+      },
+    },
+    `${pages}
+      POST /page origin:https://other.test
+      POST /de/page origin:https://other.test`,
+    "limit",
+  ),
+  "translated-with-an-optional-token": translated(
+    {
+      jwt: {
+        optional: true,
+        providers: [
+          { name: "staff", issuer: "https://id.test", audiences: ["app"], keysFrom: { name: "issuer", key: "jwks" } },
+        ],
+      },
+    },
+    pages,
+    "limit",
+  ),
+  "translated-with-a-processor": translated(
+    { externalProcessor: { backendRef: { name: "second", port: 80 } } },
+    "GET /de/page",
+  ),
+  "translated-with-a-missing-filter": translated(undefined, pages),
+  "translated-with-rules-for-paths": {
+    filters: { paths: { forwardAuth: { backendRef: { name: "auth", port: 80 }, path: "/by-path" } } },
+    routes: {
+      app: [
+        prefix("/"),
+        prefix("/admin", "paths"),
+        prefix("/de", replacing("/")),
+        prefix("/de/admin", "paths", replacing("/admin")),
+      ],
+    },
+    requests: `GET /de/page
+      GET /admin/users
+      GET /de/admin/users
+      GET /de/admin/users session`,
+  },
+  "jenkins-badges": {
+    ofGateway: { ...password, except: routesOf("jenkins-badges", "badges") },
+    routes: { ...everything, badges: [regex("/job/.+/badge/icon")] },
+    requests: `GET /job/a/job/main/badge/icon
+      GET /job/a/job/feature%2Fx/badge/icon`,
+  },
+  "long-ids": {
+    filters: {
+      trim: script(`local json = require("json")
+        function envoy_on_request(h)
+          local ids = json.decode(h:headers():get("x-ids"))
+          table.remove(ids, 1)
+          h:headers():replace("x-ids", json.encode(ids))
+        end`),
+    },
+    routes: { app: [prefix("/", "trim")] },
+    requests: `GET / x-ids:[1,2,3]
+      GET / x-ids:[1,1234567890123456789,1234567890123456790]`,
   },
 };

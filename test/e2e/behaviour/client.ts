@@ -15,10 +15,12 @@ const credentials: Readonly<Record<string, string>> = {
   session: "cookie:sid=ok",
 };
 
-export const authorizer: RequestListener = ({ headers }, response) =>
-  void (
-    headers.cookie === "sid=ok" ? response.writeHead(200, { "remote-user": "ann" }) : response.writeHead(401)
-  ).end();
+/** It wants a session. When it is called at `/by-path`, it wants one only for `/admin`. */
+export const authorizer: RequestListener = ({ url, headers }, response) => {
+  const isPublic = url === "/by-path" && !String(headers["x-forwarded-uri"]).startsWith("/admin");
+  if (headers.cookie === "sid=ok") response.writeHead(200, { "remote-user": "ann" }).end();
+  else response.writeHead(isPublic ? 200 : 401).end();
+};
 
 /** It reports in a header, so that the body can be compressed. */
 export const backend =

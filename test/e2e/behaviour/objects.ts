@@ -1,5 +1,5 @@
 // One Gateway for all applications, with a listener and a namespace for each.
-import { hash } from "node:crypto";
+import { generateKeyPairSync, hash } from "node:crypto";
 import { makeCertificate } from "../../support/certificates.ts";
 import { parseDocuments } from "../../support/golden.ts";
 import { manifest } from "../../support/manifest.ts";
@@ -16,6 +16,9 @@ export const hostOf = (application: string) => `www.${application}.test`;
 const filterOf = (namespace: string, name: string, spec: object) =>
   manifest("config.aether.io/v1", "HTTPFilter", name, { spec }, { namespace });
 
+const { publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+const jwks = JSON.stringify({ keys: [publicKey.export({ format: "jwk" })] });
+
 /** The Secrets and Services of a namespace. */
 const equipmentOf = (namespace: string, servers: Readonly<Record<string, number>>) => [
   manifest(
@@ -26,6 +29,7 @@ const equipmentOf = (namespace: string, servers: Readonly<Record<string, number>
     { namespace },
   ),
   manifest("v1", "Secret", "keys", { stringData: { billing: "example-key" } }, { namespace }),
+  manifest("v1", "Secret", "issuer", { stringData: { jwks } }, { namespace }),
   ...Object.entries(servers).flatMap(
     ([name, port]) => parseDocuments(service(name, [{ port }], namespace)) as object[],
   ),
