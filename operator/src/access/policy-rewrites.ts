@@ -7,6 +7,7 @@ import {
   backendsOf,
   checksOf,
   destinationsOf,
+  filtersOfRoute,
   formatOrigin,
   matchesByPathAlone,
   type PathChange,
@@ -40,8 +41,7 @@ const policiesOf = remembering((bytes: Uint8Array) => {
 export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Passage): FilterWarning | undefined {
   const change = pathChangeOf(route);
   const isOfService = backendsOf(route).flatMap(checksOf).includes(filter);
-  // An author who lists a filter on a rule knows about that rule's rewrite.
-  if (change === undefined || !(isOfService || filter.isTargeting || lists[0]?.includes(filter))) return undefined;
+  if (change === undefined) return undefined;
   if (!isEnvoyFilter(filter) || !isReadable(filter) || !filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName))
     return undefined;
   const { denies, policies, paths } = policiesOf(filter.config.value);
@@ -62,9 +62,17 @@ export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Pas
   const isSamePage = (other: Route | undefined) =>
     other && !pathChangeOf(other) && destinationsOf(other)?.some((each) => destinationsOf(route)?.includes(each));
 
+  // An author who lists a filter on a rule knows about that rule's rewrite, but may have copied it from the other rule.
+  const isMeantFor = (other: Route | undefined) =>
+    filter.isTargeting ||
+    lists[0]?.includes(filter) ||
+    (other && filtersOfRoute(other).some(({ origin }) => origin && deepEqual(origin, filter.origin)));
+
   const found = rewritesOf(route.match.path, change, paths).find(
     ([sent, received]) =>
-      admitsMore(sent, received) && takerOf(sent) === route && (isOfService || isSamePage(takerOf(received))),
+      admitsMore(sent, received) &&
+      takerOf(sent) === route &&
+      (isOfService || (isSamePage(takerOf(received)) && isMeantFor(takerOf(received)))),
   );
   if (found === undefined) return undefined;
   const what = filter.hasSecrets ? "a path that it admits to one" : found.join(" to ");

@@ -180,3 +180,7 @@ export const premisesOfTokens = (issuer: string, hasAudiences: boolean): readonl
 export const guardLabel = "gatewright.dev/guard";
 
 export const codeRefuses: Premise = { text: `the code with the label ${guardLabel} refuses unauthenticated clients` };
+
+export const knowsSentPaths: Premise = {
+  text: "the guard's server or code checks the paths as clients send them, before the rule rewrites them",
+};

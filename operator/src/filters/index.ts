@@ -4,6 +4,7 @@ export { maxFixedBytes, maxPageBytes } from "./error-pages/index.ts";
 export { gateOf, gatesAnswer, hostWideGateOf } from "./exception-gate/index.ts";
 export { anyMarkKey, extensionGate, extensionMark, guardingGate, markKeyOf } from "./extension-mark/index.ts";
 export type { ExternalAuth } from "./external-auth/index.ts";
+export { type AskedPaths, type AskedRewrite, forwardAuth } from "./forward-auth/index.ts";
 export { endpointPicker, pickedEndpoint, pickerHeaderFilter } from "./external-processor/index.ts";
 export { remainingRemoval, removesByPattern } from "./header-mutation/removal.ts";
 export * from "./kit/index.ts";

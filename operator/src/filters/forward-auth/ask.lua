@@ -1,5 +1,5 @@
 -- Envoy lets a request pass if a script fails, so all of the decision is within pcall. Many backends read `_` in a header's name as `-`.
--- `hop` is the set of headers that belong to a connection.
+-- `hop` is the set of headers that belong to a connection. Only a filter that has `rewrites` gets second-path.lua.
 local namespace = "gatewright.forward_auth"
 
 local function end_to_end(headers, connection)
@@ -74,18 +74,29 @@ local function other_method(headers, own)
   return found
 end
 
+local function allows(response) return response[":status"]:find("^2") end
+
+-- A request must pass with its own method and with the `other`.
+local function ask_about_methods(handle, sent, variables, own, other)
+  local response, body = ask(handle, sent, variables, own)
+  if not (other and allows(response)) then return response, body end
+  local cookies = list(response["set-cookie"])
+  response, body = ask(handle, sent, variables, other)
+  for _, cookie in ipairs(list(response["set-cookie"])) do table.insert(cookies, cookie) end
+  response["set-cookie"] = cookies[1] and cookies
+  return response, body
+end
+
 local function denial(handle)
   local variables = variables_of(handle:headers())
   local own = variables.method
   local other = other_method(handle:headers(), own)
   if other == false then return {[":status"] = "400"} end
   local sent = headers_for_server(handle, handle:filterContext(), variables)
-  local response, body = ask(handle, sent, variables, own)
-  if other and response[":status"]:find("^2") then
-    local cookies = list(response["set-cookie"])
-    response, body = ask(handle, sent, variables, other)
-    for _, cookie in ipairs(list(response["set-cookie"])) do table.insert(cookies, cookie) end
-    response["set-cookie"] = cookies[1] and cookies
+  local function question(about) return ask_about_methods(handle, sent, about, own, other) end
+  local response, body = question(variables)
+  if handle:filterContext():get("rewrites") and allows(response) then
+    response, body = after_rewrites(handle, question, sent, variables, {[own] = true, [other or own] = true}, response)
   end
   local context = handle:filterContext()
   local status, sign_in = response[":status"], context:get("signInUrl")

@@ -2,6 +2,7 @@
 // pages use a script too, because Envoy's `custom_response` routes the request again, and so runs the listener's guards
 // twice. Both scripts get their settings as data, so that these never become code and all routes share one Lua VM. Each
 // route still carries the script's text.
+import type { PathMatch } from "../../core/ir/index.ts";
 import { framingHeaders, listOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import {
@@ -22,6 +23,20 @@ import {
   typedForm,
 } from "../kit/index.ts";
 
+/** Paths of another rule. Here and in `AskedRewrite`, a regex has only the text with which its paths start. */
+export type AskedPaths = { readonly path: PathMatch; readonly method?: string; readonly except: PathMatch[] };
+
+/**
+ * A route's rewrite, and those of its results about which the server is asked too. It replaces the prefix `from` by
+ * `to`. Without `from`, it replaces the whole path.
+ */
+export type AskedRewrite = {
+  readonly match: PathMatch;
+  readonly from?: string;
+  readonly to: string;
+  readonly asked: AskedPaths[];
+};
+
 /** The settings of `forwardAuth`: an HTTP server is asked about each request, and allows it with any 2xx status. */
 type ForwardAuth = ServerCall & {
   readonly method: string;
@@ -31,14 +46,20 @@ type ForwardAuth = ServerCall & {
   readonly responseHeaders: readonly string[];
   /** If set, the client is redirected to this URL instead of getting a 401. */
   readonly signInUrl?: string;
+  /** By the name of the route. Translation sets it, and never leaves it empty. */
+  readonly rewrites?: Readonly<Record<string, AskedRewrite>>;
 };
 
 const script = luaFiles("kit/server-call.lua", "kit/login-page.lua", "forward-auth/ask.lua");
+const secondPath = luaFiles("forward-auth/second-path.lua");
 const hop = [...framingHeaders, "expect"].map((name) => `["${name}"] = true`).join(", ");
 const source = () => `local hop = {${hop}}\n${script()}`;
+const sourceForRewrites = () => `${secondPath()}\n${source()}`;
+
+const alsoAsked = " (also for a rewritten path that leads to another rule with this filter)";
 
 const replay: FilterReplay = (config, request) => {
-  const { responseHeaders, signInUrl } = contextOf(config);
+  const { responseHeaders, signInUrl, rewrites } = contextOf(config);
   const names = listOf(responseHeaders).map(textOf);
   for (const name of request.headers.keys())
     if (names.some((reserved) => normalName(reserved) === normalName(name))) request.headers.delete(name);
@@ -46,7 +67,7 @@ const replay: FilterReplay = (config, request) => {
   const [status, answer] = navigatesBy(request, "POST") ? [401, "401 with a link"] : [302, "302"];
   const isOverridden = overridingHeaders.method.some((name) => request.headers.has(name));
   return {
-    text: `if the server returns 2xx${isOverridden ? " for the method and for its override" : ""}, the request continues${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
+    text: `if the server returns 2xx${isOverridden ? " for the method and for its override" : ""}${rewrites ? alsoAsked : ""}, the request continues${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
     branches: [
       ...(signInUrl
         ? [{ on: "server", status, text: `${answer} to ${textOf(signInUrl)}, if the server returns 401` } as const]
@@ -83,7 +104,7 @@ export const forwardAuth: Filter<ForwardAuth> = {
   build: (filter) => {
     const { config } = filter;
     const context = { ...config, responseHeaders: [...config.responseHeaders], cluster: serverOf(filter).cluster };
-    return { filters: [buildScript("forward_auth", source, context)] };
+    return { filters: [buildScript("forward_auth", config.rewrites ? sourceForRewrites : source, context)] };
   },
   headersOf: ({ responseHeaders }) => ({ writes: responseHeaders, reads: () => true }),
   replays: { forward_auth: replay },

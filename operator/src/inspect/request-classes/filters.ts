@@ -1,7 +1,17 @@
 // What each filter means for the requests that reach it.
-import type { RequestFilter } from "../../core/ir/index.ts";
-import { type Case, circumstancesOf, type Effects, effectsOf, type Network, only } from "../../access/index.ts";
-import { shortNameOf, traitsOf } from "../../filters/index.ts";
+import type { RequestFilter, Route, VirtualHost } from "../../core/ir/index.ts";
+import {
+  type Case,
+  circumstancesOf,
+  type Effects,
+  effectsOf,
+  knowsSentPaths,
+  type Network,
+  only,
+  restingOn,
+  unseenRewritesOf,
+} from "../../access/index.ts";
+import { forwardAuth, isOf, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
 import { type Backend, backendOf } from "./backends.ts";
@@ -61,13 +71,27 @@ function describe(configuration: Configuration, filter: RequestFilter, network: 
     name: ref ? `${ref.kind} ${ref.key} (${type})` : type,
     type,
     ref,
-    id: fingerprint([{ ...filter, ...beside }, calls, config]),
+    id: fingerprint([
+      { ...filter, ...beside },
+      calls,
+      isOf(forwardAuth, filter) ? { ...filter.config, rewrites: undefined } : config,
+    ]),
     isGuard: own.cases.every(({ effect }) => effect !== "changes"),
     ...(pages && { pages }),
     ...(traitsOf(filter).limit && { count: { name: filter.counter ?? ref?.key ?? "", isLocal: "counter" in filter } }),
     ...own,
     cases: afterExceptions(filter, own.cases),
   };
+}
+
+/** Returns a function that adds an assumption to the guards that do not see to which paths a route rewrites. */
+export function assumingSentPaths(host: VirtualHost | undefined, route: Route): (filter: Filter) => Filter {
+  const unseen = host ? unseenRewritesOf(host, route) : [];
+  const types = unseen.flatMap(({ shared, others }) => [...shared, ...others].map(({ filter }) => shortNameOf(filter)));
+  return (filter) =>
+    types.includes(filter.type) || (unseen.length > 0 && filter.type === "program")
+      ? { ...filter, cases: filter.cases.map((each) => restingOn([knowsSentPaths], each)) }
+      : filter;
 }
 
 /** Puts the cases in which a request skips the filter before its other ones. */

@@ -36,7 +36,7 @@ import { describeAddressList } from "./address-lists.ts";
 import { type Backend, backendOf, partsOf } from "./backends.ts";
 import { all, always, type Condition, type Described, findRequest, not, type Space } from "./condition.ts";
 import { withSkips } from "./credentials.ts";
-import { afterExceptions, describeFilter, type Filter, only } from "./filters.ts";
+import { afterExceptions, assumingSentPaths, describeFilter, type Filter, only } from "./filters.ts";
 import { fingerprint } from "./fingerprint.ts";
 import {
   createHandling,
@@ -232,6 +232,7 @@ export function plansOf(
     ...failure(failing?.status ?? 500),
     settings: {},
   });
+  const beforeRewrite = assumingSentPaths(entrance.host, route);
   const shares = backends.flatMap((own) => {
     const way = entrance.host ? filtersOnWay(entrance.host, route, own) : [];
     const host = own.hostRewrite ?? action.rewrite?.host;
@@ -263,7 +264,7 @@ export function plansOf(
       ...first,
       ...(route.cors ? ofWay.toSpliced(describeAll(entrance, entrance.host?.filters).length, 0, corsPosition) : ofWay),
       ...(isGuardedLater(own) ? [atNode(own.receiver)] : []),
-    ];
+    ].map(beforeRewrite);
     return partsOf(entrance.configuration, own.cluster, own.weight / total).map(({ backend, weight }) =>
       backend ? { weight, ...toBackend(backend), filters: passed, settings, ofResponses } : failed(weight),
     );

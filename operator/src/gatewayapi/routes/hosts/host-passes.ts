@@ -1,5 +1,6 @@
 // What happens to a virtual host once its routes are known. Only here are the filters of listener, rules and Services known
 // together.
+import { withAskedRewrites } from "../../../access/index.ts";
 import type { Route, RouteDefaults, VirtualHost } from "../../../core/ir/index.ts";
 import type { Table } from "../../../core/lib/index.ts";
 import { withLimitsAfterRouting } from "../../order/index.ts";
@@ -10,6 +11,7 @@ import { withDefaults } from "../forwarding/defaults.ts";
 import { withFittedExceptions, withGates } from "../guards/exceptions.ts";
 import { withFilterSettings } from "../rule-filters/filter-settings.ts";
 import { withGuardedHeaders } from "../guards/guarded-headers.ts";
+import { withoutSpelledIdentities } from "../guards/identity-headers.ts";
 import { type ListenerFacts, settleRedirect } from "../rule-filters/redirect.ts";
 import { inRunningOrder } from "../running-order.ts";
 import { settleCookie } from "../forwarding/session-cookie.ts";
@@ -69,6 +71,8 @@ const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
     apply: (host) => withFittedExceptions(host),
     reason: "it must see only the users' filters, before we add our own",
   },
+  { apply: withoutSpelledIdentities, reason: "the pass for guarded headers may turn modifiers into filters" },
+  { apply: withAskedRewrites, reason: "it must know on which rules an exception holds" },
   {
     apply: (host, { forwardsCertificates }) => withGuardedHeaders(host, forwardsCertificates),
     reason: "it wraps the users' filters, which are now final",

@@ -1,0 +1,83 @@
+-- Asks the server about the path that the backend will get, if another rule has this filter for that path. The setting `rewrites` has an
+-- `AskedRewrite` for each route.
+
+-- What follows a prefix in a path, or nil. Like the routes for variants of paths, it ignores case, parameters and repeated slashes.
+local function rest_after(prefix, path)
+  for wanted in prefix:lower():gmatch("[^/]+") do
+    local segment, rest = path:match("^/+([^/;]*)[^/]*(.*)$")
+    if not segment or segment:lower() ~= wanted then return nil end
+    path = rest
+  end
+  return path
+end
+
+local function with_slashes(path) return (path:gsub("%%2[fF]", "/"):gsub("%%5[cC]", "/"):gsub("\\", "/")) end
+
+local function rewritten(rewrite, path)
+  if not rewrite.from then return rewrite.to end
+  local rest = rest_after(rewrite.from, path) or rest_after(rewrite.from, with_slashes(path))
+  return rest and (rewrite.to == "" and "/" .. rest:gsub("^/+", "") or rewrite.to .. rest)
+end
+
+-- Whether a backend may read a path as one of a match.
+local function may_match(match, sent)
+  local path = with_slashes(sent)
+  if match.kind == "regex" then return path:gsub(";[^/]*", ""):gsub("/+", "/"):lower():sub(1, #match.value) == match.value:lower() end
+  local rest = rest_after(match.value, path)
+  return rest and (match.kind == "prefix" or not rest:find("[^/]"))
+end
+
+-- Whether each backend reads a path as one of a match.
+local function must_match(match, path)
+  if path:find("[;%%\\]") or path:find("//") then return false end
+  return path == match.value or (match.kind == "prefix" and path:sub(1, #match.value + 1) == match.value .. "/")
+end
+
+local function is_asked(paths, path, methods)
+  if paths.method and not methods[paths.method] then return false end
+  for _, excepted in ipairs(paths.except) do
+    if must_match(excepted, path) then return false end
+  end
+  return may_match(paths.path, path)
+end
+
+-- While the listener's filters run, an upgrade has a temporary route, so its path alone must tell which rules may get it.
+local function second_paths(handle, path, methods)
+  local route, found = handle:streamInfo():routeName():match("^%S*"), {}
+  for name, rewrite in pairs(handle:filterContext():get("rewrites")) do
+    local result = (name == route or (route == "upgrade" and may_match(rewrite.match, path))) and rewritten(rewrite, path)
+    for _, paths in ipairs(result and result ~= path and rewrite.asked or {}) do
+      if is_asked(paths, result, methods) then found[result] = true end
+    end
+  end
+  return found
+end
+
+-- A server that has just renewed a session may refuse its old cookie.
+local function with_cookies(sent, renewed)
+  for _, line in ipairs(type(renewed) == "table" and renewed or {renewed}) do
+    local name, value = line:match("^%s*([^=;]+)=([^;]*)")
+    local cookies = {name and value ~= "" and name .. "=" .. value or nil}
+    for cookie in table.concat(sent.cookie or {}, ";"):gmatch("[^;%s][^;]*") do
+      if cookie:match("^[^=]*") ~= name then table.insert(cookies, cookie) end
+    end
+    sent.cookie = cookies[1] and {table.concat(cookies, "; ")}
+  end
+end
+
+-- Returns the `first` response, unless the server refuses the rewritten path. A redirect would lead the client back to that path, which it has not
+-- asked for, so it counts as 401.
+local function after_rewrites(handle, question, sent, variables, methods, first)
+  local path, query = variables.path:match("^([^?]*)(.*)$")
+  for second in pairs(second_paths(handle, path, methods)) do
+    local about = {scheme = variables.scheme, host = variables.host, path = second .. query}
+    about.url = about.scheme .. "://" .. about.host .. about.path
+    sent["x-original-url"], sent["x-original-uri"], sent["x-forwarded-uri"] = about.url, about.path, about.path
+    with_cookies(sent, first["set-cookie"])
+    local response, body = question(about)
+    if response[":status"]:find("^3") then response, body = {[":status"] = "401"}, nil end
+    response["set-cookie"] = first["set-cookie"]
+    if not response[":status"]:find("^2") then return response, body end
+  end
+  return first
+end
