@@ -10,15 +10,13 @@ export const marks = ["x-red", "x-blue", "x-green"] as const;
 export type Mark = (typeof marks)[number];
 
 export const extensionForms = ["lua", "wasm", "module"] as const;
-/**
- * These guard only the path `/a`. `override` and `EnvoyFilter` override a module that refuses nothing there, and
- * `exemption` overrides a module that refuses on `/b`.
- */
-const ruleForms = ["rule", "override", "EnvoyFilter", "exemption"] as const;
+/** These guard only the path `/a`. The last two override a module that refuses nothing. */
+const ruleForms = ["rule", "override", "EnvoyFilter"] as const;
 export const forms = [...extensionForms, ...ruleForms, "listener", "Service", "none"] as const;
 
 export type Guard = {
-  readonly form: (typeof forms)[number];
+  /** An `exemption` guards only `/a` too: its module refuses by default, and an override opens `/b`. */
+  readonly form: (typeof forms)[number] | "exemption";
   readonly mark: Mark;
   /** Ends its name. */
   readonly alias: "a" | "b";
@@ -58,7 +56,7 @@ export function refuses({ guards, hasSecondListener, routes }: Setup, { port, pa
   if ((port === 1 && !hasSecondListener) || (path === "/b" && routes === "only /a")) return true;
   return guards.some((guard) => {
     if (guard.form === "none" || (isExtension(guard) && guard.ports === "first" && port === 1)) return false;
-    if (ruleForms.some((form) => form === guard.form) && path !== "/a") return false;
+    if ([...ruleForms, "exemption"].some((form) => form === guard.form) && path !== "/a") return false;
     return guard.mark === mark || isBroken(guard);
   });
 }

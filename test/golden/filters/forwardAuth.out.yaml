@@ -48,7 +48,7 @@ each spec:
             name: gatewright.forward_auth
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, 78ce1f5c)
+              default_source_code.inline_string: (long text, 529455ef)
               stat_prefix: forward_auth
               clear_route_cache: false
               filter_context:
@@ -81,7 +81,7 @@ each spec:
             name: gatewright.forward_auth
             typed_config:
               "@type": Lua
-              default_source_code: (as in forwardAuth, 82c03d51)
+              default_source_code: (as in forwardAuth, dd7a863d)
               stat_prefix: forward_auth
               clear_route_cache: false
               filter_context:
@@ -114,7 +114,7 @@ the last spec with except:
         filter_chain.filters:
           - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
-          - (as in forwardAuth, 0d484426)
+          - (as in forwardAuth, 025599d0)
           - (as in apiKeyAuth, 1961be33)
           - (as in basicAuth, af2c52ec)
           - (as in apiKeyAuth, f58f0584)
@@ -137,6 +137,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in forwardAuth, fe5592d1)
+      gatewright.listener.first: (as in forwardAuth, f39b3472)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)
