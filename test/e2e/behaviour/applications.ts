@@ -1,91 +1,24 @@
 // Ordinary ways to put well-known applications behind a Gateway, with requests that their clients send.
 // After a change of this file, record the releases again; see record.ts.
-
-export type Rule = { readonly matches: readonly object[]; readonly filters: readonly object[] } & Record<
-  string,
-  unknown
->;
-
-export type Application = {
-  /** The spec of an HTTPFilter in the Gateway's namespace that targets the application's listener. */
-  readonly ofGateway?: object;
-  /** Further HTTPFilters of its namespace, beside the `usualFilters` that its rules list. */
-  readonly filters?: Readonly<Record<string, object>>;
-  /** The rules of each route. A route named `neighbour` is in another team's namespace. */
-  readonly routes: Readonly<Record<string, readonly Rule[]>>;
-  /** It is served over HTTPS by a wildcard listener, while the Secret of its own listener is missing. */
-  readonly awaitsCertificate?: true;
-  /** Each line has a method, a path, and headers: `name:value`, or a name of `credentials` in client.ts. */
-  readonly requests: string;
-};
-
-const password = { basicAuth: { usersFrom: { name: "users" }, forwardUserHeader: "x-user" } };
-const sso = {
-  forwardAuth: { backendRef: { name: "auth", port: 80 }, path: "/verify", responseHeaders: ["remote-user"] },
-};
-const only = (cidr: string) => ({ rbac: { policies: [{ name: "some", principals: [{ cidr }] }] } });
-
-export const usualFilters: Readonly<Record<string, object>> = {
+import {
+  type Application,
+  type Filter,
+  below,
+  cors,
+  exact,
+  fullPath,
+  method,
+  only,
   password,
+  prefix,
+  redirect,
+  regex,
+  replacing,
+  routesOf,
+  setting,
   sso,
-  key: { apiKeyAuth: { keysFrom: { name: "keys" }, forwardClientHeader: "x-client" } },
-  office: only("192.0.2.0/24"),
-  local: only("127.0.0.0/8"),
-  limit: { localRateLimit: { requests: 1000, per: "1s" } },
-  upload: { bodyLimit: { maxSize: "100Mi" } },
-  gzip: { compression: { algorithm: "Gzip" } },
-  forbidden: { directResponse: { status: 403 } },
-  hidden: { directResponse: { status: 404 } },
-  gone: { directResponse: { status: 410 } },
-};
-
-type Filter = string | object;
-
-const matching = (match: object, filters: readonly Filter[]): Rule => ({
-  matches: [match],
-  filters: filters.map((each) =>
-    typeof each === "string"
-      ? { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: each } }
-      : each,
-  ),
-  backendRefs: filters.some((each) =>
-    typeof each === "string" ? /^(?:forbidden|hidden|gone)$/.test(each) : "requestRedirect" in each,
-  )
-    ? []
-    : [{ name: "app", port: 80 }],
-});
-
-const prefix = (value: string, ...filters: readonly Filter[]) => matching({ path: { value } }, filters);
-const exact = (value: string, ...filters: readonly Filter[]) => matching({ path: { type: "Exact", value } }, filters);
-const regex = (value: string, ...filters: readonly Filter[]) =>
-  matching({ path: { type: "RegularExpression", value } }, filters);
-const method = (name: string, value: string, ...filters: readonly Filter[]) =>
-  matching({ method: name, path: { value } }, filters);
-const toSecond = (rule: Rule): Rule => ({ ...rule, backendRefs: [{ name: "second", port: 80 }] });
-
-const replacing = (replacePrefixMatch: string, more = {}) => ({
-  type: "URLRewrite",
-  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch }, ...more },
-});
-const fullPath = (replaceFullPath: string) => ({ path: { type: "ReplaceFullPath", replaceFullPath } });
-const redirect = (path: string) => ({
-  type: "RequestRedirect",
-  requestRedirect: { ...fullPath(path), statusCode: 301 },
-});
-const setting = (name: string, value: string) => ({
-  type: "RequestHeaderModifier",
-  requestHeaderModifier: { set: [{ name, value }] },
-});
-
-const cors = {
-  type: "CORS",
-  cors: { allowOrigins: ["https://www.test"], allowMethods: ["PUT"], allowHeaders: ["x-api-key"] },
-};
-
-const below = (...values: readonly string[]) => values.map((value) => ({ path: { value } }));
-const routesOf = (namespace: string, ...names: readonly string[]) => [
-  { routes: names.map((name) => ({ name, namespace })) },
-];
+  toSecond,
+} from "./application.ts";
 
 const everything = { app: [prefix("/")] };
 

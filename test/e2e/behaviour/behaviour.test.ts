@@ -19,18 +19,20 @@ function announcedSince(version: string) {
 describe("the answers to the requests of applications and examples", function () {
   this.timeout(300_000);
   const last = recordings.find(({ commit }) => commit === releases.at(-1)?.commit);
-  let today: Answers;
+  /** Today's answers, by the release whose examples they were given for. */
+  const collected = new Map<string, Answers>();
+  const todayFor = (version = "") => collected.get(version) ?? assert.fail("the release has no answers; see record.ts");
 
   before(async () => {
-    today = await collectAnswers(last?.commit ?? assert.fail("the last release has no answers; see record.ts"));
+    for (const { version, commit } of recordings) collected.set(version, await collectAnswers(commit));
   });
 
   it("are all recorded for the last release", () =>
-    assert.deepEqual(Object.keys(last?.answers ?? {}), Object.keys(today)));
+    assert.deepEqual(Object.keys(last?.answers ?? {}), Object.keys(todayFor(last?.version))));
 
   for (const { version, answers } of recordings)
     it(`are those of ${version}, or differ as the changelog says`, () => {
-      const announced = announcedSince(version);
+      const [announced, today] = [announcedSince(version), todayFor(version)];
       const unannounced = Object.entries(answers)
         .filter(
           ([request, answer]) =>
@@ -50,7 +52,10 @@ describe("the answers to the requests of applications and examples", function ()
       return Object.entries(difference.answers)
         .filter(
           ([request, answer]) =>
-            today[request] !== answer || older.every(({ answers }) => (answers[request] ?? answer) === answer),
+            !older.some(
+              ({ version, answers }) =>
+                todayFor(version)[request] === answer && (answers[request] ?? answer) !== answer,
+            ),
         )
         .map(([request]) => `${request} (${difference.changelog})`);
     });

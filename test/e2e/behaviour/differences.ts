@@ -104,18 +104,32 @@ export const differences: readonly Difference[] = [
     },
   },
   {
-    changelog: "`/Admin` now passes the guards of `/admin`",
+    changelog: "A rule that rewrites to the very paths of a guarded rule",
     answers: {
-      "asp-net: GET /Admin/Users password": "200 from app [x-user: admin]",
-      "asp-net: GET /Admin/Users": "401 [www-authenticate: Basic]",
-      "keycloak: GET /Admin/master/console/": "403",
-      "examples/login: GET /Admin": "401 [www-authenticate: Basic]",
+      "translated-without-bots: GET /de/page": "403",
+      "translated-without-bots: GET /de/page user-agent:badbot": "403",
+      "translated-without-metrics: GET /de/page": "403",
+      "translated-without-metrics: GET /de/metrics": "403",
+      "translated-and-audited: GET /de/page": "403",
+      "translated-with-a-max-age: GET /de/page": "403",
+      "translated-with-a-comment: GET /de/page": "403",
+      "translated-with-csrf: GET /de/page": "403",
+      "translated-with-csrf: POST /de/page origin:https://other.test": "403",
+      "translated-with-an-optional-token: GET /de/page": "403",
+      "translated-with-a-processor: GET /de/page": "403",
+      "translated-with-a-missing-filter: GET /de/page": "403",
     },
   },
   {
-    changelog: "A rule answers 403 to the requests that it would rewrite to a guarded path",
+    changelog: "`json.encode` raises an error",
     answers: {
-      "spring-boot: GET /shop/actuator/env": "403",
+      "long-ids: GET / x-ids:[1,1234567890123456789,1234567890123456790]": "500",
+    },
+  },
+  {
+    changelog: "`forwardAuth` also asks its server about a",
+    answers: {
+      "translated-with-rules-for-paths: GET /de/admin/users": "401",
     },
   },
 ];

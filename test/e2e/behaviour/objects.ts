@@ -4,7 +4,8 @@ import { makeCertificate } from "../../support/certificates.ts";
 import { parseDocuments } from "../../support/golden.ts";
 import { manifest } from "../../support/manifest.ts";
 import { service } from "../support/manifests.ts";
-import { type Application, applications, usualFilters } from "./applications.ts";
+import { type Application, usualFilters } from "./application.ts";
+import { applications } from "./applications.ts";
 
 const api = "gateway.networking.k8s.io/v1";
 const edge = { namespace: "edge" };
