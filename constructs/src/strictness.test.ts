@@ -46,6 +46,10 @@ const later: Readonly<Record<string, (shop: ReturnType<typeof createShop>) => un
         filter(office),
       ],
     }),
+  "lost-listener-guard": ({ gateway, http, filter }) => [
+    gateway.addListener("shop", gw.Listener.http({ hostname: "shop.test" })),
+    filter(office, { targets: [http] }),
+  ],
   "the CA ": ({ chart, cart }) => {
     const notAfter = new Date(Date.now() + 86_400_000);
     const { certificate } = makeCertificate({ dnsNames: ["ca.test"], authority: true, notAfter });

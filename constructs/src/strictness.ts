@@ -19,6 +19,7 @@ const added: Readonly<Record<string, RegExp>> = {
   "filter-order": /^a new installation/,
   "literal-path": /^it has the slashes of a JavaScript RegExp/,
   "no-https": /^it redirects to port /,
+  "owned-hostname": /(, and|but) is not served/,
   "no-effect":
     /^it matches every IPv|^no Gateway of the app has this class|both read the one header|limits add up|of the class, it runs first/,
 };

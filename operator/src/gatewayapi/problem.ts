@@ -14,6 +14,10 @@ export type Problem = {
   readonly isWarning?: true;
   /** The problems that this one summarizes, each with its own field. Empty if they are reported elsewhere. */
   readonly parts?: readonly Problem[];
+  /** How to mend it. A status has it after the message, and `check` on a line of its own. */
+  readonly hint?: string;
+  /** The other objects that a warning rests on, each as `kind key`. `check` drops it if it has made up one of them. */
+  readonly dependsOn?: readonly string[];
 };
 
 /** A message about a field. Whoever reports it adds the reason that makes it a `Problem`. */
@@ -44,8 +48,8 @@ export type Subject = {
 };
 
 /** A problem with its place, in one sentence. */
-export const describeProblem = ({ field, message }: Pick<Problem, "field" | "message">): string =>
-  field === undefined ? message : `${field}: ${message}`;
+export const describeProblem = ({ field, message, hint }: Pick<Problem, "field" | "message" | "hint">): string =>
+  `${field === undefined ? "" : `${field}: `}${message}${hint === undefined ? "" : ` (${hint})`}`;
 
 export const describeProblems = (problems: readonly Pick<Problem, "field" | "message">[]): string =>
   listed([...new Set(problems.map(describeProblem))], "; ");

@@ -1,5 +1,7 @@
 each spec:
-  - HTTPFilter Accepted: True Accepted
+  - HTTPFilter Accepted: "True Accepted spec.oidc: browsers keep its cookies only over HTTPS or on localhost, so no login finishes at
+      shop.example.com on port 80 of Gateway shop/web (use it only on HTTPS listeners; if a proxy in front terminates TLS, trust it in the
+      MeshConfig's spec.clients)"
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster gatewright-providers|shop/filter|url|id.example.com:
@@ -232,7 +234,7 @@ each spec:
                 requires.requires_any.requirements:
                   - provider_name: login
                   - provider_name: login-1
-  - HTTPFilter Accepted: True Accepted
+  - HTTPFilter Accepted: (as in oidc, b66a5882)
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster gatewright-providers|shop/filter|url|id.example.com: (as in oidc, 2b3d3658)
@@ -511,7 +513,7 @@ each spec:
             - (as in oidc, 869c26fb)
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
-  HTTPFilter Accepted: True Accepted
+  HTTPFilter Accepted: (as in oidc, b66a5882)
   cluster gatewright-providers|shop/filter|url|id.example.com: (as in oidc, 2b3d3658)
   cluster shop/filter|url|id.example.com: (as in oidc, 48016ee4)
   secret shop/filter/oidc-b4f121e89b-client: (as in backendCredential, 2832b9c8)

@@ -369,7 +369,8 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.hostnames[0]: a.same.example.com matches no listener that the route is attached to; spec.rules[0]:
+            the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/doubled:
     parents:
@@ -379,7 +380,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: gw
@@ -388,7 +389,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/from-infra:
     parents:
@@ -398,7 +399,9 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.hostnames[2]: a.blue.example.com matches no listener that the route is attached to;
+            spec.rules[0].matches[0]: for a.all.example.com, this match never applies: it is a duplicate of the match in HTTPRoute
+            blue/from-blue, which takes precedence; spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/nowhere:
     parents:
@@ -474,7 +477,9 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.hostnames[2]: nowhere.example.com matches no listener that the route is attached to;
+            spec.rules[0].matches[0]: for a.all.example.com, this match never applies: it is a duplicate of the match in HTTPRoute
+            blue/from-blue, which takes precedence; spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute unwritten/from-unwritten:
     parents:
@@ -486,7 +491,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: gw

@@ -582,7 +582,9 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0].matches[0]: this match never applies: it is a duplicate of the match in HTTPRoute
+            team-a/others spec.rules[0].matches[0], which takes precedence; spec.rules[1].matches[0]: this match never applies: it is a
+            duplicate of the match in HTTPRoute team-a/others spec.rules[0].matches[0], which takes precedence"
           - ResolvedRefs=True ResolvedRefs
   TCPRoute team-a/raw:
     parents:

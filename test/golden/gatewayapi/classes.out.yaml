@@ -266,7 +266,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: missing
@@ -274,7 +274,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/was-ours:
     parents: []

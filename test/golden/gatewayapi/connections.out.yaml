@@ -430,7 +430,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.parentRefs: connections to listener tcp go to TCPRoute infra/older"
           - ResolvedRefs=True ResolvedRefs
   TCPRoute infra/older:
     parents:
@@ -482,7 +482,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.hostnames[1]: connections to a.end.com at listener end go to TLSRoute infra/older"
           - "ResolvedRefs=False UnsupportedProtocol: spec.rules[0].backendRefs[2]: port 53 of Service infra/app is UDP, not TCP;
             spec.rules[0].backendRefs[3]: no ReferenceGrant in namespace other permits TLSRoutes in infra to refer to Service app"
   UDPRoute infra/shared:

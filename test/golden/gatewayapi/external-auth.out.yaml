@@ -308,7 +308,13 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[3].filters[0].externalAuth.http.allowedResponseHeaders: is missing, so the backend gets no
+            header from the auth server's response; before Gateway API v1.7.1 it got all of them (list the headers that the backend needs,
+            or write [] for none); spec.rules[4].filters[0].externalAuth.http.allowedResponseHeaders: is missing, so the backend gets no
+            header from the auth server's response; before Gateway API v1.7.1 it got all of them (list the headers that the backend needs,
+            or write [] for none); spec.rules[5].filters[0].externalAuth.http.allowedResponseHeaders: is missing, so the backend gets no
+            header from the auth server's response; before Gateway API v1.7.1 it got all of them (list the headers that the backend needs,
+            or write [] for none)"
           - "ResolvedRefs=False BackendNotFound: spec.rules[3].filters[0].externalAuth.backendRef: Service team-a/nobody does not exist;
             spec.rules[4].filters[0].externalAuth.backendRef: no ReferenceGrant in namespace infra permits HTTPRoutes in team-a to refer to
             Service who"

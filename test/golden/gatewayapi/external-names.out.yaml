@@ -273,7 +273,10 @@ statuses:
         routability: ""
     conditions:
       - "Accepted=True ListenersNotValid: listener asking: filters.requests[0].externalAuth.backendRef: GatewayClass strict does not allow
-        external names as backends, such as Service team-a/outside"
+        external names as backends, such as Service team-a/outside;
+        spec.listeners[1].filters.requests[0].externalAuth.http.allowedResponseHeaders: is missing, so the backend gets no header from the
+        auth server's response; before Gateway API v1.7.1 it got all of them (list the headers that the backend needs, or write [] for
+        none)"
       - "ResolvedRefs=False ListenersNotResolved: listeners with unresolved references: asking"
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned

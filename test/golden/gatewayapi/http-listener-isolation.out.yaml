@@ -313,7 +313,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the rule has no backend, and no filter that answers, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/on-any:
     parents:
@@ -324,7 +324,13 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.hostnames[1]: listener any of Gateway infra/gw accepts the route for *.example.com, but listener
+            wild of Gateway infra/gw has precedence for that host: attach the route to that listener with sectionName; spec.hostnames[2]:
+            listener any of Gateway infra/gw accepts the route for *.foo.example.com, but listener wild-foo of Gateway infra/gw has
+            precedence for that host: attach the route to that listener with sectionName; spec.hostnames[3]: listener any of Gateway
+            infra/gw accepts the route for abc.foo.example.com, but listener exact of Gateway infra/gw has precedence for that host: attach
+            the route to that listener with sectionName; spec.rules[0]: the rule has no backend, and no filter that answers, so its requests
+            get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/on-wild:
     parents:
@@ -335,7 +341,10 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.hostnames[2]: listener wild of Gateway infra/gw accepts the route for abc.foo.example.com, but
+            listener exact of Gateway infra/gw has precedence for that host: attach the route to that listener with sectionName;
+            spec.hostnames[0]: bar.com matches no listener that the route is attached to; spec.rules[0]: the rule has no backend, and no
+            filter that answers, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/out-of-reach:
     parents:
@@ -346,5 +355,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.hostnames[0]: listener wild of Gateway infra/gw accepts the route for abc.foo.example.com, but
+            listener exact of Gateway infra/gw has precedence for that host: attach the route to that listener with sectionName;
+            spec.rules[0]: the rule has no backend, and no filter that answers, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs

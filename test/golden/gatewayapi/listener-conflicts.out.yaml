@@ -402,7 +402,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: hostnames
@@ -411,7 +411,8 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.parentRefs: listener two of Gateway infra/hostnames accepts the route, but is not served: port 80
+            with hostname h.example.com conflicts with one; spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: all-in-conflict
@@ -419,5 +420,8 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.parentRefs: listener plain of Gateway infra/all-in-conflict accepts the route, but is not served:
+            port 8000 conflicts with secure (HTTPS); spec.parentRefs: listener secure of Gateway infra/all-in-conflict accepts the route,
+            but is not served: port 8000 conflicts with plain (HTTP); spec.rules[0]: the route has no rule with a backend, so its requests
+            get 500"
           - ResolvedRefs=True ResolvedRefs

@@ -1020,12 +1020,15 @@ statuses:
         value: 192.0.2.1
         routability: ""
     conditions:
-      - 'Accepted=True ListenersNotValid: listener missing: filters.requests[0].extensionRef: HTTPFilter infra/missing does not exist;
-        listener wrong-kind: filters.requests[0].extensionRef: "Widget.example.com" is not supported as a filter; use
+      - "Accepted=True ListenersNotValid: listener missing: filters.requests[0].extensionRef: HTTPFilter infra/missing does not exist;
+        listener wrong-kind: filters.requests[0].extensionRef: \"Widget.example.com\" is not supported as a filter; use
         HTTPFilter.config.aether.io; listener refused: filters.requests[0].extensionRef: HTTPFilter infra/refused cannot be used: Envoy
         rejected the configuration: Envoy does not like it; listener no-backend: filters.requests[0].externalAuth.backendRef: Service
         infra/missing does not exist; listener forbidden: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace auth
-        permits Gateways in infra to refer to Service other; and 2 more'
+        permits Gateways in infra to refer to Service other; and 2 more;
+        spec.listeners[4].filters.requests[0].externalAuth.http.allowedResponseHeaders: is missing, so the backend gets no header from the
+        auth server's response; before Gateway API v1.7.1 it got all of them (list the headers that the backend needs, or write [] for
+        none); spec.listeners[5].filters.requests[0].externalAuth.http.allowedResponseHeaders: is missing, so the backen…"
       - "ResolvedRefs=False ListenersNotResolved: listeners with unresolved references: missing, wrong-kind, no-backend, forbidden, any-host"
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned
@@ -1139,7 +1142,8 @@ statuses:
         value: 192.0.2.1
         routability: ""
     conditions:
-      - Accepted=True Accepted
+      - "Accepted=True Accepted: spec.listeners[1]: listener plain takes a.example.com from listener tenants, and serves it without its
+        externalAuth (give this listener the guard too, for example with another entry in the filter's spec.targetRefs)"
       - ResolvedRefs=True ResolvedRefs
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned

@@ -144,7 +144,8 @@ statuses:
           group: gateway.networking.k8s.io
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.parentRefs: listener shop of ListenerSet apps/zebra accepts the route, but is not served: port 80
+            with hostname shop.example.com is already used by Gateway infra/gw"
           - ResolvedRefs=True ResolvedRefs
   ListenerSet apps/ape:
     conditions:

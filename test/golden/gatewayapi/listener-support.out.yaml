@@ -437,5 +437,5 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs

@@ -372,5 +372,6 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the rule has no backend, and no filter that answers, so its requests get 500;
+            spec.rules[1]: all backends of the rule have the weight 0, so its requests get 500"
           - "ResolvedRefs=False BackendNotFound: spec.rules[2].backendRefs[0]: Service team-a/missing does not exist"

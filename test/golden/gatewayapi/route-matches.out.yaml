@@ -390,5 +390,6 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[1].matches[1]: this match never applies: it is a duplicate of the match in HTTPRoute
+            team-a/older spec.rules[0].matches[0], which takes precedence"
           - ResolvedRefs=True ResolvedRefs

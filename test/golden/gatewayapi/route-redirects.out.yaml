@@ -388,7 +388,8 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[3].filters: on listener web of Gateway team-a/gw the rule redirects requests to their own
+            URL, which is a redirect loop (sectionName in parentRefs attaches the route to one listener)"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute team-a/told:
     parents:

@@ -135,7 +135,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/none:
     parents:
@@ -146,7 +146,7 @@ statuses:
         controllerName: gatewright.dev/gateway-controller
         conditions:
           - "Accepted=True Accepted: spec.rules[0].matches[0]: this match never applies: HTTPRoute infra/exact spec.rules[0].matches[0]
-            takes all its requests"
+            takes all its requests; spec.rules[0]: the rule has no backend, and no filter that answers, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/wild:
     parents:
@@ -157,5 +157,5 @@ statuses:
         controllerName: gatewright.dev/gateway-controller
         conditions:
           - "Accepted=True Accepted: spec.rules[0].matches[0]: this match never applies: HTTPRoute infra/exact spec.rules[0].matches[0]
-            takes all its requests"
+            takes all its requests; spec.rules[0]: the rule has no backend, and no filter that answers, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { gatewayClass, httpRoute, joinDocuments } from "../../../../test/e2e/support/manifests.ts";
+import { manifest } from "../../../../test/explain/support/tables.ts";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
 import { createGraph } from "../../core/lib/index.ts";
@@ -43,6 +44,27 @@ describe("objectMetrics()", () => {
       world.apply(joinDocuments(route("{}"), secret(new Date(seconds * 1000))));
       assert.deepEqual(samples(), [`team-a/tls ${seconds}`]);
     }
+  });
+
+  it("names an accepted route that has lost its last host to another listener", () => {
+    const world = createWorld(createTranslation);
+    const read = () =>
+      objectMetrics({ ...world, translation: world })[0]
+        ?.read()
+        .map(({ labels }) => labels);
+    const listeners = [
+      { name: "all", port: 80, protocol: "HTTP" },
+      { name: "shop", port: 80, protocol: "HTTP", hostname: "shop.test" },
+    ];
+    const route = (...hostnames: readonly string[]) =>
+      manifest("HTTPRoute", "a/shop", { parentRefs: [{ name: "gw", sectionName: "all" }], hostnames, rules: [{}] });
+    world.apply(
+      gatewayClass + manifest("Gateway", "a/gw", { gatewayClassName: "gatewright", listeners }) + route("shop.test"),
+    );
+    world.place("a/gw");
+    assert.deepEqual(read(), [{ kind: "HTTPRoute", object: "a/shop", reason: "OwnedHostname" }]);
+    world.apply(route("shop.test", "blog.test"));
+    assert.deepEqual(read(), []);
   });
 
   it("names only the extensions whose plugin has crashed", () => {

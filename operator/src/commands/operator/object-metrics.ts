@@ -1,5 +1,6 @@
 import { fieldOf } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
+import type { DesiredStatus } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
 type Tables = Pick<Reconciler, "statuses"> & { readonly translation?: Reconciler["translation"] };
@@ -12,7 +13,14 @@ export const objectMetrics = (tables: Tables): readonly MetricDefinition[] => [
   ...namespaceCosts(tables),
 ];
 
-const notServed = ({ statuses }: Tables): MetricDefinition => ({
+/** Whether an accepted route has lost all its hosts to other listeners. */
+function hasNoHost({ kind, key, problems }: DesiredStatus, translation: Tables["translation"]): boolean {
+  if (!problems?.some(({ reason }) => reason === "owned-hostname")) return false;
+  const attachment = translation?.attachments.get(kind === "HTTPRoute" ? key : `${kind} ${key}`);
+  return attachment?.parents.every(({ listeners }) => listeners.every(({ hosts }) => hosts.length === 0)) === true;
+}
+
+const notServed = ({ statuses, translation }: Tables): MetricDefinition => ({
   name: "gatewright_object_not_served",
   help: "An object that is not in effect, wholly or in part, with the reason of its first failed condition.",
   kind: "gauge",
@@ -21,9 +29,9 @@ const notServed = ({ statuses }: Tables): MetricDefinition => ({
     [...statuses.keys()].flatMap((name) => {
       const desired = statuses.get(name);
       const failure = conditionsIn(desired?.status).find(isFailure);
-      if (desired === undefined || failure === undefined) return [];
-      const labels = { kind: desired.kind, object: desired.key, reason: String(fieldOf(failure, "reason")) };
-      return [{ labels, value: 1 }];
+      if (desired === undefined || (failure === undefined && !hasNoHost(desired, translation))) return [];
+      const reason = failure === undefined ? "OwnedHostname" : String(fieldOf(failure, "reason"));
+      return [{ labels: { kind: desired.kind, object: desired.key, reason }, value: 1 }];
     }),
 });
 

@@ -22,22 +22,8 @@ export const checkRules = {
   "not-among-files": "A referenced object is not in the files; the cluster may have it.",
   "no-effect": "The object is valid but has no effect.",
   "lost-guard": "Another implementation's guard has no effect here, and nothing in the files replaces it.",
-  "duplicate-match": "A host has the same match twice: only one of them is ever used.",
-  "unmatched-hostname": "A hostname of the route matches no listener that the route is attached to.",
-  "owned-hostname":
-    "Another listener of the port has precedence for the hostname, so the route gets no traffic for it.",
-  "redirect-loop": "The rule redirects requests to their own URL.",
-  "no-backend": "The rule has no backend and no filter that returns a response, or the route has no rule.",
-  "literal-path":
-    "A path has a pattern that its match type does not interpret as intended, such as `/cart/*` or `/users/:id`.",
-  "unencoded-query": "The value of a query match has a character that clients send only in encoded form.",
   "filter-order": "Two filters do not run in the written order, and that can change a response.",
-  "open-default": "The GatewayClass of a default Gateway lets every namespace create a default Gateway.",
-  "pruned-guard": "A GitOps tool may prune a guard, but not the guard's target.",
-  "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
   "plain-http": "A module or a key set seems to come over plain HTTP from a server that is not in insecureHosts.",
-  login:
-    "An OIDC login cannot work: browsers would drop its cookies, its route also requires a JWT, or its issuer is wrong.",
   overlap: "Several listeners match the same hosts.",
   ...warningRules,
   "server-refuses": "The cluster rejects an object that this check accepts.",

@@ -3,7 +3,24 @@
  * new name: an app with `strict: true` fails on warnings with existing names, and must keep synthesizing.
  */
 export const warningRules = {
+  // Routes that get no requests, or cannot serve them
+  "duplicate-match": "Another route or rule has the same match on the host, and gets all its traffic.",
+  "unmatched-hostname": "A hostname of the route matches no listener that the route is attached to.",
+  "owned-hostname":
+    "Another listener of the port has precedence for the hostname, so the route gets no traffic for it.",
+  "redirect-loop": "The rule redirects requests to their own URL.",
+  "no-backend": "The rule has no backend and no filter that returns a response, or the route has no rule.",
+  "literal-path":
+    "A path has a pattern that its match type does not interpret as intended, such as `/cart/*` or `/users/:id`.",
+  "unencoded-query": "The value of a query match has a character that clients send only in encoded form.",
+  "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
+  login:
+    "An OIDC login cannot work: browsers would drop its cookies, its route also requires a JWT, or its issuer is wrong.",
+
   // Who passes a guard
+  "lost-listener-guard": "A listener takes hosts from a wider listener of its port, and lacks a guard of that one.",
+  "open-default": "The GatewayClass of a default Gateway lets every namespace create a default Gateway.",
+  "pruned-guard": "A GitOps tool may prune a guard, but not the guard's target.",
   "forged-address": "A guard admits clients by an address that they can forge.",
   "proxy-address":
     "A guard admits the addresses of proxies or nodes, which also forward the requests of any other client.",

@@ -1,11 +1,14 @@
-// For reports, not for translation: these functions scan all listeners and record no dependencies.
+// Which listener gets the traffic of a host. For reports: nothing that Envoy gets depends on it.
+import { ListenerConditionConflicted } from "@gatewright/crd-types/gateway/v1";
 import type { Table } from "../../core/lib/index.ts";
-import type { AttachmentView, ListenerGroup, ListenerView } from "../views.ts";
-import { anyHost, compareSpecificity, covers, intersectHostnames } from "./hostnames.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import type { AttachmentView, ListenerGroup, ListenerView, ParentView } from "../views.ts";
+import { anyHost, compareSpecificity, covers, intersectHostnames, normalizeHostname } from "./hostnames.ts";
 
 /** A listener with the `parentKey` of its Gateway or ListenerSet. */
 export type GatewayListener = ListenerView & { readonly parent: string };
 
+/** Scans all listeners and records no dependencies, so a table must not call it. */
 export const listenersOfGateway = (groups: Table<ListenerGroup>, gateway: string): readonly GatewayListener[] =>
   [...groups.keys()].flatMap((parent) => {
     const group = groups.get(parent);
@@ -24,39 +27,70 @@ export const ownerOfHost = (listeners: readonly GatewayListener[], host: string)
         Number(right.programmable) - Number(left.programmable),
     )[0];
 
-/** Hostnames for which a listener accepts a route, though another listener of the port gets all their traffic. */
+/** Gives listeners of a Gateway, among which are all that match this host on this port. */
+export type ListenersForHost = (gateway: string, port: number, host: string) => readonly GatewayListener[];
+
+/** The warnings about the hostnames for which a parent accepts a route, though another listener gets all their traffic. */
+export function lostHostnames(
+  groups: Table<ListenerGroup>,
+  listenersFor: ListenersForHost,
+  { parent: { parent, gateway, listeners }, parents }: AttachmentView & { readonly parent: ParentView },
+  hostnames: readonly string[],
+): readonly Problem[] {
+  const isServedAt = (port: number, host: string) =>
+    parents.some(
+      (each) => each.gateway === gateway && each.listeners.some((at) => at.port === port && at.hosts.includes(host)),
+    );
+  const viewOf = (name: string) => groups.get(parent)?.listeners.find((each) => each.name === name);
+  const lost = (message: string, field: string, ...others: readonly string[]): Problem => ({
+    ...warningOf("owned-hostname", message, field),
+    dependsOn: [parent, ...others],
+  });
+
+  const toNarrowerListeners = (stated: string, field: string) =>
+    listeners.flatMap(({ listener: name, port }) => {
+      const listener = isServedAt(port, stated) ? undefined : viewOf(name);
+      const host = listener?.programmable ? intersectHostnames(stated, listener.hostname ?? anyHost) : undefined;
+      if (host === undefined || isServedAt(port, host)) return [];
+      const owner = ownerOfHost(
+        listenersFor(gateway, port, host).filter((each) => each.port === port),
+        host,
+      );
+      if (owner === undefined || owner.id === listener?.id) return [];
+      // Of a ListenerSet, which may be another team's, the route's author learns only the name.
+      const isOwn = owner.parent === parent;
+      const other = `${isOwn ? `listener ${owner.name}` : "a listener"} of ${owner.parent}`;
+      const advice = isOwn ? ": attach the route to that listener with sectionName" : "";
+      const message = `listener ${name} of ${parent} accepts the route for ${host}, but ${other} has precedence for that host${owner.programmable ? advice : ", and is not served"}`;
+      return lost(message, field, owner.parent);
+    });
+
+  function toConflicts(stated: string, field: string): readonly Problem[] {
+    if (listeners.some(({ statedHosts }) => statedHosts.includes(stated))) return [];
+    return listeners.flatMap(({ listener: name, hosts }) => {
+      const { conditions = [], hostname = anyHost } = (hosts.length === 0 && viewOf(name)) || {};
+      const conflict = conditions.find(({ type, status }) => type === ListenerConditionConflicted && status === "True");
+      return conflict && intersectHostnames(stated, hostname)
+        ? lost(`listener ${name} of ${parent} accepts the route, but is not served: ${conflict.message}`, field)
+        : [];
+    });
+  }
+
+  if (hostnames.length === 0) return toConflicts(anyHost, "spec.parentRefs");
+  return hostnames.flatMap((hostname, index) => {
+    const [stated, field] = [normalizeHostname(hostname), `spec.hostnames[${index}]`];
+    return [...toNarrowerListeners(stated, field), ...toConflicts(stated, field)];
+  });
+}
+
+/** The `lostHostnames` of a route at all its parents. It scans as `listenersOfGateway` does. */
 export const hostsOwnedByOthers = (
   groups: Table<ListenerGroup>,
   { parents }: AttachmentView,
   hostnames: readonly string[],
-): readonly { readonly field: string; readonly message: string }[] =>
-  hostnames.flatMap((stated, index) =>
-    parents.flatMap(({ parent, gateway, listeners }) =>
-      listeners.flatMap(({ listener: name, port, proxy }) => {
-        const listener = groups.get(parent)?.listeners.find((each) => each.name === name);
-        const host = listener?.programmable ? intersectHostnames(stated, listener.hostname ?? anyHost) : undefined;
-        const siblings = parents
-          .flatMap((each) => each.listeners)
-          .filter((each) => each.proxy === proxy && each.port === port);
-        if (host === undefined || siblings.some(({ hosts }) => hosts.includes(host))) return [];
-        const owner = ownerOfHost(
-          listenersOfGateway(groups, gateway).filter((each) => each.port === port),
-          host,
-        );
-        // A listener that refuses all requests for its host reports that problem itself.
-        if (!owner?.programmable) return [];
-        // A listener of another parent is not named, because the route's author may have no right to learn of another
-        // team's ListenerSet.
-        const other =
-          owner.parent === parent
-            ? `listener ${owner.name} of ${parent} has precedence for that host: attach the route to that listener with sectionName`
-            : "a more specific listener of the Gateway or of one of its ListenerSets has precedence for that host";
-        return [
-          {
-            field: `spec.hostnames[${index}]`,
-            message: `listener ${name} of ${parent} accepts the route for ${host}, but ${other}`,
-          },
-        ];
-      }),
-    ),
-  );
+): readonly { readonly field: string; readonly message: string; readonly dependsOn?: readonly string[] }[] =>
+  parents
+    .flatMap((parent) =>
+      lostHostnames(groups, (gateway) => listenersOfGateway(groups, gateway), { parent, parents }, hostnames),
+    )
+    .map(({ field = "spec", message, dependsOn = [] }) => ({ field, message, dependsOn }));

@@ -18,7 +18,14 @@ export {
   createNamespaceLabels,
   type Labels,
 } from "./namespaces.ts";
-export { type GatewayListener, hostsOwnedByOthers, listenersOfGateway, ownerOfHost } from "./host-owners.ts";
+export {
+  type GatewayListener,
+  hostsOwnedByOthers,
+  type ListenersForHost,
+  listenersOfGateway,
+  lostHostnames,
+  ownerOfHost,
+} from "./host-owners.ts";
 export { createHostBorders, type HostBorders } from "./host-borders.ts";
 export { createHostShares, type HostShares } from "./share-tables.ts";
 export { type HostShare, includesPath, isNothing } from "./host-share.ts";

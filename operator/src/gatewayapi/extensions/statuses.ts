@@ -21,7 +21,7 @@ type Sources = {
   readonly classes: Table<ClassView>;
   readonly listeners: Table<Listener>;
   readonly virtualHosts: Table<VirtualHost>;
-  readonly exceptionWarningsOf?: (object: StoredKinds["TrafficExtension"]) => readonly Problem[];
+  readonly warningsOf?: (object: StoredKinds["TrafficExtension"]) => readonly Problem[];
 };
 
 /** Gives the conditions of an extension by its key. Undefined if it selects nothing. */
@@ -37,7 +37,7 @@ const noRoute: Problem = {
 export function createExtensionStatuses(
   graph: Graph,
   inputs: Inputs,
-  { extensions: translated, classes, listeners, virtualHosts, exceptionWarningsOf }: Sources,
+  { extensions: translated, classes, listeners, virtualHosts, warningsOf }: Sources,
 ): Readonly<Record<Kind, Table<DesiredStatus>>> {
   const { store, settings } = inputs;
   const { sites, sitesOf, selectedBy, plans, envoyFilters } = translated;
@@ -144,7 +144,7 @@ export function createExtensionStatuses(
         object,
         [...byClass.keys()].filter((name) => byClass.get(name)?.kind !== "valid"),
       ).flat();
-      const warnings = (object.spec.except && exceptionWarningsOf?.(object)) ?? [];
+      const warnings = warningsOf?.(object) ?? [];
       return extensionConditions(object, [...byClass.values()], { sites: matched, missed, needs, warnings }, inputs);
     }),
     EnvoyFilter: statuses("EnvoyFilter", (key, missed) => {

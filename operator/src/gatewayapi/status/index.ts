@@ -3,4 +3,3 @@ export { withInvalidObjects } from "./invalid-objects.ts";
 export { createStatuses, statusKey } from "./statuses.ts";
 export { allowedAnywhere, notAllowedWords } from "./http-filter.ts";
 export { describeLeaving } from "./mtls.ts";
-export { guardedTargetsOf, isKept, prunedGuardWarning } from "./pruned-guards.ts";

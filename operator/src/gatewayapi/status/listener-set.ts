@@ -5,8 +5,9 @@ import {
   ListenerSetReasonPending,
   ListenerSetReasonProgrammed,
 } from "@gatewright/crd-types/gateway/v1";
-import { isTrue, observedAt, problemsIn, repeats } from "../conditions.ts";
+import { isTrue, observedAt, problemsIn, repeats, withWarnings } from "../conditions.ts";
 import { isServing } from "../gateway/index.ts";
+import type { Problem } from "../problem.ts";
 import type { DesiredCondition, DesiredStatus, ListenerSetView } from "../views.ts";
 import { type ListenerSurroundings, noAddress, pendingWords, refusedPorts, reportListeners } from "./listener.ts";
 
@@ -16,8 +17,13 @@ const parentNotProgrammed = "ParentNotProgrammed";
 export const listenerSetStatus = (
   view: ListenerSetView,
   around: ListenerSurroundings,
+  warnings: readonly Problem[] = [],
 ): Pick<DesiredStatus, "status" | "problems"> => {
-  const conditions = [view.accepted, programmedCondition(view, around), ...(around.affected?.() ?? [])];
+  const conditions = [
+    withWarnings(view.accepted, warnings),
+    programmedCondition(view, around),
+    ...(around.affected?.() ?? []),
+  ];
   const { entries, problems } = reportListeners(view.listeners, view.generation, around);
   return {
     status: { conditions: observedAt(view.generation, conditions), listeners: entries },

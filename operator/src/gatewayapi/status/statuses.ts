@@ -75,8 +75,8 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
   const tables: StatusTables = {
     GatewayClass: createClassStatuses(graph, inputs, sources.classes, unused),
     XMesh: createXMeshStatuses(graph, inputs, sources.xmeshes),
-    Gateway: createGatewayStatuses(graph, inputs, sources, surround),
-    ListenerSet: createListenerSetStatuses(graph, sources.listenerSets, surround),
+    Gateway: createGatewayStatuses(graph, inputs, { ...sources, warnings }, surround),
+    ListenerSet: createListenerSetStatuses(graph, sources.listenerSets, surround, warnings),
     HTTPRoute: createRouteStatuses(graph, "HTTPRoute", inputs, routes),
     GRPCRoute: createRouteStatuses(graph, "GRPCRoute", inputs, routes),
     TLSRoute: createRouteStatuses(graph, "TLSRoute", inputs, routes),
@@ -87,7 +87,10 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
     HTTPFilter: createFilterStatuses(graph, inputs, { ...sources, warnings, lostExceptionsOf }, ancestors),
     ...createExtensionStatuses(graph, inputs, {
       ...sources,
-      exceptionWarningsOf: (object) => [...lostExceptionsOf(object), ...warnings.ofExceptions(object)],
+      warningsOf: (object) => [
+        ...(object.spec.except ? lostExceptionsOf(object) : []),
+        ...warnings.ofExtension(object),
+      ],
     }),
     MeshConfig: createMeshConfigStatuses(graph, inputs, sources, unused),
     ...createBackendStatuses(graph, inputs, sources, ancestors),
@@ -235,7 +238,7 @@ type Surround = ReturnType<typeof createListenerSurroundings>;
 function createGatewayStatuses(
   graph: Graph,
   { store, unavailable }: Inputs,
-  sources: StatusSources,
+  sources: StatusSources & { readonly warnings: Warnings },
   surround: Surround,
 ): Table<DesiredStatus> {
   const { budgets, gateways, listenerSets, proxies, clientSettings } = sources;
@@ -259,7 +262,11 @@ function createGatewayStatuses(
         attachedListenerSets,
         hasRoutability,
         ports: () => proxies.get(key)?.ports ?? [],
-        warnings: [behindBalancer ? futileHttpsPorts(behindBalancer) : [], memoryWarningsOf(key)].flat(),
+        warnings: [
+          behindBalancer ? futileHttpsPorts(behindBalancer) : [],
+          memoryWarningsOf(key),
+          sources.warnings.ofParent(parentKey("Gateway", key)),
+        ].flat(),
       };
       return { generation: view.generation, ...gatewayStatus(view, gateway, around) };
     },
@@ -270,12 +277,14 @@ const createListenerSetStatuses = (
   graph: Graph,
   listenerSets: Table<ListenerSetView>,
   surround: Surround,
+  warnings: Warnings,
 ): Table<DesiredStatus> =>
   deriveStatuses(graph, "ListenerSet", {
     from: listenerSets,
     compute: (view, key) => {
-      const around = surround(view.gateway, parentKey("ListenerSet", key));
-      return { generation: view.generation, ...listenerSetStatus(view, around) };
+      const parent = parentKey("ListenerSet", key);
+      const status = listenerSetStatus(view, surround(view.gateway, parent), warnings.ofParent(parent));
+      return { generation: view.generation, ...status };
     },
   });
 

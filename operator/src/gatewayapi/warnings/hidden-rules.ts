@@ -1,13 +1,11 @@
 // Finds the matches whose requests go to other rules, with the search that `exposure` uses for its classes. Each host has
 // a budget, and a match that the search cannot decide within it gets no warning.
 import {
-  exceptedRouteKey,
   formatOrigin,
   keyOfOrigin,
   hasValueConditions,
   type RequestFilter,
   type Route,
-  type RouteMatch,
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import {
@@ -29,7 +27,8 @@ import {
 import { restrictsAccess, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { listed } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
-import { type HostWarning, isRule, warn } from "./host-warning.ts";
+import { identityOfMatch } from "./duplicates.ts";
+import { fieldOfMatch, type HostWarning, isStatedMatch, nameOfTaker, warn } from "./host-warning.ts";
 
 const stepsOfHost = 4_000_000;
 /** The cost of checking one other rule, in steps of the budget. */
@@ -40,8 +39,8 @@ export function* hiddenRules(host: VirtualHost): Generator<HostWarning> {
   const space = plainSpace(stepsOfHost);
   const { all: rules, near } = rulesOf(host);
   // The replacement of an invalid match is skipped: the invalid match is already reported.
-  for (const rule of rules.filter(({ route }) => isRule(route) && !route.match.isWidened)) {
-    const rivals = near(rule).filter((each) => each.index < rule.index && isRule(each.route) && mayTake(each, rule));
+  for (const rule of rules.filter(({ route }) => isStatedMatch(route))) {
+    const rivals = near(rule).filter((each) => each.index < rule.index && !each.route.skips && mayTake(each, rule));
     if (rivals.length === 0) continue;
     space.budget.steps -= rivals.length * stepsOfRival;
     if (space.budget.steps < 0) return;
@@ -76,17 +75,18 @@ function neverApplies(rule: Rule, taking: readonly Rule[], rivals: readonly Rule
   const [{ route }, takers] = [rule, taking.map((each) => each.route)];
   const [guard] = taking.flatMap((taker) => guardsLostTo(taker, rule));
   const identity = identityOfMatch(route.match);
-  const isDuplicate = rivals.some((each) => identityOfMatch(each.route.match) === identity);
+  const isDuplicate = rivals.some(
+    (each) => isStatedMatch(each.route) && identityOfMatch(each.route.match) === identity,
+  );
   const isShadowed = route.match.path.kind === "prefix" && !isDuplicate && takers.some(takesAllPaths);
-  // A rule may repeat itself. An equal match of another rule is normal while a route is being replaced, so only `check`
-  // reports it.
+  // A rule may repeat itself. An equal match has a warning of its own, which does not know of guards.
   const isHarmless = isDuplicate || takers.some(({ origin }) => formatOrigin(origin) === formatOrigin(route.origin));
   if (guard === undefined && !isShadowed && isHarmless) return undefined;
-  const names = listed(takers.map((taker) => nameOf(taker, route)));
+  const names = [...new Set(takers.map((taker) => nameOfTaker(taker, route)))];
   const cause =
     route.match.path.kind === "prefix" && takers.some(({ match }) => match.path.kind === "regex") ? byExpression : "";
-  const message = `this match never applies: ${names} ${takers.length === 1 ? "takes" : "take"} all its requests${guard ? `, without ${titleOf(guard)}` : ""}${cause}`;
-  return warningOf(isShadowed ? "shadowed-rule" : "hidden-rule", message, fieldOf(route));
+  const message = `this match never applies: ${listed(names)} ${names.length === 1 ? "takes" : "take"} all its requests${guard ? `, without ${titleOf(guard)}` : ""}${cause}`;
+  return warningOf(isShadowed ? "shadowed-rule" : "hidden-rule", message, fieldOfMatch(route));
 }
 
 const byExpression = "; regex matches take precedence over all prefixes, so write this path as a longer regex";
@@ -116,8 +116,8 @@ function bypassOf(rule: Rule, rivals: readonly Rule[], space: Space): Problem | 
     if (typeof request === "string") continue;
     if (typeof tryFindRequest(all([requestsOf(rival), not(conditionOfPath(route.match.path))]), space) === "string")
       continue;
-    const message = `${nameOf(rival.route, route)} sends some requests of this match, such as ${request.get("path")?.[0]}, to the same backend without ${titleOf(guard)}${byExpression}`;
-    return warningOf("hidden-rule", message, fieldOf(route));
+    const message = `${nameOfTaker(rival.route, route)} sends some requests of this match, such as ${request.get("path")?.[0]}, to the same backend without ${titleOf(guard)}${byExpression}`;
+    return warningOf("hidden-rule", message, fieldOfMatch(route));
   }
   return undefined;
 }
@@ -129,18 +129,3 @@ const guardsLostTo = (taker: Rule, { guards }: Rule): readonly RequestFilter[] =
   (taker.route.action.kind === "forward" ? lostGuards(taker.guards, guards) : []).flatMap(({ filter }) =>
     filter && restrictsAccess(traitsOf(filter)) ? filter : [],
   );
-
-const fieldOf = ({ origin, name }: Route): string =>
-  `${origin.field}.matches[${name.slice(name.lastIndexOf("/") + 1)}]`;
-
-const nameOf = (other: Route, { origin }: Route): string =>
-  exceptedRouteKey(other.origin) === exceptedRouteKey(origin)
-    ? fieldOf(other)
-    : `${exceptedRouteKey(other.origin)} ${fieldOf(other)}`;
-
-/** A key that is the same for matches that differ only in the order of their conditions. */
-export const identityOfMatch = ({ path, method = "", headers, queryParams, marks = [] }: RouteMatch): string =>
-  JSON.stringify([path, method, inOrder(headers), inOrder(queryParams), marks.toSorted()]);
-
-const inOrder = (values: RouteMatch["headers"]): readonly string[] =>
-  values.map(({ name, kind, value }) => JSON.stringify([name, kind, value])).toSorted();

@@ -9,12 +9,30 @@ import {
 import type { Problem } from "../problem.ts";
 
 /** A warning that shows on a virtual host. `about` is the object whose status reports it, as `kind namespace/name`. */
-export type HostWarning = { readonly about: string; readonly problem: Problem };
+export type HostWarning = {
+  readonly about: string;
+  readonly problem: Problem;
+  /** For a duplicate match, the route that has the first one, written like `about`. */
+  readonly taker?: string;
+};
 
 export const warn = (origin: Origin, problem: Problem): HostWarning => ({ about: exceptedRouteKey(origin), problem });
 
 /** Whether a user has written the route, so that it is neither a copy nor a path of an OIDC filter. */
 export const isRule = ({ origin, skips }: Route): boolean => skips === undefined && origin.kind.endsWith("Route");
+
+/** Whether the route is a rule with the match that its author wrote, and not the replacement of an invalid match. */
+export const isStatedMatch = (route: Route): boolean => isRule(route) && !route.match.isWidened;
+
+export const fieldOfMatch = ({ origin, name }: Route): string =>
+  `${origin.field}.matches[${name.slice(name.lastIndexOf("/") + 1)}]`;
+
+/** Names what takes the requests of a route. Of another namespace's object, a status tells only the name. */
+export function nameOfTaker(taker: Route, { origin }: Route): string {
+  const name = exceptedRouteKey(taker.origin);
+  if (name === exceptedRouteKey(origin)) return fieldOfMatch(taker);
+  return isRule(taker) && taker.origin.namespace === origin.namespace ? `${name} ${fieldOfMatch(taker)}` : name;
+}
 
 /** The routes of a host up to the first that matches all requests. */
 export const reachableRoutes = ({ routes }: VirtualHost): readonly Route[] =>

@@ -1,2 +1,2 @@
-export { identityOfMatch } from "./hidden-rules.ts";
+export { guardedTargetsOf, isKept, prunedGuardWarning } from "./pruned-guards.ts";
 export { createWarnings, type Warnings } from "./warnings.ts";

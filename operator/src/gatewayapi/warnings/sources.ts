@@ -1,11 +1,16 @@
 import type { ClientSettings, Proxy, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
+import type { ServedHosts } from "../attach/index.ts";
 import type { RequiredGuards } from "../routes/index.ts";
-import type { AttachmentView, ListenerGroup, TelemetryView } from "../views.ts";
+import type { AttachmentView, ClassView, ListenerGroup, RulesView, TelemetryView } from "../views.ts";
 
 export type WarningSources = {
   readonly virtualHosts: Table<VirtualHost>;
   readonly attachments: Table<AttachmentView>;
+  readonly classes: Table<ClassView>;
+  readonly rules: Table<RulesView>;
+  /** Optional, because programs written for earlier releases build these sources without it. */
+  readonly served?: ServedHosts;
   /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
   readonly proxies?: Table<Proxy>;

@@ -1,23 +1,38 @@
 // Finds what is valid, but cannot do what its author intends because of other objects. Statuses and `check` report it,
 // and nothing that Envoy gets depends on it.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { type VirtualHost, virtualHostKey } from "../../core/ir/index.ts";
+import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
+import type { VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";
+import { createServedHosts } from "../attach/index.ts";
+import { parseParentKey } from "../listener-parents.ts";
 import type { Problem } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { RemarkableFilters } from "../routes/index.ts";
 import type { ParentView, RulesView } from "../views.ts";
 import { createCertificateWarnings } from "./certificates.ts";
 import { createHindranceWarnings } from "./client-settings.ts";
+import { createConnectionWarnings } from "./connections.ts";
+import { openDefault } from "./default-gateways.ts";
 import { guardedRewrites } from "./detours.ts";
+import { duplicateMatches } from "./duplicates.ts";
+import { exceptionMistakes } from "./exception-mistakes.ts";
 import { createExceptionWarnings } from "./exceptions.ts";
+import { uncopiedHeaders } from "./external-auth.ts";
 import { createFingerprintWarnings } from "./fingerprints.ts";
 import { hiddenRules } from "./hidden-rules.ts";
 import type { HostWarning } from "./host-warning.ts";
+import { createHostnameWarnings } from "./hostnames.ts";
+import { createListenerGuardWarnings } from "./listener-guards.ts";
 import { createListenerWarnings, plainPasswords } from "./listeners.ts";
+import { createLoginWarnings } from "./logins.ts";
+import { warningsOnHosts } from "./lost-matches.ts";
 import { unexpectedCases } from "./path-case.ts";
+import { createPruningWarnings } from "./pruned-guards.ts";
+import { redirectLoops } from "./redirect-loops.ts";
 import { futileExceptions, refusedChallenges, refusedPreflights } from "./refusals.ts";
+import { createRuleWarnings } from "./rule-mistakes.ts";
 import type { WarningSources } from "./sources.ts";
 
 export type Warnings = {
@@ -28,12 +43,15 @@ export type Warnings = {
     parent: ParentView,
     parents: readonly ParentView[],
   ) => readonly Problem[];
+  /** The warnings of a Gateway or ListenerSet, by its `parentKey`. */
+  readonly ofParent: (parent: string) => readonly Problem[];
   readonly ofFilter: (filter: HTTPFilter) => readonly Problem[];
-  readonly ofExceptions: ReturnType<typeof createExceptionWarnings>;
+  readonly ofExtension: (extension: TrafficExtension) => readonly Problem[];
 };
 
 const finders = [
   hiddenRules,
+  duplicateMatches,
   guardedRewrites,
   unexpectedCases,
   plainPasswords,
@@ -60,49 +78,67 @@ export function createWarnings(
     },
   });
   const hostsOf = graph.index("hostsWarningObject", byHost, (found) => Object.keys(found));
-  const foundAt = (host: string, about: string) => (byHost.get(host)?.[about] ?? []).map(({ problem }) => problem);
+  const foundAt = (host: string, about: string) => byHost.get(host)?.[about] ?? [];
   const ofListeners = createListenerWarnings(graph, sources, logins);
   const ofExceptions = createExceptionWarnings(graph, store, sources);
   const ofFingerprints = createFingerprintWarnings(graph, sources);
   const ofSettings = createHindranceWarnings(graph, sources);
   const ofCertificates = createCertificateWarnings(graph, sources);
 
-  function ofHosts(route: string, { listeners }: ParentView): readonly Problem[] {
+  const ofPruning = createPruningWarnings(graph, store);
+  const ofLogins = createLoginWarnings(graph, store, sources);
+  const served = sources.served ?? createServedHosts(graph, sources.listenerGroups);
+  const ofHostnames = createHostnameWarnings(sources.listenerGroups, served);
+  const ofListenerGuards = createListenerGuardWarnings(graph, sources.listenerGroups, served);
+  const ofRules = createRuleWarnings(graph, store);
+  const ofConnections = createConnectionWarnings(graph, sources);
+
+  const ofRoute: Warnings["ofRoute"] = (route, view, parent, parents) => {
     const { kind, key } = parseRouteKey(route);
     const about = `${kind} ${key}`;
-    if (hostsOf.get(about) === undefined) return [];
-    const places = listeners.flatMap(({ routeTable, hosts, statedHosts }) =>
-      hosts.map((host, index) => ({
-        host,
-        isStated: statedHosts[index] === host,
-        found: foundAt(virtualHostKey(routeTable, host), about),
-      })),
-    );
-    return places.flatMap(({ host, isStated, found }) =>
-      found.flatMap((problem) => {
-        const others = places.filter(
-          (each) => !each.found.some(({ reason, field }) => reason === problem.reason && field === problem.field),
-        );
-        if (problem.reason !== "hidden-rule" || others.length === 0) return problem;
-        // A route for all hosts is meant to yield to routes for one host, and a route for all listeners to routes for
-        // one listener.
-        return isStated && !others.some((each) => each.host === host)
-          ? { ...problem, message: `for ${host}, ${problem.message}` }
-          : [];
-      }),
-    );
-  }
+    const spec = store.objects[kind].get(key)?.spec ?? {};
+    const hostnames = "hostnames" in spec ? (spec.hostnames ?? []) : [];
+    const { losses = [], others = [] } = hostsOf.get(about)
+      ? warningsOnHosts(parent, (host) => foundAt(host, about), sources.attachments)
+      : {};
+    return [
+      ...ofHostnames(spec, parent, parents),
+      ...losses,
+      ...firstOfEach([
+        ...ofConnections(route, parent, hostnames),
+        ...others,
+        ...ofListeners(route, view, parent, parents),
+        ...view.rules.flatMap(({ routes }) => routes.flatMap((each) => redirectLoops(each, parent, sources))),
+        ...(kind === "HTTPRoute" || kind === "GRPCRoute" ? ofRules(kind, key, view) : []),
+      ]),
+    ];
+  };
+
+  const ofParent: Warnings["ofParent"] = (parent) => {
+    const { kind, key } = parseParentKey(parent);
+    const object = store.objects[kind].get(key);
+    return [
+      ...ofListenerGuards(parent),
+      ...(object?.spec.listeners ?? []).flatMap(({ filters }, index) =>
+        uncopiedHeaders(`spec.listeners[${index}].filters.requests`, filters?.requests),
+      ),
+      ...(object?.kind === "Gateway" ? openDefault(object, sources.classes) : []),
+    ];
+  };
 
   return {
-    ofRoute: (key, view, parent, parents) =>
-      firstOfEach([...ofHosts(key, parent), ...ofListeners(key, view, parent, parents)]),
-    ofExceptions,
+    ofRoute,
+    ofParent,
+    ofExtension: (extension) => [...(extension.spec.except ? ofExceptions(extension) : []), ...ofPruning(extension)],
     ofFilter: (filter) => {
       const about = `HTTPFilter ${keyOf(filter)}`;
       const onHosts = [...(hostsOf.get(about) ?? [])].toSorted().flatMap((host) => foundAt(host, about));
       return [
-        ...firstOfEach(onHosts),
+        ...firstOfEach(onHosts.map(({ problem }) => problem)),
         ...ofExceptions(filter),
+        ...exceptionMistakes(filter, store),
+        ...ofLogins(filter),
+        ...ofPruning(filter),
         ...ofCertificates(keyOf(filter)),
         ...ofFingerprints(keyOf(filter)),
         ...ofSettings(keyOf(filter)),

@@ -12,7 +12,6 @@ import { tellWithStandIns } from "./lacking.ts";
 import { tellDanglingReferences } from "./dangling.ts";
 import { lostPolicies } from "./lost-policies.ts";
 import { type Input, readInputs } from "./read.ts";
-import { tellPrunedGuards } from "./pruning.ts";
 import { createReporter } from "./reporter.ts";
 import { createTally } from "./tally.ts";
 import { memoryProblem } from "../../cluster/source/index.ts";
@@ -131,7 +130,6 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
   const rendered = { changes: [...all, ...standIns], translated, translate, reporter };
   if (mayBeAsWritten) tellListenerOrder(rendered);
   for (const finding of lostPolicies({ foreign, objects }, translated, assumed.names)) tally.add(finding);
-  tellPrunedGuards(changes, reporter);
   tellDanglingReferences(present, { reporter, controllerName, isComplete });
   return { result, written, rendered };
 }

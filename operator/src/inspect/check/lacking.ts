@@ -58,6 +58,7 @@ export function tellWithStandIns(
     const sorting: Reporter = {
       tell: (each) => sort(each, each.subject, () => reporter.tell(each)),
       tellProblem: (kind, key, problem) => {
+        if (problem.dependsOn?.some((name) => assumed.has(name))) return;
         const tell = () => reporter.tellProblem(kind, key, problem);
         if (problem.reason !== "guard-skipped") sort({ kind, key, field: problem.field }, problem.subject, tell);
         else if (!hasMadeUpGrant) skips.push(tell);

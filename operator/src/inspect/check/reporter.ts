@@ -66,8 +66,8 @@ export function createReporter({ tally, written, isComplete, mayAllowMore, exist
   }
 
   function tellProblem(kind: string, key: string, problem: Problem): void {
-    const { reason, field = "spec", message, subject } = problem;
-    const told = { kind, key, field, message };
+    const { reason, field = "spec", message, subject, hint } = problem;
+    const told = { kind, key, field, message, ...(hint !== undefined && { hint }) };
     if (reason === "filter-order") return tell({ ...told, rule: reason, severity: "warning", hint: orderHint });
     if (problem.isWarning === true) return tell({ ...told, rule: ruleOfWarning(problem), severity: "warning" });
     if (reason === "ClaimsUnknown" && !isComplete)

@@ -89,11 +89,11 @@ function explainRoute(context: Context, ref: Ref): Explained {
   const problems = attachment.parents.flatMap(({ gateway }) => problemsOfRule(context, ref, gateway));
   requireRead(context, problems);
   const owned = hostsOwnedByOthers(context.listenerGroups, attachment, hostnamesOf(context, ref));
-  const mayNameListeners = attachment.parents.every(({ parent }) => isVisible(context, parseRef(parent)));
+  const mayName = (names: readonly string[]) => names.every((name) => isVisible(context, parseRef(name)));
   const steps = [
     ...(parents.length === 0 ? [problem(whyNoParent(context, ref), "spec.parentRefs")] : parents),
-    ...owned.map(({ message, field }) =>
-      problem(mayNameListeners ? message : `another listener owns the host in ${field}`, field),
+    ...owned.map(({ message, field, dependsOn = [] }) =>
+      problem(mayName(dependsOn) ? message : `another listener owns the host in ${field}`, field),
     ),
     ...problems.map((each) => problemStep(context, ref, each)),
   ];

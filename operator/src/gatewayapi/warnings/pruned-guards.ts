@@ -3,18 +3,20 @@ import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { argoSyncOptions, fluxPrune } from "@gatewright/crd-types/internal";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { isStoredKind, objectKey, type Store, type StoredKind } from "../../core/store/index.ts";
 import { isGuard } from "../extensions/index.ts";
 import { isMeantToKeepOut, selects } from "../filters/index.ts";
+import { type Problem, warningOf } from "../problem.ts";
 
 type Metadata = Pick<ObjectMeta, "name" | "namespace" | "labels" | "annotations">;
 type Guard = HTTPFilter | TrafficExtension;
 
-const argo = (option: string) => ({
-  name: argoSyncOptions,
-  value: `${option}=false`,
-  keeps: ({ annotations }: Metadata) =>
-    new RegExp(`\\b${option}=(false|confirm)`).test(annotations?.[argoSyncOptions] ?? ""),
-});
+function argo(option: string) {
+  const pattern = new RegExp(`\\b${option}=(false|confirm)`);
+  const keeps = ({ annotations }: Metadata) => pattern.test(annotations?.[argoSyncOptions] ?? "");
+  return { name: argoSyncOptions, value: `${option}=false`, keeps };
+}
 
 /** The markers that protect an object from pruning. Each applies in a different situation. */
 const marks = [
@@ -33,13 +35,15 @@ const marks = [
   },
 ];
 
-type Target = { readonly kind: string; readonly fits: (metadata: Metadata) => boolean };
+/** A selector has no `name`. */
+type Target = { readonly kind: string; readonly name?: string; readonly fits: (metadata: Metadata) => boolean };
 
 /** The objects that a guard targets. A rule that refers to a missing filter fails closed, and so needs no warning. */
 export function guardedTargetsOf(guard: Guard): readonly Target[] {
   const isThere = ({ namespace }: Metadata) => namespace === undefined || namespace === guard.metadata.namespace;
   const named = (guard.spec.targetRefs ?? []).map(({ kind = "Service", name }) => ({
     kind,
+    name,
     fits: (each: Metadata) => isThere(each) && each.name === name,
   }));
   if (guard.kind === "TrafficExtension") {
@@ -78,3 +82,45 @@ export function prunedGuardWarning(
 }
 
 export const isKept = (metadata: Metadata): boolean => marks.some(({ keeps }) => keeps(metadata));
+
+const selectableKinds = [
+  "Gateway",
+  "ListenerSet",
+  "HTTPRoute",
+  "GRPCRoute",
+  "TCPRoute",
+  "TLSRoute",
+  "UDPRoute",
+  "Service",
+] as const;
+
+/** Returns the warnings of a guard. A guard that names its targets reads no other object. */
+export function createPruningWarnings(graph: Graph, { objects }: Store) {
+  const tableOf = (kind: StoredKind): Table<{ readonly metadata: Metadata }> => objects[kind];
+  const keptIn = new Map<string, Table<ReadonlySet<string>>>(
+    selectableKinds.map((kind) => [
+      kind,
+      graph.index(`${kind} kept from pruning`, tableOf(kind), ({ metadata }) =>
+        (metadata.annotations ?? metadata.labels) && isKept(metadata) ? [metadata.namespace ?? ""] : [],
+      ),
+    ]),
+  );
+  return (guard: Guard): readonly Problem[] => {
+    // A guard with all marks is safe, whatever its targets have.
+    if (marks.every(({ keeps }) => keeps(guard.metadata))) return [];
+    const { namespace = "" } = guard.metadata;
+    const marked = guardedTargetsOf(guard).flatMap(({ kind, name }) => {
+      if (!isStoredKind(kind)) return [];
+      const keys =
+        name === undefined
+          ? [...(keptIn.get(kind)?.get(namespace) ?? [])].toSorted()
+          : [kind === "GatewayClass" ? name : objectKey(namespace, name)];
+      return keys.flatMap((key) => {
+        const metadata = tableOf(kind).get(key)?.metadata;
+        return metadata && isKept(metadata) ? { kind, metadata } : [];
+      });
+    });
+    const found = prunedGuardWarning(guard, marked);
+    return found ? [{ ...warningOf("pruned-guard", found.message, "metadata"), hint: found.remedy }] : [];
+  };
+}

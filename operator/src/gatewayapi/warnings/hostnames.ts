@@ -1,0 +1,45 @@
+// The hostnames of a route that get no traffic, although the route is accepted.
+import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
+import type { Table } from "../../core/lib/index.ts";
+import {
+  anyHost,
+  intersectHostnames,
+  type ListenersForHost,
+  lostHostnames,
+  normalizeHostname,
+  type ServedHosts,
+  widerHostnames,
+} from "../attach/index.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import type { ListenerGroup, ParentView } from "../views.ts";
+
+type RouteSpec = { readonly hostnames?: readonly string[]; readonly parentRefs?: readonly ParentReference[] };
+
+/** Returns the warnings of a route at a parent. A route that has all its hostnames reads no table for them. */
+export function createHostnameWarnings(groups: Table<ListenerGroup>, served: ServedHosts) {
+  const listenersFor: ListenersForHost = (gateway, port, host) =>
+    [host, ...widerHostnames(host)]
+      .flatMap((hostname) => [...served.at(gateway, port, hostname)])
+      .flatMap((parent) => groups.get(parent)?.listeners.map((listener) => ({ ...listener, parent })) ?? []);
+
+  function unmatched({ hostnames = [], parentRefs = [] }: RouteSpec, parents: readonly ParentView[]) {
+    // The condition reports a single hostname. A parent of another controller may have any listener.
+    if (hostnames.length < 2 || parents.length < parentRefs.length) return [];
+    const attached = parents.flatMap(({ parent, listeners }) => listeners.map((each) => ({ ...each, parent })));
+    if (attached.some(({ hosts }) => hosts.length === 0)) return [];
+    const hostnameOf = ({ parent, listener }: (typeof attached)[number]) =>
+      groups.get(parent)?.listeners.find(({ name }) => name === listener)?.hostname ?? anyHost;
+    return hostnames.map(normalizeHostname).flatMap((hostname, index): Problem | [] => {
+      if (attached.some(({ statedHosts }) => statedHosts.includes(hostname))) return [];
+      if (attached.some((each) => intersectHostnames(hostname, hostnameOf(each)))) return [];
+      const message = `${hostname} matches no listener that the route is attached to`;
+      const dependsOn = parents.map(({ parent }) => parent);
+      return { ...warningOf("unmatched-hostname", message, `spec.hostnames[${index}]`), dependsOn };
+    });
+  }
+
+  return (spec: RouteSpec, parent: ParentView, parents: readonly ParentView[]): readonly Problem[] => [
+    ...lostHostnames(groups, listenersFor, { parent, parents }, spec.hostnames ?? []),
+    ...unmatched(spec, parents),
+  ];
+}

@@ -1,0 +1,147 @@
+// A host belongs to the most specific listener of its port, and passes only that listener's guards. So a new listener
+// for one host takes that host out from behind the guards of a wildcard listener: docs/reference/isolation.md
+import { onlyChanges } from "../../access/index.ts";
+import { keyOfOrigin, type Origin, type RequestFilter } from "../../core/ir/index.ts";
+import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { restrictsAccess, shortNameOf, traitsOf } from "../../filters/index.ts";
+import { anyHost, covers, isWildcard, type ServedHosts, widerHostnames } from "../attach/index.ts";
+import { parseParentKey } from "../listener-parents.ts";
+import { listed } from "../messages.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import type { ListenerGroup, ListenerView } from "../views.ts";
+
+type Guard = {
+  /** Guards with the same purpose replace each other: who gives a listener another login has not forgotten it. */
+  readonly purpose: string;
+  readonly title: string;
+  /** The hostnames whose requests all skip it. */
+  readonly exceptedHosts: readonly string[];
+};
+
+const titleOf = (origin: Origin | undefined, name: string): string =>
+  origin?.kind === "HTTPFilter" ? `HTTPFilter ${keyOfOrigin(origin)}` : `its ${name}`;
+
+function guardOf(filter: RequestFilter): Guard {
+  const { authenticates, provides, limit } = traitsOf(filter);
+  const name = shortNameOf(filter.filter);
+  return {
+    purpose: limit ? "rate limit" : (authenticates ?? provides) ? "authentication" : name,
+    title: titleOf(filter.origin, name),
+    exceptedHosts: (filter.except ?? []).flatMap(({ hostnames = [], ...rest }) =>
+      Object.keys(rest).length === 0 ? hostnames : [],
+    ),
+  };
+}
+
+const guardsOf = ({ clients, filters = [], addressLists = [] }: ListenerView): readonly Guard[] => [
+  ...(clients?.accept === "valid"
+    ? [{ purpose: "authentication", title: "its check of client certificates", exceptedHosts: [] }]
+    : []),
+  ...filters.filter((each) => restrictsAccess(traitsOf(each)) && !onlyChanges(each)).map(guardOf),
+  ...addressLists.map(({ origin }) => ({ purpose: "rbac", title: titleOf(origin, "rbac"), exceptedHosts: [] })),
+];
+
+const guardedWildcardsOf = (group: ListenerGroup | undefined) =>
+  (group?.listeners ?? []).flatMap((listener, index) => {
+    const { name, port, hostname = anyHost, programmable, closesHost } = listener;
+    const guards = isWildcard(hostname) && (programmable || closesHost) ? guardsOf(listener) : [];
+    return guards.length === 0 ? [] : { index, name, port, hostname, guards };
+  });
+
+type Listener = { readonly parent: string; readonly index: number; readonly name: string };
+
+/** A listener that takes a hostname from a wider one, and lacks some of its guards. */
+type Gap = {
+  readonly narrow: Listener;
+  readonly wide: Listener;
+  readonly hostname: string;
+  readonly lost: readonly Guard[];
+};
+
+/** Returns the warnings of a Gateway or ListenerSet, by its `parentKey`. */
+export function createListenerGuardWarnings(graph: Graph, groups: Table<ListenerGroup>, served: ServedHosts) {
+  // A table of the guards alone, so that other edits of a Gateway do not recompute its ListenerSets.
+  const guarded = graph.join("guardedWildcards", {
+    keysOf: [
+      graph.index("parentsWithGuardedWildcards", groups, (group, key) =>
+        guardedWildcardsOf(group).length > 0 ? [key] : [],
+      ),
+    ],
+    compute: (key) => guardedWildcardsOf(groups.get(key)),
+  });
+
+  /** The listener that would get the hosts of this one without it, if that has guards. */
+  function guardedBehind(gateway: string, { port, hostname = anyHost }: ListenerView) {
+    const wider = widerHostnames(hostname).find((each) => served.at(gateway, port, each).size > 0);
+    return [...(wider === undefined ? [] : served.at(gateway, port, wider))].toSorted().flatMap((parent) => {
+      const found = guarded.get(parent)?.find((each) => each.port === port && each.hostname === wider);
+      return found ? { ...found, parent } : [];
+    })[0];
+  }
+
+  const gaps = graph.map("gapsInListenerGuards", {
+    from: groups,
+    compute: ({ gateway, listeners }, parent) => {
+      const found = listeners.flatMap((listener, index): Gap | [] => {
+        const behind =
+          listener.programmable && !listener.blocked && !listener.isCopy ? guardedBehind(gateway, listener) : undefined;
+        if (behind === undefined) return [];
+        const { name, hostname = anyHost } = listener;
+        const own = guardsOf(listener).map(({ purpose }) => purpose);
+        const lost = behind.guards.filter(
+          ({ purpose, exceptedHosts }) =>
+            !own.includes(purpose) && !exceptedHosts.some((each) => covers(each, hostname)),
+        );
+        const wide = { parent: behind.parent, index: behind.index, name: behind.name };
+        return lost.length === 0 ? [] : { narrow: { parent, index, name }, wide, hostname, lost };
+      });
+      return found.length === 0 ? undefined : found;
+    },
+  });
+  const takersOf = graph.index("takersOfGuardedHosts", gaps, (found, parent) =>
+    found.map(({ wide }) => wide.parent).filter((each) => each !== parent),
+  );
+
+  return (parent: string): readonly Problem[] => {
+    const toOthers = [...(takersOf.get(parent) ?? [])]
+      .toSorted()
+      .flatMap((taker) => gaps.get(taker) ?? [])
+      .filter(({ wide }) => wide.parent === parent);
+    return [
+      ...(gaps.get(parent) ?? []).map(ofNarrowListener),
+      ...Map.groupBy(toOthers, ({ wide }) => wide.index)
+        .entries()
+        .map(ofWideListener),
+    ];
+  };
+}
+
+const namespaceOfParent = ({ parent }: Listener): string => namespaceOf(parseParentKey(parent).key);
+const distinct = (names: readonly string[]): string => listed([...new Set(names)]);
+
+function ofNarrowListener({ narrow, wide, hostname, lost }: Gap): Problem {
+  const isOwn = namespaceOfParent(narrow) === namespaceOfParent(wide);
+  // A team learns what kind of guard it lacks, but not the names of another team's filters or ListenerSets.
+  const from =
+    wide.parent === narrow.parent
+      ? `listener ${wide.name}`
+      : isOwn || parseParentKey(wide.parent).kind === "Gateway"
+        ? `listener ${wide.name} of ${wide.parent}`
+        : "a listener of another ListenerSet";
+  const guards = isOwn
+    ? distinct(lost.map(({ title }) => title))
+    : `its ${distinct(lost.map(({ purpose }) => purpose))}`;
+  const message = `listener ${narrow.name} takes ${hostname} from ${from}, and serves it without ${guards}`;
+  const hint = isOwn
+    ? "give this listener the guard too, for example with another entry in the filter's spec.targetRefs"
+    : "give this listener such a guard, or ask the Gateway's owner for one that targets the whole Gateway";
+  return { ...warningOf("lost-listener-guard", message, `spec.listeners[${narrow.index}]`), hint };
+}
+
+function ofWideListener([index, gaps]: readonly [number, readonly Gap[]]): Problem {
+  const takers = distinct(gaps.map(({ hostname, narrow }) => `${hostname} at ${narrow.parent}`));
+  const guards = distinct(gaps.flatMap(({ lost }) => lost.map(({ title }) => title)));
+  const message = `more specific listeners take hosts from this one, and serve them without ${guards}: ${takers}`;
+  const hint = "an HTTPFilter that targets the Gateway without sectionName guards all its listeners and ListenerSets";
+  return { ...warningOf("lost-listener-guard", message, `spec.listeners[${index}]`), hint };
+}

@@ -1,0 +1,81 @@
+// A route's match may lose its requests at some of its hosts and listeners, and keep them at others. This decides
+// which of these losses its status reports, and says where they happen.
+import { virtualHostKey } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
+import { listed } from "../messages.ts";
+import type { Problem } from "../problem.ts";
+import type { AttachmentView, ParentView } from "../views.ts";
+import type { HostWarning } from "./host-warning.ts";
+
+/** A virtual host that a route is attached to, with the route's warnings there. */
+type RouteHost = {
+  readonly listener: string;
+  readonly host: string;
+  /** Whether the route names this very host, and not a wider one. */
+  readonly isStated: boolean;
+  readonly found: readonly Problem[];
+};
+
+const isLoss = ({ reason }: Problem): boolean =>
+  reason === "hidden-rule" || reason === "shadowed-rule" || reason === "duplicate-match";
+
+/** The warnings of a route on the hosts of a parent: its lost matches, and the others. */
+export function warningsOnHosts(
+  { listeners }: ParentView,
+  foundAt: (virtualHost: string) => readonly HostWarning[],
+  attachments: Table<AttachmentView>,
+): { readonly losses: readonly Problem[]; readonly others: readonly Problem[] } {
+  const all = listeners.flatMap(({ listener, routeTable, hosts, statedHosts }) =>
+    hosts.map((host, index): RouteHost => {
+      const stated = statedHosts[index];
+      const statesTheSame = (route: string) =>
+        attachments
+          .get(route.replace(/^HTTPRoute /, ""))
+          ?.parents.flatMap((parent) => parent.listeners)
+          .some((each) => each.routeTable === routeTable && each.statedHosts[each.hosts.indexOf(host)] === stated);
+      // An equal match of a route with a more specific hostname wins as any other match of that route would.
+      const found = foundAt(virtualHostKey(routeTable, host)).map(({ problem, taker }) =>
+        taker === undefined || stated === host || statesTheSame(taker)
+          ? problem
+          : { ...problem, reason: "hidden-rule" },
+      );
+      return { listener, host, isStated: stated === host, found };
+    }),
+  );
+  const found = all.flatMap((at) => at.found.map((problem) => ({ at, problem })));
+  const same = Map.groupBy(
+    found.filter(({ problem }) => isLoss(problem)),
+    ({ problem: { reason, field, message } }) => `${reason} ${field} ${message}`,
+  );
+  return {
+    losses: [...same.values()].flatMap((group) =>
+      group.slice(0, 1).flatMap(({ problem }) =>
+        located(
+          problem,
+          group.map(({ at }) => at),
+          all,
+        ),
+      ),
+    ),
+    others: found.flatMap(({ problem }) => (isLoss(problem) ? [] : problem)),
+  };
+}
+
+/** Adds to a loss where it happens, unless that is everywhere. Empty if the loss is probably intended. */
+function located(problem: Problem, lost: readonly RouteHost[], all: readonly RouteHost[]): readonly Problem[] {
+  if (lost.length === all.length) return [problem];
+  const kept = all.filter(({ found }) => !found.some((each) => isLoss(each) && each.field === problem.field));
+  // A route for all hosts is meant to yield to routes for one host, and a route for all listeners to routes for one
+  // listener.
+  const isIntended = ({ isStated, host }: RouteHost) =>
+    problem.reason === "hidden-rule" && kept.some((each) => !isStated || each.host === host);
+  const reported = lost.filter((each) => !isIntended(each));
+  if (reported.length === 0) return [];
+  const [hosts, listeners] = [new Set(reported.map(({ host }) => host)), new Set(reported.map((at) => at.listener))];
+  const elsewhere = all.filter((each) => !lost.includes(each));
+  const where = [
+    all.some(({ host }) => !hosts.has(host)) ? `for ${listed([...hosts])}` : [],
+    elsewhere.some(({ host }) => hosts.has(host)) ? `at listener ${listed([...listeners])}` : [],
+  ];
+  return [{ ...problem, message: `${where.flat().join(" ")}, ${problem.message}` }];
+}

@@ -1,0 +1,88 @@
+// Rules that are valid, but cannot do what their authors intended.
+import type { GRPCRouteRule, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import { type Graph, namespaceOf } from "../../core/lib/index.ts";
+import { objectKey, type Store } from "../../core/store/index.ts";
+import { answeringFilters } from "../../filters/index.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import type { RankedRoute, RulesView } from "../views.ts";
+import { uncopiedHeaders } from "./external-auth.ts";
+import { misreadPath } from "./misread-paths.ts";
+
+type Rule = HTTPRouteRule | GRPCRouteRule;
+
+/** Returns the warnings of an HTTPRoute or GRPCRoute that hold at all its parents. */
+export function createRuleWarnings(graph: Graph, { objects }: Store) {
+  const extensions = graph.index("allExtensions", objects.TrafficExtension, () => ["any"]);
+
+  /** Whether an HTTPFilter may answer all requests itself, so that its rule needs no backend. */
+  function mayAnswer(key: string): boolean {
+    const spec = objects.HTTPFilter.get(key)?.spec;
+    if (spec === undefined) return true;
+    // A policy without conditions matches every request.
+    if (spec.rbac?.action === "DENY" && spec.rbac.policies.some((each) => !each.principals && !each.permissions))
+      return true;
+    if (answeringFilters.some(({ name }) => name in spec)) return true;
+    return (spec.lua ?? spec.externalProcessor ?? spec.oidc ?? spec.filter) !== undefined;
+  }
+
+  function unanswered(ranked: RankedRoute, view: RulesView, stated: readonly Rule[], key: string): readonly Problem[] {
+    const [{ action }, index] = [ranked.route, ranked.rank.rule];
+    const rule = stated[index];
+    if (rule === undefined || action.kind !== "respond" || action.answer !== undefined) return [];
+    if (rule.backendRefs?.some(({ weight = 1 }) => weight > 0)) return [];
+    if (view.problems?.some(({ field }) => field?.startsWith(`spec.rules[${index}]`))) return [];
+    const filters = (rule.filters ?? []).flatMap(({ extensionRef }) =>
+      extensionRef ? objectKey(namespaceOf(key), extensionRef.name) : [],
+    );
+    // The code of a TrafficExtension may answer any request.
+    if (filters.some(mayAnswer) || extensions.get("any") !== undefined) return [];
+    return [{ ...noBackend(ranked, stated), dependsOn: filters.map((filter) => `HTTPFilter ${filter}`) }];
+  }
+
+  return (kind: "HTTPRoute" | "GRPCRoute", key: string, view: RulesView): readonly Problem[] => {
+    const stated: readonly Rule[] = objects[kind].get(key)?.spec.rules ?? [];
+    if (stated.length === 0) return [noRule];
+    return [
+      ...view.rules
+        .flatMap((rule) => rule.routes)
+        .flatMap((ranked) => [
+          ...unanswered(ranked, view, stated, key),
+          ...(kind === "HTTPRoute" ? misreadMatch(ranked) : []),
+        ]),
+      ...stated.flatMap(({ filters }, index) =>
+        filters ? uncopiedHeaders(`spec.rules[${index}].filters`, filters) : [],
+      ),
+    ];
+  };
+}
+
+const noRule = warningOf("no-backend", "the route has no rule, so it sends no request to a backend", "spec.rules");
+
+function noBackend({ route: { action, match }, rank }: RankedRoute, rules: readonly Rule[]): Problem {
+  const { backendRefs = [], filters = [] } = rules[rank.rule] ?? {};
+  // The API server gives an HTTPRoute without rules one for all paths.
+  const mayBeDefault = rules.length === 1 && filters.length === 0 && match.path.value === "/";
+  const cause =
+    backendRefs.length > 0
+      ? "all backends of the rule have the weight 0"
+      : mayBeDefault
+        ? "the route has no rule with a backend"
+        : "the rule has no backend, and no filter that answers";
+  const message = `${cause}, so its requests get ${action.kind === "respond" ? action.status : 500}`;
+  return warningOf("no-backend", message, `spec.rules[${rank.rule}]`);
+}
+
+/** Matches the characters that a client must encode in the value of a query parameter. */
+const unsendable = /[^!-~]+|[&#]/gu;
+
+function misreadMatch({ route: { match }, rank }: RankedRoute): readonly Problem[] {
+  const field = `spec.rules[${rank.rule}].matches[${rank.match}]`;
+  const queries = match.queryParams.flatMap(({ kind, name, value }) => {
+    const encoded = value.toWellFormed().replaceAll(unsendable, encodeURIComponent);
+    if (kind !== "exact" || encoded === value) return [];
+    const message = `parameter ${name} never equals ${JSON.stringify(value)}: Envoy compares values without decoding them`;
+    const hint = `write ${encoded}${value.includes(" ") ? "; HTML forms send + for a space" : ""}`;
+    return { ...warningOf("unencoded-query", message, `${field}.queryParams`), hint };
+  });
+  return [...misreadPath(match.path.value, match.path.kind === "regex", `${field}.path.value`), ...queries];
+}
