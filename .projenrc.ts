@@ -2,6 +2,7 @@
 // `npm run projen` writes the files; a test fails when what it would write differs from what is committed.
 import { IgnoreFile, JsonFile, Project, TextFile } from "projen";
 import { typedocCommand, typedocFile, typedocSettings } from "./projenrc/api-reference.ts";
+import { compilerOptions } from "./projenrc/compiler-options.ts";
 import { deprecatedPaths, listOf, pathsForUsers } from "./projenrc/released-paths.ts";
 import { pick } from "./projenrc/versions.ts";
 
@@ -14,29 +15,6 @@ for (const file of [".projen/tasks.json", ".projen/deps.json"]) project.tryRemov
 const common = { version: "0.8.0", license: "Apache-2.0", type: "module", engines: { node: ">=22.19" } } as const;
 /** The trees of constructs of an app are one only if all share these: whoever has the app chooses the version. */
 const cdk8s = { cdk8s: "^2.70.0", constructs: "^10.8.0" };
-
-const compilerOptions = {
-  target: "es2024",
-  lib: ["es2024", "esnext.iterator", "esnext.collection", "esnext.disposable"],
-  module: "nodenext",
-  types: ["node", "mocha"],
-  customConditions: ["source"],
-  strict: true,
-  exactOptionalPropertyTypes: true,
-  noUncheckedIndexedAccess: true,
-  noPropertyAccessFromIndexSignature: false,
-  noImplicitOverride: true,
-  noImplicitReturns: true,
-  noFallthroughCasesInSwitch: true,
-  noUnusedLocals: true,
-  noUnusedParameters: true,
-  verbatimModuleSyntax: true,
-  erasableSyntaxOnly: true,
-  isolatedModules: true,
-  allowImportingTsExtensions: true,
-  rewriteRelativeImportExtensions: true,
-  skipLibCheck: true,
-};
 
 new JsonFile(project, "tsconfig.json", {
   obj: {
@@ -264,6 +242,26 @@ const packages: readonly Package[] = [
       peerDependencies: cdk8s,
       devDependencies: pick("cdk8s", "constructs"),
       files: ["dist", "crd-folder.cjs"],
+    },
+  },
+  {
+    dir: "middleware",
+    description: "Runs a handler of the web's standard Request and Response in front of a route of Gatewright",
+    format: "commonjs",
+    fields: {
+      ...typesOf({ hono: "dist/hono", testing: "dist/testing" }),
+      exports: {
+        ".": entry("./src/index.ts", "./dist/index.js"),
+        "./package.json": "./package.json",
+        "./hono": entry("./src/hono.ts", "./dist/hono.js"),
+        "./testing": entry("./src/testing.ts", "./dist/testing.js"),
+      },
+      dependencies: { "@gatewright/crd-types": common.version, ...pick("@bufbuild/protobuf") },
+      // Only who imports ./hono needs it.
+      peerDependencies: { hono: "^5.0.0" },
+      peerDependenciesMeta: { hono: { optional: true } },
+      devDependencies: pick("hono"),
+      files: ["dist"],
     },
   },
   {

@@ -12,6 +12,9 @@ const entryPoints = [
   "constructs/src/assertions.ts",
   "charts/src/index.ts",
   "check/src/api.ts",
+  "middleware/src/index.ts",
+  "middleware/src/hono.ts",
+  "middleware/src/testing.ts",
 ].map((file) => `../${file}`);
 
 export const typedocSettings = {

@@ -408,6 +408,7 @@ export const boundaries = [
       "yaml",
     ]),
   ]),
+  restrict("middleware/src/**/*.ts", [forbidLibraries("middleware", ["@gatewright/crd-types", "@bufbuild/protobuf"])]),
   restrict("codegen/src/**/*.ts", [forbidLibraries("codegen", ["ts-morph", "yaml", "@bufbuild/protobuf"])]),
   // It needs crd-types to list unsupported CEL rules, but must not import its own generated output.
   restrict("codegen/src/anywhere/**/*.ts", [

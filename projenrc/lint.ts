@@ -52,6 +52,11 @@ export const lintSettings = {
       ],
       rules: { "no-console": "off" },
     },
+    // These take a copy of a Request for a GET, and any `use` or `all` for that of Express.
+    {
+      files: ["middleware/**", "examples/processor/**", "test/e2e/middleware/**"],
+      rules: { "unicorn/no-invalid-fetch-options": "off", "oxc/no-async-endpoint-handlers": "off" },
+    },
     { files: ["oxlint.config.ts", "test/support/reporter.ts"], rules: { "import/no-default-export": "off" } },
     // A construct belongs to its scope from the moment it is made.
     {

@@ -28,6 +28,7 @@ const versions = {
   commander: "15.1.0", // command line
   constructs: "10.8.1", // peer of cdk8s
   esbuild: "0.28.2", // bundles the operator and the dashboard
+  hono: "5.0.8", // optional peer of the package middleware
   "js-yaml": "5.6.1", // reads manifests fast
   luaparse: "0.3.1", // finds syntax errors before Envoy does
   mocha: "12.0.3", // test runner

@@ -23,6 +23,7 @@ export { ListenerSet, type ListenerSetOptions } from "./listener-set.ts";
 export { LocalEndpoint, type LocalEndpointOptions } from "./local-endpoint.ts";
 export { GrpcMatch, type GrpcMatchOptions, Match, type MatchOptions } from "./match.ts";
 export { MeshConfig, type MeshConfigOptions } from "./mesh-config.ts";
+export { MiddlewareFilter, type MiddlewareFilterOptions } from "./middleware-filter.ts";
 export { PushedModule, type PushedModuleOptions } from "./pushed-module.ts";
 export { grant, ReferenceGrant, type ReferenceGrantOptions } from "./reference-grant.ts";
 export type { LocalReference } from "./references.ts";

@@ -1,5 +1,10 @@
-FROM node:24-slim
+FROM node:24-slim AS build
 WORKDIR /app
 COPY . .
+RUN npm prune --omit=dev
+
+FROM node:24-slim
+WORKDIR /app
+COPY --from=build /app .
 USER 1000
-CMD ["node", "server.ts"]
+ENTRYPOINT ["node", "server.ts"]

@@ -1,10 +1,10 @@
 // Writes the manifests for a cluster into `dist`.
 import { App } from "cdk8s";
-import { createWebhooks } from "./webhooks.ts";
+import { createShop } from "./shop.ts";
 
 const image = process.env["IMAGE"];
-if (!image) throw new Error("set IMAGE to the processor's image");
+if (!image) throw new Error("set IMAGE to the image of the Dockerfile");
 
 const app = new App();
-createWebhooks(app, image);
+createShop(app, image);
 app.synth();

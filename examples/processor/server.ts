@@ -1,9 +1,7 @@
-// The processor as it runs in a pod.
-import { serve } from "./processor.ts";
-import { checkSignature } from "./signature.ts";
+// Serves the middleware that the argument names, as a pod does.
+import { serve } from "@gatewright/middleware";
+import { all } from "./all.ts";
 
-const secret = process.env["WEBHOOK_SECRET"];
-if (!secret) throw new Error("set WEBHOOK_SECRET");
-
-const server = await serve("0.0.0.0:9002", checkSignature(secret));
-process.once("SIGTERM", () => server.tryShutdown(() => process.exit()));
+const middleware = new Map(Object.entries(all)).get(process.argv[2] ?? "");
+if (!middleware) throw new Error(`name one of ${Object.keys(all).join(", ")}`);
+await serve(middleware);

@@ -1,17 +1,18 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { Handler } from "./processor.ts";
+import type { Middleware } from "@gatewright/middleware";
+import { setting } from "./setting.ts";
 
 /** Passes a request if `X-Hub-Signature-256` has the HMAC of its body, as GitHub sends it. */
-export function checkSignature(secret: string): Handler {
-  return ({ headers, body }) => {
-    const signature = headers["x-hub-signature-256"];
-    if (signature === undefined) return { kind: "refuse", status: 401, text: "no signature" };
-
-    const actual = Buffer.from(signature);
-    const expected = Buffer.from(`sha256=${createHmac("sha256", secret).update(body).digest("hex")}`);
+export const signature: Middleware = {
+  requestBody: true,
+  async handle(request, next) {
+    const hmac = createHmac("sha256", setting("WEBHOOK_SECRET")).update(await request.clone().bytes());
+    const expected = Buffer.from(`sha256=${hmac.digest("hex")}`);
+    const actual = Buffer.from(request.headers.get("x-hub-signature-256") ?? "");
     if (actual.length !== expected.length || !timingSafeEqual(actual, expected))
-      return { kind: "refuse", status: 401, text: "wrong signature" };
+      return new Response("wrong signature\n", { status: 401 });
 
-    return { kind: "pass", setHeaders: { "x-verified-sender": "github" } };
-  };
-}
+    request.headers.set("x-user", "github");
+    return next();
+  },
+};

@@ -11,7 +11,7 @@ const root = path.resolve(import.meta.dirname, "../..");
 const stateFolder = path.join(root, ".cache/build");
 
 /** The packages in the order in which they are built. */
-const packages = ["crd-types", "codegen", "check", "constructs", "charts", "operator"] as const;
+const packages = ["crd-types", "codegen", "check", "constructs", "charts", "middleware", "operator"] as const;
 
 export type PackageName = (typeof packages)[number];
 
@@ -25,6 +25,7 @@ const inputs: Readonly<Record<PackageName, readonly string[]>> = {
   check: bundled,
   constructs: ["crd-types", "check", "constructs"],
   charts: ["crd-types", "check", "constructs", "charts"],
+  middleware: ["crd-types", "middleware"],
   operator: bundled,
 };
 

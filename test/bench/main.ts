@@ -21,6 +21,7 @@ import { instructions } from "./instructions/index.ts";
 import { listenerSets } from "./listener-sets.ts";
 import { benchModules } from "./modules.ts";
 import { benchMesh } from "./mesh.ts";
+import { benchMiddleware } from "./middleware.ts";
 import { benchMtls } from "./mtls.ts";
 import { compareWithPeer } from "./neighbours/beside-peer.ts";
 import { runDrill } from "./neighbours/drill.ts";
@@ -59,6 +60,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- modules [proxies [MiB]]\`: how soon a changed dynamic module serves, and what that costs.
 \`npm run bench -- drill [pattern]\`: what one team's costly objects do to a neighbour, in a lab. \`neighbours [pattern]\`: beside Envoy Gateway.
 \`npm run bench -- mesh\`: latency, CPU and memory of the mesh on one node (needs root).
+\`npm run bench -- middleware [load|memory|cpu]\`: middleware in Node under load while a replica stops, its memory for a large body, and its CPU.
 \`npm run bench -- mtls [--instructions]\`: what mTLS adds to a request there.
 \`npm run bench -- unattended --help\`: Envoy's memory under pressure and over hours, and backends that push back.
 
@@ -106,6 +108,7 @@ if (verb === "modules") process.exit(await benchModules(verbArgs.map(Number)));
 if (verb === "drill") process.exit(await runDrill(new RegExp(verbArgs[0] ?? "")));
 if (verb === "neighbours") process.exit(await compareWithPeer(new RegExp(verbArgs[0] ?? "")));
 if (verb === "mesh") process.exit(await benchMesh());
+if (verb === "middleware") process.exit(await benchMiddleware(verbArgs[0]));
 if (verb === "mtls") process.exit(await benchMtls(verbArgs));
 if (verb === "property") process.exit(await runProperty(verbArgs));
 

@@ -1,7 +1,7 @@
 // The cdk8s apps of docs/reference/constructs.md and examples/processor in a cluster: kubectl applies what they write.
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
-import { cp, readdir } from "node:fs/promises";
+import { cp, readdir, rm } from "node:fs/promises";
 import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
 import { writeDistroless } from "../lab/distroless.ts";
@@ -10,6 +10,7 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { secret } from "./support/manifests.ts";
+import { untilNoPodTerminates } from "./support/terminating-pods.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 
 const host = "shop.example.com";
@@ -68,14 +69,21 @@ function describeShop(): void {
     const project = path.join(image, "app");
     await mustRun(["npm", "run", "--silent", `--prefix=${root}`, "pack", "--", packages]);
     await cp(path.join(root, "examples/processor"), project, { recursive: true });
-    const install = `npm install --no-audit --no-fund ${packages}/gatewright-{crd-types,check,constructs}-*.tgz`;
-    await mustRun(["bash", "-ec", `cd ${project}; ${install}; npm test; IMAGE=lab.test/processor:1 npm run synth`]);
-    // This is what the example's Dockerfile builds, on this machine's Node.
+    const script = `cd ${project}; export npm_config_audit=false npm_config_prefer_offline=true
+      npm install ${packages}/gatewright-{crd-types,middleware}-*.tgz
+      npm install --save-dev ${packages}/gatewright-{check,constructs}-*.tgz
+      npm test; IMAGE=lab.test/processor:1 npm run synth`;
+    await mustRun(["bash", "-ec", script]);
+    // This is what the example's Dockerfile builds, on this machine's Node. The build has no access to the tarballs.
+    await rm(packages, { recursive: true });
+    await mustRun(["npm", "prune", "--omit=dev", "--no-audit", `--prefix=${project}`]);
+    assert.deepEqual(await readdir(path.join(project, "node_modules/@gatewright")), ["crd-types", "middleware"]);
     await writeDistroless(image, process.execPath);
     await cp(process.execPath, path.join(image, "bin/node"));
     const command = ["/bin/node", "server.ts"];
     await lab.addImage({ match: "lab.test/processor", root: image, command, user: "1000", workingDir: "/app" });
-    await lab.kubectl(["create", "secret", "generic", "webhook", "--from-literal=secret=ours"]);
+    await lab.kubectl(["create", "secret", "generic", "webhook", "--from-literal=WEBHOOK_SECRET=ours"]);
+    await lab.kubectl(["create", "secret", "generic", "provider"]);
     await lab.kubectl(["apply", `--filename=${path.join(project, "dist")}`]);
     await lab.kubectl(["wait", "--for=condition=Programmed", "gateway/web", "--timeout=240s"]);
     const address = await lab.kubectl(["get", "gateway/web", "--output=jsonpath={.status.addresses[0].value}"]);
@@ -83,12 +91,30 @@ function describeShop(): void {
       const signature = `x-hub-signature-256: sha256=${createHmac("sha256", key).update("push").digest("hex")}`;
       return (await lab.run(["curl", "-s", "-H", signature, "-d", "push", `http://${address}:8080/hook`])).stdout;
     };
-    await until(
-      "the webhook",
-      async () => (assert.match(await send("ours"), /X-Verified-Sender[^]*github/), true),
-      240_000,
-    );
+    await until("the webhook", async () => (assert.match(await send("ours"), /X-User[^]*github/), true), 240_000);
     assert.match(await send("guess"), /^wrong signature/);
+    await lab.kubectl(["wait", "--for=condition=Available", "deployments", "--all", "--timeout=240s"]);
+    await until("the handlers of /api", async () => {
+      const { stdout } = await lab.run(["curl", "-si", `http://${address}:8080/api/me`]);
+      assert.match(stdout, /^HTTP\/1.1 401[^]*x-frame-options[^]*invalid_token/);
+      return true;
+    });
+
+    // All pods of the filter are replaced while webhooks arrive.
+    const [deployment = ""] = /^.*signature.*$/m.exec(await lab.kubectl(["get", "deployments", "--output=name"])) ?? [];
+    await lab.kubectl(["rollout", "restart", deployment]);
+    const replaced = new AbortController();
+    const rollout = lab
+      .kubectl(["rollout", "status", deployment, "--timeout=240s"])
+      .then(() => untilNoPodTerminates(lab, "default"))
+      .finally(() => replaced.abort());
+    const responses: string[] = [];
+    while (!replaced.signal.aborted) responses.push(await send("ours"));
+    await rollout;
+    assert.deepEqual(
+      responses.filter((response) => !response.includes("github")),
+      [],
+    );
   });
 
   const env = [

@@ -1,11 +1,10 @@
 // The filter in TypeScript, with the commands of its guide and a real Envoy.
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
-import { once } from "node:events";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { connect } from "node:http2";
 import path from "node:path";
-import { runCommand } from "../lab/run-command.ts";
+import type { Middleware } from "@gatewright/middleware";
+import { testRequest } from "@gatewright/middleware/testing";
 import { gatewrightMain } from "../support/commands.ts";
 import { needProgram } from "../support/needs.ts";
 import { blocksIn, openReaderOnFreePorts, type Reader } from "./reader.ts";
@@ -25,7 +24,7 @@ describe("docs/guides/typescript-filter.md", function () {
     await mkdir(path.join(project, "bin"));
     const script = `#!/bin/sh\nNODE_OPTIONS= exec ${[process.execPath, ...gatewrightMain].join(" ")} "$@" --drain-seconds=0\n`;
     await writeFile(path.join(project, "bin/gatewright"), script, { mode: 0o755 });
-    const app = await readFile(path.join(project, "webhooks.ts"), "utf8");
+    const app = await readFile(path.join(project, "shop.ts"), "utf8");
     origin = `http://localhost:${/Listener\.http\(\{ port: (\d+)/.exec(app)?.[1]}`;
   });
 
@@ -40,7 +39,7 @@ describe("docs/guides/typescript-filter.md", function () {
 
   it("checks bodies up to its limit, and replaces a forged header", async () => {
     const send = async (body: string, secret?: string) => {
-      const headers = { ...signed(body, secret), "x-verified-sender": "nobody" };
+      const headers = { ...signed(body, secret), "x-user": "nobody" };
       const response = await fetch(`${origin}/hook`, { method: "POST", headers, body });
       return [response.status, (await response.text()) === `from github: ${body}\n`];
     };
@@ -51,35 +50,24 @@ describe("docs/guides/typescript-filter.md", function () {
     assert.deepEqual(await send("x".repeat(1_100_000)), [413, false]);
   });
 
-  it("checks a request with trailers, also one without a body", async () => {
-    const session = connect(origin);
-    const send = async (body: string, secret?: string) => {
-      const headers = { ":method": "POST", ":path": "/hook", ...signed(body, secret) };
-      const stream = session.request(headers, { waitForTrailers: true }).resume();
-      stream.on("wantTrailers", () => stream.sendTrailers({ last: "1" })).end(body || undefined);
-      return (await once(stream, "response"))[0][":status"];
-    };
-    try {
-      for (const body of ["", "push"]) assert.deepEqual([await send(body), await send(body, "guess")], [200, 401]);
-    } finally {
-      session.destroy();
-    }
+  it("runs all three handlers of a rule for a browser", async () => {
+    const headers = { origin: "https://shop.example.com", authorization: "Bearer good", "x-user": "root" };
+    const response = await fetch(`${origin}/api/me`, { headers });
+    assert.deepEqual(
+      [response.headers.get("access-control-allow-origin"), await response.json()],
+      [headers.origin, { user: "ada" }],
+    );
+    const preflight = { origin: headers.origin, "access-control-request-method": "PUT" };
+    assert.equal((await fetch(`${origin}/api/me`, { method: "OPTIONS", headers: preflight })).status, 204);
   });
 
-  it("ends a request for which the processor has no answer", async () => {
-    const session = connect(origin);
-    try {
-      // The processor waits for the end of the body, which never comes.
-      const stream = session.request({ ":method": "POST", ":path": "/hook", ...signed("") }).resume();
-      assert.equal((await once(stream, "response"))[0][":status"], 408);
-    } finally {
-      session.destroy();
-    }
-  });
-
-  it("refuses an upgrade", async () => {
-    const options = ["-X", "POST", "-H", "connection: upgrade", "-H", "upgrade: websocket"];
-    const { stdout } = await runCommand(["curl", "-s", "-w", "%{http_code}", ...options, `${origin}/hook`]);
-    assert.match(stdout, /400$/);
+  it("runs the handler of the README", async () => {
+    const blocks = (await blocksIn("README.md")).filter(({ marks }) => marks.includes("save=tenant.ts"));
+    await reader?.follow(...blocks);
+    const { tenant }: { tenant: Middleware } = await import(path.join(reader?.folder ?? "", "tenant.ts"));
+    const send = (host: string) => testRequest(tenant, new Request(`https://${host}/`));
+    const { forwarded, response } = await send("acme.example.com");
+    assert.deepEqual([forwarded?.headers.get("x-tenant"), response.headers.get("cache-control")], ["acme", "private"]);
+    assert.equal((await send("example.org")).response.status, 404);
   });
 });

@@ -78,6 +78,13 @@ const uses: Readonly<Record<string, Use>> = {
     return new gw.TcpRoute(chart, "route", { parents, backends: [service] });
   },
   HttpsRedirect: ({ chart, http }) => new gw.HttpsRedirect(chart, "redirect", { parents: [http] }),
+  MiddlewareFilter: ({ chart, gateway }) =>
+    new gw.MiddlewareFilter(chart, "filter", {
+      middleware: {},
+      image: "a:1",
+      allowFrom: [gateway],
+      targets: [gateway],
+    }),
   ReferenceGrant: ({ chart, route }) => {
     const metadata = { namespace: "other" };
     const other = new kplus.Service(chart, "other", { metadata, ports: [{ port: 80 }] });

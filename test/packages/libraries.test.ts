@@ -21,6 +21,7 @@ const packages = {
   },
   charts: { entries: ["src/main.ts"], uses: { cdk8s: "src/", "cdk8s-plus-28": "src/" } },
   constructs: { entries: ["src/index.ts"], uses: { cdk8s: "src/" } },
+  middleware: { entries: ["src/index.ts"], uses: { "@bufbuild/protobuf": "src/" } },
   codegen: { entries: ["src/cli.ts"], uses: { "ts-morph": "src/api/source.ts" } },
 };
 

@@ -61,7 +61,7 @@ describe("packages that are installed from tarballs", function () {
     );
     cpSync(path.join(template, "shop"), project, { recursive: true, verbatimSymlinks: true });
     const tarballs = readdirSync(folder).filter((name) =>
-      /^gatewright-(crd-types|check|constructs|charts)-/.test(name),
+      /^gatewright-(crd-types|check|constructs|charts|middleware)-/.test(name),
     );
     install(...tarballs.map((name) => path.join(folder, name)));
   });
@@ -69,7 +69,7 @@ describe("packages that are installed from tarballs", function () {
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   it("contain the files for users, and none for development", () => {
-    for (const name of ["crd-types", "check", "constructs", "charts"]) {
+    for (const name of ["crd-types", "check", "constructs", "charts", "middleware"]) {
       const installed = path.join(project, "node_modules/@gatewright", name);
       const files = readdirSync(installed);
       for (const file of ["LICENSE", "NOTICE", "README.md"]) assert.ok(files.includes(file), `${name} has no ${file}`);
@@ -268,6 +268,32 @@ describe("packages that are installed from tarballs", function () {
       writeFileSync(path.join(own, "package.json"), '{"type": "module"}');
       const PATH = [path.join(prefix, "bin"), process.env["PATH"]].join(path.delimiter);
       await serveReadmeApp({ folder: own, environment: { ...env, PATH } });
+    });
+
+    it("serve the example of docs/guides/typescript-filter.md, word for word", async () => {
+      needProgram("openssl");
+      const blocks = (await blocksIn("docs/guides/typescript-filter.md")).filter(
+        ({ marks }) => !marks.includes("cluster"),
+      );
+      const own = mkdtempSync(path.join(folder, "filter-"));
+      const PATH = [path.join(prefix, "bin"), process.env["PATH"]].join(path.delimiter);
+      const npm = { npm_config_prefer_offline: "true", npm_config_audit: "false" };
+      const environment = { ...process.env, ...npm, PATH, PACKAGES: folder };
+      const reader = await openReaderOnFreePorts({ folder: own, environment });
+      try {
+        // In place of the guide's first command, since the reader changes the ports in what it saves.
+        const example = path.join(root, "examples/processor");
+        for (const name of readdirSync(example))
+          await reader.follow({
+            language: "",
+            marks: [`save=${name}`],
+            text: readFileSync(path.join(example, name), "utf8"),
+            line: 0,
+          });
+        await reader.follow(...blocks.map((block) => ({ ...block, text: block.text.replace(/^\$ cp .*\n/, "") })));
+      } finally {
+        await reader.close();
+      }
     });
 
     describe("docs/guides/typescript.md", () => {

@@ -7,3 +7,4 @@ export * from "./placeholders.ts";
 export * from "./samples.ts";
 export { matchesSelector } from "./selectors.ts";
 export { imageIn } from "./installation.ts";
+export * from "./middleware.ts";

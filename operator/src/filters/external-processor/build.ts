@@ -14,7 +14,10 @@
 // it, at a cost of 4 % of the request's instructions. `header_mutation` cannot set `:method`, refusing the change would
 // break processors that work today, and a slot would cost every request. The script can go once Envoy applies its rules
 // there.
-import { clone } from "@bufbuild/protobuf";
+import { clone, create } from "@bufbuild/protobuf";
+import { skipsHeaders as skipsHeadersMetadata } from "@gatewright/crd-types/internal";
+import { HeaderValueSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import type { GrpcService } from "@gatewright/crd-types/proto/envoy/config/core/v3/grpc_service_pb";
 import {
   type ExternalProcessor,
   ExternalProcessor_RouteCacheAction as RouteCacheAction,
@@ -23,6 +26,7 @@ import {
 import {
   ProcessingMode_BodySendMode as BodyMode,
   ProcessingMode_HeaderSendMode as HeaderMode,
+  type ProcessingMode,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 import { packAny } from "../../core/proto/index.ts";
 import {
@@ -54,12 +58,19 @@ function unbuffered(config: ExternalProcessor): ExternalProcessor {
   return { ...copy, allowModeOverride: false, allowedOverrideModes: [] };
 }
 
+/** Tells the server if headers are left out, so that middleware can fail instead of silently skipping its handler. */
+const withModes = (service: GrpcService, mode: ProcessingMode | undefined): GrpcService =>
+  [mode?.requestHeaderMode, mode?.responseHeaderMode].includes(HeaderMode.SKIP)
+    ? { ...service, initialMetadata: [...service.initialMetadata, create(HeaderValueSchema, skipsHeadersMetadata)] }
+    : service;
+
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/ext_proc_filter */
 export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, bufferBytes = routeBufferBytes): Built {
   const confined = (stated: ExternalProcessor): NamedFilter => ({
     name: "envoy.filters.http.ext_proc",
     typedConfig: packAny(ExternalProcessorSchema, {
       ...stated,
+      ...(stated.grpcService && { grpcService: withModes(stated.grpcService, stated.processingMode) }),
       // The route is kept, or the server could move the request to another rule, whose guards it has not passed.
       routeCacheAction: RouteCacheAction.RETAIN,
       disableClearRouteCache: false,

@@ -1,0 +1,18 @@
+/** Ends a request with this status, and with the message in the log. Any other error gives 503. */
+export class Failure extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
+export const statusOf = (error: unknown): number => (error instanceof Failure ? error.status : 503);
+
+/** One line, with the place that threw. */
+export function formatError(error: unknown): string {
+  if (error instanceof Failure) return error.message;
+  const place = error instanceof Error ? /^ +(at (?!.*\bnode:).*)$/m.exec(error.stack ?? "")?.[1] : undefined;
+  return `the handler threw ${String(error)}${place === undefined ? "" : ` ${place}`}`.replaceAll(/\s+/g, " ");
+}

@@ -1,0 +1,59 @@
+import type { HttpHeaders } from "@gatewright/crd-types/proto/envoy/service/ext_proc/v3/external_processor_pb";
+import { Failure } from "./failure.ts";
+
+export type Side = "request" | "response";
+
+/** The start of a request or response. `pseudo` has `:method`, `:status` and the like. */
+export type Head = {
+  readonly pseudo: Readonly<Record<string, string>>;
+  readonly fields: [name: string, value: string][];
+  readonly hasBody: boolean;
+};
+
+/** Repeated headers are joined, except for `Set-Cookie`. */
+export type HeaderValues = ReadonlyMap<string, readonly string[]>;
+
+/** Envoy frames each message itself. */
+const framing = /^(content-length|transfer-encoding|connection|keep-alive|proxy-connection|upgrade|te|trailer)$/;
+/** Envoy would silently ignore a change of these. */
+const fixed =
+  /^(host|authority|expect|http2-settings|proxy-authenticate|proxy-authorization|forwarded|x-real-ip|x-(forwarded|envoy|gatewright)-.*)$/;
+
+export function parseHead({ headers, endOfStream }: HttpHeaders): Head {
+  const pseudo: Record<string, string> = {};
+  const fields: Head["fields"] = [];
+  for (const { key, rawValue } of headers?.headers ?? []) {
+    const value = Buffer.from(rawValue.buffer, rawValue.byteOffset, rawValue.length).toString("latin1");
+    if (key.startsWith(":")) pseudo[key] = value;
+    else fields.push([key, value]);
+  }
+  return { pseudo, fields, hasBody: !endOfStream };
+}
+
+export function valuesOf(headers: Headers): HeaderValues {
+  const values = new Map<string, string[]>();
+  for (const [name, value] of headers) values.set(name, [...(values.get(name) ?? []), value]);
+  return values;
+}
+
+/** Envoy ignores `appendAction`, and reads only the deprecated `append`. */
+export const buildHeader = (key: string, value: string, append = false) => ({
+  header: { key, rawValue: Buffer.from(value, "latin1") },
+  append,
+});
+
+/** Has only the headers that differ, so that the others keep their lines and their order. */
+export function buildMutation(side: Side, before: HeaderValues, headers: Headers) {
+  const after = valuesOf(headers);
+  const setHeaders: ReturnType<typeof buildHeader>[] = [];
+  const removeHeaders: string[] = [];
+  for (const name of new Set([...before.keys(), ...after.keys()])) {
+    const values = after.get(name);
+    if (before.get(name)?.join("\n") === values?.join("\n") || framing.test(name)) continue;
+    if (side === "request" && fixed.test(name.replaceAll("_", "-")))
+      throw new Failure(503, `the handler changed or dropped the header ${name}, which only the Gateway can set`);
+    if (values === undefined) removeHeaders.push(name);
+    else setHeaders.push(...values.map((value, index) => buildHeader(name, value, index > 0)));
+  }
+  return { setHeaders, removeHeaders };
+}

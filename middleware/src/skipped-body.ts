@@ -1,0 +1,38 @@
+// A handler can copy a request whose body it never reads, with `new Request(request)` or `clone()`. A copy has a new
+// stream, and reads one chunk ahead. So neither the identity of the stream nor a first read says what the handler does.
+// Instead, the stream gives empty chunks: a copy stops after one, and a real reader asks for more.
+import type { Failure } from "./failure.ts";
+
+/** More than any sensible number of copies reads ahead. */
+const maxEmptyChunks = 32;
+
+/** Stands for a body that the handler has not declared, and that stays in Envoy. */
+export class SkippedBody {
+  readonly stream: ReadableStream<Uint8Array>;
+  /** Fails the request, so that it does not help a handler to catch the error. */
+  readonly onRead: () => Failure;
+  #marker: Uint8Array | undefined;
+
+  constructor(onRead: () => Failure) {
+    this.onRead = onRead;
+    let chunks = 0;
+    const pull = (controller: ReadableStreamDefaultController<Uint8Array>) => {
+      if (++chunks > maxEmptyChunks) throw onRead();
+      controller.enqueue(this.#marker ?? new Uint8Array());
+      if (this.#marker) controller.close();
+    };
+    this.stream = new ReadableStream({ pull }, { highWaterMark: 0 });
+  }
+
+  /**
+   * Ends the stream with a last chunk, and returns that. A stream in which it arrives is a copy. A transformation that
+   * looks at it throws.
+   */
+  endWithMarker(): Uint8Array {
+    const get = (_: unknown, key: PropertyKey) => {
+      // Promises look for this in each value.
+      if (key !== "then") throw this.onRead();
+    };
+    return (this.#marker = new Proxy<Uint8Array>(new Uint8Array(), { get }));
+  }
+}

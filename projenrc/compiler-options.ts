@@ -1,0 +1,23 @@
+// The compiler's settings for all sources.
+export const compilerOptions = {
+  target: "es2024",
+  lib: ["es2024", "esnext.iterator", "esnext.collection", "esnext.disposable"],
+  module: "nodenext",
+  types: ["node", "mocha"],
+  customConditions: ["source"],
+  strict: true,
+  exactOptionalPropertyTypes: true,
+  noUncheckedIndexedAccess: true,
+  noPropertyAccessFromIndexSignature: false,
+  noImplicitOverride: true,
+  noImplicitReturns: true,
+  noFallthroughCasesInSwitch: true,
+  noUnusedLocals: true,
+  noUnusedParameters: true,
+  verbatimModuleSyntax: true,
+  erasableSyntaxOnly: true,
+  isolatedModules: true,
+  allowImportingTsExtensions: true,
+  rewriteRelativeImportExtensions: true,
+  skipLibCheck: true,
+};
