@@ -28,6 +28,8 @@ export type CertificateOptions = {
   readonly notAfter?: Date;
   /** Self-signed unless given. */
   readonly issuer?: Certificate;
+  /** Replaces the subject, the public key, or the extensions with subject alternative names. */
+  readonly encoded?: { readonly subject?: Buffer; readonly publicKey?: Buffer; readonly names?: readonly Buffer[] };
 };
 
 export type Certificate = {
@@ -44,6 +46,7 @@ const dayMs = 86_400_000;
 export function makeCertificate(options: CertificateOptions): Certificate {
   const keys = options.keys ?? generateKeys(options.key ?? { kind: "ec", curve: "P-256" });
   const commonName = options.dnsNames[0];
+  const { encoded = {} } = options;
   const issuer = options.issuer ?? { commonName, keys };
   const algorithm = signatureAlgorithm(issuer.keys.privateKey);
   const toBeSigned = sequence(
@@ -55,12 +58,12 @@ export function makeCertificate(options: CertificateOptions): Certificate {
       time(options.notBefore ?? new Date(options.authority ? 0 : Date.now() - dayMs)),
       time(options.notAfter ?? new Date(Date.now() + 365 * dayMs)),
     ),
-    distinguishedName(commonName),
-    keys.publicKey.export({ type: "spki", format: "der" }),
+    encoded.subject ?? distinguishedName(commonName),
+    encoded.publicKey ?? keys.publicKey.export({ type: "spki", format: "der" }),
     tagged(
       0xa3,
       sequence(
-        subjectAlternativeNames(options),
+        ...(encoded.names ?? [subjectAlternativeNames(options)]),
         ...(options.authority ? [basicConstraintsOfAuthority] : []),
         ...(options.extensions ?? []),
       ),
@@ -112,7 +115,7 @@ export function makeRevocationList(
   return toPem("X509 CRL", sequence(toBeSigned, algorithm, tagged(0x03, Buffer.from([0]), signature)));
 }
 
-const extension = (number: number, value: Buffer, isCritical = true): Buffer =>
+export const extension = (number: number, value: Buffer, isCritical = true): Buffer =>
   sequence(
     objectIdentifier(2, 5, 29, number),
     ...(isCritical ? [tagged(0x01, Buffer.from([0xff]))] : []),
@@ -136,7 +139,7 @@ export const extensions = {
   unknown: () => extension(99, sequence()),
 };
 
-function generateKeys(key: KeyKind): Certificate["keys"] {
+export function generateKeys(key: KeyKind): Certificate["keys"] {
   if (key.kind === "ec") return generateKeyPairSync("ec", { namedCurve: key.curve });
   if (key.kind === "rsa") return generateKeyPairSync("rsa", { modulusLength: key.bits });
   return key.kind === "ed25519" ? generateKeyPairSync("ed25519") : generateKeyPairSync("ed448");
@@ -184,7 +187,7 @@ function time(at: Date, zone = "Z"): Buffer {
   return at.getUTCFullYear() < 2050 ? tagged(0x17, Buffer.from(digits.slice(2))) : tagged(0x18, Buffer.from(digits));
 }
 
-function tagged(tag: number, ...content: readonly Buffer[]): Buffer {
+export function tagged(tag: number, ...content: readonly Buffer[]): Buffer {
   const body = Buffer.concat(content);
   const length = body.length;
   if (length < 128) return Buffer.concat([Buffer.from([tag, length]), body]);
@@ -192,11 +195,11 @@ function tagged(tag: number, ...content: readonly Buffer[]): Buffer {
   return Buffer.concat([Buffer.from([tag, 128 + bytes.length, ...bytes]), body]);
 }
 
-const sequence = (...content: readonly Buffer[]): Buffer => tagged(0x30, ...content);
+export const sequence = (...content: readonly Buffer[]): Buffer => tagged(0x30, ...content);
 
 const integer = (bytes: readonly number[]): Buffer => tagged(0x02, Buffer.from(bytes));
 
-function objectIdentifier(first: number, second: number, ...rest: readonly number[]): Buffer {
+export function objectIdentifier(first: number, second: number, ...rest: readonly number[]): Buffer {
   const encode = (part: number): number[] => {
     const digits = [part & 127];
     for (let left = part >> 7; left > 0; left >>= 7) digits.unshift(128 | (left & 127));

@@ -47,7 +47,17 @@ export {
   supersedes,
   withRevision,
   type UsableCertificate,
+  withEarlier,
 } from "./memory.ts";
+export {
+  authoritySuspect,
+  certificateSuspect,
+  chainSuspect,
+  listenerSuspect,
+  routesKeyOf,
+  tlsTextOf,
+  versionOfSuspect,
+} from "./rejections.ts";
 export type { ExtensionProblem, ExtensionSpec } from "../core/ir/index.ts";
 /** The name that `configurationOf` had in release 0.1, kept for programs that use it. */
 export { configurationOf as proxyKeyOf } from "../core/ir/index.ts";

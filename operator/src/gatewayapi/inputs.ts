@@ -251,12 +251,15 @@ export function ownerOf(configuration: ConfigurationKey): string {
  */
 export const quarantineKeyIn = (object: string, proxy: ConfigurationKey): string => `${object} in ${proxy}`;
 
+/** The quarantine's key for one use or part of an object, such as a listener. The rest of the object stays in effect. */
+export const quarantineKeyAs = (object: string, part: string): string => `${object} as ${part}`;
+
 export function parseQuarantineKey(text: string): {
   readonly kind: string;
   readonly key: string;
   readonly proxy?: string;
 } {
-  const [object = "", proxy] = text.split(" in ");
+  const [object = "", proxy] = text.replace(/ as .*/, "").split(" in ");
   const blank = object.indexOf(" ");
   return { kind: object.slice(0, blank), key: object.slice(blank + 1), ...(proxy !== undefined && { proxy }) };
 }

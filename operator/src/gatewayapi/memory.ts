@@ -21,6 +21,8 @@ export type UsableCertificate = {
   readonly revision?: number;
   /** Why the Secret's present content is unusable. `certificate` is then the last one that was usable. */
   readonly fault?: string;
+  /** Why only backends can get the certificate: Envoy would reject it in a listener. */
+  readonly listenerFault?: string;
 };
 
 type KeptSettings = {
@@ -53,7 +55,12 @@ type KeptSettings = {
 /** An entry of the memory: the last known good input of the object with this `key`. */
 export type Kept = { readonly key: string } & (
   | KeptSettings
-  | { readonly kind: "Secret"; readonly certificate: UsableCertificate }
+  | {
+      readonly kind: "Secret";
+      readonly certificate: UsableCertificate;
+      /** The certificates before it, newest first, in case Envoy rejects it. They are not saved. */
+      readonly earlier?: readonly UsableCertificate[];
+    }
   /** A `Guard` was deleted with its CRD, and a `Spec` has fields that a CRD prunes. Their keys begin with a kind. */
   | { readonly kind: "Guard" | "Spec"; readonly change: Change }
 );
@@ -72,6 +79,26 @@ export function recall<K extends Kept["kind"]>(
   const isWanted = (kept: Kept | undefined): kept is Kept & { readonly kind: K } => kept?.kind === kind;
   const found = memory?.get(memoryKey({ kind, key }));
   return isWanted(found) ? found : undefined;
+}
+
+/** The remembered certificates of a Secret, newest first. A recreated Secret inherits none. */
+export const certificatesIn = (kept: Kept | undefined, uid: string | undefined): readonly UsableCertificate[] =>
+  kept?.kind === "Secret" ? [kept.certificate, ...(kept.earlier ?? [])].filter((each) => each.uid === uid) : [];
+
+/** Enough for two bad renewals that come before Envoy has judged the first. */
+const maxEarlier = 2;
+
+/**
+ * Adds the earlier certificates to the entry that replaces `before`. An ACK cannot say when they are no longer needed:
+ * a replica may have no Envoy, and Envoy accepts a certificate unchecked while its listener lacks another secret.
+ */
+export function withEarlier(next: Kept, before: Kept | undefined): Kept {
+  if (next.kind !== "Secret") return next;
+  const { uid, certificate } = next.certificate;
+  const known = certificatesIn(before, uid);
+  const start = known.findIndex((each) => each.certificate.certificateChain === certificate.certificateChain) + 1;
+  const earlier = known.slice(start, start + maxEarlier);
+  return earlier.length === 0 ? next : { ...next, earlier };
 }
 
 /** A recreated Gateway inherits nothing from its predecessor. */

@@ -1,5 +1,9 @@
+import { hash } from "node:crypto";
+import { type ConfigurationKey, secretOfCertificate, type TlsCertificate } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
-import { contentOf, quarantineKey, type Rejection } from "./inputs.ts";
+import type { Change } from "../core/store/index.ts";
+import { entryText } from "./entry-text.ts";
+import { contentOf, ownerOf, quarantineKey, quarantineKeyAs, quarantineKeyIn, type Rejection } from "./inputs.ts";
 
 type Named = {
   readonly metadata: { readonly name?: string; readonly namespace?: string; readonly generation?: number };
@@ -11,3 +15,51 @@ export function rejectionOf(quarantine: Table<Rejection>, kind: string, object: 
   const rejection = quarantine.get(quarantineKey(kind, namespace, name));
   return rejection?.content === contentOf(object) ? rejection.message : undefined;
 }
+
+/** Says that Envoy rejects `what`, and why, if the suspect is in quarantine. */
+export function envoysWords(quarantine: Table<Rejection>, suspect: string, what: string): string | undefined {
+  const rejection = quarantine.get(suspect);
+  return rejection && `Envoy rejects ${what}: ${rejection.message}`;
+}
+
+/** Envoy demands more of a listener's certificate than of one that it presents to backends. */
+export type CertificateUse = "any" | "listener";
+
+/** The quarantine's key for one certificate of a Secret, which may be an earlier one from the memory. */
+export const certificateSuspect = ({ name, certificateChain }: TlsCertificate, use: CertificateUse): string =>
+  quarantineKeyAs(`Secret ${secretOfCertificate(name)}`, `${use} certificate ${digestOf(certificateChain)}`);
+
+/**
+ * The quarantine's key for the CAs of an object, for the clients of one configuration or the backends of one namespace.
+ * Otherwise a Gateway's owner could choose an Envoy image that rejects a common CA, and so take it from everybody.
+ */
+export const authoritySuspect = (
+  object: string,
+  user: { readonly proxy: ConfigurationKey } | { readonly namespace: string },
+): string =>
+  "proxy" in user ? quarantineKeyIn(object, user.proxy) : quarantineKeyAs(object, `CA of ${user.namespace}`);
+
+/** The quarantine's key for one listener of a Gateway or ListenerSet, by its `parentKey`. */
+export const listenerSuspect = (parent: string, name: string): string => quarantineKeyAs(parent, `listener ${name}`);
+
+/** The quarantine's key for the filter chain of a TLSRoute's host. A route that is left out still keeps its hosts. */
+export const chainSuspect = (proxy: ConfigurationKey, chain: string): string =>
+  quarantineKeyAs(ownerOf(proxy), `chain ${chain}`);
+
+/** The key among rejected listeners for what the requests of one route table need: the table, its hosts, extensions. */
+export const routesKeyOf = (routeTable: string): string => `${routeTable}|routes`;
+
+/** The certificates, keys and revocation lists of an object. Undefined if its kind cannot have any. */
+export function tlsTextOf(object: Change["object"]): string | undefined {
+  if (object?.kind === "ClusterTrustBundle") return object.spec.trustBundle;
+  if (object?.kind !== "Secret" && object?.kind !== "ConfigMap") return undefined;
+  return ["tls.crt", "tls.key", "ca.crt", "ca.crl"].map((name) => entryText(object, name)).join("\n");
+}
+
+/** Like `contentOf`, also for Secrets and ConfigMaps, which have no generation. */
+export function versionOfSuspect(object: NonNullable<Change["object"]>): string {
+  const text = tlsTextOf(object);
+  return text === undefined ? contentOf(object) : digestOf(text);
+}
+
+const digestOf = (text: string): string => hash("sha256", text).slice(0, 32);

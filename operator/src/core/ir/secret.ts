@@ -6,7 +6,8 @@ import type { Sensitive } from "../lib/index.ts";
  */
 export const ed25519Mark = "+ed25519";
 
-export const secretOfCertificate = (name: string): string => name.replace(ed25519Mark, "");
+/** The key of a certificate's Secret: its name without the marks, which begin with `+`. */
+export const secretOfCertificate = (name: string): string => name.replace(/\+.*/, "");
 
 /** A server certificate with its key, named `namespace/name` after its Secret. */
 export type TlsCertificate = {

@@ -85,7 +85,10 @@ export type ResourceChange = {
   readonly resource: Resource | undefined;
 };
 
-/** Envoy's ACK or NACK for resources that it was sent, or still has from an earlier connection. */
+/**
+ * Envoy's ACK or NACK for resources that it was sent, or still has from an earlier connection. A NACK for secrets may
+ * have its cause in any one of them, or in another secret of the same TLS context.
+ */
 export type Answer = {
   /** `refused` stands for a rejection, Envoy's NACK. */
   readonly kind: "accepted" | "refused";

@@ -17,12 +17,16 @@ export type ListenerCertificates = {
   readonly warnings: readonly Problem[];
 };
 
-/** Resolves a listener's certificate references. Valid ones are served even if others are invalid. */
+/**
+ * Resolves a listener's certificate references. Valid ones are served even if others are invalid. `entryOf` returns a
+ * Secret's key in the tables.
+ */
 export function resolveCertificates(
   owner: { readonly kind: "Gateway" | "ListenerSet" | "XBackend"; readonly namespace: string },
   refs: readonly SecretObjectReference[],
   grants: Grants,
   { certificates, ages, lapsed }: CertificateTables,
+  entryOf = (secret: string) => secret,
 ): ListenerCertificates {
   const [valid, others] = [new Set<TlsCertificate>(), new Set<TlsCertificate>()];
   const problems: Problem[] = [];
@@ -51,14 +55,15 @@ export function resolveCertificates(
       problems.push({ ...forbidden, field });
       continue;
     }
-    const view = certificates.get(key);
+    const entry = entryOf(key);
+    const view = certificates.get(entry);
     if (view === undefined) invalid(`Secret ${key} does not exist`, "missing");
     else if (view.kind === "unusable") invalid(`Secret ${key}: ${view.message}`, "invalid");
     else {
-      (lapsed?.get(key) ? others : valid).add(view.certificate);
+      (lapsed?.get(entry) ? others : valid).add(view.certificate);
       if (view.fault !== undefined)
         invalid(`Secret ${key}: ${view.fault}; its last usable certificate stays in effect`, "invalid");
-      const age = ages.get(key);
+      const age = ages.get(entry);
       if (age !== undefined) warnings.push({ reason: "certificate", field, message: `Secret ${key}: ${age}` });
     }
   }

@@ -5,7 +5,14 @@ import { derElements, parsePem, Sensitive } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
 import { parseRevision, type UsableCertificate } from "../memory.ts";
-import { describeMissingPem, readCertificates, strictPem, titleOf } from "../trust/index.ts";
+import {
+  describeMissingPem,
+  keyUsageProblem,
+  readCertificates,
+  serverCertificateProblem,
+  strictPem,
+  titleOf,
+} from "../trust/index.ts";
 import { firstToExpire, orderChain } from "./chain-order.ts";
 
 /** A Secret, read as a server certificate. */
@@ -30,11 +37,12 @@ export function parseTlsSecret(secret: Secret): CertificateView {
   const key = readKey(entryText(secret, keyField));
   if (key.kind === "unusable") return key;
   const leaf = chain.certificates.find((certificate) => attempt(() => certificate.checkPrivateKey(key.key)) === true);
-  const weakness = weaknessOf(leaf ?? chain.certificates[0]);
+  const weakness = weaknessOf(leaf ?? chain.certificates[0]) ?? (leaf && keyUsageProblem(leaf));
   if (weakness !== undefined || leaf === undefined)
     return unusable(weakness ?? `${keyField} does not match the certificate`);
   const ending = firstToExpire(leaf, chain.certificates);
   const { uid, resourceVersion } = secret.metadata;
+  const listenerFault = serverCertificateProblem(leaf);
   return {
     kind: "usable",
     certificate: {
@@ -45,6 +53,7 @@ export function parseTlsSecret(secret: Secret): CertificateView {
     notBeforeMs: leaf.validFromDate.getTime(),
     notAfterMs: ending.validToDate.getTime(),
     ...(ending !== leaf && { endingIssuer: titleOf(ending) }),
+    ...(listenerFault !== undefined && { listenerFault }),
     ...(uid !== undefined && { uid }),
     ...parseRevision(resourceVersion),
   };

@@ -1,9 +1,11 @@
 import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
+import { secretOfCertificate } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { indexTlsRefs } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
-import { recall, type UsableCertificate } from "../memory.ts";
+import { certificatesIn, recall, type UsableCertificate } from "../memory.ts";
 import { formatTime } from "../messages.ts";
+import { certificateSuspect, type CertificateUse, envoysWords } from "../rejections.ts";
 import { warningMs } from "../trust/index.ts";
 import type { Admission } from "./admissions.ts";
 import { type CertificateView, parseTlsSecret } from "./certificate.ts";
@@ -20,19 +22,25 @@ export type CertificateTables = {
   readonly deadlines?: Table<number>;
 };
 
+/**
+ * A second key in `certificates`, which has an entry while listeners and backends share a Secret whose certificate only
+ * backends can get. Envoy then needs two secrets.
+ */
+export const backendKeyOf = (secret: string): string => `${secret}+backend`;
+
 export function createCertificates(
   graph: Graph,
   inputs: Inputs,
   gateways: Table<Gateway>,
   admissions: Table<Admission>,
 ): Required<CertificateTables> {
-  const { store, clock } = inputs;
+  const { store, clock, quarantine } = inputs;
   const { Secret, ListenerSet } = store.objects;
   const named = graph.index("certificateRefs", gateways, ({ metadata, spec }) =>
-    secretsOf(metadata.namespace ?? "", [
-      ...spec.listeners.flatMap(({ tls }) => tls?.certificateRefs ?? []),
-      ...[spec.tls?.backend?.clientCertificateRef ?? []].flat(),
-    ]),
+    secretsOf(
+      metadata.namespace ?? "",
+      spec.listeners.flatMap(({ tls }) => tls?.certificateRefs ?? []),
+    ),
   );
   // Skip the certificates of ListenerSets that no Gateway admits.
   const sets = graph.map("takenListenerSets", {
@@ -47,19 +55,45 @@ export function createCertificates(
       spec.listeners.flatMap(({ tls }) => tls?.certificateRefs ?? []),
     ),
   );
-  const namedByBackends = indexTlsRefs(graph, store, "certificateRefs", (refs, namespace) =>
-    secretsOf(namespace, refs.certificates),
-  );
+  const ofBackends = [
+    graph.index("clientCertificateRefs", gateways, ({ metadata, spec }) =>
+      secretsOf(metadata.namespace ?? "", [spec.tls?.backend?.clientCertificateRef ?? []].flat()),
+    ),
+    ...indexTlsRefs(graph, store, "certificateRefs", (refs, namespace) => secretsOf(namespace, refs.certificates)),
+  ];
+  const apart = ofBackends.map((table) => graph.index(`${table.name} apart`, table, (_, key) => [backendKeyOf(key)]));
+  const isOfListener = (key: string) => (named.get(key) ?? namedBySets.get(key)) !== undefined;
+
+  const rejectionOf = ({ certificate }: UsableCertificate, use: CertificateUse) =>
+    envoysWords(quarantine, certificateSuspect(certificate, use), "the certificate");
+  const listenerFaultOf = (view: UsableCertificate) => view.listenerFault ?? rejectionOf(view, "listener");
+
+  /** The certificate of the Secret `key`, or else the last one without a fault of those that `entry` remembers. */
+  function viewOf(key: string, entry: string, isForListeners: () => boolean): CertificateView | undefined {
+    const secret = Secret.get(key);
+    if (secret === undefined) return undefined;
+    const faultOf = (view: UsableCertificate) => {
+      const ofListeners = listenerFaultOf(view);
+      return rejectionOf(view, "any") ?? (ofListeners !== undefined && isForListeners() ? ofListeners : undefined);
+    };
+    const view = parseTlsSecret(secret);
+    const fault = view.kind === "unusable" ? view.message : faultOf(view);
+    if (fault === undefined) return view;
+    // A Secret that is written in two steps, or wrongly, must not take its hosts down. A recreated Secret does not
+    // inherit its predecessor's certificate, since deleting a Secret is how its owner ends the use of a key.
+    const kept = certificatesIn(recall(inputs, "Secret", entry), secret.metadata.uid);
+    const last = kept.find((each) => faultOf(each) === undefined);
+    return last === undefined ? { kind: "unusable", message: fault } : { ...last, fault };
+  }
+
   const certificates = graph.join<CertificateView>("certificates", {
-    keysOf: [named, namedBySets, ...namedByBackends],
-    compute: (key) => {
-      const secret = Secret.get(key);
-      const view = secret && parseTlsSecret(secret);
-      if (view?.kind !== "unusable") return view;
-      // A Secret that is written in two steps, or wrongly, must not take its hosts down. A recreated Secret does not
-      // inherit its predecessor's certificate, since deleting a Secret is how its owner ends the use of a key.
-      const last = recall(inputs, "Secret", key)?.certificate;
-      return last !== undefined && last.uid === secret?.metadata.uid ? { ...last, fault: view.message } : view;
+    keysOf: [named, namedBySets, ...ofBackends, ...apart],
+    compute: (entry) => {
+      const key = secretOfCertificate(entry);
+      if (entry === key) return viewOf(key, entry, () => isOfListener(key));
+      const view = isOfListener(key) ? viewOf(key, entry, () => false) : undefined;
+      if (view?.kind !== "usable" || listenerFaultOf(view) === undefined) return undefined;
+      return { ...view, certificate: { ...view.certificate, name: entry } };
     },
   });
   // Only these tables read the time, so that the passing of time recomputes a referrer only if a result changes.

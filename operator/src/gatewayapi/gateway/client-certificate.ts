@@ -8,7 +8,7 @@ import {
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 import { resolveCertificates } from "./certificate-refs.ts";
-import type { CertificateTables } from "./certificates.ts";
+import { backendKeyOf, type CertificateTables } from "./certificates.ts";
 
 /**
  * The client certificate that a Gateway presents to backends, and why its reference is not resolved. Without a
@@ -44,7 +44,7 @@ export function clientCertificateOf(
   const {
     names: [name],
     problem,
-  } = resolveCertificates(owner, [ref], grants, tables);
+  } = resolveForBackends(owner, ref, grants, tables);
   if (problem === undefined) return name ?? "";
   const reason =
     problem.reason === ListenerReasonRefNotPermitted
@@ -54,8 +54,13 @@ export function clientCertificateOf(
   return { reason, field: fields[owner.kind], ...(subject && { subject }), message, ...(name && { kept: name }) };
 }
 
+const resolveForBackends = (...[owner, ref, grants, tables]: Parameters<typeof clientCertificateOf>) =>
+  resolveCertificates(owner, [ref], grants, tables, (secret) =>
+    tables.certificates.get(backendKeyOf(secret)) ? backendKeyOf(secret) : secret,
+  );
+
 /** Warns of a client certificate that expires soon, or is not valid now. */
 export const clientCertificateWarnings = (
   ...[owner, ref, grants, tables]: Parameters<typeof clientCertificateOf>
 ): readonly Problem[] =>
-  resolveCertificates(owner, [ref], grants, tables).warnings.map((each) => ({ ...each, field: fields[owner.kind] }));
+  resolveForBackends(owner, ref, grants, tables).warnings.map((each) => ({ ...each, field: fields[owner.kind] }));

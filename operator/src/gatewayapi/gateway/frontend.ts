@@ -15,6 +15,7 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import type { ClientValidation } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
+import { keyOf } from "../../core/store/index.ts";
 import { isTrue } from "../conditions.ts";
 import { authorityRefsIn } from "../policies/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
@@ -55,7 +56,8 @@ export const frontendAuthorityRefs = (gateway: Gateway): readonly AuthorityRef[]
 
 export function resolveFrontend(gateway: Gateway, grants: Grants, authorities: Authorities): Frontend {
   const { default: fallback, perPort = [] } = gateway.spec.tls?.frontend ?? {};
-  const owner = { kind: "Gateway", namespace: gateway.metadata.namespace ?? "", grants, authorities };
+  const { namespace = "" } = gateway.metadata;
+  const owner = { kind: "Gateway", namespace, gateway: keyOf(gateway), grants, authorities };
   const view = (config: TLSConfig | undefined, field: string) =>
     config?.validation && viewOf(config.validation, `spec.tls.frontend.${field}`, owner);
   return {
@@ -95,6 +97,8 @@ function viewOf(validation: FrontendTLSValidation, field: string, owner: Clients
 export type ClientsOwner = {
   readonly kind: string;
   readonly namespace: string;
+  /** The key of the Gateway that serves the clients. */
+  readonly gateway: string;
   readonly grants: Grants;
   readonly authorities: Authorities;
 };
@@ -103,10 +107,10 @@ export type ClientsOwner = {
 export function resolveClients(
   refs: readonly AuthorityRef[],
   accept: ClientValidation["accept"],
-  { kind, namespace, grants, authorities }: ClientsOwner,
+  { kind, namespace, gateway, grants, authorities }: ClientsOwner,
 ) {
   const permits = (ref: AuthorityRef) => grants.permits({ group: GroupName, kind, namespace }, ref);
-  const { bundle, revocation, problems, warnings } = authorities.resolve(refs, permits, "clients");
+  const { bundle, revocation, problems, warnings } = authorities.resolve(refs, permits, "clients", gateway);
   return {
     clients: bundle === "" ? undefined : { authorities: bundle, accept, ...(revocation && { revocation }) },
     problems: problems.map(({ kind: why, ...rest }): Problem => ({ reason: authorityReasons[why], ...rest })),

@@ -79,6 +79,8 @@ export type CheckedListener = {
 export type ListenerOwner = Owner & {
   readonly gatewayTls: GatewayTlsView | undefined;
   readonly shares?: HostShares | undefined;
+  /** Envoy's error for the listener of this name, if its filter chain was rejected. */
+  readonly rejectionOf?: (listener: string) => string | undefined;
 };
 
 export function checkListener(
@@ -97,7 +99,7 @@ export function checkListener(
   });
   const frontend = closedBy(unread, stated);
   const misstated = listenerProblem(listener, owner);
-  const refusal = misstated ?? tlsProblem(frontend, protocol);
+  const refusal = misstated ?? tlsProblem(frontend, protocol) ?? rejectedByEnvoy(name, owner);
   const kinds = kindsOf(listener);
   const needsCertificate = terminates && refusal === undefined;
   const certificates: ListenerCertificates = needsCertificate
@@ -109,10 +111,7 @@ export function checkListener(
     name,
     port,
     protocol,
-    // TCP and UDP have no hostnames.
-    hostname: normalizeHostname(
-      protocol === TCPProtocolType || protocol === UDPProtocolType ? undefined : listener.hostname,
-    ),
+    hostname: normalizeHostname(hasHostnames(protocol) ? listener.hostname : undefined),
     supportedKinds: kinds.supported,
     allowedNamespaces: allowedNamespacesOf(listener.allowedRoutes?.namespaces, "Same"),
     certificates: certificates.names,
@@ -170,6 +169,11 @@ const isGuarded = (
 const tlsProblem = ({ refusal, invalid }: ListenerTls, protocol: string): Problem | undefined =>
   refusal ?? (isHttp(protocol) ? undefined : invalid);
 
+function rejectedByEnvoy(listener: string, { rejectionOf }: ListenerOwner): Problem | undefined {
+  const message = rejectionOf?.(listener);
+  return message === undefined ? undefined : { reason: ListenerReasonUnsupportedValue, message };
+}
+
 const handshakeOf = ({ clients, hasOwnAuthority, parameters }: ListenerTls) => ({
   ...(hasOwnAuthority && { hasOwnAuthority }),
   ...(clients && { clients }),
@@ -199,12 +203,14 @@ function hostnameProblem(
   { protocol, hostname }: Listener | ListenerEntry,
   { shares, gateway, namespace }: ListenerOwner,
 ): Problem | undefined {
-  if (protocol === TCPProtocolType || protocol === UDPProtocolType) return undefined;
+  if (!hasHostnames(protocol)) return undefined;
   const host = normalizeHostname(hostname);
   return (shares?.shareOf(gateway, namespace, host) ?? "all") === "all"
     ? undefined
     : { reason: "HostnameNotAllowed", field: "hostname", message: foreignHost(gateway, namespace, host) };
 }
+
+const hasHostnames = (protocol: string): boolean => protocol !== TCPProtocolType && protocol !== UDPProtocolType;
 
 const protocols: ReadonlySet<string> = new Set([
   HTTPProtocolType,

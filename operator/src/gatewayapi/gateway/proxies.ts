@@ -7,7 +7,7 @@ import {
   type Listener,
   type Proxy,
   type ProxyPort,
-  secretOfCertificate,
+  ed25519Mark,
   type TlsCertificate,
   parseUseKey,
   type Cluster,
@@ -111,7 +111,7 @@ export function createListenerNeeds(
     secrets: graph.join<TlsCertificate>("secrets", {
       keysOf: [needed, shown, shownToBackends],
       compute: (name) => {
-        const view = certificates.get(secretOfCertificate(name));
+        const view = certificates.get(name.replace(ed25519Mark, ""));
         return view?.kind === "usable" ? view.certificate : undefined;
       },
     }),

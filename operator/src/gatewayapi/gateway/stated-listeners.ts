@@ -5,6 +5,7 @@ import { createdAt } from "../created-at.ts";
 import type { Inputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import type { Grants } from "../refs/index.ts";
+import { envoysWords, listenerSuspect } from "../rejections.ts";
 import type { Authorities } from "../trust/index.ts";
 import type { Admission } from "./admissions.ts";
 import type { CertificateTables } from "./certificates.ts";
@@ -42,7 +43,7 @@ export type StatedSources = {
 /** The listeners of our Gateways, and of the ListenerSets that they admit. */
 export function createStatedListeners(
   graph: Graph,
-  { store }: Inputs,
+  { store, quarantine }: Inputs,
   {
     own,
     admissions,
@@ -77,6 +78,7 @@ export function createStatedListeners(
         gateway,
         gatewayTls: gatewayTls.get(gateway),
         shares,
+        rejectionOf: (listener: string) => envoysWords(quarantine, listenerSuspect(parent, listener), "the listener"),
       };
       const listenerBackends = backendsWithin(filterTables.listenerBackends, backendLimits.get(gateway));
       const tables = { ...certificates, ...filterTables, authorities, listenerBackends };

@@ -1,8 +1,10 @@
 import type { ClusterTrustBundleObjectRef } from "@gatewright/crd-types/cluster-trust-bundle-ref/gateway/v1";
+import { configurationOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { formatKind, listed } from "../messages.ts";
 import type { Problem, Subject } from "../problem.ts";
+import { authoritySuspect, envoysWords } from "../rejections.ts";
 import { whyUnwatched } from "../unwatched.ts";
 import type { CertificatesReading } from "./certificates.ts";
 import { namesOf } from "./form.ts";
@@ -61,12 +63,13 @@ export type Trust = {
 export type Authorities = {
   /**
    * Reads the CAs that `refs` name. `permits` checks a reference before the object is read; cluster-scoped objects need
-   * no grant. Revocation lists are included only if `peers` is "clients".
+   * no grant. Revocation lists are included only if `peers` is "clients", those of the Gateway with the key `gateway`.
    */
   readonly resolve: (
     refs: readonly AuthorityRef[],
     permits?: (ref: AuthorityRef) => boolean,
     peers?: "clients",
+    gateway?: string,
   ) => Trust;
   /** When the phase of one of an object's CAs or revocation lists next changes, in milliseconds. By `authorityKey`. */
   readonly deadlines?: Table<number>;
@@ -108,7 +111,8 @@ export function createAuthorities(
     unavailable,
     settings,
     clock,
-  }: Pick<Inputs, "store" | "unavailable"> & Partial<Pick<Inputs, "settings" | "clock">>,
+    quarantine,
+  }: Pick<Inputs, "store" | "unavailable"> & Partial<Pick<Inputs, "settings" | "clock" | "quarantine">>,
   named: readonly Table<ReadonlySet<string>>[],
 ): Authorities {
   const views = graph.join<AuthorityView>("authorities", {
@@ -148,6 +152,7 @@ export function createAuthorities(
     ref: AuthorityRef,
     permits: (ref: AuthorityRef) => boolean,
     isOfClients: boolean,
+    gateway: string | undefined,
   ): Usable | AuthorityProblem {
     const source = sources.get(formatKind(ref));
     const what = authorityKey(ref);
@@ -179,6 +184,10 @@ export function createAuthorities(
     const invalid = (message: string) =>
       ({ kind: "invalid", field, subject: subject("invalid"), message: `${what}: ${message}` }) as const;
     if (view.kind !== "usable") return invalid(view.message);
+    const user = gateway === undefined ? { namespace: ref.namespace } : { proxy: configurationOf(gateway) };
+    const suspect = authoritySuspect(`${source.kind} ${subject("invalid").key}`, user);
+    const rejection = quarantine && envoysWords(quarantine, suspect, "its content");
+    if (rejection !== undefined) return invalid(rejection);
     // If its revocation lists are unusable, the CA is unusable for clients too: it would admit those that it has
     // revoked.
     return isOfClients && typeof view.lists === "string" ? invalid(view.lists) : view;
@@ -230,14 +239,14 @@ export function createAuthorities(
     deadlines,
     dates,
     listDates: graph.map("revocationListDates", { from: views, compute: (view) => datesOfLists(listsOf(view)) }),
-    resolve: (refs, permits = () => true, peers) => {
+    resolve: (refs, permits = () => true, peers, gateway) => {
       const isOfClients = peers === "clients";
       const problems: AuthorityProblem[] = [];
       const warnings: Problem[] = [];
       const usable: Usable[] = [];
       const read: AuthorityRef[] = [];
       for (const ref of refs) {
-        const found = follow(ref, permits, isOfClients);
+        const found = follow(ref, permits, isOfClients, gateway);
         if (found.kind !== "usable") {
           problems.push(found);
           continue;

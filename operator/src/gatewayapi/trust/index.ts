@@ -8,6 +8,7 @@ export {
   type Trust,
 } from "./authorities.ts";
 export { readCertificates } from "./certificates.ts";
+export { keyUsageProblem, serverCertificateProblem } from "./leaf.ts";
 export { currentBundle, deadlineOfBundle, faultsOfBundle } from "./loose-bundle.ts";
 export { describeMissingPem, strictPem } from "./pem-forms.ts";
 export { titleOf, warningMs } from "./validity.ts";
