@@ -15,10 +15,10 @@ const secretsIn = (host: VirtualHost) => filtersOfHost(host).flatMap(secretsOf);
 
 const tokenClustersIn = (host: VirtualHost) => filtersOfHost(host).flatMap((filter) => tokenClusterOf(filter) ?? []);
 
-const secretsOfCollectors = ({ accessLog, filterChains }: Listener) =>
-  [accessLog, ...filterChains.map(({ http }) => http?.tracing)]
-    .flatMap((each) => each?.collector?.credentials ?? [])
-    .flatMap(secretsOf);
+export const credentialsOfCollectors = ({ accessLog, filterChains }: Listener) =>
+  [accessLog, ...filterChains.map(({ http }) => http?.tracing)].flatMap((each) => each?.collector?.credentials ?? []);
+
+const secretsOfCollectors = (listener: Listener) => credentialsOfCollectors(listener).flatMap(secretsOf);
 
 /** The secrets that filters name. A proxy gets only those of its own hosts and collectors. */
 export const createFilterSecrets = (graph: Graph, { virtualHosts, listeners }: Ir) => ({

@@ -46,5 +46,8 @@ export { parentDecision } from "./sampler.ts";
 export { asInPart, keyModuleFiles, scopeCollections } from "./split/index.ts";
 export { refusingSuffix } from "./listener-chains.ts";
 export { buildDryHost, buildDryStage, buildDryTable, type DryRun } from "./dry-run.ts";
+export { buildDryCluster, buildDryListener, dryRunName, dryRunsOfChains, type TlsMaterial } from "./dry-tls.ts";
+export { credentialsOfCollectors } from "./filter-resources.ts";
+export { trustBundleName } from "./trust-bundle.ts";
 export { echoedMethods, isByPath, skipsCredential } from "./upstream-filters/index.ts";
 export { firstGates } from "./filters/index.ts";

@@ -8,12 +8,14 @@ import { type Build, buildOf } from "./resource.ts";
 export const secretOf = (name: string, type: NonNullable<Init<typeof SecretSchema>["type"]>): Build =>
   buildOf(SecretSchema, { name, type });
 
+export const keyPairOf = ({ certificateChain, privateKey }: TlsCertificate) => ({
+  certificateChain: inlineSource(certificateChain),
+  privateKey: inlineSource(privateKey.reveal()),
+});
+
 /** One resource per Secret, so that an invalid one does not affect others. */
-export const buildSecret = ({ name, certificateChain, privateKey }: TlsCertificate): Build =>
-  secretOf(name, {
-    case: "tlsCertificate",
-    value: { certificateChain: inlineSource(certificateChain), privateKey: inlineSource(privateKey.reveal()) },
-  });
+export const buildSecret = (certificate: TlsCertificate): Build =>
+  secretOf(certificate.name, { case: "tlsCertificate", value: keyPairOf(certificate) });
 
 /** A password or key of a filter. */
 export const buildGenericSecret = (name: string, value: Sensitive): Build =>

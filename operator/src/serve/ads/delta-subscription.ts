@@ -61,6 +61,7 @@ function subscribeAll(parts: StreamParts, type: ResourceType, claims: ReadonlyMa
   }
   // A client that has nothing waits for a first response, even an empty one.
   session.subscribeAll(claims.size === 0);
+  if (type === "listener" && claims.size === 0) parts.view.giveSecondChances();
   for (const name of parts.view.names(type)) session.know(name, claims.get(name) ?? absent);
   for (const [name, version] of claims) {
     if (parts.view.shown(type, name) !== "nothing") continue;

@@ -7,6 +7,9 @@ import type { Searches } from "./searches.ts";
 import { Snapshot } from "./snapshot.ts";
 import type { Stream } from "./stream.ts";
 
+/** The types whose rejection has effects that only an ACK ends. */
+const confirmedAgain: ReadonlySet<ResourceType> = new Set(["cluster", "endpoint", "secret", "listener"]);
+
 /**
  * One configuration, with the streams of all clients that are authorized for its key. In this folder, "proxy" means
  * this, and "client" a single Envoy.
@@ -28,17 +31,20 @@ export class Proxy {
 
   /**
    * Applies changes; the caller then runs the streams. Returns undefined if nothing changed. Otherwise it returns the
-   * stored NACKs of those changes whose content was rejected before. Such content is not sent again, so no client would
-   * report it.
+   * stored answers of those changes whose content was rejected before, or was the last to be accepted. Such content is
+   * not sent again, so no client would report it.
    */
   apply(changes: readonly ResourceChange[]): readonly Answer[] | undefined {
     const first = !this.snapshot.published;
     const applied = this.snapshot.apply(changes);
     if (applied.length === 0 && !first) return undefined;
     this.publications.add(applied);
-    return applied.flatMap(({ type, after }): Answer[] => {
-      const rejection = after && this.rejections.get(type, after);
-      return rejection === undefined ? [] : [this.#answer(rejection)];
+    return applied.flatMap(({ type, after, good }): Answer[] => {
+      if (after === undefined) return [];
+      const rejection = this.rejections.get(type, after);
+      if (rejection !== undefined) return [this.#answer(rejection)];
+      if (after.version !== good?.version || !confirmedAgain.has(type)) return [];
+      return [{ kind: "accepted", proxy: this.key, type, resources: [nameAndVersion(after)], message: "" }];
     });
   }
 

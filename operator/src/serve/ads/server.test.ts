@@ -405,13 +405,13 @@ describe("the ADS server", () => {
     assert.deepEqual(recorder.lines("warn"), ["Envoy rejected a resource; it is not sent again until it changes"]);
     assert.ok(envoy.responses.listener <= 3, `${envoy.responses.listener} responses for one bad listener among three`);
     const sends = () => envoy.sends.get('listener bad {"bad":true}');
-    const sent = sends();
+    const sent = (sends() ?? 0) + 1;
 
     wire.close();
     envoy.restart();
     connect(envoy);
-    await until(() => complete(envoy) && envoy.config.listener.has("m"));
-    assert.equal(sends(), sent, "a new client does not get it");
+    await until(() => complete(envoy) && envoy.config.listener.has("m") && sends() === sent);
+    assert.equal(rejected().length, 1, "a new client tries a listener once, and its rejection is no news");
 
     server.publish(node.cluster, [set("listener", "bad", { route: "t" })]);
     await until(() => envoy.config.listener.has("bad"));
@@ -420,7 +420,7 @@ describe("the ADS server", () => {
     assert.equal(sends(), sent, "content that was rejected before is not sent to be rejected again");
     server.retry(node.cluster, "listener", "bad");
     await until(() => rejected().length === 3);
-    assert.equal(sends(), (sent ?? 0) + 1);
+    assert.equal(sends(), sent + 1);
     assert.equal(server.counters.types.listener.refused, 2);
   });
 

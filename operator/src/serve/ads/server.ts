@@ -308,9 +308,19 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       },
       onUnknownTable: (name) => tell(tableListeners, { proxy: proxy.key, name }),
       onFallback: () => tellFallback(proxy.key),
-      onNack: (type, message) => {
+      onNack: (type, words, sent) => {
+        const message = rejectionMessage(words);
         counters.types[type].nacks++;
-        own.debug({ type, envoy: rejectionMessage(message) }, "Envoy rejected a response");
+        own.debug({ type, envoy: message }, "Envoy rejected a response");
+        // Envoy accepts a repeat of a rejected secret unchecked, so sending parts of the response may find none of them.
+        if (type !== "secret" || sent.length < 2) return;
+        tell(answerListeners, {
+          kind: "refused",
+          proxy: proxy.key,
+          type,
+          resources: sent.map(nameAndVersion),
+          message,
+        });
       },
       onRejected: (type, resource, words) => {
         const message = rejectionMessage(words);

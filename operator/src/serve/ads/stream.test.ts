@@ -501,7 +501,9 @@ describe("rejected content", () => {
     client.nack("listener");
     const anew = new Scripted("delta", client.proxy);
     anew.ask("listener");
-    assert.deepEqual(anew.take(), ["listener"], "the route table of the old listener may be gone");
+    assert.deepEqual(anew.take(), ["listener l"], "a new client tries the rejected listener once");
+    anew.nack("listener");
+    assert.deepEqual(anew.take(), [], "the route table of the old listener may be gone");
   });
 
   it("is not sent to the other clients of the proxy", () => {

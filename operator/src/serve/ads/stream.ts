@@ -49,8 +49,8 @@ export type StreamOptions = {
    * The client accepted a response. `news` are those of its resources that no client of the proxy had accepted before.
    */
   readonly onAccepted: (type: ResourceType, resources: readonly Resource[], news: readonly Resource[]) => void;
-  /** The client rejected a response; which of its resources is bad may not be known yet. */
-  readonly onNack: (type: ResourceType, message: string) => void;
+  /** The client rejected a response with these resources; which of them is bad may not be known yet. */
+  readonly onNack: (type: ResourceType, message: string, resources: readonly Resource[]) => void;
   /** The client has connected with a route table that is not published. */
   readonly onUnknownTable?: (name: string) => void;
   /** Called when `fallbackError` has changed. */
@@ -513,7 +513,7 @@ export class Stream {
     const mayRetry = this.#canWait(type) && session.resourcesUnderWay().length > 0;
     const isTemporary = mayRetry && this.#policy?.postpones(type, session.resourcesUnderWay(), error) === true;
     if (this.#lists?.fallsBack(type, isTemporary) === true || isTemporary) return session.postponed();
-    this.#options.onNack(type, error);
+    this.#options.onNack(type, error, session.resourcesUnderWay());
     // Stop waiting for the rejected clusters to warm, since some of them may never be sent again.
     if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);
     session.rejected(error);
@@ -527,6 +527,7 @@ export class Stream {
 
   #rejected(type: ResourceType, resource: Resource, message: string): void {
     this.#policy?.answered(type, resource, false);
+    if (type === "listener") this.#parts.view.endSecondChance(resource.name);
     // A cluster stops waiting for endpoints that were rejected.
     if (type === "endpoint") this.#parts.warming.done(resource.name);
     this.#options.onRejected(type, resource, message);

@@ -291,6 +291,8 @@ export class TypeSession {
     const before = had === awaiting || had === toldAbsent ? absent : had;
     // A removal that was rejected on its own is not repeated.
     if (resource === undefined) return resources === 0 ? absent : uncertain;
+    // Envoy stores a secret before it uses it, and builds later filter chains and clusters from the rejected one.
+    if (this.#options.type === "secret") return uncertain;
     if (resources === 1) return this.#hadBefore.get(name) ?? before;
     if (!this.#hadBefore.has(name)) this.#hadBefore.set(name, before);
     return uncertain;

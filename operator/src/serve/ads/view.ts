@@ -25,6 +25,8 @@ export class View {
    * means whatever the client has.
    */
   readonly #hidden = perType(() => new Map<string, Resource | undefined>());
+  /** The versions of the rejected listeners that this client may try once, by name. */
+  readonly #secondChances = new Map<string, string>();
 
   constructor(snapshot: Snapshot, rejections: Rejections) {
     this.#snapshot = snapshot;
@@ -74,7 +76,25 @@ export class View {
     return this.given(type, resource) ?? "rejected";
   }
 
+  /**
+   * Call it for a client that has no listeners. It would start without the port of a rejected one, although the cause
+   * may have been the state of the client that rejected it.
+   */
+  giveSecondChances(): void {
+    for (const { type, name, version } of this.#rejections.all())
+      if (type === "listener" && this.#snapshot.get(type, name)?.version === version)
+        this.#secondChances.set(name, version);
+  }
+
+  endSecondChance(listener: string): void {
+    this.#secondChances.delete(listener);
+  }
+
   desired(type: ResourceType, name: string, have: Have): Desired {
+    if (type === "listener" && have === absent && !this.isHidden(type, name)) {
+      const current = this.#snapshot.get(type, name);
+      if (current !== undefined && current.version === this.#secondChances.get(name)) return current;
+    }
     const shown = this.shown(type, name);
     switch (shown) {
       case "later":

@@ -1,5 +1,5 @@
 import { parseQuarantineKey } from "../../gatewayapi/index.ts";
-import { type ConfigurationKey, useKey } from "../../core/ir/index.ts";
+import { type ConfigurationKey, configurationTraits, useKey } from "../../core/ir/index.ts";
 import {
   type Answer,
   type Clock,
@@ -9,18 +9,24 @@ import {
   type ResourceType,
 } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
+import { searchChains } from "./chain-search.ts";
+import { createDryRuns, type DrySearch } from "./dry-runs.ts";
 import { createListenerAnswers } from "./listener-answers.ts";
 import type { Publisher } from "./publisher.ts";
-import { createQuarantine, type Quarantine } from "./quarantine.ts";
+import { createQuarantine } from "./quarantine.ts";
 import type { SharedRejection } from "./rejections.ts";
+import { createSecretAnswers } from "./secret-answers.ts";
+import { contextsOfListener, type SearchContext, searchSecrets } from "./secret-search.ts";
 import type { Sources } from "./sources.ts";
-import { suspectsOf } from "./suspects.ts";
+import { type Sent, suspectsOf } from "./suspects.ts";
 import type { Tables } from "./tables.ts";
+import { createUnexplained } from "./unexplained.ts";
 
 export type Answers = {
-  readonly quarantine: Quarantine;
   /** Call it between rounds, because it reads tables. Returns whether another round is needed. */
   readonly handle: (answer: Answer) => boolean;
+  /** Call it after each publication. Returns whether another round is needed. */
+  readonly published: () => boolean;
   /** Gives these TrafficExtensions and all overrides another chance, because the builds of their modules have changed. */
   readonly retryModules: (extensions: readonly string[]) => void;
   /** Gives the objects that have changed another chance, and the HTTPFilters whose values may have. */
@@ -29,27 +35,62 @@ export type Answers = {
   readonly close: () => void;
 };
 
-type Options = { readonly publisher: Publisher | undefined; readonly clock: Clock; readonly logger: Logger };
+type Options = {
+  readonly publisher: Publisher | undefined;
+  readonly isPublished: (proxy: ConfigurationKey) => boolean;
+  readonly clock: Clock;
+  readonly logger: Logger;
+};
 
 /** Turns the answers of Envoys into rejections of the listeners, clusters and objects that caused them. */
 export function createAnswers(
   graph: Graph,
   { store, rejections, contentOfSuspect }: Sources,
-  { ir, xds }: Tables,
-  { publisher, clock, logger }: Options,
+  { ir, xds, translation }: Tables,
+  { publisher, isPublished, clock, logger }: Options,
 ): Answers {
   const rejected = rejections.own;
+  const isCurrent = ({ proxy, type, name, version }: Sent) => publishedVersion(proxy, type, name) === version;
+  const unexplained = createUnexplained(ir, { rejected: rejected.listeners, isCurrent, contentOf: contentOfSuspect });
   const quarantine = createQuarantine(
     rejected.objects,
     {
       suspectsOf: (sent) => suspectsOf(ir, xds, sent),
-      isCurrent: ({ proxy, type, name, version }) => publishedVersion(proxy, type, name) === version,
+      isCurrent,
+      onUnexplained: unexplained.add,
       publish: (proxy, change) => publisher?.publish(proxy, [change]),
       contentOf: contentOfSuspect,
       isRejectedElsewhere: rejections.isRejectedElsewhere,
     },
     logger,
   );
+
+  const retry: Publisher["retry"] = (proxy, type, name) => publisher?.retry(proxy, type, name);
+  const dryRuns = createDryRuns((proxy, changes) => publisher?.publish(proxy, changes), isPublished);
+  const contextOf = (proxy: ConfigurationKey): SearchContext => ({
+    ir,
+    xds,
+    translation,
+    store,
+    proxy,
+    accuse: (suspect) => quarantine.accuse(suspect, proxy),
+    isHeld: (suspect) => rejections.all.objects.get(suspect) !== undefined,
+  });
+  const secretAnswers = createSecretAnswers({
+    dryRuns,
+    contextOf,
+    retry,
+    clock,
+    onUnexplained: (listener, error) => listenerAnswers.reportUnexplained(listener, error),
+  });
+
+  function* searchListener(key: string, onNone: () => void): DrySearch {
+    const listener = ir.listeners.get(key);
+    if (listener === undefined) return;
+    const context = contextOf(listener.proxy);
+    if (yield* searchSecrets(contextsOfListener(listener), context)) return;
+    if ((yield* searchChains(listener, listener.filterChains, context)).kind !== "found") onNone();
+  }
 
   const listenersByName = graph.index("listeners by name", ir.listeners, ({ proxy, name }) => [useKey(proxy, name)]);
   const listenerAnswers = createListenerAnswers({
@@ -61,7 +102,13 @@ export function createAnswers(
       return key === undefined || listener === undefined ? undefined : { key, listener };
     },
     contentOf: contentOfSuspect,
-    retry: (proxy, type, name) => publisher?.retry(proxy, type, name),
+    retry,
+    search: ({ proxy, name, quic }, onNone) => {
+      // Clients do without QUIC, and no team has a filter chain of its own in a listener of the mesh.
+      if (quic !== undefined || configurationTraits(proxy).parentKind !== "Gateway") return;
+      const [key = ""] = listenersByName.get(useKey(proxy, name)) ?? [];
+      dryRuns.add(proxy, key, searchListener(key, onNone));
+    },
     clock,
   });
 
@@ -75,11 +122,17 @@ export function createAnswers(
     return store.objects.HTTPFilter.get(key)?.spec.moduleOverride !== undefined;
   }
 
-  /** Whether a suspect is an HTTPFilter that has the name of this Secret or ConfigMap in some reference. */
+  /** Whether a suspect is a listener. Its filter chain also has settings of its class, and extensions. */
+  const isListener = (suspect: string) => ["Gateway", "ListenerSet"].includes(parseQuarantineKey(suspect).kind);
+
+  /** Whether a suspect is an HTTPFilter or a listener whose object has the name of this Secret or ConfigMap in some reference. */
   function mayRead(suspect: string, source: string): boolean {
     const { kind, key } = parseQuarantineKey(suspect);
-    const spec = kind === "HTTPFilter" ? store.objects.HTTPFilter.get(key)?.spec : undefined;
-    return spec !== undefined && JSON.stringify(spec).includes(`"name":"${source.split("/").at(-1)}"`);
+    if (kind !== "HTTPFilter" && kind !== "Gateway" && kind !== "ListenerSet") return false;
+    const text = JSON.stringify(store.objects[kind].get(key)?.spec ?? {});
+    const name = source.split("/").at(-1);
+    // An option of TLS refers to `ConfigMap/name`.
+    return text.includes(`"name":"${name}"`) || (kind !== "HTTPFilter" && text.includes(`/${name}`));
   }
 
   const isOverLimit = (suspect: string) => isScriptOverLimit(rejected.objects.get(suspect)?.message ?? "");
@@ -90,42 +143,60 @@ export function createAnswers(
 
   function handlerOf(type: ResourceType): (answer: Answer) => boolean {
     if (type === "listener") return listenerAnswers.handle;
-    return type === "cluster" ? handleClusters : quarantine.handle;
+    if (type === "cluster" || type === "endpoint") return (answer) => handleClusters(type, answer);
+    return type === "secret" ? secretAnswers.handle : handleOthers;
+  }
+
+  function handleOthers(answer: Answer): boolean {
+    const { kind, proxy, type, resources } = answer;
+    if (kind === "accepted") for (const resource of resources) unexplained.accepted({ proxy, type, ...resource });
+    return [quarantine.handle(answer), unexplained.sync()].includes(true);
   }
 
   /**
-   * Records Envoy's answer about clusters. Clusters of the same name are equal in all configurations, so the answer
+   * Records Envoy's answer about clusters or their endpoints. Clusters of the same name are equal in all configurations, so the answer
    * applies to all of those, until a later answer replaces it.
    */
-  function handleClusters({ kind, proxy, resources, message }: Answer): boolean {
+  function handleClusters(type: "cluster" | "endpoint", { kind, proxy, resources, message }: Answer): boolean {
     let changed = false;
     for (const { name, version } of resources) {
       const words = kind === "refused" ? message : undefined;
-      changed ||= rejected.clusters.get(name)?.message !== words;
-      rejected.clusters.set(name, words === undefined ? undefined : { message: words, content: version, proxy });
+      const before = rejected.clusters.get(name);
+      if (words === undefined && before?.type !== type) continue;
+      changed ||= before?.message !== words;
+      rejected.clusters.set(name, words === undefined ? undefined : { message: words, content: version, proxy, type });
     }
     return changed;
   }
 
   return {
-    quarantine,
     handle: (answer) => {
-      if (answer.type === "extension" && answer.kind === "accepted") listenerAnswers.retryAll(answer.proxy);
-      return handlerOf(answer.type)(answer);
+      const { kind, type, proxy } = answer;
+      if (dryRuns.handle(answer)) return true;
+      if ((type === "extension" || type === "secret") && kind === "accepted") listenerAnswers.retryAll(proxy);
+      return handlerOf(type)(answer);
+    },
+    published: () => {
+      dryRuns.published();
+      return [quarantine.published(), unexplained.sync()].includes(true);
     },
     retryModules: (extensions) => {
       quarantine.forget(extensions.map((key) => `TrafficExtension ${key}`));
       quarantine.release(isOverride);
     },
     refusals: () =>
-      rejections.ofOwn((name, { proxy, content }) => content === publishedVersion(proxy, "cluster", name)),
+      rejections.ofOwn((name, { proxy, content, type = "cluster" }) => content === publishedVersion(proxy, type, name)),
     forget: (changes) => {
       quarantine.forget(changes.map(({ kind, key }) => `${kind} ${key}`));
       // A class may have raised the limits at which a script failed to load.
       if (changes.some(({ kind }) => kind === "MeshConfig" || kind === "GatewayClass")) quarantine.release(isOverLimit);
+      if (changes.some(({ kind }) => kind === "MeshConfig")) quarantine.release(isListener);
       const values = changes.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap");
       if (values.length > 0) quarantine.release((suspect) => values.some(({ key }) => mayRead(suspect, key)));
     },
-    close: listenerAnswers.close,
+    close: () => {
+      listenerAnswers.close();
+      secretAnswers.close();
+    },
   };
 }

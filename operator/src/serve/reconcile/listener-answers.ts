@@ -10,6 +10,7 @@ import {
   type Answer,
 } from "../../core/lib/index.ts";
 import type { Publisher } from "./publisher.ts";
+import { withoutCulprit } from "./unexplained.ts";
 
 export type ListenerAnswersOptions = {
   /** Listeners that Envoy rejected, by `listenerKey`. */
@@ -23,6 +24,8 @@ export type ListenerAnswersOptions = {
   /** The `metadata.generation` of an object, or undefined if it was deleted. By `quarantineKey`. */
   readonly contentOf: (object: string) => string | undefined;
   readonly retry: Publisher["retry"];
+  /** Searches for the objects that make Envoy reject a listener, and calls `onNone` if there are none. Default: no search. */
+  readonly search?: (listener: Listener, onNone: () => void) => void;
   readonly clock: Clock;
 };
 
@@ -32,56 +35,71 @@ export type ListenerAnswers = {
    */
   readonly handle: (answer: Answer) => boolean;
   /**
-   * Sends the rejected listeners of a configuration again. Call it when Envoy accepts a filter (ECDS): it rejects a new
-   * filter chain for as long as the last version of one of its filters is rejected.
+   * Sends the rejected listeners of a configuration again. Call it when Envoy accepts a filter (ECDS) or a secret: it
+   * rejects a new filter chain for as long as the last version of one of these is rejected.
    */
   readonly retryAll: (proxy: ConfigurationKey) => void;
+  /** Reports a fault of a listener that Envoy has accepted, until it accepts another version. */
+  readonly reportUnexplained: (listener: Listener, error: string) => void;
   readonly close: () => void;
 };
 
 const retryPauses = { firstMs: 1_000, maxMs: 30_000 };
 
 /**
- * Reacts to rejected listeners: reports them in the status, disables an access log that cannot be opened, and retries
- * when a port is in use.
+ * Reacts to rejected listeners: reports them in the status, disables an access log that cannot be opened, retries when
+ * a port is in use, and otherwise searches for the cause.
  */
 export function createListenerAnswers(options: ListenerAnswersOptions): ListenerAnswers {
-  const { rejected, quarantine, find, contentOf, retry, clock } = options;
+  const { rejected, quarantine, find, contentOf, retry, search, clock } = options;
   /** Listeners that wait for their port, by `proxy name`. */
   const waiting = new Map<string, { readonly tries: number; readonly cancel: () => void }>();
   /** Names of rejected listeners, by proxy. */
   const namesByProxy = new Map<ConfigurationKey, Set<string>>();
+  /** The versions of the listeners in which a search has found no culprit, by `proxy name`. */
+  const unexplained = new Map<string, string>();
+
+  const report = (proxy: ConfigurationKey, key: string, message: string) =>
+    rejected.set(key, { message, content: contentOf(ownerOf(proxy)) ?? "" });
 
   function accept(proxy: ConfigurationKey, name: string): boolean {
     const at = `${proxy} ${name}`;
     waiting.get(at)?.cancel();
     waiting.delete(at);
+    unexplained.delete(at);
     const key = find(proxy, name)?.key;
     if (key === undefined || rejected.get(key) === undefined) return false;
     rejected.set(key, undefined);
     return true;
   }
 
-  function reject(proxy: ConfigurationKey, name: string, message: string): boolean {
-    if (isBindFailure(message)) tryLater(proxy, name);
+  function reject(proxy: ConfigurationKey, { name, version }: Answer["resources"][number], error: string): boolean {
+    if (isBindFailure(error)) tryLater(proxy, name);
     const found = find(proxy, name);
     if (found === undefined) return false;
     namesByProxy.set(proxy, (namesByProxy.get(proxy) ?? new Set<string>()).add(name));
-    rejected.set(found.key, { message, content: contentOf(ownerOf(proxy)) ?? "" });
-    holdLog(found.listener, message);
+    const isUnexplained = unexplained.get(`${proxy} ${name}`) === version;
+    report(proxy, found.key, isUnexplained ? withoutCulprit(error) : error);
+    if (holdLog(found.listener, error) || isBindFailure(error) || isUnexplained) return true;
+    search?.(found.listener, () => {
+      // The cause may have passed. If not, Envoy's next answer brings the result of the search into the status.
+      unexplained.set(`${proxy} ${name}`, version);
+      retry(proxy, "listener", name);
+    });
     return true;
   }
 
   /**
    * Quarantines the MeshConfig whose log file cannot be opened, until it changes. That file would otherwise block all
-   * listeners of the class.
+   * listeners of the class. Returns whether that file is the cause.
    */
-  function holdLog({ accessLog }: Listener, message: string): void {
-    if (accessLog?.origin === undefined || !isAboutFile(message, accessLog.path)) return;
+  function holdLog({ accessLog }: Listener, message: string): boolean {
+    if (accessLog?.origin === undefined || !isAboutFile(message, accessLog.path)) return false;
     const { kind, namespace, name } = accessLog.origin;
     const mesh = quarantineKey(kind, namespace, name);
     const content = contentOf(mesh);
     if (content !== undefined) quarantine.set(mesh, { message, content });
+    return true;
   }
 
   function tryLater(proxy: ConfigurationKey, name: string): void {
@@ -98,12 +116,16 @@ export function createListenerAnswers(options: ListenerAnswersOptions): Listener
   return {
     handle: ({ kind, proxy, resources, message }) =>
       resources
-        .map(({ name }) => (kind === "accepted" ? accept(proxy, name) : reject(proxy, name, message)))
+        .map((sent) => (kind === "accepted" ? accept(proxy, sent.name) : reject(proxy, sent, message)))
         .includes(true),
     retryAll: (proxy) => {
       const names = namesByProxy.get(proxy) ?? [];
       namesByProxy.delete(proxy);
       for (const name of names) retry(proxy, "listener", name);
+    },
+    reportUnexplained: ({ proxy, name }, error) => {
+      const key = find(proxy, name)?.key;
+      if (key !== undefined) report(proxy, key, withoutCulprit(error));
     },
     close: () => {
       for (const { cancel } of waiting.values()) cancel();

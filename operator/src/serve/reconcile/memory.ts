@@ -8,6 +8,7 @@ import {
   statedBy,
   supersedes,
   type Translation,
+  withEarlier,
   withRevision,
 } from "../../gatewayapi/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
@@ -49,7 +50,7 @@ export function createMemory(graph: Graph): Memory {
     const own = table.get(name);
     if (own !== undefined && (secondHand.has(name) ? supersedes(own, kept) : !supersedes(kept, own))) return;
     secondHand.add(name);
-    table.set(name, kept);
+    table.set(name, withEarlier(kept, own));
     // In a cluster that is being restored from a backup, settings may arrive before their class or XMesh.
     if (hasStarted || (kept.kind !== "GatewayClass" && kept.kind !== "XMesh")) restored.push(kept);
   }
@@ -127,9 +128,10 @@ const rules: Readonly<Record<Kept["kind"], (key: string, tables: Tables) => Kept
     const settings = { config: keptConfig(stated?.config), ...(stated?.stated && { stated: stated.stated }) };
     return withRevision({ kind: "Gateway", key, uid, className, ...settings }, tables);
   },
-  Secret: (key, { translation }) => {
-    const certificate = translation.certificates?.get(key);
-    return certificate?.kind === "usable" ? { kind: "Secret", key, certificate } : undefined;
+  Secret: (key, tables) => {
+    const certificate = tables.translation.certificates?.get(key);
+    if (certificate?.kind !== "usable") return undefined;
+    return withEarlier({ kind: "Secret", key, certificate }, recall(tables, "Secret", key));
   },
   // The source puts a restored guard or spec into the store, which can take some rounds. Its entry waits for that.
   Guard: (key, tables) => {

@@ -15,6 +15,8 @@ export type QuarantineView = {
   readonly contentOf: (suspect: string) => string | undefined;
   /** Whether the object is left out already because Envoys of another replica reject it. Default: never. */
   readonly isRejectedElsewhere?: (suspect: string) => boolean;
+  /** Called for a rejected resource in which no single object is the cause. */
+  readonly onUnexplained?: (sent: Sent, error: string) => void;
 };
 
 export type Quarantine = {
@@ -24,6 +26,11 @@ export type Quarantine = {
   readonly published: () => boolean;
   /** Call it when objects have changed: they get another chance. Returns true if one of them was in quarantine. */
   readonly forget: (changed: Iterable<string>) => boolean;
+  /**
+   * For a search outside the quarantine. Returns a function that leaves the suspect out, unless its object has changed
+   * since this call.
+   */
+  readonly accuse: (suspect: string, proxy: string) => (error: string) => void;
   /** Gives objects another chance although they have not changed. */
   readonly release: (isSelected: (suspect: string) => boolean) => void;
 };
@@ -79,7 +86,8 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
   function begin(rejected: Rejected): void {
     const { proxy, error } = rejected;
     const found = view.suspectsOf(rejected);
-    if (found === undefined || [...found.filters, ...found.routes].some((each) => leaving.has(each))) return;
+    if (found === undefined) return view.onUnexplained?.(rejected, error);
+    if ([...found.filters, ...found.routes].some((each) => leaving.has(each))) return;
     const filters = found.filters.filter((each) => !isHeld(each));
     const news = [...found.routes.filter((each) => !isHeld(each)), ...filters].filter(isNew);
     // A filter that Envoy has accepted before may be the cause too: code can load once and fail the next time, and a
@@ -98,6 +106,7 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
     if (step.kind === "found") return hold(step.culprit, proxy, step.error);
     const resource = step.kind === "attempt" ? dryRun(new Set(step.leftOut), markOf(rejected, step.kept)) : undefined;
     if (step.kind === "none" || resource === undefined) {
+      view.onUnexplained?.(rejected, search.error);
       const about = { proxy, type, resource: name, envoy: search.error };
       return logger.error(about, "Envoy rejects a resource, and no single object is the cause");
     }
@@ -153,6 +162,12 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
       for (const suspect of outdated) table.set(suspect, undefined);
       return outdated.length > 0;
     },
+    accuse: (suspect, proxy) => {
+      const content = view.contentOf(suspect);
+      return (error) => {
+        if (view.contentOf(suspect) === content) hold(suspect, proxy, error);
+      };
+    },
     release: (isSelected) => {
       for (const suspect of table.keys()) if (isSelected(suspect)) table.set(suspect, undefined);
     },
@@ -170,6 +185,6 @@ const markOf = ({ version }: Sent, kept: readonly string[]): string =>
   `dry-run-${kept.length}-${Buffer.from(version).toString("hex")}.invalid`;
 
 function objectOf(suspect: string): string {
-  const { kind, key, proxy } = parseQuarantineKey(suspect);
-  return proxy === undefined ? suspect : `${kind} ${key}`;
+  const { kind, key } = parseQuarantineKey(suspect);
+  return `${kind} ${key}`;
 }

@@ -77,7 +77,12 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     clock,
     enqueue,
   });
-  const answers = createAnswers(graph, sources, tables, { publisher, clock, logger });
+  const answers = createAnswers(graph, sources, tables, {
+    publisher,
+    isPublished: (proxy) => publications.isPublished(proxy),
+    clock,
+    logger,
+  });
   const publications: Publications = createPublications(graph, sources, tables, {
     publisher,
     removedTables: removedTables.table,
@@ -143,7 +148,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       problems: changedProblems.take(),
     };
     for (const listener of listeners) listener(round);
-    if (answers.quarantine.published()) loop.wake();
+    if (answers.published()) loop.wake();
   }
 
   const stopAnswers = publisher?.onVerdict((answer) =>

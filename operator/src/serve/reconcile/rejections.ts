@@ -8,8 +8,8 @@ import { deepEqual, type Graph, type Source, type Table } from "../../core/lib/i
  */
 export type SharedRejection = Rejection & { readonly of: "listener" | "object" | "cluster"; readonly key: string };
 
-/** A cluster that an Envoy with this configuration rejected. */
-export type ClusterRejection = Rejection & { readonly proxy: ConfigurationKey };
+/** A cluster that an Envoy with this configuration rejected, or only its endpoints. */
+export type ClusterRejection = Rejection & { readonly proxy: ConfigurationKey; readonly type?: "cluster" | "endpoint" };
 
 export type Rejections = {
   /** What the Envoys that are connected to this replica reject. */

@@ -1,5 +1,4 @@
 import {
-  contentOf,
   type EnrolledPort,
   extensionContent,
   type MeshNodes,
@@ -8,6 +7,7 @@ import {
   type ProxyState,
   type Unavailability,
   type UnservedRule,
+  versionOfSuspect,
 } from "../../gatewayapi/index.ts";
 import type { NodeReport, ProviderState, ScriptStop, TrafficExtension } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
@@ -28,7 +28,7 @@ export function createSources(graph: Graph) {
     const { kind, key } = parseQuarantineKey(suspect);
     const object = isStoredKind(kind) ? store.objects[kind].get(key) : undefined;
     if (object?.kind === "TrafficExtension") return extensionContent(object, modules, store);
-    return object && contentOf(object);
+    return object && versionOfSuspect(object);
   }
 
   return {

@@ -4,7 +4,7 @@ import { Publications } from "../publications.ts";
 import { Rejections } from "../rejections.ts";
 import type { DeltaRequest, SotwRequest } from "../request.ts";
 import type { Resource, ResourceChange } from "../resource.ts";
-import type { ResourceType } from "../resource-types.ts";
+import { type ResourceType, traits } from "../resource-types.ts";
 import { Searches } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
 import { type Protocol, Stream } from "../stream.ts";
@@ -28,6 +28,9 @@ export class Loopback {
   #stream: Stream | undefined;
   /** How often the client subscribed to a name. */
   readonly #asked = new Map<string, number>();
+  /** Whether the client has connected without listeners, and the rejected ones that it has got since. */
+  #lacksListeners = false;
+  readonly #tried = new Set<Resource>();
   #serial = 0;
 
   readonly #stepTimeoutMs: number;
@@ -88,6 +91,10 @@ export class Loopback {
     if (request === undefined) return false;
     for (const name of "subscribe" in request ? request.subscribe : request.names)
       this.#asked.set(name, (this.#asked.get(name) ?? 0) + 1);
+    if (request.typeUrl === traits.listener.typeUrl && request.nonce === "" && "subscribe" in request) {
+      this.#lacksListeners = request.initialVersions.size === 0;
+      this.#tried.clear();
+    }
     this.#stream?.receive(request);
     this.#stream?.run();
     return true;
@@ -128,7 +135,11 @@ export class Loopback {
     for (const resource of resources) {
       if (!this.rejections.has(type, resource)) continue;
       // A client that subscribes to a route table must get one, even if it will reject it: once, and in a response of
-      // its own.
+      // its own. A client that connects without listeners may try each of them once.
+      if (type === "listener" && resources.length === 1 && this.#lacksListeners && !this.#tried.has(resource)) {
+        this.#tried.add(resource);
+        continue;
+      }
       const asked = this.#asked.get(resource.name) ?? 0;
       assert.ok(
         type === "route" && resources.length === 1 && asked > 0,

@@ -1,0 +1,101 @@
+import { randomBytes } from "node:crypto";
+import type { ConfigurationKey } from "../../core/ir/index.ts";
+import { type Answer, errorOfListener, halves, type Resource } from "../../core/lib/index.ts";
+import { dryRunName } from "../../xds/index.ts";
+import type { Publisher } from "./publisher.ts";
+
+/** A listener or cluster that Envoy rejects with an error that has `mark`, if the rest of it is valid. */
+export type DryRun = {
+  readonly type: "listener" | "cluster";
+  readonly build: (mark: string) => Omit<Resource, "name">;
+};
+
+/** A search yields dry runs, and gets Envoy's error for each, or undefined if it has passed. It runs between rounds. */
+export type DrySearch<Result = void> = Generator<DryRun, Result, string | undefined>;
+
+export type DryRuns = {
+  /** Starts a search when the earlier ones of its configuration have ended. It replaces a waiting one of the same name. */
+  readonly add: (proxy: ConfigurationKey, name: string, search: DrySearch) => void;
+  /** Continues a search with the answer to its dry run. Returns false if the answer is about something else. */
+  readonly handle: (answer: Answer) => boolean;
+  /** Call it after each publication. It ends the searches of configurations that have been removed. */
+  readonly published: () => void;
+};
+
+type Queue = {
+  readonly waiting: Map<string, DrySearch>;
+  running?: DrySearch | undefined;
+  sent?: { readonly type: DryRun["type"]; readonly version: string; readonly mark: string };
+};
+
+/** Runs one search at a time in each configuration. An unanswered dry run stays published for the next Envoy. */
+export function createDryRuns(
+  publish: Publisher["publish"],
+  isPublished: (proxy: ConfigurationKey) => boolean,
+): DryRuns {
+  const queues = new Map<ConfigurationKey, Queue>();
+
+  function advance(proxy: ConfigurationKey, queue: Queue, error?: string): void {
+    const next = nextOf(queue, error);
+    if (queue.sent !== undefined && queue.sent.type !== next?.type)
+      publish(proxy, [{ type: queue.sent.type, name: dryRunName, resource: undefined }]);
+    if (next === undefined) return void queues.delete(proxy);
+    // No user's text can imitate the mark, and Envoy is never sent the same content twice.
+    const mark = `${randomBytes(12).toString("hex")}.invalid`;
+    const resource = { ...next.build(mark), name: dryRunName, isSentAlone: true } as const;
+    queue.sent = { type: next.type, version: resource.version, mark };
+    publish(proxy, [{ type: next.type, name: dryRunName, resource }]);
+  }
+
+  return {
+    add: (proxy, name, search) => {
+      if (!isPublished(proxy)) return;
+      const running = queues.get(proxy);
+      if (running !== undefined) return void running.waiting.set(name, search);
+      const queue = { waiting: new Map([[name, search]]) };
+      queues.set(proxy, queue);
+      advance(proxy, queue);
+    },
+    handle: ({ kind, proxy, type, resources: [resource], message }) => {
+      if (resource?.name !== dryRunName) return false;
+      const queue = queues.get(proxy);
+      if (queue?.sent?.type !== type || queue.sent.version !== resource.version) return true;
+      const hasPassed = kind === "accepted" || message.includes(queue.sent.mark);
+      advance(proxy, queue, hasPassed ? undefined : errorOfListener(message, dryRunName));
+      return true;
+    },
+    published: () => {
+      for (const proxy of queues.keys()) if (!isPublished(proxy)) queues.delete(proxy);
+    },
+  };
+}
+
+function nextOf(queue: Queue, error: string | undefined): DryRun | undefined {
+  let step = queue.running?.next(error);
+  while (step?.done !== false) {
+    const [first] = queue.waiting;
+    if (first === undefined) return undefined;
+    queue.waiting.delete(first[0]);
+    queue.running = first[1];
+    step = queue.running.next();
+  }
+  return step.value;
+}
+
+/** Halves `parts` until it has each one that fails on its own, and passes that to `found`. Returns whether any does. */
+export function* findFailing<Part>(
+  parts: readonly Part[],
+  runOf: (parts: readonly Part[]) => DryRun,
+  found: (part: Part, error: string) => void,
+): DrySearch<boolean> {
+  const [first, second] = parts;
+  const error = first === undefined ? undefined : yield runOf(parts);
+  if (first === undefined || error === undefined) return false;
+  if (second === undefined) {
+    found(first, error);
+    return true;
+  }
+  let hasFound = false;
+  for (const half of halves(parts)) hasFound = (yield* findFailing(half, runOf, found)) || hasFound;
+  return hasFound;
+}

@@ -1,0 +1,96 @@
+import { quarantineKey } from "../../gatewayapi/index.ts";
+import { type ConfigurationKey, filtersOfHost, type Ir, type Listener } from "../../core/ir/index.ts";
+import { type Answer, type Clock, growingPause, type Table } from "../../core/lib/index.ts";
+import { secretsOf } from "../../filters/index.ts";
+import { credentialsOfCollectors } from "../../xds/index.ts";
+import { searchChains } from "./chain-search.ts";
+import type { DryRuns, DrySearch } from "./dry-runs.ts";
+import type { Publisher } from "./publisher.ts";
+import { contextsWith, type SearchContext, searchSecrets } from "./secret-search.ts";
+
+type Options = {
+  readonly dryRuns: DryRuns;
+  readonly contextOf: (proxy: ConfigurationKey) => SearchContext;
+  readonly retry: Publisher["retry"];
+  /** Called for a listener that Envoy has accepted, but whose chains fail once they have their secrets. */
+  readonly onUnexplained: (listener: Listener, error: string) => void;
+  readonly clock: Clock;
+};
+
+export type SecretAnswers = {
+  /** Processes Envoy's answer about secrets. Returns true if the loop must run again. */
+  readonly handle: (answer: Answer) => boolean;
+  readonly close: () => void;
+};
+
+const retryPauses = { firstMs: 10, maxMs: 30_000 };
+
+/**
+ * Traces rejected secrets to their objects. A NACK only says where to look: Envoy also rejects a valid secret whose TLS
+ * context has a bad one. So each is sent again after the search, unless it has been replaced by then.
+ */
+export function createSecretAnswers({ dryRuns, contextOf, retry, onUnexplained, clock }: Options): SecretAnswers {
+  /** The secrets of rejected responses that no search has taken yet. */
+  const doubted = new Map<ConfigurationKey, Set<string>>();
+  /** The number of searches since a secret was last accepted. */
+  const tries = new Map<ConfigurationKey, number>();
+  const timers = new Set<() => void>();
+
+  function* search(proxy: ConfigurationKey): DrySearch {
+    const names = doubted.get(proxy) ?? new Set<string>();
+    doubted.delete(proxy);
+    const context = contextOf(proxy);
+    const contexts = contextsWith(context.ir, proxy, names);
+    if (!(yield* searchSecrets(contexts, context))) {
+      // Each secret is valid, but not with the other settings of its chain.
+      const chains = contexts.flatMap((each) => ("listener" in each && !each.listener.quic ? [each] : []));
+      for (const [listener, own] of Map.groupBy(chains, (each) => each.listener)) {
+        const result = yield* searchChains(
+          listener,
+          own.map(({ chain }) => chain),
+          context,
+        );
+        if (result.kind === "unexplained") onUnexplained(listener, result.error);
+      }
+    }
+    const count = tries.get(proxy) ?? 0;
+    tries.set(proxy, count + 1);
+    const cancel = clock.after(growingPause(count, retryPauses), () => {
+      timers.delete(cancel);
+      for (const name of names) retry(proxy, "secret", name);
+    });
+    timers.add(cancel);
+  }
+
+  function reject({ proxy, resources, message }: Answer): void {
+    const [only, other] = resources;
+    const { ir, accuse } = contextOf(proxy);
+    // A filter's password shares no context with other secrets, so it is the cause if it was rejected on its own.
+    const filter = only && !other && !ir.secrets.get(only.name) ? filterWith(ir, proxy, only.name) : undefined;
+    if (filter !== undefined) return accuse(filter)(message);
+    const names = doubted.get(proxy) ?? new Set<string>();
+    for (const { name } of resources) names.add(name);
+    doubted.set(proxy, names);
+    dryRuns.add(proxy, "secrets", search(proxy));
+  }
+
+  return {
+    handle: (answer) => {
+      if (answer.kind === "refused") reject(answer);
+      else tries.delete(answer.proxy);
+      return answer.kind === "refused";
+    },
+    close: () => {
+      for (const cancel of timers) cancel();
+    },
+  };
+}
+
+/** The `quarantineKey` of the HTTPFilter that has this secret, for a route or for a collector of telemetry. */
+function filterWith({ virtualHosts, listeners }: Ir, proxy: ConfigurationKey, secret: string): string | undefined {
+  const own = <User extends Pick<Listener, "proxy">>(users: Table<User>): readonly User[] =>
+    [...users.keys()].flatMap((key) => users.get(key) ?? []).filter((user) => user.proxy === proxy);
+  const filters = [...own(virtualHosts).flatMap(filtersOfHost), ...own(listeners).flatMap(credentialsOfCollectors)];
+  const { origin } = filters.find((filter) => secretsOf(filter).some(({ name }) => name === secret)) ?? {};
+  return origin && quarantineKey(origin.kind, origin.namespace, origin.name);
+}

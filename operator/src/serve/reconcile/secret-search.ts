@@ -1,0 +1,124 @@
+import { authoritySuspect, certificateSuspect, tlsTextOf } from "../../gatewayapi/index.ts";
+import {
+  type ConfigurationKey,
+  type FilterChain,
+  type Ir,
+  type Listener,
+  parseUseKey,
+  type TlsCertificate,
+} from "../../core/ir/index.ts";
+import { parsePem } from "../../core/lib/index.ts";
+import { isStoredKind, type Store } from "../../core/store/index.ts";
+import { buildDryCluster, buildDryListener, type TlsMaterial, trustBundleName } from "../../xds/index.ts";
+import { type DryRun, type DrySearch, findFailing } from "./dry-runs.ts";
+import type { Tables } from "./tables.ts";
+
+/** Returns a function that puts a suspect into quarantine, unless its object has changed since this call. */
+export type Accuse = (suspect: string) => (error: string) => void;
+
+export type SearchContext = Pick<Tables, "ir" | "xds" | "translation"> & {
+  readonly store: Store;
+  readonly proxy: ConfigurationKey;
+  readonly accuse: Accuse;
+  /** Whether the tables lack this suspect already. */
+  readonly isHeld: (suspect: string) => boolean;
+};
+
+/** The secrets from which Envoy builds one TLS context: that of a filter chain, or of a backend in `namespace`. */
+export type TlsContext = { readonly certificates: readonly string[]; readonly bundle: string | undefined } & (
+  | { readonly listener: Listener; readonly chain: FilterChain }
+  | { readonly namespace: string }
+);
+
+export const contextsOfListener = (listener: Listener): readonly TlsContext[] =>
+  listener.filterChains.flatMap((chain) =>
+    chain.tls
+      ? [{ listener, chain, certificates: chain.tls.certificates, bundle: chain.tls.clients?.authorities }]
+      : [],
+  );
+
+/**
+ * The TLS contexts that have one of these secrets. Envoy builds a context when it has all its secrets, and then rejects
+ * whichever came last.
+ */
+export function contextsWith(ir: Ir, proxy: ConfigurationKey, secrets: ReadonlySet<string>): readonly TlsContext[] {
+  const ofListeners = [...ir.listeners.keys()].flatMap((key) => {
+    const listener = ir.listeners.get(key);
+    return listener?.proxy === proxy ? contextsOfListener(listener) : [];
+  });
+  const ofBackends = [...ir.clusterUses.keys()].map(parseUseKey).flatMap((use): TlsContext[] => {
+    const cluster = use.proxy === proxy ? ir.clusters.get(use.name) : undefined;
+    if (cluster?.tls === undefined) return [];
+    const { clientCertificate = [], authorities } = cluster.tls;
+    const bundle = authorities.kind === "bundle" ? authorities.pem : undefined;
+    return [{ namespace: cluster.origin.namespace, certificates: [clientCertificate].flat(), bundle }];
+  });
+  return [...ofListeners, ...ofBackends].filter(
+    ({ certificates, bundle }) =>
+      certificates.some((name) => secrets.has(name)) || (bundle !== undefined && secrets.has(trustBundleName(bundle))),
+  );
+}
+
+const inCluster = (parts: readonly { readonly material: TlsMaterial }[]): DryRun => ({
+  type: "cluster",
+  build: (mark) =>
+    buildDryCluster(
+      parts.map(({ material }) => material),
+      mark,
+    ),
+});
+
+/** Tries each certificate, and each object with CAs, on its own. Returns whether Envoy rejects any. */
+export function* searchSecrets(contexts: readonly TlsContext[], context: SearchContext): DrySearch<boolean> {
+  const { ir, accuse } = context;
+  const certificatesOf = (some: readonly TlsContext[]): ReadonlySet<TlsCertificate> =>
+    new Set(some.flatMap(({ certificates }) => certificates.flatMap((name) => ir.secrets.get(name) ?? [])));
+  const asAny = (material: TlsCertificate) => ({ material, hold: accuse(certificateSuspect(material, "any")) });
+  const ofBackends = [...certificatesOf(contexts.filter((each) => "namespace" in each))].map(asAny);
+  const ofQuic = certificatesOf(contexts.filter((each) => "listener" in each && each.listener.quic));
+  const ofListeners = [...certificatesOf(contexts.filter((each) => "listener" in each))].map((certificate) => ({
+    certificate,
+    isForQuic: ofQuic.has(certificate),
+  }));
+  const others = [...ofBackends, ...authoritiesOf(contexts, context)];
+
+  const failed: { readonly certificate: TlsCertificate; readonly error: string }[] = [];
+  yield* findFailing(
+    ofListeners,
+    (parts) => ({ type: "listener", build: (mark) => buildDryListener(parts, mark) }),
+    ({ certificate }, error) => failed.push({ certificate, error }),
+  );
+  for (const { certificate, error } of failed) {
+    const use = (yield inCluster([{ material: certificate }])) === undefined ? "listener" : "any";
+    accuse(certificateSuspect(certificate, use))(error);
+  }
+  return (yield* findFailing(others, inCluster, ({ hold }, error) => hold(error))) || failed.length > 0;
+}
+
+/** The base64 of a PEM block, however its lines are broken. */
+const payloadOf = (block: string) => block.replaceAll(/-----[A-Z\d ]+-----|\s|\\[rn]/g, "");
+
+/** For each object with CAs and each of its users among the contexts, what the user's bundles have of the object. */
+function authoritiesOf(contexts: readonly TlsContext[], { translation, store, proxy, accuse }: SearchContext) {
+  const byNamespace = Map.groupBy(
+    contexts.filter(({ bundle }) => bundle !== undefined),
+    (each) => ("namespace" in each ? each.namespace : undefined),
+  );
+  if (byNamespace.size === 0) return [];
+  const objects = [...(translation.authorityDates?.keys() ?? [])].flatMap((authority) => {
+    const [, kind = "", key = ""] = /(\w+) (.*)/.exec(authority) ?? [];
+    const text = isStoredKind(kind) ? tlsTextOf(store.objects[kind].get(key)) : undefined;
+    return text === undefined ? [] : [{ kind, key, payloads: parsePem(text).map((block) => payloadOf(block.text)) }];
+  });
+  return [...byNamespace].flatMap(([namespace, users]) => {
+    const blocks = [...new Set(users.map(({ bundle = "" }) => bundle))].flatMap((bundle) => parsePem(bundle));
+    const byPayload = new Map(blocks.map(({ text }) => [payloadOf(text), text]));
+    return objects.flatMap(({ kind, key, payloads }) => {
+      const isReachable = namespace === undefined || !key.includes("/") || key.startsWith(`${namespace}/`);
+      const material = isReachable ? payloads.flatMap((each) => byPayload.get(each) ?? []).join("\n") : "";
+      if (material === "") return [];
+      const suspect = authoritySuspect(`${kind} ${key}`, namespace === undefined ? { proxy } : { namespace });
+      return [{ material, hold: accuse(suspect) }];
+    });
+  });
+}

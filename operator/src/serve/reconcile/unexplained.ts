@@ -1,0 +1,65 @@
+import { ownerOf, type Rejection, routesKeyOf } from "../../gatewayapi/index.ts";
+import { type Ir, routeTableKeyOf, virtualHostKeyOf } from "../../core/ir/index.ts";
+import { deepEqual, type Source } from "../../core/lib/index.ts";
+import type { Sent } from "./suspects.ts";
+
+export const withoutCulprit = (error: string): string => `${error}; no single object was found to be the cause`;
+
+export type Unexplained = {
+  readonly add: (sent: Sent, error: string) => void;
+  /** Call it when an Envoy has accepted a resource. */
+  readonly accepted: (sent: Sent) => void;
+  /** Brings the table up to date, and returns whether it has changed. */
+  readonly sync: () => boolean;
+};
+
+type Options = {
+  /** The rejections of listeners. */
+  readonly rejected: Source<Rejection>;
+  readonly isCurrent: (sent: Sent) => boolean;
+  readonly contentOf: (object: string) => string | undefined;
+};
+
+/**
+ * Reports the rejected route tables, hosts and extensions that have no culprit at the listeners that use them, until
+ * they change.
+ */
+export function createUnexplained(ir: Ir, { rejected, isCurrent, contentOf }: Options): Unexplained {
+  const resources = new Map<string, { readonly sent: Sent; readonly error: string }>();
+  let reported = new Map<string, Rejection>();
+  const keyOf = ({ proxy, type, name, version }: Sent) => `${proxy} ${type} ${name} ${version}`;
+
+  function tablesUsing({ proxy, type, name }: Sent): readonly string[] {
+    if (type === "route") return [routeTableKeyOf(name)];
+    if (type === "virtualHost") return [ir.virtualHosts.get(virtualHostKeyOf(name))?.routeTable ?? []].flat();
+    const all = [...ir.listeners.keys()]
+      .flatMap((key) => ir.listeners.get(key) ?? [])
+      .filter((each) => each.proxy === proxy);
+    // An extension's name has that of its listener, unless all listeners share it.
+    const named = all.filter((listener) => new RegExp(`\\b${listener.name}\\b`).test(name));
+    return (named.length > 0 ? named : all).flatMap(({ filterChains }) =>
+      filterChains.flatMap(({ http }) => http?.routeTable ?? []),
+    );
+  }
+
+  return {
+    add: (sent, error) => resources.set(keyOf(sent), { sent, error }),
+    accepted: (sent) => resources.size > 0 && resources.delete(keyOf(sent)),
+    sync: () => {
+      const before = reported;
+      reported = new Map();
+      for (const [key, { sent, error }] of resources) {
+        if (!isCurrent(sent)) resources.delete(key);
+        else {
+          const rejection = { message: withoutCulprit(error), content: contentOf(ownerOf(sent.proxy)) ?? "" };
+          for (const table of tablesUsing(sent)) reported.set(routesKeyOf(table), rejection);
+        }
+      }
+      const changed = [...before.keys(), ...reported.keys()].filter(
+        (key) => !deepEqual(before.get(key), reported.get(key)),
+      );
+      for (const key of changed) rejected.set(key, reported.get(key));
+      return changed.length > 0;
+    },
+  };
+}
