@@ -126,6 +126,39 @@ describe("hostOwners", () => {
     assert.equal(accepted("ListenerSet shop/set", "listeners"), fine);
   });
 
+  it("leaves an owned host in its route table when another team adds a listener for a wildcard", () => {
+    const { apply, ir, statuses } = openWorld([shop]);
+    const site = teamRoute("shop/r", { hostnames: [host] });
+    apply([...sharedGateway([{ protocol: "HTTPS", port: 443 }], [shop]), site]);
+    const before = ir.virtualHosts.get(`team-a/gw|443|l0/${host}`);
+    assert.equal(before?.routes[0]?.origin.namespace, "shop");
+    apply([teamListeners("blog/set", [{ protocol: "HTTPS", port: 443, hostname: "*.test" }])]);
+    assert.deepEqual(ir.virtualHosts.get(`team-a/gw|443|l0/${host}`), before);
+    const chains = [...ir.listeners.keys()].flatMap((key) => ir.listeners.get(key)?.filterChains ?? []);
+    assert.deepEqual(
+      chains.map(({ serverNames, http }) => `${serverNames.join()} ${http?.routeTable}`),
+      ["*.test team-a/gw|443|blog/set/l0", " team-a/gw|443|l0", `${host} team-a/gw|443|l0`],
+    );
+    assert.match(JSON.stringify(statuses.get("Gateway team-a/gw")?.status), /"overlaps with 1 of ListenerSets"/);
+    assert.match(JSON.stringify(statuses.get("ListenerSet blog/set")?.status), /"overlaps with l0 of the Gateway"/);
+  });
+
+  it("runs no filter of another team's wildcard for a host whose own listener is not served", () => {
+    const { apply, ir } = openWorld([shop]);
+    const externalAuth = { protocol: "HTTP", http: {}, backendRef: { name: "app", port: 80 } };
+    const guarded = {
+      protocol: "HTTP",
+      port: 80,
+      filters: { requests: [{ type: "ExternalAuth", externalAuth }] },
+    } as const;
+    apply([
+      teamListeners("blog/set", [{ ...guarded, hostname: "*.test" }]),
+      teamListeners("shop/set", [{ ...guarded, hostname: host, allowedRoutes: { kinds: [{ kind: "UDPRoute" }] } }]),
+    ]);
+    const filtersAt = (name: string) => ir.virtualHosts.get(`team-a/gw|80/${name}`)?.filters?.length ?? 0;
+    assert.deepEqual([filtersAt("*.test") > 0, filtersAt(host)], [true, 0]);
+  });
+
   describe("with a contradictory entry", () => {
     const other = { hostname: host, namespaces: ["blog"] };
 
@@ -200,7 +233,7 @@ describe("hostOwners", () => {
     /** Each host has ten routes, and the team blog has a route for all hosts. */
     function costsWith(hosts: number, hasList: boolean) {
       const list = Array.from({ length: hosts }, (_, at) => ({ hostname: `h${at}.test`, namespaces: ["shop"] }));
-      const routeOf = (at: number, path = `/p${at % 10}`) =>
+      const routeOf = (at: number, path = at % 10 === 9 ? "/" : `/p${at % 10}`) =>
         teamRoute(`shop/r${at}`, { hostnames: [`h${Math.floor(at / 10)}.test`], rules: [onPath(path)] });
       const { apply, graph, attachments } = openWorld(hasList ? list : undefined);
       apply([...Array.from({ length: hosts * 10 }, (_, at) => routeOf(at)), teamRoute("blog/all", {})]);
@@ -210,15 +243,18 @@ describe("hostOwners", () => {
         return graph.computations() - before;
       };
       const route = costOf(routeOf(0, "/other"));
+      const wildcard = costOf(teamRoute("blog/all", { rules: [onPath("/other")] }));
+      const added = costOf(teamRoute("pay/all", { hostnames: ["*.test"] }));
       const changed = attachments.watch();
       const entry = costOf(settingsWith(hasList ? list.with(1, { hostname: "h1.test", namespaces: ["pay"] }) : []));
-      return { route, entry, detached: changed.take().size };
+      return { route, wildcard, added, entry, detached: changed.take().size };
     }
 
     it("hardly grows with the list for a route, and follows the routes of its host for an entry", () => {
       const [without, few, many] = [costsWith(size, false), costsWith(10, true), costsWith(size, true)];
       if (process.env["HOST_OWNERS"]) process.stdout.write(`${JSON.stringify({ without, few, many })}\n`);
-      assert.ok(many.route <= without.route + 2, JSON.stringify({ without, many }));
+      for (const edit of ["route", "wildcard", "added"] as const)
+        assert.ok(many[edit] <= without[edit] + 2, JSON.stringify({ without, many }));
       assert.equal(many.detached, 10);
       assert.ok(many.entry <= few.entry + 10, JSON.stringify({ few, many }));
     });

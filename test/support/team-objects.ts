@@ -14,6 +14,7 @@ export type TeamListener = {
   readonly port: number;
   readonly hostname?: string | undefined;
   readonly filters?: object;
+  readonly allowedRoutes?: object;
 };
 
 const everyone = { namespaces: { from: "All" } };
@@ -21,11 +22,11 @@ const everyone = { namespaces: { from: "All" } };
 const listenersOf = (all: readonly TeamListener[]) =>
   all.map(({ hostname, ...listener }, index) => ({
     name: `l${index}`,
+    allowedRoutes: everyone,
     ...listener,
     ...(hostname !== undefined && hostname !== "*" && { hostname }),
     ...(listener.protocol === "HTTPS" && { tls: { certificateRefs: [{ name: "cert" }] } }),
     ...(listener.protocol === "TLS" && { tls: { mode: "Passthrough" } }),
-    allowedRoutes: everyone,
   }));
 
 const settingsRef = { group: "config.aether.io", kind: "MeshConfig", name: "settings" };

@@ -32,6 +32,7 @@ function drawInput(dice: Dice) {
   const sets = times(dice.pick([0, 1, 2, 3]), (index) => ({
     key: `${dice.pick(teams)}/set${index}`,
     hostname: dice.pick(hostnames.slice(1)),
+    isBroken: dice.chance(0.2),
     year: dice.pick(years),
   }));
   const routes = times(dice.pick([4, 7, 10]), (index) => {
@@ -53,6 +54,9 @@ function drawInput(dice: Dice) {
 
 type Input = ReturnType<typeof drawInput>;
 
+/** Such a listener is not served, but keeps its host from wider listeners if it has a guard. */
+const withoutKinds = { allowedRoutes: { kinds: [{ kind: "UDPRoute" }] } };
+
 function objectsOf({ lists, sets, routes }: Input, ports: Ports) {
   const listeners = protocols.map((protocol) => ({ protocol, port: ports[protocol] }));
   // The server of a listener's guard gets each request of the listener.
@@ -64,7 +68,13 @@ function objectsOf({ lists, sets, routes }: Input, ports: Ports) {
   ];
   return [
     ...sharedGateway(listeners, lists[0], lists[1]),
-    ...sets.map(({ key, hostname, year }) => teamListeners(key, ofSet(hostname), year)),
+    ...sets.map(({ key, hostname, isBroken, year }) =>
+      teamListeners(
+        key,
+        ofSet(hostname).map((each) => ({ ...each, ...(isBroken && withoutKinds) })),
+        year,
+      ),
+    ),
     ...routes.map(({ key, prefixes, ...route }) =>
       teamRoute(key, { ...route, rules: route.kind === "HTTPRoute" ? prefixes.map((each) => onPath(each)) : [{}] }),
     ),

@@ -34,10 +34,15 @@ export function createListenerHosts(graph: Graph, groups: Table<ListenerGroup>, 
       const isListed = served.countWithin(gateway, port, anyHost) < maxListed;
       const everywhere = isListed ? [...served.within(gateway, port, anyHost)] : [];
       if (!isListed || served.at(gateway, port, anyHost).size > 0) everywhere.push(anyHost);
+      // A copy of a listener has its route table.
+      const own = new Set(
+        sharing.map(({ routeTable = "", hostname = anyHost }) => virtualHostKey(routeTable, hostname)),
+      );
       return sharing
+        .filter(({ isCopy }) => !isCopy)
         .flatMap(({ routeTable = "", hostname = anyHost }) => {
           const others = isListed ? everywhere : [...served.within(gateway, port, hostname), ...everywhere];
-          return others.filter((other) => other !== hostname).map((other) => virtualHostKey(routeTable, other));
+          return others.map((other) => virtualHostKey(routeTable, other)).filter((each) => !own.has(each));
         })
         .toSorted();
     },

@@ -17,6 +17,7 @@ export type OverlapsOf = (gateway: string, parent: string, listener: ListenerVie
 export function createOverlaps(groups: Table<ListenerGroup>, served: ServedHosts): OverlapsOf {
   const serves = (listener: ListenerView, port: number, hostname: string) =>
     listener.programmable &&
+    !listener.isCopy &&
     listener.protocol === HTTPSProtocolType &&
     listener.port === port &&
     (listener.hostname ?? anyHost) === hostname;

@@ -4,7 +4,7 @@
 import { HTTPProtocolType, UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
 import { configurationOf, routeTableKey } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
-import { anyHost, compareSpecificity, type HostShares, isWildcard, widerHostnames } from "../attach/index.ts";
+import { anyHost, compareSpecificity, type HostShares, isHttp, isWildcard, widerHostnames } from "../attach/index.ts";
 import { parentKey } from "../listener-parents.ts";
 import type { GatewayView, ListenerSetView, ListenerView } from "../views.ts";
 
@@ -77,29 +77,34 @@ function copiesAmong(stated: ReadonlyMap<string, Placed>, gateway: string, share
   return widestFirst.flatMap((host) => {
     const hostnames = [host, ...widerHostnames(host)];
     const covering = hostnames.flatMap((hostname) => stated.get(hostname) ?? []);
-    const [closest] = covering;
-    const allowed = covering.find(({ namespace }) => shares.shareOf(gateway, namespace, host) === "all");
-    if (closest === undefined || allowed === takers.get(hostnames.find((each) => takers.has(each)) ?? "")) return [];
-    takers.set(host, allowed);
-    const { listener, ...owner } = allowed ?? closest;
-    return { ...owner, listener: withHostname(allowed ? listener : closing(listener), host, gateway) };
+    const mayUse = ({ namespace }: Placed) => shares.shareOf(gateway, namespace, host) === "all";
+    const first = covering.find(mayUse);
+    // Over HTTP, a listener that only closes its host leaves the requests to the filters of a wider one.
+    const exposed = covering.some((each) => !mayUse(each)) && first?.listener.protocol === HTTPProtocolType;
+    const taker = exposed && !first.listener.programmable ? undefined : first;
+    const model = taker ?? covering.find(({ listener }) => listener.programmable) ?? covering[0];
+    if (model === undefined || taker === takers.get(hostnames.find((each) => takers.has(each)) ?? "")) return [];
+    takers.set(host, taker);
+    return { ...model, listener: withHostname(taker?.listener ?? closing(model.listener), host, gateway) };
   });
 }
 
 function withHostname(listener: ListenerView, hostname: string, gateway: string): ListenerView {
   const { port, protocol } = listener;
   const id = `${listener.id}/${hostname}`;
-  const routeTable = routeTableKey(configurationOf(gateway), port, protocol === HTTPProtocolType ? undefined : id);
+  // In the listener's own route table, the host keeps its open connections and the counts of its rate limits.
+  const routeTable = (isHttp(protocol) && listener.routeTable) || routeTableKey(configurationOf(gateway), port, id);
   return { ...listener, id, hostname, routeTable, isCopy: true };
 }
 
 /** A listener without routes, filters or certificates. It returns 404 over HTTP, and closes connections with TLS. */
-const closing = ({ name, id, port, protocol, programmable }: ListenerView): ListenerView => ({
+const closing = ({ name, id, port, protocol, programmable, routeTable }: ListenerView): ListenerView => ({
   name,
   id,
   port,
   protocol,
   accepted: true,
+  ...(protocol === HTTPProtocolType && routeTable !== undefined && { routeTable }),
   ...(programmable && protocol === HTTPProtocolType ? { programmable } : { programmable: false, closesHost: true }),
   certificates: [],
   supportedKinds: [],

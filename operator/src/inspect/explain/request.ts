@@ -301,7 +301,7 @@ function tellProxy(
   if (ref === undefined || !isVisible(context, ref)) {
     draft.summary = winner
       ? "A route of another namespace takes the connection."
-      : `${ending}: ${position.listener?.closesHost ? "its listener is not served" : "no route is attached for it"}.`;
+      : `${ending}: ${whyClosed(position)}.`;
     return;
   }
   const summary = `${isImplicit ? "The default route of " : ""}${nameOf(context, ref)}`;
@@ -321,4 +321,11 @@ function tellProxy(
     });
   }
   draft.steps.push(...problems.map((problem) => problemStep(context, ref, problem)));
+}
+
+function whyClosed({ listener }: Position): string {
+  if (!listener?.closesHost) return "no route is attached for it";
+  return listener.isCopy && listener.allowedNamespaces.kind === "none"
+    ? "hostOwners gives the host to no listener of this port"
+    : "its listener is not served";
 }

@@ -17,7 +17,7 @@ export function* certificateItems({ listenerGroups, ir }: Translation): Generato
     yield { type: "certificate", id, object: parseName(parent), secret, listeners, ...factsOf(certificate) };
   }
   for (const parent of listenerGroups.keys()) {
-    const listeners = listenerGroups.get(parent)?.listeners ?? [];
+    const listeners = listenerGroups.get(parent)?.listeners.filter(({ isCopy }) => !isCopy) ?? [];
     for (const secret of new Set(listeners.flatMap(({ certificates }) => certificates))) {
       const names = listeners.filter(({ certificates }) => certificates.includes(secret)).map(({ name }) => name);
       yield* itemOf(parent, secret, names);

@@ -20,7 +20,9 @@ export function* gatewayItems(translation: Translation): Generator<GatewayItem |
         ?.map(({ namespace, bytes, budget, excesses }) => ({ namespace, bytes, budget, excessRoutes: excesses.size }));
       yield { type: "gateway", id: gateway, object, addresses, ...(costs && { costs }), ...failureOf(status) };
     }
-    for (const { name, protocol, port, hostname, attached, certificates } of listeners) {
+    for (const { name, protocol, port, hostname, attached, certificates } of listeners.filter(
+      ({ isCopy }) => !isCopy,
+    )) {
       const exact = hostname === undefined || hostname.startsWith("*") ? [] : [hostname];
       const own = listOf(status?.["listeners"]).find((listener) => fieldOf(listener, "name") === name);
       yield {
