@@ -162,6 +162,8 @@ describe("Each field of the API", () => {
     /^MeshConfig .* spec\.(mesh\.(?!enabled)|modules\.|trafficExtensions\.|backends\.(externalNames|unverifiedTLS))/,
     // No Gateway of this cluster asks for ports of nodes.
     /^MeshConfig .* spec\.hostAccess\./,
+    // All routes of this cluster are in the Gateway's namespace, which may use each host.
+    /^MeshConfig .* spec\.hostOwners\[0\]\.(hostname|namespaces)$/,
     // No Gateway of this cluster sets a part of what its class sets.
     /^MeshConfig .* spec\.gatewayOverrides$/,
     // Its schema has no fields, so all samples are empty.
