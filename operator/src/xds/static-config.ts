@@ -67,7 +67,7 @@ export function staticConfig(tables: XdsTables, proxy: ConfigurationKey): JsonOb
   const staticResources = { listeners, clusters, secrets };
   const bootstrap = create(BootstrapSchema, { staticResources, ...processSettings });
   if (clusters.some(({ name }) => name.startsWith(viaProviderCalls("")))) addProviderCalls(bootstrap);
-  return inlineSecrets(readableMessage(messageToJson(BootstrapSchema, bootstrap)));
+  return withoutUpdates(readableMessage(messageToJson(BootstrapSchema, bootstrap)));
 }
 
 /** The resources of one type as a proxy gets them, each under its `@type`, without private keys, passwords and API keys. JSON. */
@@ -121,11 +121,16 @@ function inlineRoutes(manager: HttpConnectionManager, routeTables: RouteTables):
   if (table !== undefined) manager.routeSpecifier = { case: "routeConfig", value: table };
 }
 
-/** Removes every `sds_config`. Envoy then looks for each named secret among the bootstrap's static ones. */
-function inlineSecrets(json: JsonObject): JsonObject {
+/**
+ * Without `sds_config`, Envoy looks for each named secret among the bootstrap's static ones. `sharing_name` keeps
+ * statistics through an update of a listener, and makes `envoy --mode validate` 1.40 crash as it exits.
+ */
+const fieldsForUpdates = new Set(["sds_config", "sharing_name"]);
+
+function withoutUpdates(json: JsonObject): JsonObject {
   const inline = (value: JsonValue): JsonValue =>
-    Array.isArray(value) ? value.map(inline) : typeof value === "object" && value ? inlineSecrets(value) : value;
-  const fields = Object.entries(json).filter(([name]) => name !== "sds_config");
+    Array.isArray(value) ? value.map(inline) : typeof value === "object" && value ? withoutUpdates(value) : value;
+  const fields = Object.entries(json).filter(([name]) => !fieldsForUpdates.has(name));
   return Object.fromEntries(fields.map(([name, value]) => [name, inline(value)]));
 }
 

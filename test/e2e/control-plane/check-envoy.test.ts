@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { runCli } from "../../../operator/src/commands/cli/index.ts";
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
+import { validateConfig } from "../../../operator/src/serve/envoy/index.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { extension, extensionClass, greeting } from "../../support/extension-manifests.ts";
@@ -58,7 +61,7 @@ describe("gatewright check --envoy", function () {
     );
   });
 
-  // With a logger of statistics, Envoy crashes once it has given its verdict. A log's folder exists only in the pod.
+  // Envoy cannot validate shared statistics without a crash, and a log's folder exists only in the pod.
   for (const telemetry of [
     { routeMetrics: true },
     { backendResponseMetrics: false },
@@ -93,6 +96,38 @@ describe("gatewright check --envoy", function () {
       assert.match(out, /TrafficExtension team-a\/bad spec: Envoy rejects it: .*no key/);
       assert.equal(out.match(/: error: /g)?.length, 1, out);
     });
+
+  it("takes Envoy's verdict although Envoy crashes after it", async () => {
+    const logger = {
+      name: "stats",
+      typed_config: {
+        "@type": "type.googleapis.com/envoy.extensions.access_loggers.stats.v3.Config",
+        stats_scope: { prefix: "a", sharing_name: "a" },
+      },
+    };
+    const listener = (name: string) => ({
+      name,
+      address: { socket_address: { address: "127.0.0.1", port_value: 80 } },
+      filter_chains: [{}],
+      access_log: [logger],
+    });
+    const verdictOn = async (...names: readonly string[]) =>
+      validateConfig(await envoyBinary(), { static_resources: { listeners: names.map(listener) } });
+    assert.equal(await verdictOn("one"), undefined);
+    assert.match((await verdictOn("one", "two")) ?? "", /^(?!.*Caught).*duplicate address/s);
+  });
+
+  it("agrees with Envoy's own validation of what translate prints", async () => {
+    const io = captureIo(joinDocuments(extensionClass({ telemetry: { routeMetrics: true } }), httpGateway(80)));
+    assert.equal(await runCli(["translate", "-o", "json", "-"], io), 0, io.complaints());
+    assert.match(io.written(), /stats_scope/);
+    await promisify(execFile)(await envoyBinary(), [
+      "--mode",
+      "validate",
+      "--config-yaml",
+      JSON.stringify(JSON.parse(io.written())),
+    ]);
+  });
 
   it("exits with 2 if there is no Envoy", async () => {
     const { code, err } = await check(good, ["--envoy"], "/no/such/envoy");
