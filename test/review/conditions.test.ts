@@ -184,6 +184,39 @@ describe("the verdict on a rule", () => {
   });
 });
 
+describe("a rule that rewrites to the paths of another rule with its guard", () => {
+  const toRoot = { type: "URLRewrite", urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch: "/" } } };
+  const rules = (...guards: readonly (string | object)[]) =>
+    gateway + route("shop/shop", [rule("/admin", "app", guards), rule("/de", "app", [...guards, toRoot])]);
+  const externalAuth = { protocol: "HTTP", backendRef: processor.backendRef, http: {} };
+  const cases: Record<string, readonly [text: string, isAssumed: boolean]> = {
+    ExternalAuth: [rules({ type: "ExternalAuth", externalAuth }), true],
+    "a declared processor": [
+      manifest("HTTPFilter", "shop/g", { externalProcessor: processor }, declared) + rules("g"),
+      true,
+    ],
+    "a declared extension": [
+      manifest("TrafficExtension", "edge/code", { phase: "AUTHN", lua }, declared) + rules(),
+      true,
+    ],
+    forwardAuth: [filter("g", { forwardAuth: processor }) + rules("g"), false],
+    "a password": [filter("g", basicAuth) + rules("g"), false],
+  };
+  for (const [title, [text, isAssumed]] of Object.entries(cases))
+    it(`is guarded by ${title}${isAssumed ? " only if that checks the paths as they are sent" : ""}`, () =>
+      assert.deepEqual(
+        exposureOf(settings({}) + text).lines.map(({ url, access, conditions }) => [
+          url,
+          access,
+          /paths/.test(String(conditions)),
+        ]),
+        [
+          ["http://shop.io/admin", "guarded", false],
+          ["http://shop.io/de", "guarded", isAssumed],
+        ],
+      ));
+});
+
 describe("a route with a public and a guarded rule", () => {
   const rules = [rule("/", "app", [], { name: "home" }), rule("/admin", "app", [], { name: "admin" })];
   const label = { labels: { "gatewright.dev/public": "true" } };

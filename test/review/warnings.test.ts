@@ -678,6 +678,49 @@ describeRule("guarded-rewrite", {
   "an open part of a guarded application": [hiding(rule("/", "app", ["login"]), moving("/status", "/healthz"))],
 });
 
+const server = { backendRef: { name: "app", port: 80 } };
+const sharing = (spec: object, ...rules: readonly object[]) =>
+  withClass({ trafficExtensions: { luaNamespaces: ["shop"] } }) + filter("own", spec) + hiding(...rules);
+const [guarded, copy] = [rule("/admin", "app", ["own"]), moving("/de", "/", "app", ["own"])];
+const processor = { externalProcessor: server };
+const refusingBy = (name: string) => `if handle:headers():get("${name}") == "/admin" then ${refusal} end`;
+const scriptBy = (name: string) => ({
+  lua: { inlineCode: `function envoy_on_request(handle) ${refusingBy(name)} end` },
+});
+
+describeRule("unseen-rewrite", {
+  "a processor": [sharing(processor, guarded, copy), /^own .*before .*rules\[1\] rewrites them to .*rules\[0\]/],
+  "a script that reads the path": [sharing(scriptBy(":path"), guarded, copy), /^own /],
+  "a TrafficExtension that reads the path": [
+    script(refusingBy(":path")) + hiding(rule("/"), moving("/de", "/")),
+    /^shop spec.rules\[1\]: TrafficExtension gatewright-system\/script sees/,
+  ],
+  "a script that reads a header": [sharing(scriptBy("x-page"), guarded, copy)],
+  "a TrafficExtension that reads a header": [script(refusingBy("x-page")) + hiding(rule("/"), moving("/de", "/"))],
+  "forwardAuth, which asks again": [sharing({ forwardAuth: server }, guarded, copy)],
+  "a rewrite to other paths": [sharing(processor, guarded, moving("/de", "/shop", "app", ["own"]))],
+  "a rewrite for another backend": [sharing(processor, guarded, moving("/de", "/", "other", ["own"]))],
+  "two prefixes of one application": [sharing(processor, copy, moving("/en", "/", "app", ["own"]))],
+});
+
+const withKey = { headers: [{ name: "x-api-key", type: "RegularExpression", value: ".+" }] };
+const either = (forwardClientHeader: string, ...rules: readonly object[]) =>
+  filter("key", { apiKeyAuth: { keysFrom: { name: "keys" }, forwardClientHeader } }) +
+  filter("user", naming) +
+  hiding(...rules);
+const [byKey, byUser] = [rule(withKey, "app", ["key"]), rule("/", "app", ["user"])];
+
+describeRule("forged-identity", {
+  "a key or a password": [
+    either("x-client", byKey, byUser),
+    /rules\[0\]: .*\[x-user\].*\n.*rules\[1\]: .*\[x-client\]/,
+  ],
+  "an optional key": [either("x-client", byKey, rule("/")), /^shop spec.rules\[1\]: .*sets x-client/],
+  "filters that set the same header": [either("x-user", byKey, byUser)],
+  "rules for different backends": [either("x-client", byKey, rule("/", "other", ["user"]))],
+  "rules for different paths": [either("x-client", rule("/api", "app", ["key"]), byUser)],
+});
+
 const ignoringCase = (path: string) =>
   withClass({ paths: { case: "Insensitive" }, trafficExtensions: { luaNamespaces: ["shop"] } }) +
   gateway +

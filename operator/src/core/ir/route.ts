@@ -44,6 +44,8 @@ export type VirtualHost = {
   readonly rerouting?: "early" | "late";
   /** Set if some of these extensions run even before the listener's filters. */
   readonly hasFirstExtension?: true;
+  /** The guards among these extensions that are scripts and read the path. Only warnings need them. Never empty. */
+  readonly pathScripts?: readonly Origin[];
   /** Set if the exact paths and prefixes of HTTPRoutes are case-insensitive. */
   readonly ignoresCase?: true;
   /** The dynamic modules for which routes of this host have their own configuration. Never empty. */

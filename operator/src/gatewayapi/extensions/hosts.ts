@@ -9,6 +9,7 @@ import {
   type ModuleOverride,
   parseExtensionName,
   mapBackends,
+  pathChangeOf,
   type RequestFilter,
   type Route,
   type TrafficExtension,
@@ -45,6 +46,8 @@ type HttpExtension = Pick<Running, "ports" | "except" | "bufferBytes" | "builds"
   /** Set if a Gateway runs the extension for Services, whose keys are in `services`. */
   readonly ofService: TrafficExtension["ofService"];
   readonly services: readonly string[];
+  /** Whether it is a guard whose script reads the path. */
+  readonly readsPath: boolean;
 };
 
 /** A patch at one site. With `services`, it is for the extensions that a Gateway runs for these Services. */
@@ -108,7 +111,8 @@ export function createHostExtender(
       const { closing = [], loaded = [] } = Object.groupBy(atSite, (each) => (each.closesRules ? "closing" : "loaded"));
       const extensions = loaded.flatMap(
         ({
-          extension: { origin, stage, ofService },
+          extension: { origin, stage, ofService, code },
+          isGuard,
           ports,
           except,
           bufferBytes,
@@ -119,9 +123,10 @@ export function createHostExtender(
             .filter((service) => service.extensions.some((each) => each.key === ofService?.key))
             .map(keyOfService);
           const name = extensionName(origin);
+          const readsPath = isGuard && code.kind === "lua" && code.source.includes(":path");
           return stage === "network"
             ? []
-            : [{ origin, name, stage, ofService, services, ports, except, bufferBytes, builds, withheld }];
+            : [{ origin, name, stage, ofService, services, readsPath, ports, except, bufferBytes, builds, withheld }];
         },
       );
       const forbidden = closing.flatMap(({ extension }) => extension.ofService?.key ?? []);
@@ -153,8 +158,10 @@ export function createHostExtender(
     const modules = extensions.flatMap(({ name, builds }) =>
       overridden.has(name) && builds.length > 0 ? [{ extension: name, builds }] : [],
     );
+    const reading = routes.some(pathChangeOf) ? extensions.filter(({ readsPath }) => readsPath) : [];
     return {
       ...host,
+      ...(reading.length > 0 && { pathScripts: reading.map(({ origin }) => origin) }),
       rerouting: extensions.some(({ stage }) => stage !== "last") ? "early" : "late",
       ...(extensions.some(({ stage }) => stage !== "last" && stage !== "authz") && { hasFirstExtension: true }),
       routes: extensions.some(({ stage }) => stage === "authz")

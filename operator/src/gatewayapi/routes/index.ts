@@ -36,4 +36,5 @@ export { publicLabel } from "../route-objects.ts";
 export type { ExtensionGuard, RuleAccess } from "./guards/route-access.ts";
 export { mergedStandIns, standInsOf } from "./rules/stand-ins.ts";
 export { causeAt, closedAction, closedStatus, closeRoute } from "./close.ts";
+export { identitiesOf, replacesHeader } from "./guards/identity-headers.ts";
 export { withFittedExceptions } from "./guards/exceptions.ts";

@@ -6,6 +6,7 @@ import {
   type Rule,
   rulesOf,
   testsDecidingAt,
+  unseenRewritesOf,
 } from "../../access/index.ts";
 import { formatOrigin, pathChangeOf, type RequestFilter, type VirtualHost } from "../../core/ir/index.ts";
 import { warningOf } from "../problem.ts";
@@ -40,5 +41,25 @@ export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
       : "a copy of that guard would check the path before the rewrite, so give these paths a rule that redirects to the guarded ones";
     const message = `this rule can rewrite requests to paths that ${formatOrigin(detour.past.route.origin)} guards at the same backend, ${effect}; ${advice}, or narrow the rewrite`;
     yield warn(origin, warningOf("guarded-rewrite", message, origin.field));
+  }
+}
+
+/** Warns about a script or a server that guards two rules, of which one rewrites to the paths of the other. */
+export function* unseenRewrites(host: VirtualHost): Generator<HostWarning> {
+  for (const route of host.routes) {
+    // If the other rule has a rewrite too, the guard knows neither by the backend's own paths.
+    const direct = unseenRewritesOf(host, route).filter(({ other }) => pathChangeOf(other) === undefined);
+    for (const { other, shared } of direct) {
+      const warningAbout = (guard: string, field?: string) =>
+        warningOf(
+          "unseen-rewrite",
+          `${guard} sees paths before ${formatOrigin(route.origin)} rewrites them to those of ${formatOrigin(other.origin)}, so it may admit here what it refuses there; redirect these paths in place of the rewrite, or make it check them as they are sent and acknowledge this warning`,
+          field,
+        );
+      const onRoute = (guard: string) => warn(route.origin, warningAbout(guard, route.origin.field));
+      for (const { origin } of shared)
+        yield origin ? warn(origin, warningAbout("this filter")) : onRoute("ExternalAuth");
+      for (const origin of host.pathScripts ?? []) yield onRoute(formatOrigin(origin));
+    }
   }
 }

@@ -15,12 +15,13 @@ import { createCertificateWarnings } from "./certificates.ts";
 import { createHindranceWarnings } from "./client-settings.ts";
 import { createConnectionWarnings } from "./connections.ts";
 import { openDefault } from "./default-gateways.ts";
-import { guardedRewrites } from "./detours.ts";
+import { guardedRewrites, unseenRewrites } from "./detours.ts";
 import { duplicateMatches } from "./duplicates.ts";
 import { exceptionMistakes } from "./exception-mistakes.ts";
 import { createExceptionWarnings } from "./exceptions.ts";
 import { uncopiedHeaders } from "./external-auth.ts";
 import { createFingerprintWarnings } from "./fingerprints.ts";
+import { forgedIdentities } from "./forged-identities.ts";
 import { hiddenRules } from "./hidden-rules.ts";
 import type { HostWarning } from "./host-warning.ts";
 import { createHostnameWarnings } from "./hostnames.ts";
@@ -53,6 +54,8 @@ const finders = [
   hiddenRules,
   duplicateMatches,
   guardedRewrites,
+  unseenRewrites,
+  forgedIdentities,
   unexpectedCases,
   plainPasswords,
   refusedChallenges,

@@ -1,0 +1,365 @@
+// Cases of advice about the configuration of one guard, and about the settings that it relies on.
+import { manifest } from "../../explain/support/tables.ts";
+import { document } from "../support/gitops.ts";
+import {
+  allowing,
+  basicAuth,
+  filter,
+  gateway,
+  gatewayWith,
+  jwt,
+  listener,
+  login,
+  oidc,
+  route,
+  rule,
+  script,
+} from "../support/site.ts";
+import { options } from "../support/versions.ts";
+import { type Case, denying, externalAuth, onGateway, onRule, policy, server, settings, shop } from "./case.ts";
+
+const office = onRule(allowing("192.0.2.0/24"));
+const behind = (clients: object, more: object = {}) => settings({ clients, ...more });
+const trusting = (...addresses: readonly string[]) => behind({ trustedProxies: { addresses } });
+const proxies = "198.51.100.0/24";
+const hops = { trustedProxies: { hops: 1 } };
+
+const listing = (...specs: readonly object[]) =>
+  gateway +
+  specs.map((spec, index) => filter(`f${index}`, spec)).join("") +
+  shop(
+    rule(
+      "/",
+      "app",
+      specs.map((_, index) => `f${index}`),
+    ),
+  );
+const forShop = { jwt: { providers: [{ ...jwt.providers[0], audiences: ["shop"] }] } };
+const google = { oidc: { ...oidc, issuer: "https://accounts.google.com" } };
+
+const tenant = (metadataKey = "tenant") => ({ headerToMetadata: { rules: [{ header: "x-tenant", metadataKey }] } });
+const byTenant = denying(
+  { any: true },
+  { metadata: { filter: "envoy.lb", path: [{ key: "tenant" }], value: { presentMatch: true } } },
+);
+
+const limit = (more: object = {}) => ({ globalRateLimit: { requests: 1, ...more } });
+const cors = (more: object) => gateway + shop(rule("/", "app", [{ type: "CORS", cors: more }]));
+const asking = (...filters: readonly (string | object)[]) => gateway + shop(rule("/", "app", filters));
+const refusal = 'handle:respond({[":status"] = "403"}, "")';
+const naming = gateway + onGateway("login", { basicAuth: { ...basicAuth.basicAuth, forwardUserHeader: "x-user" } });
+
+const validation = { caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] };
+const secure = (more: object, ofListener: object = {}) => gatewayWith([listener("HTTPS", 443, ofListener)], more);
+const optionalCa = {
+  tls: {
+    certificateRefs: [{ name: "tls" }],
+    options: { "gatewright.dev/client-ca": "ConfigMap/ca", "gatewright.dev/client-certificate": "Optional" },
+  },
+};
+const copyingSubject =
+  onGateway("copy", {
+    headerMutation: { request: { set: [{ name: "x-client", value: "%DOWNSTREAM_PEER_SUBJECT%" }] } },
+  }) + shop(rule("/"));
+
+const admittingSets = { allowedListeners: { namespaces: { from: "All" } } };
+const setWith = (ofListener: object) =>
+  manifest("ListenerSet", "team/own", {
+    parentRef: { name: "web", namespace: "edge" },
+    listeners: [listener("HTTPS", 443, { hostname: "shop.io", ...ofListener })],
+  }) +
+  onGateway("own", policy("ALLOW", { principals: [{ spiffeId: "spiffe://shop.io/ann" }] })) +
+  route("shop/shop", [rule("/")], "shop.io", {
+    parentRefs: [{ kind: "ListenerSet", name: "own", namespace: "team" }],
+  });
+
+const askingAtListener = (auth: object) =>
+  gatewayWith([listener("HTTP", 80, { filters: { requests: [auth] } })]) + shop(rule("/"));
+
+const ranges = { service: { loadBalancerSourceRanges: ["192.0.2.0/24"] } };
+const ownService = { proxy: { service: { externalTrafficPolicy: "Local" } } };
+const overriding = (ofClass: object, own: object) =>
+  settings({ proxy: ranges, gatewayOverrides: "Replace", ...ofClass }) +
+  manifest("MeshConfig", "edge/own", own) +
+  gatewayWith([listener("HTTP", 80)], {
+    infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } },
+  }) +
+  shop(rule("/"));
+
+const inMesh = (mesh: object) =>
+  manifest("MeshConfig", "gatewright-system/mesh", { mesh }) +
+  document("gateway.networking.x-k8s.io/v1alpha1", "XMesh", "/mesh", {
+    spec: {
+      controllerName: options.controllerName,
+      parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "mesh", namespace: "gatewright-system" },
+    },
+  }) +
+  gateway +
+  shop(rule("/"));
+const ofService = filter("own", { ...basicAuth, targetRefs: [{ kind: "Service", name: "app" }] });
+const withMtls = (mtls: object) =>
+  inMesh({}) +
+  manifest("Service", "shop/db", { selector: { app: "db" }, ports: [{ name: "http", port: 80 }] }) +
+  manifest("ServicePolicy", "shop/own", { targetRefs: [{ name: "db" }], mtls });
+
+const grant = (name: string, from: string, to: string) =>
+  document("gateway.networking.k8s.io/v1beta1", "ReferenceGrant", `shop/${name}`, {
+    spec: {
+      from: [{ group: "gateway.networking.k8s.io", kind: from, namespace: "edge" }],
+      to: [{ group: "", kind: to }],
+    },
+  });
+const granted =
+  gateway +
+  ofService +
+  grant("routes", "HTTPRoute", "Service") +
+  route("edge/shop", [{ backendRefs: [{ ...server, namespace: "shop" }] }]);
+
+const kept = (ofGuard: object) =>
+  manifest(
+    "Gateway",
+    "edge/web",
+    { gatewayClassName: "gatewright", listeners: [listener("HTTP", 80)] },
+    { annotations: { "helm.sh/resource-policy": "keep" } },
+  ) +
+  manifest("HTTPFilter", "edge/login", { ...basicAuth, targetRefs: [{ kind: "Gateway", name: "web" }] }, ofGuard) +
+  shop(rule("/"));
+
+const asDefault =
+  gatewayWith([listener("HTTP", 80)], { defaultScope: "All" }) + login + shop(rule("/", "app", ["login"]));
+
+const ownToken = filter("token", forShop) + shop(rule("/", "app", ["token"]));
+const byAddress = allowing("192.0.2.0/24");
+
+export const guardCases = {
+  "forged-address": {
+    "an optional PROXY header": {
+      warned: office + behind({ proxyProtocol: "Optional" }),
+      followed: {
+        "set it to Required": office + behind({ proxyProtocol: "Required" }),
+        Disabled: office + behind({ proxyProtocol: "Disabled" }),
+      },
+    },
+    "trust in everybody": {
+      warned: office + trusting("0.0.0.0/0"),
+      followed: { "list only the addresses of your proxies there": office + trusting(proxies) },
+    },
+    "counted hops": {
+      warned: office + behind(hops),
+      followed: {
+        "list the proxies in trustedProxies.addresses": office + trusting(proxies),
+        "in proxy.service.loadBalancerSourceRanges":
+          office + behind(hops, { proxy: { service: { loadBalancerSourceRanges: [proxies] } } }),
+      },
+    },
+  },
+  "proxy-address": {
+    "admitted proxies": {
+      warned: onRule(allowing("192.0.2.0/24", proxies)) + trusting(proxies),
+      followed: { "remove the proxies from the filter's ranges": office + trusting(proxies) },
+    },
+    "a private network": {
+      warned: onRule(allowing("10.0.0.0/8")) + settings(),
+      followed: {
+        "set proxy.service.externalTrafficPolicy: Local in the MeshConfig":
+          onRule(allowing("10.0.0.0/8")) + settings({ proxy: { service: { externalTrafficPolicy: "Local" } } }),
+        "remove the nodes from the filter's ranges": onRule(allowing("10.128.0.0/9")) + settings(),
+      },
+    },
+  },
+  "any-audience": {
+    "a jwt": {
+      warned: onRule({ jwt }),
+      followed: {
+        "list the audiences of your application": onRule(forShop),
+      },
+    },
+  },
+  "public-issuer": {
+    Google: {
+      warned: listing(google),
+      followed: {
+        "add an rbac that admits only your users by a claim": listing(
+          google,
+          policy("ALLOW", { principals: [{ claim: { name: "hd", value: "shop.io" } }] }),
+        ),
+      },
+    },
+  },
+  "missing-metadata": {
+    "a later writer": {
+      warned: onRule(tenant()) + onGateway("deny", byTenant),
+      followed: { "attach both at the same place, with that filter first": listing(tenant(), byTenant) },
+    },
+    "no writer": {
+      warned: listing(tenant("team"), byTenant),
+      followed: {
+        "attach one that does": listing(tenant("team"), byTenant) + onGateway("tenant", tenant()),
+        "correct the name": listing(tenant(), byTenant),
+      },
+    },
+  },
+  "limit-fails-open": {
+    "a limit before a password": {
+      warned: listing(limit(), basicAuth),
+      followed: {
+        "set failureMode: Closed": listing(limit({ failureMode: "Closed" }), basicAuth),
+        "add a localRateLimit before the authentication filter": listing(
+          limit(),
+          { localRateLimit: { requests: 9 } },
+          basicAuth,
+        ),
+      },
+    },
+  },
+  "any-origin": {
+    "all origins with credentials": {
+      warned: cors({ allowOrigins: ["*"], allowCredentials: true }),
+      followed: {
+        "list the origins that you trust": cors({ allowOrigins: ["https://a.io"], allowCredentials: true }),
+        "drop allowCredentials": cors({ allowOrigins: ["*"] }),
+      },
+    },
+  },
+  "star-header": {
+    "a star for all headers": {
+      warned: asking(externalAuth({ allowedHeaders: ["*"] })),
+      followed: {
+        "* is not a wildcard here, so it selects no header: list each name": asking(
+          externalAuth({ allowedHeaders: ["cookie"] }),
+        ),
+        "use forwardAuth, whose server gets all headers": onRule({ forwardAuth: { backendRef: server } }),
+      },
+    },
+  },
+  "script-fails-open": {
+    "a refusal without a phase": {
+      warned: asking() + script(refusal, "UNSPECIFIED"),
+      followed: { "set the phase to AUTHN": asking() + script(refusal), AUTHZ: asking() + script(refusal, "AUTHZ") },
+    },
+  },
+  "removed-identity": {
+    "the user's header": {
+      warned: naming + onGateway("strip", { headerMutation: { request: { remove: ["x-user"] } } }) + shop(rule("/")),
+      followed: { "delete the removal, since that filter already removes a client's copy": naming + shop(rule("/")) },
+    },
+  },
+  "unverified-header": {
+    "the subject of any certificate": {
+      warned:
+        secure({ tls: { frontend: { default: { validation: { ...validation, mode: "AllowInsecureFallback" } } } } }) +
+        copyingSubject,
+      followed: {
+        "use the listener's options client-ca and client-certificate: Optional instead":
+          secure({}, optionalCa) + copyingSubject,
+      },
+    },
+  },
+  "foreign-authority": {
+    "another team's CA": {
+      warned: gatewayWith([listener("HTTP", 80)], admittingSets) + setWith(optionalCa),
+      followed: {
+        "configure the CA in the Gateway instead":
+          gatewayWith([listener("HTTP", 80)], { ...admittingSets, tls: { frontend: { default: { validation } } } }) +
+          setWith({}),
+      },
+    },
+  },
+  "unprotected-header": {
+    "a server that speaks gRPC": {
+      warned: askingAtListener({
+        type: "ExternalAuth",
+        externalAuth: { protocol: "GRPC", grpc: {}, backendRef: server },
+      }),
+      followed: {
+        "if backends trust these headers, use the protocol HTTP with allowedResponseHeaders": askingAtListener(
+          externalAuth(),
+        ),
+      },
+    },
+  },
+  "dropped-protection": {
+    "a Gateway's own settings": {
+      warned: overriding({}, ownService),
+      followed: {
+        "copy these settings to it": overriding(
+          {},
+          { proxy: { service: { ...ownService.proxy.service, ...ranges.service } } },
+        ),
+        "set spec.gatewayOverrides: Merge for the class": overriding({ gatewayOverrides: "Merge" }, ownService),
+      },
+    },
+  },
+  "mesh-fails-open": {
+    "a Service's guard": {
+      warned: inMesh({ failureMode: "Open" }) + ofService,
+      followed: {
+        "set mesh.failureMode: Closed in the mesh's MeshConfig": inMesh({ failureMode: "Closed" }) + ofService,
+      },
+    },
+  },
+  "plaintext-allowed": {
+    "a port with mTLS": {
+      warned: withMtls({ plaintext: "Allow" }),
+      followed: { "remove this setting once all clients use mTLS": withMtls({}) },
+    },
+  },
+  "secret-shared": {
+    "the passwords of a Service": {
+      warned: granted,
+      followed: {
+        "if that is intended, grant the Secret to the Gateways of namespace edge by a ReferenceGrant":
+          granted + grant("secrets", "Gateway", "Secret"),
+      },
+    },
+  },
+  "pruned-guard": {
+    "a kept Gateway": {
+      warned: kept({}),
+      followed: {
+        "give the guard and its Secrets the same annotations (helm.sh/resource-policy: keep)": kept({
+          annotations: { "helm.sh/resource-policy": "keep" },
+        }),
+      },
+    },
+  },
+  "no-effect": {
+    "two filters that read one header": {
+      warned: gateway + onGateway("login", basicAuth) + ownToken,
+      followed: {
+        "to replace HTTPFilter edge/login there, add {routes: [{name: shop, namespace: shop}]} to its except":
+          gateway +
+          onGateway("login", { ...basicAuth, except: [{ routes: [{ name: "shop", namespace: "shop" }] }] }) +
+          ownToken,
+      },
+    },
+  },
+  "filter-order": {
+    "a list of addresses before a password": {
+      warned: settings() + listing(byAddress, basicAuth),
+      followed: {
+        "write the filters in the order in which they run": settings() + listing(basicAuth, byAddress),
+        "set extensionFilters.ordering: AsWritten in the MeshConfig of the GatewayClass, and add both to the files":
+          settings({ extensionFilters: { ordering: "AsWritten" } }) + listing(byAddress, basicAuth),
+      },
+    },
+  },
+  "no-copied-headers": {
+    "an ExternalAuth": {
+      warned: asking(externalAuth({})),
+      followed: {
+        "list the headers that the backend needs": asking(externalAuth()),
+        "write [] for none": asking(externalAuth({ allowedResponseHeaders: [] })),
+      },
+    },
+  },
+  "open-default": {
+    "a default Gateway": {
+      warned: settings() + asDefault,
+      followed: {
+        "list the namespaces in spec.defaultGateways.namespaces of the class's MeshConfig":
+          settings({ defaultGateways: { namespaces: ["edge"] } }) + asDefault,
+      },
+    },
+  },
+} satisfies Record<string, Record<string, Case>>;

@@ -1,0 +1,129 @@
+// Cases of advice about rewrites, and about what a guard makes of a path.
+import { acknowledging } from "../support/acknowledged.ts";
+import { basicAuth, filter, gateway, rule, script } from "../support/site.ts";
+import { type Case, denying, externalAuth, onGateway, onRule, policy, server, settings, shop } from "./case.ts";
+
+const prefix = (replacePrefixMatch: string) => ({ path: { type: "ReplacePrefixMatch", replacePrefixMatch } });
+const moving = (from: string, to: string, ...guards: readonly (string | object)[]) =>
+  rule(from, "app", [...guards, { type: "URLRewrite", urlRewrite: prefix(to) }]);
+const redirecting = (from: string, to: string) =>
+  rule(from, "", [{ type: "RequestRedirect", requestRedirect: prefix(to) }]);
+
+const refusing = (path: string) => `if ${path}:find("^/admin") then handle:respond({[":status"] = "401"}, "") end`;
+const sentPath = 'handle:headers():get(":path")';
+const lua = (path = sentPath) => ({ lua: { inlineCode: `function envoy_on_request(handle) ${refusing(path)} end` } });
+const forwardAuth = { forwardAuth: { backendRef: server } };
+
+/** A site whose `/admin` has a guard, which is a filter of the rule, or the spec of an HTTPFilter. */
+function site(guard: object) {
+  const listed = "type" in guard ? guard : "guard";
+  const common = settings() + gateway + (listed === "guard" ? filter("guard", guard) : "");
+  return {
+    listed,
+    with: (...rules: readonly object[]) => common + shop(rule("/admin", "app", [listed]), ...rules),
+  };
+}
+
+function lacking(guard: object, isCopied: boolean): Case {
+  const own = site(guard);
+  const [words, added] = isCopied
+    ? ["give these paths a rule with that guard", moving("/de/admin", "/admin", own.listed)]
+    : [
+        "a copy of that guard would check the path before the rewrite, so give these paths a rule that redirects to the guarded ones",
+        redirecting("/de/admin", "/admin"),
+      ];
+  return {
+    warned: own.with(moving("/de", "/")),
+    followed: {
+      [words]: own.with(moving("/de", "/"), added),
+      "narrow the rewrite": own.with(moving("/de/shop", "/shop")),
+    },
+  };
+}
+
+const redirect = "redirect these paths in place of the rewrite";
+const acknowledge = "make it check them as they are sent and acknowledge this warning";
+
+function copied(guard: object): Case {
+  const own = site(guard);
+  const warned = own.with(moving("/de/admin", "/admin", own.listed));
+  return {
+    warned,
+    followed: {
+      [redirect]: own.with(redirecting("/de/admin", "/admin")),
+      [acknowledge]: `\n---\n${acknowledging(warned, "unseen-rewrite")}`,
+    },
+  };
+}
+
+const extension = gateway + script(refusing(sentPath));
+const office = { principals: [{ cidr: "192.0.2.0/24" }] };
+const at = (...paths: readonly string[]) => ({ permissions: paths.map((pathPrefix) => ({ pathPrefix })) });
+const byPaths = "give both paths the same policies";
+const byClient = "match only on the client";
+
+function stricter(withPolicy: (spec: object) => string): Case {
+  const outsiders = { principals: [{ cidr: "198.51.100.0/24" }] };
+  return {
+    warned: withPolicy(policy("DENY", { ...outsiders, ...at("/admin/users") })),
+    followed: {
+      [byPaths]: withPolicy(policy("DENY", { ...outsiders, ...at("/admin/users", "/de/admin/users") })),
+      [byClient]: withPolicy(policy("DENY", outsiders)),
+    },
+  };
+}
+
+const ignoringCase = (spec: object) =>
+  settings({ paths: { case: "Insensitive" } }) + gateway + filter("own", spec) + shop(rule("/admin", "app", ["own"]));
+
+export const rewriteCases = {
+  "guarded-rewrite": {
+    "a password": lacking(basicAuth, true),
+    "a list of addresses": lacking(policy("ALLOW", office), true),
+    forwardAuth: lacking(forwardAuth, true),
+    ExternalAuth: lacking(externalAuth(), false),
+    "a script that reads the path": lacking(lua(), false),
+    "a processor": lacking({ externalProcessor: { backendRef: server } }, false),
+    "a policy for paths": lacking(policy("DENY", at("/admin/users")), false),
+  },
+  "unseen-rewrite": {
+    ExternalAuth: copied(externalAuth()),
+    "a script": copied(lua()),
+    "a processor": copied({ externalProcessor: { backendRef: server } }),
+    "a TrafficExtension": {
+      warned: extension + shop(rule("/"), moving("/de", "/")),
+      followed: {
+        [redirect]: extension + shop(rule("/"), redirecting("/de", "/")),
+        [acknowledge]: `\n---\n${acknowledging(extension + shop(rule("/"), moving("/de", "/")), "unseen-rewrite")}`,
+      },
+    },
+  },
+  "rewritten-path": {
+    "a policy of the Gateway": stricter(
+      (spec) => gateway + onGateway("own", spec) + shop(rule("/"), moving("/de", "/")),
+    ),
+    "a policy that both rules list": stricter((spec) => site(spec).with(moving("/de/admin", "/admin", "guard"))),
+  },
+  "path-case": {
+    "a script": {
+      warned: ignoringCase(lua()),
+      followed: { "make its path comparisons case-insensitive": ignoringCase(lua(`${sentPath}:lower()`)) },
+    },
+  },
+  "raw-path": {
+    "a denied prefix": {
+      warned: onRule(denying({ header: { name: ":path", stringMatch: { prefix: "/admin/" } } })),
+      followed: { "use urlPath": onRule(denying({ urlPath: { path: { prefix: "/admin/" } } })) },
+      // It was open before too, but `exposure` cannot evaluate a policy for the header.
+      opened: ["http://shop.io/"],
+    },
+  },
+  "literal-star": {
+    "a denied path": {
+      warned: onRule(policy("DENY", at("/admin/*"))),
+      followed: {
+        "use a pathPrefix without *, which matches all paths below it": onRule(policy("DENY", at("/admin/"))),
+      },
+    },
+  },
+} satisfies Record<string, Record<string, Case>>;

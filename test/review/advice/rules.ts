@@ -1,0 +1,247 @@
+// Cases of advice about rules, listeners and exceptions that lead past a guard, or that a guard refuses.
+import { manifest } from "../../explain/support/tables.ts";
+import {
+  basicAuth,
+  filter,
+  gateway,
+  gatewayWith,
+  jwt,
+  listener,
+  login,
+  parentRefs,
+  route,
+  rule,
+} from "../support/site.ts";
+import { both, type Case, onGateway, opaque, policy, publicLabel, settings, shop, shopAt } from "./case.ts";
+
+const admin = rule("/admin", "app", ["login"]);
+const guarded = (...rules: readonly object[]) => gateway + login + shop(...rules);
+const asRegex = "regex matches take precedence over all prefixes, so write this path as a longer regex";
+const longer = rule("~/admin(/.*)?", "app", ["login"]);
+
+const toHttps = [rule("/", "", [{ type: "RequestRedirect", requestRedirect: { scheme: "https" } }])];
+const redirect =
+  both +
+  route("edge/redirect", toHttps, "", {
+    parentRefs: [{ ...parentRefs[0], sectionName: "http-80" }],
+    hostnames: undefined,
+  });
+
+const onlyAt = (name: string) => `attach the route only to ${name}, with sectionName in spec.parentRefs`;
+const label = 'the label gatewright.dev/public: "true"';
+
+function atTwoListeners(ofGateway: string): Case {
+  const one = ofGateway + onGateway("login", basicAuth, "https-443");
+  return {
+    warned: one + shopAt([]),
+    followed: {
+      [onlyAt("https-443")]: one + shopAt(["https-443"]),
+      "guard both listeners": ofGateway + onGateway("login", basicAuth) + shopAt([]),
+      [`give the route ${label}`]: one + shopAt([], undefined, publicLabel),
+    },
+  };
+}
+
+const twoPorts = gatewayWith([listener("HTTPS", 443), listener("HTTPS", 8443)]);
+const naming = { basicAuth: { ...basicAuth.basicAuth, forwardUserHeader: "x-user" } };
+const namingAtOne = twoPorts + onGateway("one", naming, "https-443") + onGateway("two", basicAuth, "https-8443");
+const ofAnn = [rule({ headers: [{ name: "x-user", value: "ann" }] })];
+
+const excepting = (entry: object, spec: object = basicAuth) =>
+  gateway + onGateway("login", { ...spec, except: [entry] });
+const byName = { routes: [{ name: "shop", namespace: "shop" }] };
+const everywhere = (own: object, metadata = {}) =>
+  manifest("HTTPRoute", "shop/shop", { parentRefs, rules: [own] }, metadata);
+const www = excepting({ hostnames: ["www.io"] });
+
+const health = { path: { value: "/health" } };
+const byClaims = (more: object) =>
+  excepting(health, { jwt }) +
+  onGateway("staff", { ...policy("ALLOW", { principals: [{ claim: { name: "group", value: "staff" } }] }), ...more }) +
+  shop(rule("/"));
+
+const credential =
+  gateway +
+  filter("own", {
+    backendCredential: { header: { name: "x-key", valueFrom: { name: "key", key: "key" } } },
+    targetRefs: [{ name: "app" }],
+  });
+
+const challenges = "/.well-known/acme-challenge";
+const solver = shop(rule(`=${challenges}/abc`), rule("/"));
+
+const withCors =
+  gateway +
+  onGateway("login", { jwt }) +
+  shop(rule("/", "app", [{ type: "CORS", cors: { allowOrigins: ["https://a.io"] } }]));
+
+const partlyPublic = (metadata: object) =>
+  settings({ requireGuards: true }) +
+  gateway +
+  filter("login", { ...basicAuth, targetRefs: [{ kind: "HTTPRoute", name: "shop", sectionName: "admin" }] }) +
+  shopAt([], [rule("/", "app", [], { name: "home" }), rule("/admin", "app", [], { name: "admin" })], metadata);
+
+const removing = (name: string) => ({ type: "RequestHeaderModifier", requestHeaderModifier: { remove: [name] } });
+const choice = (...more: readonly object[]) =>
+  gateway +
+  filter("password", naming) +
+  filter("key", { apiKeyAuth: { keysFrom: { name: "keys" } } }) +
+  shop(
+    rule({ headers: [{ name: "x-api-key", type: "RegularExpression", value: ".+" }] }, "app", ["key", ...more]),
+    rule("/", "app", ["password"]),
+  );
+
+const nested = (...sections: readonly string[]) =>
+  gatewayWith([
+    listener("HTTP", 80, { name: "wide", hostname: "*.shop.io" }),
+    listener("HTTP", 80, { name: "narrow", hostname: "a.shop.io" }),
+  ]) +
+  manifest("HTTPFilter", "edge/login", {
+    ...basicAuth,
+    targetRefs: sections.map((sectionName) => ({ kind: "Gateway", name: "web", sectionName })),
+  }) +
+  route("shop/shop", [rule("/")], "a.shop.io");
+
+const ofTeam =
+  gatewayWith([listener("HTTP", 80, { name: "wide", hostname: "*.shop.io" })], {
+    allowedListeners: { namespaces: { from: "All" } },
+  }) +
+  manifest("ListenerSet", "shop/own", {
+    parentRef: parentRefs[0],
+    listeners: [listener("HTTP", 80, { hostname: "a.shop.io" })],
+  }) +
+  route("shop/shop", [rule("/")], "a.shop.io", { parentRefs: [{ kind: "ListenerSet", name: "own" }] });
+
+export const ruleCases = {
+  "hidden-rule": {
+    "a regex that leads past a guard": {
+      warned: guarded(rule(String.raw`~.*\.php`), admin),
+      followed: { [asRegex]: guarded(rule(String.raw`~.*\.php`), longer) },
+    },
+  },
+  "shadowed-rule": {
+    "a guard behind all paths": {
+      warned: guarded(rule("~/.*"), admin),
+      followed: { [asRegex]: guarded(rule("~/.*"), longer) },
+    },
+  },
+  "skipped-redirect": {
+    "a route at both listeners": {
+      warned: redirect + shopAt([]),
+      followed: { [onlyAt("https-443")]: redirect + shopAt(["https-443"]) },
+    },
+  },
+  "plain-password": {
+    "a password before the redirect": {
+      warned: onGateway("login", basicAuth) + redirect + shopAt(["https-443"]),
+      followed: {
+        "apply it only to the HTTPS listeners, for example with sectionName in spec.targetRefs":
+          onGateway("login", basicAuth, "https-443") + redirect + shopAt(["https-443"]),
+      },
+    },
+  },
+  "open-over-http": { "a guard for HTTPS": atTwoListeners(both) },
+  "open-at-listener": {
+    "a guard at one port": atTwoListeners(twoPorts),
+    "a header that one listener sets": {
+      warned: namingAtOne + shopAt([], ofAnn),
+      followed: { [onlyAt("https-443")]: namingAtOne + shopAt(["https-443"], ofAnn) },
+    },
+  },
+  "open-exception": {
+    "a route without a guard": {
+      warned: excepting(byName) + shopAt([]),
+      followed: {
+        "give it a guard": excepting(byName) + login + shop(rule("/", "app", ["login"])),
+        [label]: excepting(byName) + shopAt([], undefined, publicLabel),
+      },
+    },
+    "another team's route for all hosts": {
+      warned: excepting(byName) + login + everywhere(admin),
+      followed: {
+        "add hostnames to this exception": excepting({ ...byName, hostnames: ["shop.io"] }) + login + everywhere(admin),
+      },
+    },
+    "a route for all hosts beside an excepted host": {
+      warned: www + everywhere(rule("/")),
+      followed: {
+        "give each its own hostnames": www + shop(rule("/")),
+        [label]: www + everywhere(rule("/"), publicLabel),
+      },
+    },
+  },
+  "futile-exception": {
+    "a path that only the authentication excepts": {
+      warned: byClaims({}),
+      followed: { "give both filters the same exceptions": byClaims({ except: [health] }) },
+      opened: ["http://shop.io/health"],
+    },
+  },
+  "open-credential": {
+    "a rule without a guard": {
+      warned: credential + shopAt([]),
+      followed: {
+        "add a guard": credential + login + shop(rule("/", "app", ["login"])),
+        [`give the route ${label}`]: credential + shopAt([], undefined, publicLabel),
+      },
+    },
+  },
+  "refused-challenge": {
+    "a Gateway's password": {
+      warned: gateway + onGateway("login", basicAuth) + solver,
+      followed: {
+        [`add {path: {value: ${challenges}}} to the filter's except`]:
+          excepting({ path: { value: challenges } }) + solver,
+      },
+      opened: [`http://shop.io${challenges}`, `http://shop.io${challenges}/abc`],
+    },
+  },
+  "refused-preflight": {
+    "a Gateway's jwt": {
+      warned: withCors,
+      followed: {
+        "give the listener a cors filter before that filter":
+          withCors +
+          onGateway("cors", opaque("cors", "CorsPolicy", { allowOriginStringMatch: [{ exact: "https://a.io" }] })),
+      },
+    },
+  },
+  "lost-listener-guard": {
+    "a listener for one host of a guarded wildcard": {
+      warned: nested("wide"),
+      followed: {
+        "give this listener the guard too, for example with another entry in the filter's spec.targetRefs": nested(
+          "wide",
+          "narrow",
+        ),
+      },
+    },
+    "another team's ListenerSet": {
+      warned: ofTeam + onGateway("login", basicAuth, "wide"),
+      followed: {
+        "give this listener such a guard":
+          ofTeam +
+          onGateway("login", basicAuth, "wide") +
+          filter("own", { ...basicAuth, targetRefs: [{ kind: "ListenerSet", name: "own" }] }),
+        "ask the Gateway's owner for one that targets the whole Gateway": ofTeam + onGateway("login", basicAuth),
+        "an HTTPFilter that targets the Gateway without sectionName guards all its listeners and ListenerSets":
+          ofTeam + onGateway("login", basicAuth),
+      },
+    },
+  },
+  "public-route": {
+    "a label for two rules": {
+      warned: partlyPublic(publicLabel),
+      followed: {
+        "replace the label with the annotation gatewright.dev/public-rules, which lists the public rules by name":
+          partlyPublic({ annotations: { "gatewright.dev/public-rules": "home" } }),
+      },
+    },
+  },
+  "forged-identity": {
+    "a key or a password": {
+      warned: choice(),
+      followed: { "add a RequestHeaderModifier with remove: [x-user] to this rule": choice(removing("x-user")) },
+    },
+  },
+} satisfies Record<string, Record<string, Case>>;
