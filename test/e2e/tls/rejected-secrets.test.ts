@@ -82,7 +82,9 @@ describe("TLS that Envoy rejects", function () {
     object("ListenerSet", team, { spec: { parentRef: { name: "gw" }, listeners: [listener(team, ...rest)] } });
 
   const startPlane = async () => {
-    const adaptations = (["listener", "endpoint", "secret", "route"] as const).map((type) => spoiling(type, spoiled));
+    const adaptations = (["listener", "cluster", "endpoint", "secret", "route"] as const).map((type) =>
+      spoiling(type, spoiled),
+    );
     plane = await startControlPlane(folder, {}, { adaptationsOf: () => adaptations });
   };
   async function restartEnvoy(): Promise<void> {

@@ -19,6 +19,8 @@ const proxy = "team-a/gw";
 /** A replica of the operator with an Envoy that answers as the test says. */
 function createReplica() {
   const versions = new Map<ResourceType, Map<string, string>>();
+  /** Envoy is not sent these again, so it cannot reject them. */
+  const acceptedHosts = new Set<string>();
   const answerListeners = new Set<(answer: Answer) => void>();
   const fallbackListeners = new Set<(fallback: Fallback) => void>();
   const publisher: Publisher = {
@@ -57,7 +59,9 @@ function createReplica() {
       await reconciler.settled();
     },
     say: async (kind: Answer["kind"], type: ResourceType, message = "") => {
-      const resources = [...(versions.get(type) ?? [])].map(([name, version]) => ({ name, version }));
+      const all = [...(versions.get(type) ?? [])].map(([name, version]) => ({ name, version }));
+      if (kind === "accepted" && type === "virtualHost") for (const { version } of all) acceptedHosts.add(version);
+      const resources = all.filter(({ version }) => kind === "accepted" || !acceptedHosts.has(version));
       for (const listener of answerListeners) listener({ kind, proxy, type, resources, message });
       await reconciler.settled();
     },
