@@ -74,7 +74,7 @@ describe("UserRoles", () => {
         resources: [resource],
         verbs,
       }));
-    const roles = Testing.synth(new UserRoles(Testing.app(), "roles"));
+    const roles = Testing.synth(new UserRoles(Testing.app(), "roles")).filter(({ metadata }) => metadata.labels);
     assert.deepEqual(
       roles.map(({ metadata, rules }: { metadata: { name: string; labels: object }; rules: unknown }) => [
         metadata.name,
@@ -97,6 +97,21 @@ describe("UserRoles", () => {
           rulesFor(["create", "delete", "deletecollection", "patch", "update"]),
         ],
       ],
+    );
+  });
+
+  it("lets teams write routes and ListenerSets, but no Gateway or MeshConfig, and aggregates that on request", () => {
+    const roles = Testing.synth(new UserRoles(Testing.app(), "roles", { aggregateRoutes: true }));
+    const allowed = (role: string, verb: string): readonly string[] =>
+      roles
+        .filter(({ metadata }) => metadata.labels[`rbac.authorization.k8s.io/aggregate-to-${role}`])
+        .flatMap(({ rules }) => rules)
+        .flatMap(({ verbs, resources }) => (verbs.includes(verb) ? resources : []));
+    assert.deepEqual(allowed("view", "create"), []);
+    assert.partialDeepStrictEqual(allowed("view", "list"), ["httproutes", "listenersets", "gateways"]);
+    assert.deepEqual(
+      allowed("edit", "create").join(" "),
+      "httpfilters servicepolicies httproutes grpcroutes tlsroutes tcproutes udproutes listenersets referencegrants backendtlspolicies",
     );
   });
 });

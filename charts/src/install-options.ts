@@ -12,6 +12,8 @@ export type Extras = {
   /** Whether HTTPFilters and MeshConfigs are checked before they are stored. */
   readonly webhook: boolean;
   readonly userRoles: boolean;
+  /** Whether the roles `view`, `edit` and `admin` cover routes and ListenerSets. It needs `userRoles`. */
+  readonly aggregateRoutes?: boolean;
   readonly networkPolicy: boolean;
   /** The service that `globalRateLimit` needs. */
   readonly rateLimit?: boolean;
@@ -138,6 +140,7 @@ export function optionsOf(props: InstallationProps): InstallOptions {
     guard,
     webhook,
     userRoles,
+    aggregateRoutes,
     networkPolicy,
     rateLimit = false,
     serviceMonitor,
@@ -162,6 +165,7 @@ export function optionsOf(props: InstallationProps): InstallOptions {
       serviceMonitor,
       alerts,
       monitoringLabels,
+      ...(aggregateRoutes && { aggregateRoutes }),
       ...(fewerSeries && { fewerSeries }),
     },
   };

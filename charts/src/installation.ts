@@ -59,7 +59,7 @@ export function partsOf({ channel, overlay, extensionCrds, operator, extras }: I
   return [
     ...(channel === undefined ? [] : [new Crds(app, "crds", channel, overlay)]),
     ...(extensionCrds ? [new ExtensionCrds(app, "extension-crds")] : []),
-    ...(extras.userRoles ? [new UserRoles(app, "user-roles")] : []),
+    ...(extras.userRoles ? [new UserRoles(app, "user-roles", extras)] : []),
     new OperatorRoles(app, "operator-roles", operator),
     ...(extras.guard ? [new OperatorGuard(app, "operator-guard", operator)] : []),
     ...(extras.webhook ? [new OperatorWebhook(app, "operator-webhook", operator)] : []),

@@ -75,6 +75,7 @@ const cases: Readonly<Record<string, object>> = {
     guard: null,
   },
   monitoring: { monitoring: true, monitoringLabels: { release: "prometheus" } },
+  "routes for editors": { aggregateRoutes: true },
   "fewer series": { monitoring: true, fewerSeries: true },
   "users that the platform assigns": { rateLimit: true, assignedUsers: true },
   "a list of namespaces": { watchNamespaces: ["shop", "gateways", "2026"], mesh: true },

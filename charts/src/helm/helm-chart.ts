@@ -119,7 +119,14 @@ function commonFiles(app: App, image: string): readonly File[] {
   const isLimited = "(or .Values.watchNamespaces .Values.watchNamespaceLabel)";
   const { watchNamespaces: _, watchNamespaceLabel: __, ...unlimited } = markedOptions;
   const templates: Readonly<Record<string, string>> = {
-    "user-roles": templateOfChart(new UserRoles(app, "user-roles"), ".Values.userRoles"),
+    "user-roles": templateOfChart(
+      new UserRoles(app, "user-roles"),
+      "and .Values.userRoles (not .Values.aggregateRoutes)",
+    ),
+    "user-roles-aggregated": templateOfChart(
+      new UserRoles(app, "aggregated-roles", { aggregateRoutes: true }),
+      "and .Values.userRoles .Values.aggregateRoutes",
+    ),
     "operator-roles": templateOfChart(new OperatorRoles(app, "operator-roles", unlimited), `not ${isLimited}`),
     "operator-roles-limited": templateOfChart(new OperatorRoles(app, "limited-roles", markedOptions), isLimited),
     "operator-guard": templateOfChart(new OperatorGuard(app, "operator-guard", markedOptions), ".Values.guard"),

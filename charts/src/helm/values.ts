@@ -233,7 +233,13 @@ export const valuesOf = (image: string) =>
     },
     userRoles: {
       default: true,
-      description: "Extends the roles view and edit to HTTPFilters and ServicePolicies. Enable it once in a cluster",
+      description:
+        "Extends the roles view and edit to HTTPFilters and ServicePolicies, and adds roles for routes. Enable it once in a cluster",
+      schema: flag,
+    },
+    aggregateRoutes: {
+      default: false,
+      description: "With userRoles, extends the roles view and edit to routes and ListenerSets too",
       schema: flag,
     },
     networkPolicy: {

@@ -90,13 +90,17 @@ function withClusterIP(change: Change, index: number): Change {
 
 export async function explainCluster(options: SourceOptions, io: Io): Promise<Explainer> {
   const { connectCommand } = await import("./connect-command.ts");
-  const { readSnapshot, standInsFor } = await import("../../inspect/explain/kubernetes/index.ts");
+  const { readSnapshot, standInsFor, unreadRivals } = await import("../../inspect/explain/kubernetes/index.ts");
   const { api, namespace = "default" } = await connectCommand(options, io);
   if (io.terminal !== undefined) io.err("Reading the cluster…\n");
   const snapshot = await readSnapshot(api, [namespace, options.namespace ?? namespace]).finally(api.close);
   const { changes, forbidden, isUnread } = snapshot;
   if (forbidden.includes("Gateway") && !changes.some(({ kind }) => kind === "Gateway"))
-    throw new ExplainError("you may not list Gateways; name their namespace with -n, or ask the operator with --live");
+    throw new ExplainError(
+      isUnread("Gateway", options.namespace ?? namespace)
+        ? `you lack the right to list gateways.gateway.networking.k8s.io in namespace ${options.namespace ?? namespace}; name the Gateway's namespace with -n, get the ClusterRole gatewright-routes-view, or ask the operator with --live`
+        : `namespace ${options.namespace ?? namespace} has no Gateway, and you may not list those of all namespaces; name the Gateway's namespace with -n, or ask the operator with --live`,
+    );
   const standIns = await standInsFor(snapshot, options.controllerName, options.operatorNamespace);
   const explainer = await translate([...changes, ...standIns], { isUnread }, options, io);
   const notes = [
@@ -114,9 +118,13 @@ export async function explainCluster(options: SourceOptions, io: Io): Promise<Ex
   );
   const ask: Explainer["ask"] = async (question, maxLost) => {
     const answer = await explainer.ask(question, maxLost);
-    return answer.kind === "invalid" || answer.certainty === "unknown"
-      ? answer
-      : { ...answer, certainty: "depends", on: [...answer.on, "assumption"] };
+    if (answer.kind === "invalid" || answer.certainty === "unknown") return answer;
+    const on = [...answer.on, "assumption" as const];
+    const rivals =
+      question.kind === "request" && answer.kind === "request" ? unreadRivals(snapshot, question, answer) : [];
+    if (rivals.length === 0) return { ...answer, certainty: "depends", on };
+    const summary = `Cannot say: you may not list each ${rivals.join(" and ")} that could take the request, as the ClusterRole gatewright-routes-view would allow. Of those that you can read: ${answer.summary}`;
+    return { ...answer, certainty: "unknown", on, summary };
   };
   return { ...explainer, ask, notes };
 }
