@@ -147,7 +147,9 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
           },
         }),
       ],
-      ["a.yaml:13 Service demo/auth: it has no EndpointSlice, so its requests get 503"],
+      [
+        "a.yaml:13 Service demo/auth: it has no EndpointSlice, so its requests get 503; in a cdk8s app, add a LocalEndpoint",
+      ],
     ]),
     [
       "a Service without endpoints, where a route refers to it",
@@ -158,7 +160,9 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
         service("out", "type: ExternalName, externalName: example.com"),
         service("unused", "ports: [{port: 80}]"),
       ],
-      ["a.yaml:11 Service demo/app: it has no EndpointSlice, so its requests get 503"],
+      [
+        "a.yaml:11 Service demo/app: it has no EndpointSlice, so its requests get 503; in a cdk8s app, add a LocalEndpoint",
+      ],
     ],
     [
       "nothing of a Service with endpoints",

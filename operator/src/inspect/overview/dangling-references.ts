@@ -267,7 +267,7 @@ export function createDanglingReferences(
     const [object, name] = [objects[kind].get(key), formatBackendName({ kind, key })];
     if (object === undefined || !isUsed(name)) return [];
     if (definitionOf(kind).needsSlices(object) && slices.get(name) === undefined)
-      return [{ message: "it has no EndpointSlice, so its requests get 503" }];
+      return [{ message: "it has no EndpointSlice, so its requests get 503; in a cdk8s app, add a LocalEndpoint" }];
     return podLabelsOf(object) === undefined || pods.get(namespaceOf(key))
       ? []
       : [{ message: "its namespace has no Pod with status.podIP, so its requests get 503" }];
