@@ -1,17 +1,17 @@
 // The examples, the tutorial and the guides in a cluster, word for word.
 import assert from "node:assert/strict";
-import { readFile, symlink, writeFile } from "node:fs/promises";
+import { readFile, symlink } from "node:fs/promises";
 import path from "node:path";
 import { charts } from "../conformance/charts-command.ts";
 import { loadImage, imageName, waitUntilAccepted } from "../conformance/installation.ts";
 import type { Block } from "../docs/examples.ts";
 import { blocksIn, exampleNames, openReader, type Reader } from "../examples/reader.ts";
 import { addonPrograms, buildPrograms, mustRun } from "../lab/index.ts";
-import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
-import { makeCertificate } from "../support/certificates.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
+import { installCertManager } from "./support/cert-manager.ts";
+import { followTeamsGuide } from "./support/teams-guide.ts";
 import { followInferenceGuide } from "./support/inference-guide.ts";
 import { followFlaggerGuide } from "./support/flagger-guide.ts";
 
@@ -36,8 +36,6 @@ const { lab, folder, startLab, removeLab } = ownLab("examples");
 let reader: Reader;
 
 const buildAddons = () => buildPrograms(addonPrograms, { report: (line) => void process.stderr.write(`${line}\n`) });
-const inTerminal = (command: string) =>
-  reader.follow({ language: "console", marks: ["terminal"], text: `$ ${command}\n`, line: 0 });
 const marked = (blocks: readonly Block[], mark: string) => blocks.filter(({ marks }) => marks.includes(mark));
 const field = (what: string, jsonpath: string) => lab.kubectl(["get", what, `--output=jsonpath={${jsonpath}}`]);
 const gatewayAddress = () =>
@@ -93,6 +91,9 @@ function describeExamples(): void {
   it("the guide to GitOps finds no drift", async () => reader.follow(...(await blocksIn("docs/guides/gitops.md"))));
   slow.it("the guide to DNS gives the records that external-dns writes", followDnsGuide);
   slow.it("the guide to certificates gets one from Pebble by cert-manager, and renews it", followCertificatesGuide);
+  slow.it("the guide to teams works with each team's own rights, and gets a certificate for a ListenerSet", () =>
+    followTeamsGuide(lab, reader, folder),
+  );
   slow.it("the guide to model servers reaches the pod that the picker names", () => followInferenceGuide(lab, reader));
   slow.it("the guide to Flagger promotes a good version and rolls back a bad one, and the guard holds", () =>
     followFlaggerGuide(lab, reader),
@@ -129,36 +130,13 @@ async function followDnsGuide(): Promise<void> {
 async function followCertificatesGuide(): Promise<void> {
   const [, manifests, apply, check] = await blocksIn("docs/guides/certificates.md");
   assert.ok(manifests && apply && check);
-  const { "cert-manager": program } = await buildAddons();
-  const list = ["list", "-m", "-f", "{{.Dir}}", "github.com/cert-manager/cert-manager"];
-  const sources = await mustRun(["go", "-C", addonPrograms[0].module, ...list], {
-    env: { ...process.env, ...addonPrograms[0].environment },
-  });
-  await lab.kubectl(["apply", "--server-side", `--filename=${sources.trim()}/deploy/crds`]);
-  await untilEstablished(lab);
-  await lab.addImage({ match: "acmesolver", files: { "/solver": program }, entrypoint: ["/solver"], user: "1000" });
-
-  const { certificate, privateKey } = makeCertificate({ dnsNames: ["localhost"] });
-  const pebble = `https://localhost:14000/dir\n    caBundle: ${btoa(certificate)}`;
-  await reader.follow({ ...manifests, text: manifests.text.replace(/https:\S+directory/, pebble) }, apply);
+  const certManager = await installCertManager(lab, reader, folder);
+  await reader.follow(certManager.withPebble(manifests), apply);
   // A redirect of all other requests must not take the challenge.
   const redirect = await readFile(path.join(reader.folder, "examples/redirect-to-https/route.yaml"), "utf8");
   await lab.kubectl(["apply", "--filename=-"], redirect);
 
-  const address = await gatewayAddress();
-  const dns = "127.0.0.1:8053";
-  const settings = { listenAddress: "127.0.0.1:14000", managementListenAddress: "127.0.0.1:15000", httpPort: 80 };
-  const json = JSON.stringify({ pebble: { ...settings, certificate: "pebble.pem", privateKey: "pebble.pem" } });
-  await writeFile(path.join(reader.folder, "pebble.pem"), certificate + privateKey);
-  await writeFile(path.join(reader.folder, "pebble.json"), json);
-  const unused = "-defaultIPv6= -http01= -https01= -tlsalpn01= -management=127.0.0.1:8055";
-  await inTerminal(`pebble-challtestsrv -dns01=${dns} -defaultIPv4=${address} ${unused}`);
-  await inTerminal(`PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -config=pebble.json -dnsserver=${dns}`);
-  const getRoot = ["curl", "-sk", "-o", `${folder}/root.pem`, "https://127.0.0.1:15000/roots/0"];
-  await until("Pebble's root", () => mustRun(lab.inside(getRoot)));
-  await writeFile(`${folder}/.curlrc`, `cacert ${folder}/root.pem\nresolve shop.example.com:443:${address}\n`);
-  const solver = `--acme-http01-solver-image=acmesolver --acme-http01-solver-nameservers=${dns}`;
-  await inTerminal(`${program} --kubeconfig=${lab.kubeconfig} ${solver}`);
+  await certManager.start(await gatewayAddress());
   await until("the Certificate", () => field("certificate/web-tls", ".metadata.name"));
   await reader.follow(check);
 

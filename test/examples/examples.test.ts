@@ -85,17 +85,17 @@ describe("the examples in standalone mode", function () {
 
 describe("the examples as cdk8s apps", function () {
   this.timeout(120_000);
-  type Manifest = { readonly apiVersion: string; readonly kind: string; readonly metadata: { readonly name: string } };
+  type Manifest = { readonly apiVersion: string; readonly kind: string; readonly metadata: Record<string, string> };
   /** The objects of the Gateway API and of Gatewright, by kind and name. */
   const objectsIn = (...texts: readonly string[]) =>
     new Map(
       texts
         .flatMap((text) => parseAllDocuments(text).map((document) => document.toJS() as Manifest))
         .filter(({ apiVersion }) => apiVersion.includes("."))
-        .map((object) => [`${object.kind} ${object.metadata.name}`, object]),
+        .map((object) => [`${object.kind} ${object.metadata.namespace} ${object.metadata.name}`, object]),
     );
 
-  const names = ["canary", "envoy-filter", "login", "redirect-to-https"];
+  const names = ["canary", "envoy-filter", "login", "redirect-to-https", "teams"];
   const end = "# end of an app";
   let printed: readonly string[];
   // One process runs all apps, because loading the constructs takes most of the time.
