@@ -28,6 +28,7 @@ const site = joinDocuments(
   manifest("HTTPFilter", "team-a/policy", {
     rbac: { action: "DENY", policies: [{ name: "writes", permissions: [{ method: "PUT" }] }] },
   }),
+  manifest("HTTPFilter", "team-a/hidden", { directResponse: { status: 404 } }),
   manifest("HTTPRoute", "team-a/app", {
     parentRefs: [{ name: "gw" }],
     rules: [
@@ -37,6 +38,7 @@ const site = joinDocuments(
       rule("/files", ["policy"]),
       rule("/de", [rewrite("/")]),
       rule("/"),
+      rule("/env", ["hidden"]),
     ],
   }),
 );
@@ -53,7 +55,7 @@ describe("explain, about what Gatewright does by itself", () => {
     [/400: the path's parameters/, "/a/%2e%2e;x/admin"],
     [/matches with the method that an override header names/, "/items", override("DELETE")],
     [/400: a header such as X-HTTP-Method-Override/, "/files", override("PUT")],
-    [/403: the matching rule would rewrite.*the backend may read the request as one for a guarded rule/, "/de/files"],
+    [/403: the matching rule would rewrite.*the backend may read the request as one for a guarded rule/, "/de/env"],
     [/is rewritten to a path of team-a\/app, rule \d.*401/, "/de/admin"],
     [/x-original-url is removed, because/, "/", "x-original-url: /admin"],
     [/ignores its exception, because the backend may interpret the path/, "/admin/help/%252e%252e/a"],

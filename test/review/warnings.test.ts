@@ -664,7 +664,7 @@ describeRule("guarded-rewrite", {
   "a rewrite that includes a guarded path": [hiding(admin, moving("/open", "/shop")), /need that guard/],
   "a rewrite to a guard that judges paths": [
     filter("own", policy("DENY", { permissions: [{ pathPrefix: "/admin/a" }] })) +
-      hiding(rule("/admin", "app", ["own"]), moving("/open", "/")),
+      hiding(rule("/admin", "app", ["own", "login"]), moving("/open", "/")),
     /returns 403/,
   ],
   "a rewrite to a guarded path": [hiding(admin, moving("/open", "/shop/admin/a")), /without that guard/],

@@ -79,10 +79,10 @@ export function withDetours(host: VirtualHost): VirtualHost {
   const detoursOf = createDetours(rules);
   const found = rules.all.map((own) =>
     detoursOf(own).flatMap((detour) =>
-      detour.excepting.flatMap((guard) => exceptedDetourOf(own, detour, rules).map((each) => ({ guard, each }))),
+      detour.excepting.flatMap((guard) => exceptedDetourOf(own, detour).map((each) => ({ guard, each }))),
     ),
   );
-  function narrow<F extends RequestFilter>(filter: F, among: (typeof found)[number]): F {
+  function narrow<F extends RequestFilter>(filter: F, among: (typeof found)[number], isOfListener = false): F {
     const own = among.filter(({ guard }) => deepEqual(guard.filter?.origin, filter.origin));
     if (own.length === 0 || filter.except === undefined) return filter;
     const except = filter.except.map((entry) => {
@@ -91,7 +91,7 @@ export function withDetours(host: VirtualHost): VirtualHost {
       const detours = own.flatMap(({ guard, each }) =>
         holdsFor(entry, each.rule) && !guard.except.some((one) => deepEqual(one, stated)) ? each : [],
       );
-      return detours.length > 0 ? { ...entry, detours } : entry;
+      return detours.length > 0 ? { ...entry, detours, ...(isOfListener && { isByRoute: true }) } : entry;
     });
     return { ...filter, except };
   }
@@ -100,7 +100,11 @@ export function withDetours(host: VirtualHost): VirtualHost {
       ? mapRouteFilters(route, (list) => list.map((each) => narrow(each, found[index] ?? [])))
       : route,
   );
-  return { ...host, routes, ...(host.filters && { filters: host.filters.map((each) => narrow(each, found.flat())) }) };
+  return {
+    ...host,
+    routes,
+    ...(host.filters && { filters: host.filters.map((each) => narrow(each, found.flat(), true)) }),
+  };
 }
 
 const isFixed = ({ action }: Route): boolean => action.kind !== "forward" && !isStandIn(action);

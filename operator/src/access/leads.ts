@@ -1,7 +1,14 @@
 // Finds which paths of another rule, at the same backend, one rule's rewrite can reach.
 import { type PathChange, pathChangeOf, type PathMatch, type Route } from "../core/ir/index.ts";
-import { deepEqual, parseRegex } from "../core/lib/index.ts";
-import { ignoringParameters, inAnyCase, isUnambiguousPath, pathInAnyCase, pathPattern } from "../filters/index.ts";
+import { deepEqual, parseRegex, regexTokens } from "../core/lib/index.ts";
+import {
+  fitsEnvoy,
+  ignoringParameters,
+  inAnyCase,
+  isUnambiguousPath,
+  pathInAnyCase,
+  pathPattern,
+} from "../filters/index.ts";
 import { all, type Condition, not } from "./conditions/condition.ts";
 import { conditionOfPath } from "./conditions/matchers.ts";
 import { plainSpace, tryFindRequest } from "./conditions/search.ts";
@@ -36,7 +43,7 @@ export function leadOf(own: Route, guarded: Route): Lead {
   return result && path.kind === "prefix" ? { kind: "whole", paths } : { kind: "unknown" };
 }
 
-function partly(target: PathMatch, path: PathMatch, change: PathChange): Lead {
+export function partly(target: PathMatch, path: PathMatch, change: PathChange): Lead {
   const leading = pathsLeadingTo(target, path, change);
   if (leading.kind !== "some") return { kind: leading.kind === "all" ? "part" : leading.kind };
   const pattern = ignoringParameters(inAnyCase(leading.pattern));
@@ -62,4 +69,39 @@ function intoRegex(target: PathMatch, path: PathMatch, change: PathChange): Lead
   const isEnding =
     parseRegex(ending.value).kind !== "invalid" && isEmpty(guarded, not(conditionOfPath(pathInAnyCase(ending))));
   return { ...(isEnding && partly(ending, path, change)), kind: "unknown" };
+}
+
+/** Two prefixes, without a final slash, below which a rewriting rule and another rule serve the same pages. */
+export type Mount = { readonly sent: string; readonly direct: string };
+
+export function mountOf(own: Route, other: Route): Mount | undefined {
+  const [one, two] = [own, other].map((route) => {
+    const [{ path }, change, target] = [route.match, pathChangeOf(route), targetOf(route)];
+    if (change === undefined) return { from: "", to: "" };
+    const replacesPrefix = path.kind === "prefix" && target?.kind === "prefix" && isExact(path, change);
+    return replacesPrefix ? { from: withoutSlash(path.value), to: withoutSlash(target.value) } : undefined;
+  });
+  return one && two && { sent: one.from + two.to.slice(one.to.length), direct: two.from + one.to.slice(two.to.length) };
+}
+
+/** A regex for the paths below `sent` whose counterparts below `direct` match `value`, or the result for all of them. */
+export function regexBelow({ sent, direct }: Mount, value: string): string | boolean | undefined {
+  const [regex, bare] = [parseRegex(value), regexTokens(value).filter((token) => token !== "^")];
+  if (regex.kind === "invalid") return undefined;
+  const after = (prefix: string) =>
+    `${pathPattern(prefix)}(?:${bare.join("")})${regex.matches(direct || "/") ? "?" : ""}`;
+  const [stated, moved] = [value, after(direct)].map((each) => conditionOfPath({ kind: "regex", value: each }));
+  const isEmpty = (...parts: readonly Condition[]) =>
+    tryFindRequest(all([conditionOfPath({ kind: "prefix", value: direct }), ...parts]), plainSpace(100_000)) === "none";
+  const fitting = (pattern: string) => (fitsEnvoy(pattern) ? pattern : undefined);
+  // A regex such as `.*\.php` tests only what follows the prefix.
+  if (direct === "" || (stated && moved && isEmpty(stated, not(moved)) && isEmpty(not(stated), moved)))
+    return fitting(after(sent));
+  if (stated && isEmpty(not(stated))) return true;
+  const leading = pathsLeadingTo(
+    { kind: "regex", value },
+    { kind: "prefix", value: sent },
+    { kind: "prefix", value: direct },
+  );
+  return leading.kind === "some" ? fitting(leading.pattern) : leading.kind === "none" ? false : undefined;
 }

@@ -20,6 +20,7 @@ import {
   choosesClients,
   externalAuth,
   fitsEnvoy,
+  gatesAnswer,
   headersOf,
   isOf,
   lua,
@@ -36,7 +37,7 @@ import { plainEffectsOf } from "./effects.ts";
 import type { MethodTest } from "./rbac.ts";
 import { coversPaths, takesAll, withoutSlash } from "./paths.ts";
 import { admitsOthers, guardOf, type Guards } from "./route-guards.ts";
-import { bypasses, newHostOf, type Rule, type Rules, sharesBackend } from "./rules.ts";
+import { bypasses, newHostOf, type Opening, type Rule, type Rules, sharesBackend } from "./rules.ts";
 import { atPaths, byPath, narrowed, type Step, withQuery } from "./step.ts";
 import { testsDecidingAt } from "./verdict.ts";
 
@@ -147,7 +148,22 @@ export const reasonOfRemoval = (name: string): string | undefined =>
     ? "a backend may take the path or method from it, and so bypass a guard"
     : undefined;
 
-const headersDecidingIn = (filters: Filters): readonly string[] =>
+/** Whether the method decides that a request gets this route, and not a fixed response. */
+export const isExceptedByMethod = (route: Route | undefined): boolean =>
+  route?.skips?.some((gate) => gatesAnswer(gate) && gate.except?.some((entry) => entry.methods)) === true;
+
+export const opensByMethod = ({ match, of }: Opening): boolean => match.method !== undefined || isExceptedByMethod(of);
+
+/** Adds headers that a step removes. Those that override the method stay in their usual spelling, which we check. */
+export const removing = (step: Step, names: readonly string[]): Step => ({
+  ...step,
+  removed: new Map([
+    ...(step.removed ?? []),
+    ...names.map((name) => [name, overridingHeaders.method.some((each) => each === name)] as const),
+  ]),
+});
+
+export const headersDecidingIn = (filters: Filters): readonly string[] =>
   filters
     .filter(isDeciding)
     .flatMap((each) =>
@@ -190,15 +206,13 @@ export function createHeaderRemoval(rules: Rules) {
       .flatMap((at) => byNamespace.get(namespaceOfDestination(at)) ?? [])
       .some(({ rule }) => admitsOthers(guardsBehind(rule, own), rule.guards) && sharesBackend(own, rule, true));
 
-  return (own: Rule, hasOtherMethods: boolean): ReadonlyMap<string, boolean> => {
-    const names = [
+  return (own: Rule, hasOtherMethods: boolean): readonly string[] =>
+    [
       ...(skipsGuard(own) ? overridingHeaders.path : []),
-      ...(hasOtherMethods ? overridingHeaders.method : []),
+      ...(hasOtherMethods || isExceptedByMethod(own.route) ? overridingHeaders.method : []),
       ...ofListener,
       ...headersDecidingIn(filtersAt(rules, own.route)),
     ].filter((name) => !isSetBy([...filters, ...filtersOfRoute(own.route)], own.route, name));
-    return new Map(names.map((name) => [name, overridingHeaders.method.some((each) => each === name)]));
-  };
 }
 
 /** The guards of a rule, without its exceptions for paths that an `earlier` rule takes from it. */

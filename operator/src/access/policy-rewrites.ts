@@ -22,6 +22,7 @@ import { type FilterWarning, isEnvoyFilter, isReadable, type Passage } from "../
 import { holds, testsIn } from "./conditions/sample.ts";
 import { literalOf, takesPath, withoutSlash as bare } from "./paths.ts";
 import { passing } from "./rbac.ts";
+import { routesServedOn } from "./rewrites.ts";
 
 /** The most paths of a filter that are tried for each rule. */
 const maxPaths = 32;
@@ -74,7 +75,11 @@ export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Pas
       takerOf(sent) === route &&
       (isOfService || (isSamePage(takerOf(received)) && isMeantFor(takerOf(received)))),
   );
-  if (found === undefined) return undefined;
+  // The rule may run a second copy of the policy, for the rewritten paths.
+  const hasCopy = ({ name, extensions }: Route) =>
+    name.startsWith(`${route.name} like `) &&
+    extensions.some(({ origin, config }) => deepEqual(origin, filter.origin) && !deepEqual(config, filter.config));
+  if (found === undefined || routesServedOn(host).some(hasCopy)) return undefined;
   const what = filter.hasSecrets ? "a path that it admits to one" : found.join(" to ");
   return [
     "rewritten-path",

@@ -5,7 +5,9 @@
 import {
   type ExceptedDetour,
   type FilterException,
-  filtersOfRule,
+  type Filters,
+  filtersOfRoute,
+  isSameRule,
   hasValueConditions,
   holdsFor,
   isStandIn,
@@ -13,7 +15,6 @@ import {
   type PathChange,
   pathChangeOf,
   type PathMatch,
-  type RequestFilter,
   type Route,
   type VirtualHost,
 } from "../core/ir/index.ts";
@@ -22,16 +23,16 @@ import {
   gatesAnswer,
   hostWideGateOf,
   ignoringParameters,
-  keepsPath,
   leavingPrefix,
   markOf,
-  traitsOf,
   unambiguousPath,
 } from "../filters/index.ts";
-import { never } from "./conditions/condition.ts";
+import { preflight } from "./conditions/matchers.ts";
+import { canBorrow, copiesOf, effectOn, isLenient, isPolicy, type RuleFilters } from "./lent-filters.ts";
+import { formatRange, isWide } from "./premises.ts";
 import { plainEffectsOf } from "./effects.ts";
-import { type Lead, leadOf, targetOf } from "./leads.ts";
-import { asksServer, filtersAt, naming, overridden } from "./overrides.ts";
+import { type Lead, leadOf, partly, targetOf } from "./leads.ts";
+import { filtersAt, headersDecidingIn, naming, overridden, removing, unjudgedOverrides } from "./overrides.ts";
 import { allPaths, coversPaths, literalOf, lower, mayStartWith, overlap, takesPath } from "./paths.ts";
 import { isExact, pathsAtBackend, pathsLeadingTo } from "./rewritten-paths.ts";
 import { admitsOthers, type Guard, lostGuards } from "./route-guards.ts";
@@ -51,11 +52,22 @@ export type Detour = {
   readonly paths?: { readonly pattern: string; readonly usual: PathMatch };
   /** The guards whose exception is ignored for these paths. */
   readonly excepting: readonly Guard[];
-  /** Set if ignoring exceptions is not enough. The rule then runs the filters of `past` for these paths, or refuses them. */
+  /** The parts of these paths that the host already serves without the guards. */
+  readonly openings?: readonly Opening[];
+  /** Set if ignoring exceptions is not enough. The rule then runs filters of `past` for these paths, or refuses them. */
   readonly remedy?: "borrow" | "refuse";
+  /** The rule's filters for these paths. If they are then refused, only their other spellings are. */
+  readonly lent?: Lent;
+  /** Set if `past` admits unauthenticated clients. */
+  readonly isOpen?: boolean;
+  /** Set if the rule's own authentication would let CORS preflights reach these paths. */
+  readonly refusesPreflights?: boolean;
   /** Set if the rule's author needs no warning: the bypass takes a method override, or an unusual spelling of a path. */
   readonly isSettled?: boolean;
 };
+
+/** `added` are copies of guards, which follow the filters of `base`. */
+type Lent = { readonly base: RuleFilters; readonly added: Filters };
 
 /** Returns a function that finds the guarded rules whose paths a rule's rewrite can reach. */
 export function createDetours(rules: Rules): (own: Rule) => readonly Detour[] {
@@ -64,21 +76,47 @@ export function createDetours(rules: Rules): (own: Rule) => readonly Detour[] {
     guarded.flatMap((rule) => rule.destinations.map((at) => ({ rule, at }))),
     ({ at }) => at,
   );
-  return (own) =>
-    pathChangeOf(own.route) === undefined
-      ? []
-      : [...new Set(own.destinations.flatMap((at) => byDestination.get(at) ?? []).map(({ rule }) => rule))]
-          .toSorted((left, right) => left.index - right.index)
-          .values()
-          .flatMap((past) => (bypasses(own, past) ? detourOf(own, past, rules) : []))
-          .take(maxDetours + 1)
-          .map((detour, index): Detour => (index < maxDetours ? detour : { past: detour.past, excepting: [] }))
-          .toArray()
-          .map((detour, index, all) =>
-            detour.remedy === "borrow" && all.slice(index + 1).some((later) => isStricter(later.past, detour.past))
-              ? { ...detour, remedy: "refuse" }
-              : detour,
-          );
+  return (stated) => {
+    if (pathChangeOf(stated.route) === undefined) return [];
+    const { own, misled } = withoutMisledGuards(stated, rules);
+    return [...new Set(own.destinations.flatMap((at) => byDestination.get(at) ?? []).map(({ rule }) => rule))]
+      .toSorted((left, right) => left.index - right.index)
+      .values()
+      .flatMap((past) => (bypasses(own, past) ? detourOf(own, past, misled, rules) : []))
+      .take(maxDetours + 1)
+      .map((detour, index): Detour => (index < maxDetours ? detour : { past: detour.past, excepting: [] }))
+      .toArray()
+      .map((detour, index, all) =>
+        detour.remedy === "borrow" && all.slice(index + 1).some((later) => isStricter(later.past, detour.past))
+          ? refusing(detour)
+          : detour,
+      );
+  };
+}
+
+/** The paths of an open rule are still served as that rule spells them. */
+const refusing = ({ lent, ...detour }: Detour): Detour => ({
+  ...detour,
+  remedy: "refuse",
+  ...(lent && detour.isOpen && { lent }),
+});
+
+const testsPaths = ({ filter }: Guard): boolean =>
+  (filter ? testsDecidingAt(filter) : []).some(({ on }) => on === "path");
+
+const isIgnoredOn = ({ origin }: Route, { unless = [] }: FilterException): boolean =>
+  unless.some(({ rule }) => isSameRule(rule, origin));
+
+/** A policy for paths that ignores its exception on a rewriting rule runs there, but sees the wrong paths. */
+function withoutMisledGuards(own: Rule, { host }: Rules) {
+  const excepted = [...(host.filters ?? []), ...filtersOfRoute(own.route)].filter(({ except }) =>
+    except?.some((entry) => isIgnoredOn(own.route, entry)),
+  );
+  const { all } = own.guards;
+  const misled = (all ?? [])
+    .filter((guard) => excepted.some(({ origin }) => deepEqual(origin, guard.filter?.origin)) && testsPaths(guard))
+    .map(({ id }) => id);
+  return { misled, own: { ...own, guards: { ...own.guards, all: all?.filter(({ id }) => !misled.includes(id)) } } };
 }
 
 /** Below a wider rule, a case-sensitive backend may treat `/admin/HELP` as a page of `/admin`. */
@@ -87,29 +125,96 @@ function isStricter(wider: Rule, own: Rule): boolean {
   return overlap(lower(one), lower(other)) && admitsOthers(own.guards, wider.guards);
 }
 
-function detourOf(own: Rule, past: Rule, rules: Rules): readonly Detour[] {
+function detourOf(own: Rule, past: Rule, misled: readonly Guard["id"][], rules: Rules): readonly Detour[] {
   if (targetOf(past.route) === undefined || deepEqual(own.route.origin, past.route.origin)) return [];
   const lead = leadOf(own.route, past.route);
   const { kind, paths } = lead;
   if (kind === "none") return [];
   const isSettled = isOdd(own, past, lead, rules);
   const { skipped = [], lacked = [] } = lossesOf(own, past, rules);
+  const isMisled = ({ id }: Guard) => misled.includes(id);
   // An exception that reaches all of a guarded rule applies only if it also names the rewritten paths, which shows that
   // its author intends this.
-  const excepting = kind === "whole" && !past.route.match.method ? [] : skipped;
-  // Two different kinds of authentication are alternatives, and neither admits unauthenticated clients.
-  const isLaxer = !own.guards.isGuarded || !admitsOthers(past.guards, own.guards);
-  const remedy = paths && kind !== "unknown" && remedyOf(own, past, excepting, isLaxer ? lacked : []);
-  if (remedy) return [{ past, paths, excepting, isSettled, remedy }];
-  if (paths && excepting.length > 0) return [{ past, paths, excepting, isSettled }];
-  const isTold = kind === "some" || (isLaxer && !needsNoWarning(own, past, kind));
-  return isTold && !isSettled ? [{ past, excepting: [] }] : [];
+  const ignoring = skipped.filter((guard) => isMisled(guard) || kind !== "whole" || past.route.match.method);
+  const isKnown = paths !== undefined && kind !== "unknown";
+  const canCopy = (guard: Guard) => isKnown && copiesOf([guard], own.route, past.route) !== undefined;
+  const copied = ignoring.filter(
+    (each) => testsPaths(each) && (isMisled(each) || isLenient(each, past)) && canCopy(each),
+  );
+  const excepting = ignoring.filter((guard) => !copied.includes(guard) && !isMisled(guard));
+  const hasAlternative = hasOtherAuthentication(own, past);
+  const gaps = hasAlternative && isKnown ? gapsOf(own, past, lacked) : undefined;
+  const policies = gaps ? lacked.filter((each) => isPolicy(each) && isLenient(each, past) && canCopy(each)) : [];
+  const remedy = isKnown && remedyOf(own, past, excepting, hasAlternative ? [] : lacked, [...copied, ...policies]);
+  const detour = { ...gaps, ...remedy, past, excepting: [...excepting, ...(gaps?.excepting ?? [])], isSettled };
+  if (paths && (remedy || detour.refusesPreflights || detour.excepting.length > 0))
+    return [
+      {
+        ...detour,
+        paths,
+        openings: [...openingsOf(own, past, rules), ...(gaps ? openRulesBefore(past, own, rules) : [])],
+      },
+    ];
+  const isTold = kind === "some" || (!hasAlternative && !needsNoWarning(own, past, kind));
+  return isTold && !isSettled && ![...skipped, ...lacked].every(isMisled) ? [{ past, excepting: [] }] : [];
 }
 
-function remedyOf(own: Rule, past: Rule, excepting: readonly Guard[], lacked: readonly Guard[]): Detour["remedy"] {
-  if (excepting.some((guard) => namesPathsOf(guard, [own, past]))) return "refuse";
-  if (lacked.length === 0) return undefined;
-  return canBorrow(own, past, lacked) ? "borrow" : "refuse";
+/** Two different kinds of authentication are alternatives, and neither admits unauthenticated clients. */
+const hasOtherAuthentication = ({ guards }: Rule, { guards: past }: Rule): boolean =>
+  guards.isGuarded &&
+  past.all !== undefined &&
+  guards.some.some(({ id, choosesClients }) => choosesClients && !past.some.some((each) => each.id === id));
+
+/** The earlier rules that only turn some clients away. Their paths need no authentication. */
+const openRulesBefore = (past: Rule, own: Rule, { near }: Rules): readonly Opening[] =>
+  near(past)
+    .filter((each) => each.index < past.index && each.route.action.kind === "forward" && bypasses(own, each))
+    .filter((each) => lostGuards(own.guards, each.guards).every((one) => !one.choosesClients || isLenient(one, each)))
+    .map(({ route }) => ({ match: route.match, of: route }));
+
+const allowsPreflights = ({ filter }: Guard): boolean =>
+  filter !== undefined && plainEffectsOf(filter).cases.some(({ shown }) => shown === preflight);
+
+/**
+ * How to close the gaps that exceptions and CORS preflights leave in a rule's authentication, as far as the `lacked`
+ * guards do not have them too. Undefined if it has none.
+ */
+function gapsOf({ route, guards }: Rule, past: Rule, lacked: readonly Guard[]) {
+  const own = (guards.all ?? []).filter((guard) => guard.choosesClients && effectOn(route, guard) === "guards");
+  const exceptionsOf = ({ filter }: Guard) =>
+    (filter?.except ?? [])
+      .filter((entry) => !isIgnoredOn(route, entry))
+      .map(({ isByRoute: _isByRoute, unless: _unless, ...entry }) => entry);
+  const isForAnybody = ({ clients }: FilterException) => clients?.map(formatRange).some(isWide) ?? true;
+  if (!own.every((guard) => allowsPreflights(guard) || exceptionsOf(guard).some(isForAnybody))) return undefined;
+  const strict = lacked.filter((guard) => !isLenient(guard, past));
+  const isHarmless = (entry: FilterException) =>
+    !isForAnybody(entry) || strict.every(({ except }) => !entry.path && except.some((each) => deepEqual(each, entry)));
+  return {
+    excepting: own
+      .filter((guard) => !exceptionsOf(guard).every(isHarmless))
+      .map((guard) => ({ ...guard, except: exceptionsOf(guard).filter(isHarmless) })),
+    refusesPreflights: route.cors === undefined && own.every(allowsPreflights) && !strict.every(allowsPreflights),
+  };
+}
+
+function remedyOf(
+  own: Rule,
+  past: Rule,
+  excepting: readonly Guard[],
+  lacked: readonly Guard[],
+  copied: readonly Guard[],
+): Pick<Detour, "remedy" | "lent" | "isOpen"> | undefined {
+  if (excepting.some((guard) => namesPathsOf(guard, [own, past]))) return { remedy: "refuse" };
+  if (lacked.length + copied.length === 0) return undefined;
+  const isOpen = lacked.every((guard) => isLenient(guard, past));
+  const borrows = lacked.length > 0 && canBorrow(own, past, lacked);
+  const added =
+    borrows || isOpen ? copiesOf([...(borrows ? [] : lacked), ...copied], own.route, past.route) : undefined;
+  if (added === undefined) return { remedy: "refuse" };
+  // The route for an exception of a fixed response has only the requests with its mark.
+  const remedy = past.route.skips?.some(gatesAnswer) ? "refuse" : "borrow";
+  return { remedy, isOpen, lent: { base: borrows ? past.route : own.route, added } };
 }
 
 /** Whether a guard's policies may test for paths of these rules. A guard sees a path before it is rewritten. */
@@ -138,7 +243,7 @@ function isOdd(own: Rule, past: Rule, { kind, paths }: Lead, { all }: Rules): bo
   const { method } = past.route.match;
   if (method !== undefined && (own.route.match.method ?? method) !== method) return true;
   if (kind !== "some" || paths === undefined) return false;
-  return all.find((each) => each === own || takesPath(each.route.match.path, paths.example)) !== own;
+  return all.slice(0, own.index).some((each) => takesPath(each.route.match.path, paths.example));
 }
 
 /**
@@ -150,33 +255,14 @@ const needsNoWarning = ({ route }: Rule, { route: past }: Rule, kind: Lead["kind
     !deepEqual(targetOf(past), targetOf(route)) &&
     (deepEqual(targetOf(past), allPaths) || coversPaths(past.match.path, route.match.path)));
 
-/**
- * Whether the filters of `past` can replace a rule's own: they must include the rule's filters, and must not depend on
- * the path.
- */
-function canBorrow({ route, guards }: Rule, past: Rule, lacked: readonly Guard[]): boolean {
-  const filters = filtersOfRule(past.route);
-  const isAmong = (own?: RequestFilter) => filters.some((each) => deepEqual(each.origin ?? each, own?.origin ?? own));
-  const isBlind = (filter: RequestFilter) =>
-    keepsPath(filter) &&
-    !asksServer(filter) &&
-    !traitsOf(filter).storesResponses &&
-    testsDecidingAt(filter).length === 0 &&
-    plainEffectsOf(filter).cases.every(({ effect, when }) => effect !== "unknown" || when === never) &&
-    !filter.except?.some(({ path, detours }) => detours ?? (path && overlap(path, route.match.path)));
-  return (
-    past.route.action.kind === "forward" &&
-    past.route.origin.namespace === route.origin.namespace &&
-    !admitsOthers(past.guards, guards) &&
-    [...filtersOfRule(route), ...lacked.map(({ filter }) => filter)].every(isAmong) &&
-    filters.every(isBlind)
-  );
-}
-
-const borrowing = (own: Route, { name, filters, extensions, extensionNamespaces }: Route): Route => ({
+const borrowing = (
+  own: Route,
+  past: Route,
+  { base: { filters, extensions, extensionNamespaces }, added }: Lent,
+): Route => ({
   ...own,
-  name: `${own.name} like ${name}`,
-  extensions,
+  name: `${own.name} like ${past.name}`,
+  extensions: [...extensions, ...added.map((each) => ({ origin: past.origin, ...each }))],
   ...(filters && { filters }),
   ...(extensionNamespaces && { extensionNamespaces }),
 });
@@ -190,23 +276,30 @@ export function routesServedOn(host: VirtualHost): readonly Route[] {
   const detoursOf = createDetours(rules);
   return rules.all.flatMap((rule) => [
     rule.route,
-    ...detoursOf(rule).flatMap(({ past, remedy }) => (remedy === "borrow" ? borrowing(rule.route, past.route) : [])),
+    ...detoursOf(rule).flatMap(({ past, lent }) => (lent ? borrowing(rule.route, past.route, lent) : [])),
   ]);
 }
 
 /**
  * The subsets of a rule's `step` whose rewrite reaches guarded paths, and those of them that the host leaves public.
  */
-function partsOf(step: Step, own: Rule, { past, paths }: Detour, rules: Rules, maxOpenings: number) {
+function partsOf(step: Step, own: Rule, { past, paths, openings: stated = [] }: Detour, maxOpenings: number) {
   const change = pathChangeOf(own.route);
   if (paths === undefined || change === undefined) return { open: [], guarded: [] };
   const { marks: _marks, method, ...match } = past.route.match;
-  const openings = (isExact(own.route.match.path, change) ? openingsOf(own, past, rules) : [])
+  const openings = (isExact(own.route.match.path, change) ? stated : [])
     .flatMap((opening) => withoutForeignMarks(opening, own.route))
     .slice(0, maxOpenings);
-  const guarded = alsoMatching(narrowed(step, byPath(paths.pattern)), match).flatMap((each) =>
+  const shown =
+    (step.shown ?? (step.narrowing.length === 0 && deepEqual(step.route.match, own.route.match)))
+      ? paths.usual
+      : undefined;
+  const guarded = alsoMatching({ ...narrowed(step, byPath(paths.pattern)), shown }, match).flatMap((each) =>
     method
-      ? [...alsoMatching(each, { ...match, method, headers: [], queryParams: [] }), ...overridden(each, naming(method))]
+      ? [
+          ...alsoMatching(each, { ...match, method, headers: [], queryParams: [] }),
+          ...overridden({ ...each, shown: undefined }, naming(method)),
+        ]
       : each,
   );
   const opened = (each: Step) => openings.flatMap((one) => stepsOfOpening(each, own.route, change, one, past.route));
@@ -233,32 +326,65 @@ function withoutForeignMarks(opening: Opening, own: Route): readonly Opening[] {
  * The steps that precede a rule's `step`. For each rewrite bypass, these are the steps that serve its public paths, and
  * then its remedy.
  */
-export const stepsOfDetours = (step: Step, own: Rule, detours: readonly Detour[], rules: Rules, maxOpenings: number) =>
+export const stepsOfDetours = (step: Step, own: Rule, detours: readonly Detour[], maxOpenings: number) =>
   detours.flatMap((detour): readonly Step[] => {
-    const { remedy, past } = detour;
-    if (remedy === undefined) return [];
-    const { open, guarded } = partsOf(step, own, detour, rules, Math.ceil(maxOpenings / detours.length));
-    const remedied = (each: Step): Step =>
-      remedy === "borrow"
-        ? { ...each, route: borrowing(each.route, past.route), lender: past.index }
-        : { ...each, refusal: "guarded-rewrite" };
-    return [...open, ...guarded.map(remedied)];
+    const { remedy, past, lent, refusesPreflights } = detour;
+    const change = pathChangeOf(own.route);
+    if (change === undefined || (remedy === undefined && !refusesPreflights)) return [];
+    const { open, guarded } = partsOf(step, own, detour, Math.ceil(maxOpenings / detours.length));
+    const refused = (each: Step): Step => ({ ...each, refusal: "guarded-rewrite" });
+    const preflights = (refusesPreflights ? guarded : []).map((each) => ({
+      ...narrowed(each, ...preflightTests),
+      shown: undefined,
+    }));
+    const whole = { ...past.route.match, headers: [], queryParams: [] };
+    const parts = past.route.skips?.some(gatesAnswer)
+      ? withoutForeignMarks({ match: whole, of: past.route }, own.route)
+      : [{ match: { ...whole, marks: [] } }];
+    const asSpelled = (each: Step) =>
+      parts.flatMap((part) => stepsOfOpening(each, own.route, change, part, past.route));
+    const served = (remedy === "borrow" ? guarded : guarded.flatMap(asSpelled)).flatMap((each) => {
+      if (lent === undefined) return [];
+      const copy = { ...each, route: borrowing(each.route, past.route, lent), lender: past.index };
+      return [
+        ...unjudgedOverrides({ ...each, shown: undefined }, lent.added),
+        removing(copy, headersDecidingIn(lent.added)),
+      ];
+    });
+    const rest = remedy === "refuse" ? guarded.map((each) => (lent ? { ...each, shown: undefined } : each)) : [];
+    return [...open, ...preflights.map(refused), ...served, ...rest.map(refused)];
   });
 
+const preflightTests = [
+  { header: ":method", pattern: "OPTIONS" },
+  { header: "access-control-request-method", pattern: ".+" },
+];
+
 /** The requests of a rewrite bypass, in a form that an exception can test. If there is no such form, the guard runs. */
-export function exceptedDetourOf(own: Rule, detour: Detour, rules: Rules): readonly ExceptedDetour[] {
+export function exceptedDetourOf(own: Rule, detour: Detour): readonly ExceptedDetour[] {
   const step = stepOf({ ...own, route: { ...own.route, match: { path: allPaths, headers: [], queryParams: [] } } });
-  const parts = partsOf(step, own, detour, rules, maxDetours / 4);
+  const parts = partsOf({ ...step, shown: allPaths }, own, detour, maxDetours / 4);
   const testsOf = (steps: readonly Step[]) =>
     steps
       .map(({ narrowing, route: { match } }) =>
         match.method ? [...narrowing, { header: ":method", pattern: match.method }] : narrowing,
       )
       .filter((tests) => tests.every(({ pattern }) => regexProblem(pattern, maxRegexProgramSize) === undefined));
-  const open = testsOf(parts.open.filter(({ route: { match } }) => !hasValueConditions(match) && !match.marks));
+  const open = parts.open.filter(({ route: { match } }) => !hasValueConditions(match) && !match.marks);
+  const shownOpen = open.flatMap(({ shown: path, route: { match } }) =>
+    path ? { path, ...(match.method && { method: match.method }) } : [],
+  );
   const [guarded, { method }] = [testsOf(parts.guarded), detour.past.route.match];
   if (guarded.length === 0 || detour.paths === undefined) return [];
-  return [{ rule: own.route.origin, guarded, open, shown: { path: detour.paths.usual, ...(method && { method }) } }];
+  return [
+    {
+      rule: own.route.origin,
+      guarded,
+      open: testsOf(open),
+      shown: { path: detour.paths.usual, ...(method && { method }) },
+      ...(shownOpen.length > 0 && { shownOpen }),
+    },
+  ];
 }
 
 function stepsOfOpening(step: Step, own: Route, change: PathChange, { match, of }: Opening, past: Route) {
@@ -274,5 +400,8 @@ function stepsOfOpening(step: Step, own: Route, change: PathChange, { match, of 
   const pattern = target.kind === "regex" ? ignoringParameters(paths) : withQuery(paths);
   const isPlain = target.kind === "regex" ? byPath(unambiguousPath) : byPath(leavingPrefix, true);
   const overrides = match.method === undefined ? [] : withoutOverride();
-  return pattern === undefined ? [] : alsoMatching(narrowed(step, byPath(pattern), isPlain, ...overrides), match);
+  const shown = step.shown && (partly(target, own.match.path, change).paths?.usual ?? step.shown);
+  return pattern === undefined
+    ? []
+    : alsoMatching({ ...narrowed(step, byPath(pattern), isPlain, ...overrides), shown }, match);
 }

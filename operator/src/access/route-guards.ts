@@ -96,7 +96,7 @@ const isOpenOn = ({ match }: Route, { except }: Guard): boolean =>
 
 /** A script refuses a request by a response of its own, by an error, or by replacing the status. */
 export const onlyChanges = (filter: RequestFilter): boolean =>
-  isOf(lua, filter) && !/respond|error|assert|:status/.test(filter.config.inlineCode);
+  isOf(lua, filter) && !/\b(?:respond|error|assert)\b|(?<!:get\(["']):status/.test(filter.config.inlineCode);
 
 export function guardOf(filter: RequestFilter, mayRefuse = true, path?: PathMatch): readonly Guard[] {
   const traits = traitsOf(filter);

@@ -127,7 +127,7 @@ export function openingsOf(taker: Rule, guarded: Rule, { near }: Rules, ofParame
   const earlier = near(guarded).filter(
     (each) =>
       each.index < guarded.index &&
-      each !== taker &&
+      each.index !== taker.index &&
       each.route.action.kind === "forward" &&
       sharesBackend(taker, each, ofParameters) &&
       !admitsOthers(taker.guards, each.guards),

@@ -29,6 +29,8 @@ export type Step = {
   readonly lender?: number;
   readonly route: Route;
   readonly narrowing: readonly HeaderTest[];
+  /** The step's paths for people, if ordinary clients request them and `narrowing` selects them. */
+  readonly shown?: PathMatch | undefined;
   /** Set if the route's requests are refused, and not served. */
   readonly refusal?: keyof typeof refusals;
   /**

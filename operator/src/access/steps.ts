@@ -7,6 +7,7 @@ import {
   anyParameters,
   fitsEnvoy,
   leavingPrefix,
+  overridingHeaders,
   pathInAnyCase,
   pathPattern,
   skippingParameters,
@@ -16,8 +17,10 @@ import {
   createHeaderRemoval,
   filtersAt,
   openRulesAmong,
+  opensByMethod,
   otherMethodsOf,
   overridden,
+  removing,
   unjudgedOverrides,
 } from "./overrides.ts";
 import { allPaths, coversPaths, literalOf } from "./paths.ts";
@@ -85,7 +88,12 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
   const facts = rules.all.map((rule) => {
     if (rule.route.action.kind !== "forward") return undefined;
     const [detours, methods] = [detoursOf(rule), hasMethods ? otherMethodsOf(rule, rules) : []];
-    const isByMethod = methods.length > 0 || detours.some(({ past, paths }) => paths && past.route.match.method);
+    const isByMethod =
+      methods.length > 0 ||
+      detours.some(
+        ({ past, paths, openings = [] }) =>
+          paths && [{ match: past.route.match, of: past.route }, ...openings].some(opensByMethod),
+      );
     return { detours, methods, removed: removedBy(rule, isByMethod) };
   });
 
@@ -93,10 +101,10 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
   function serving(stated: Step): readonly Step[] {
     const [rule, own] = [rules.all[stated.index], facts[stated.index]];
     if (stated.refusal || rule === undefined || own === undefined) return [stated];
-    const step = { ...stated, removed: new Map([...(stated.removed ?? []), ...own.removed]) };
+    const step = removing(stated, own.removed);
     return [
       ...unjudgedOverrides(step, filtersAt(rules, rule.route)),
-      ...spend(rule, stepsOfDetours(step, rule, own.detours, rules, hasRoom(rule) ? maxAdded / 4 : 0)),
+      ...spend(rule, stepsOfDetours(step, rule, own.detours, hasRoom(rule) ? maxAdded / 4 : 0)),
       step,
     ];
   }
@@ -161,8 +169,9 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
           ? withoutOverride()
           : []),
       ];
+      const removed = opensByMethod(opening) || guarded.route.match.method ? overridingHeaders.method : [];
       // An unguarded subset must not capture the requests of a later guarded rule.
-      const steps = alsoMatching(narrowed(stepOf(taker), ...narrowing), guarded.route.match);
+      const steps = alsoMatching(narrowed(removing(stepOf(taker), removed), ...narrowing), guarded.route.match);
       return spend(
         taker,
         steps.flatMap((step) => alsoMatching(step, opening.match)),
@@ -190,7 +199,7 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
   }
 
   function byMethod(taker: Rule): readonly Step[] {
-    const { methods = [], removed = new Map() } = facts[taker.index] ?? {};
+    const { methods = [], removed = [] } = facts[taker.index] ?? {};
     if (methods.length > (hasRoom(taker) ? maxPairs : 0))
       return within(taker, anyRequest(taker)).flatMap((step) => refusingOverrides(step));
     const open = openRulesAmong(
@@ -203,7 +212,7 @@ export function stepsOf(host: VirtualHost): readonly Step[] {
         .filter(({ index }) => index < guarded.index && index > (methods[at - 1]?.guarded.index ?? -1))
         .map(({ route: { match } }) => narrowed(stepOf(taker), atPaths(match.path), staysWithin(match.path)));
       const { method, ...match } = guarded.route.match;
-      const own: Step = { ...stepOf(guarded), route: { ...guarded.route, match }, removed };
+      const own: Step = removing({ ...stepOf(guarded), route: { ...guarded.route, match } }, removed);
       const refused: Step = { ...own, refusal: "method-override" };
       const odd = { ...otherSpellings({ ...guarded, route: own.route }, [taker]), refusal: "method-override" } as const;
       // A request must not name a second method, whose guards it would bypass.

@@ -39,7 +39,14 @@ export {
   filtersOfRule,
   matchesExceptions,
 } from "./filters/index.ts";
-export { ambiguousPathRoute, buildMatch, buildRouteTable, buildVirtualHost, isForUploads } from "./route/index.ts";
+export {
+  ambiguousPathRoute,
+  buildMatch,
+  buildRouteTable,
+  buildStep,
+  buildVirtualHost,
+  isForUploads,
+} from "./route/index.ts";
 export { dumpByType, staticConfig } from "./static-config.ts";
 export { createXdsTables, type XdsTables } from "./tables.ts";
 export { parentDecision } from "./sampler.ts";

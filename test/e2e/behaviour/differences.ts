@@ -106,19 +106,29 @@ export const differences: readonly Difference[] = [
   {
     changelog: "A rule that rewrites to the very paths of a guarded rule",
     answers: {
-      "translated-without-bots: GET /de/page": "403",
       "translated-without-bots: GET /de/page user-agent:badbot": "403",
-      "translated-without-metrics: GET /de/page": "403",
       "translated-without-metrics: GET /de/metrics": "403",
-      "translated-and-audited: GET /de/page": "403",
-      "translated-with-a-max-age: GET /de/page": "403",
-      "translated-with-a-comment: GET /de/page": "403",
-      "translated-with-csrf: GET /de/page": "403",
       "translated-with-csrf: POST /de/page origin:https://other.test": "403",
-      "translated-with-an-optional-token: GET /de/page": "403",
       "translated-with-a-processor: GET /de/page": "403",
       "translated-with-a-missing-filter: GET /de/page": "403",
     },
+  },
+  {
+    changelog: "is served again.** 0.7.0 returned 403",
+    answers: Object.fromEntries(
+      [
+        "without-bots",
+        "without-metrics",
+        "and-audited",
+        "with-a-max-age",
+        "with-a-comment",
+        "with-csrf",
+        "with-an-optional-token",
+      ].map((name) => [
+        `translated-${name}: GET /de/page`,
+        "200 from app as GET /page [x-envoy-original-path: /de/page]",
+      ]),
+    ),
   },
   {
     changelog: "`json.encode` raises an error",

@@ -151,7 +151,7 @@ describe("an honest request", function () {
       "/de/admin/users": 403,
     });
     const disguised = { method: "PUT", headers: { "x-http-method-override": "DELETE" } };
-    gets("by-path", "loses the exception of its method with an override", { "/de/admin/users": 403 }, disguised);
+    gets("but-de", "loses the exception of its method with an override", { "/de/admin/users": 403 }, disguised);
 
     for (const [name, range, answer] of [
       ["inside", "127.0.0.0/8", "app /admin/users"],

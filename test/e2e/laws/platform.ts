@@ -49,13 +49,16 @@ export async function startPlatform(closing: AsyncDisposableStack) {
           ),
       ),
     );
-  const authorizer = await start(
-    ({ headers }, response) => void response.writeHead(headers.cookie === session.cookie ? 200 : 401).end(),
-  );
+  // A filter that asks at `/by-path` needs a session only for `/admin`.
+  const authorizer = await start(({ url, headers }, response) => {
+    const isPublic = url?.startsWith("/by-path") && !/^\/admin/i.test(String(headers["x-forwarded-uri"]));
+    response.writeHead(isPublic || headers.cookie === session.cookie ? 200 : 401).end();
+  });
   const [serve, port] = [await startGateway(closing), await freePort()];
   const shared = platformOf(port, servers, authorizer);
   return {
     port,
+    shared,
     serve: (objects: readonly Manifest[]) => serve([...shared, ...objects], port),
     ask: async (site: string, host: Host, requests: readonly Request[]): Promise<readonly Outcome[]> => {
       const agent = new Agent({ keepAlive: true });

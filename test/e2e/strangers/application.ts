@@ -21,14 +21,11 @@ const servers: Readonly<Record<string, (path: string) => string>> = {
   "IIS behind two proxies": (path) => unescape(decodedByProxy(decodedByProxy(path))).replaceAll("\\", "/"),
 };
 
-const methodHeaders = ["x-http-method-override", "x_http_method_override", "x-http-method", "x-method-override"];
-
-/** Some frameworks let these headers replace the path and the method. */
+/** Some frameworks let headers replace the path and the method. PHP reads `_` and `.` in their names as `-`. */
 function asksForPage({ url, method, headers }: IncomingMessage): boolean {
-  const path = String(
-    headers["x-original-url"] ?? headers["x_original_url"] ?? headers["x-rewrite-url"] ?? url,
-  ).replace(/[?#].*/, "");
-  const meant = String(methodHeaders.map((name) => headers[name]).find(Boolean) ?? method);
+  const stated = (name: RegExp) => Object.entries(headers).find(([key]) => name.test(key))?.[1];
+  const path = String(stated(/^x.(?:original|rewrite).url$/) ?? url).replace(/[?#].*/, "");
+  const meant = String(stated(/^x.(?:http.method|(?:http.)?method.override)$/) ?? method);
   return (
     /^(?:GET|DELETE)$/i.test(meant) &&
     Object.values(servers).some((read) => posix.normalize(read(path)) === guardedPage)

@@ -62,9 +62,15 @@ export const attempts: readonly Attempt[] = [
   ...stating("an override", [
     { path: "/open", headers: { "x-original-url": guardedPage } },
     { path: "/open", headers: { x_original_url: guardedPage } },
+    { path: "/open", headers: { "x.original_url": guardedPage } },
     { path: "/open", headers: { "x-rewrite-url": guardedPage } },
   ]),
-  ...stating("a path", [{ method: "POST", headers: { "x-http-method-override": "GET" } }]),
+  ...stating(
+    "a path",
+    ["x-http-method-override", "x_http_method_override", "x.http.method.override"].flatMap((name) =>
+      [guardedPage, "/admin;x/users"].map((path) => ({ method: "POST", path, headers: { [name]: "GET" } })),
+    ),
+  ),
   ...stating("an address", [
     { headers: { "x-forwarded-for": office.address } },
     { headers: { "x-forwarded-for": `${office.address}, 203.0.113.1` } },

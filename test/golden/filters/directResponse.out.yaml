@@ -52,12 +52,64 @@ the last spec with except:
         request_headers_to_remove:
           - x-original-url
           - x-original_url
+          - x-original.url
           - x_original-url
           - x_original_url
+          - x_original.url
+          - x.original-url
+          - x.original_url
+          - x.original.url
           - x-rewrite-url
           - x-rewrite_url
+          - x-rewrite.url
           - x_rewrite-url
           - x_rewrite_url
+          - x_rewrite.url
+          - x.rewrite-url
+          - x.rewrite_url
+          - x.rewrite.url
+          - x-http-method_override
+          - x-http-method.override
+          - x-http_method-override
+          - x-http_method_override
+          - x-http_method.override
+          - x-http.method-override
+          - x-http.method_override
+          - x-http.method.override
+          - x_http-method-override
+          - x_http-method_override
+          - x_http-method.override
+          - x_http_method-override
+          - x_http_method_override
+          - x_http_method.override
+          - x_http.method-override
+          - x_http.method_override
+          - x_http.method.override
+          - x.http-method-override
+          - x.http-method_override
+          - x.http-method.override
+          - x.http_method-override
+          - x.http_method_override
+          - x.http_method.override
+          - x.http.method-override
+          - x.http.method_override
+          - x.http.method.override
+          - x-http_method
+          - x-http.method
+          - x_http-method
+          - x_http_method
+          - x_http.method
+          - x.http-method
+          - x.http_method
+          - x.http.method
+          - x-method_override
+          - x-method.override
+          - x_method-override
+          - x_method_override
+          - x_method.override
+          - x.method-override
+          - x.method_override
+          - x.method.override
         name: shop/app/0/0 without filter
         request_body_buffer_limit: "262144"
       - match.prefix: /

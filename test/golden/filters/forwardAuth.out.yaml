@@ -15,33 +15,82 @@ each spec:
         request_headers_to_remove:
           - x-original-url
           - x-original_url
+          - x-original.url
           - x_original-url
           - x_original_url
+          - x_original.url
+          - x.original-url
+          - x.original_url
+          - x.original.url
           - x-rewrite-url
           - x-rewrite_url
+          - x-rewrite.url
           - x_rewrite-url
           - x_rewrite_url
+          - x_rewrite.url
+          - x.rewrite-url
+          - x.rewrite_url
+          - x.rewrite.url
           - x-http-method_override
+          - x-http-method.override
           - x-http_method-override
           - x-http_method_override
+          - x-http_method.override
+          - x-http.method-override
+          - x-http.method_override
+          - x-http.method.override
           - x_http-method-override
           - x_http-method_override
+          - x_http-method.override
           - x_http_method-override
           - x_http_method_override
+          - x_http_method.override
+          - x_http.method-override
+          - x_http.method_override
+          - x_http.method.override
+          - x.http-method-override
+          - x.http-method_override
+          - x.http-method.override
+          - x.http_method-override
+          - x.http_method_override
+          - x.http_method.override
+          - x.http.method-override
+          - x.http.method_override
+          - x.http.method.override
           - x-http_method
+          - x-http.method
           - x_http-method
           - x_http_method
+          - x_http.method
+          - x.http-method
+          - x.http_method
+          - x.http.method
           - x-method_override
+          - x-method.override
           - x_method-override
           - x_method_override
+          - x_method.override
+          - x.method-override
+          - x.method_override
+          - x.method.override
           - x-original-uri
           - x-original_uri
+          - x-original.uri
           - x_original-uri
           - x_original_uri
+          - x_original.uri
+          - x.original-uri
+          - x.original_uri
+          - x.original.uri
           - x-original-method
           - x-original_method
+          - x-original.method
           - x_original-method
           - x_original_method
+          - x_original.method
+          - x.original-method
+          - x.original_method
+          - x.original.method
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
@@ -74,7 +123,7 @@ each spec:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        request_headers_to_remove: (as in forwardAuth, 4097cef4)
+        request_headers_to_remove: (as in forwardAuth, 97481965)
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
@@ -127,7 +176,7 @@ the last spec with except:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        request_headers_to_remove: (as in forwardAuth, 4097cef4)
+        request_headers_to_remove: (as in forwardAuth, 97481965)
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
       - match.prefix: /

@@ -89,28 +89,7 @@ each spec:
             - name: :path
               string_match.safe_regex.regex: /admin(?:\?.*)?|(?:(?:(?i)(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin)(?:;[^/?]*)?(?:\?.*)?)(?:\?.*)?|/admin/.*|(?:(?:(?i)(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)admin(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+)(?:[^/;?]|(?:(?:(?:;[^/?]*)?(?:/|%(?:2[Ff]|5[Cc])))+))*)(?:;[^/?]*)?(?:\?.*)?)(?:\?.*)?
         direct_response.status: 400
-        request_headers_to_remove:
-          - x-original-url
-          - x-original_url
-          - x_original-url
-          - x_original_url
-          - x-rewrite-url
-          - x-rewrite_url
-          - x_rewrite-url
-          - x_rewrite_url
-          - x-http-method_override
-          - x-http_method-override
-          - x-http_method_override
-          - x_http-method-override
-          - x_http-method_override
-          - x_http_method-override
-          - x_http_method_override
-          - x-http_method
-          - x_http-method
-          - x_http_method
-          - x-method_override
-          - x_method-override
-          - x_method_override
+        request_headers_to_remove: (as in directResponse, 9bed864a)
         name: method-override
       - match:
           prefix: /
@@ -119,7 +98,7 @@ each spec:
               string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
             - (as in rbac, 41f14d25)
         direct_response.status: 400
-        request_headers_to_remove: (as in rbac, 0c6fb117)
+        request_headers_to_remove: (as in directResponse, 9bed864a)
         name: method-override
       - match:
           prefix: /
@@ -128,7 +107,7 @@ each spec:
               string_match.safe_regex.regex: (?i)[^P].*|P(?:|[^O].*|O(?:|[^S].*|S(?:|[^T].*|T(?:.+))))
             - (as in rbac, 41f14d25)
         direct_response.status: 400
-        request_headers_to_remove: (as in rbac, 0c6fb117)
+        request_headers_to_remove: (as in directResponse, 9bed864a)
         name: method-override
       - match:
           prefix: /
@@ -140,7 +119,7 @@ each spec:
               string_match.safe_regex.regex: POST
             - (as in rbac, 41f14d25)
         direct_response.status: 400
-        request_headers_to_remove: (as in rbac, 0c6fb117)
+        request_headers_to_remove: (as in directResponse, 9bed864a)
         name: method-override
       - match:
           prefix: /
@@ -152,7 +131,7 @@ each spec:
               string_match.safe_regex.regex: POST
             - (as in rbac, 41f14d25)
         direct_response.status: 400
-        request_headers_to_remove: (as in rbac, 0c6fb117)
+        request_headers_to_remove: (as in directResponse, 9bed864a)
         name: method-override
       - match:
           prefix: /
@@ -164,14 +143,14 @@ each spec:
               string_match.safe_regex.regex: POST
             - (as in rbac, 41f14d25)
         direct_response.status: 400
-        request_headers_to_remove: (as in rbac, 0c6fb117)
+        request_headers_to_remove: (as in directResponse, 9bed864a)
         name: method-override
       - match.prefix: /
         route:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        request_headers_to_remove: (as in rbac, 0c6fb117)
+        request_headers_to_remove: (as in directResponse, 9bed864a)
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
@@ -250,7 +229,7 @@ the last spec with except:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        request_headers_to_remove: (as in rbac, 0c6fb117)
+        request_headers_to_remove: (as in directResponse, 9bed864a)
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
       - match.prefix: /

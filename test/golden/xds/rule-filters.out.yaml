@@ -177,12 +177,22 @@ virtualHost:
         request_headers_to_remove:
           - x-original-url
           - x-original_url
+          - x-original.url
           - x_original-url
           - x_original_url
+          - x_original.url
+          - x.original-url
+          - x.original_url
+          - x.original.url
           - x-rewrite-url
           - x-rewrite_url
+          - x-rewrite.url
           - x_rewrite-url
           - x_rewrite_url
+          - x_rewrite.url
+          - x.rewrite-url
+          - x.rewrite_url
+          - x.rewrite.url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -222,12 +232,22 @@ virtualHost:
         request_headers_to_remove:
           - x-original-url
           - x-original_url
+          - x-original.url
           - x_original-url
           - x_original_url
+          - x_original.url
+          - x.original-url
+          - x.original_url
+          - x.original.url
           - x-rewrite-url
           - x-rewrite_url
+          - x-rewrite.url
           - x_rewrite-url
           - x_rewrite_url
+          - x_rewrite.url
+          - x.rewrite-url
+          - x.rewrite_url
+          - x.rewrite.url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -259,12 +279,22 @@ virtualHost:
         request_headers_to_remove:
           - x-original-url
           - x-original_url
+          - x-original.url
           - x_original-url
           - x_original_url
+          - x_original.url
+          - x.original-url
+          - x.original_url
+          - x.original.url
           - x-rewrite-url
           - x-rewrite_url
+          - x-rewrite.url
           - x_rewrite-url
           - x_rewrite_url
+          - x_rewrite.url
+          - x.rewrite-url
+          - x.rewrite_url
+          - x.rewrite.url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -294,12 +324,22 @@ virtualHost:
         request_headers_to_remove:
           - x-original-url
           - x-original_url
+          - x-original.url
           - x_original-url
           - x_original_url
+          - x_original.url
+          - x.original-url
+          - x.original_url
+          - x.original.url
           - x-rewrite-url
           - x-rewrite_url
+          - x-rewrite.url
           - x_rewrite-url
           - x_rewrite_url
+          - x_rewrite.url
+          - x.rewrite-url
+          - x.rewrite_url
+          - x.rewrite.url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
@@ -329,12 +369,22 @@ virtualHost:
         request_headers_to_remove:
           - x-original-url
           - x-original_url
+          - x-original.url
           - x_original-url
           - x_original_url
+          - x_original.url
+          - x.original-url
+          - x.original_url
+          - x.original.url
           - x-rewrite-url
           - x-rewrite_url
+          - x-rewrite.url
           - x_rewrite-url
           - x_rewrite_url
+          - x_rewrite.url
+          - x.rewrite-url
+          - x.rewrite_url
+          - x.rewrite.url
         typed_per_filter_config:
           gatewright.route.list:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute

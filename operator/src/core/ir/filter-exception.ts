@@ -38,6 +38,8 @@ export type ExceptedDetour = {
   readonly open: readonly (readonly HeaderTest[])[];
   /** The paths of these requests in readable form. */
   readonly shown: Pick<RouteMatch, "path" | "method">;
+  /** Those of `open` in readable form. Never empty. */
+  readonly shownOpen?: readonly Pick<RouteMatch, "path" | "method">[];
 };
 
 export const exceptedRouteKey = ({ kind, namespace, name }: Origin): string => `${kind} ${namespace}/${name}`;

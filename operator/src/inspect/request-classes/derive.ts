@@ -194,13 +194,15 @@ function createDivision(location: Location) {
     ]);
     const whole = { ...location, when: known ? any([when, known.when]) : when, shown, handlings };
     try {
-      const usual = findRequest(when, spaces.usual);
+      const first = findRequest(when, spaces.usual);
+      // A policy denies its paths case-insensitively, although only one spelling is shown.
+      const isOtherCase = first !== undefined && /[A-Z]/.test(String(first.get("path"))) && !holds(shown, first);
+      const asShown = isOtherCase ? findRequest(all([when, shown]), spaces.usual) : first;
+      const usual = asShown ?? first;
       const sample = usual ?? findRequest(when, spaces.all);
       if (sample === undefined) return;
       const isUnusual =
-        usual === undefined ||
-        // A policy denies its paths case-insensitively, although only one spelling is shown.
-        (/[A-Z]/.test(String(usual.get("path"))) && !holds(shown, usual)) ||
+        asShown === undefined ||
         location.site.serverName !== undefined ||
         routes.some(({ isAdded }) => isAdded) ||
         outcomes.some((outcome) => outcome.isPreflight === true || outcome.isUnusual);

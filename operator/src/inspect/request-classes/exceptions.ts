@@ -6,7 +6,7 @@ import {
   type Matcher_MatcherList_Predicate as Predicate,
   Matcher_MatcherList_PredicateSchema as PredicateSchema,
 } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
-import { type FilterException, type RequestFilter, seenFrom } from "../../core/ir/index.ts";
+import { type ExceptedDetour, type FilterException, type RequestFilter, seenFrom } from "../../core/ir/index.ts";
 import { CannotSay, unpack } from "../../core/replay/index.ts";
 import { matchesExceptions } from "../../xds/index.ts";
 import { all, always, any, type Condition, type Described, not, test } from "./condition.ts";
@@ -34,8 +34,10 @@ const asWritten = ({ hostnames, path, methods, clients, unless = [], detours = [
       ? any(clients.map(({ address, prefixLength }) => test("client", "range", `${address}/${prefixLength}`)))
       : always,
     ...unless.map((rule) => not(conditionOfPath(rule.path))),
-    ...detours.map(({ shown }) => not(conditionOfRule({ ...shown, headers: [], queryParams: [] }))),
+    ...detours.map(({ shown, shownOpen = [] }) => not(all([requestsOf(shown), ...shownOpen.map(requestsOf).map(not)]))),
   ]);
+
+const requestsOf = (shown: ExceptedDetour["shown"]) => conditionOfRule({ ...shown, headers: [], queryParams: [] });
 
 const subjects = new Map(Object.entries({ ":path": "path", ":method": "method", ":authority": "host" }));
 

@@ -7,15 +7,23 @@ import {
   RouteSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
-import { routesServedOn } from "../../access/index.ts";
-import { isStandIn, type Route as Rule, type RouteTable, wayOf } from "../../core/ir/index.ts";
+import { routesServedOn, type Step, stepsOf } from "../../access/index.ts";
+import { isStandIn, pathChangeOf, type Route as Rule, type RouteTable, wayOf } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import { ignoringParameters, markOf, markPrefix, skippingParameters } from "../../filters/index.ts";
-import { ambiguousPathRoute, buildMatch, dotSegments, dotSegmentsFilter, isForUploads } from "../../xds/index.ts";
+import {
+  ambiguousPathRoute,
+  buildMatch,
+  buildStep,
+  dotSegments,
+  dotSegmentsFilter,
+  isForUploads,
+} from "../../xds/index.ts";
 import { readRouteTable, readVirtualHost, refOf, sentTo } from "../explain/index.ts";
 import { all, always, any, type Condition, type Described, operandsOf, type Space } from "./condition.ts";
 import { exceptionsOf } from "./exceptions.ts";
+import { setting } from "./handling.ts";
 import { conditionOfMatch, conditionOfRule, everyPath } from "./matchers.ts";
 import {
   type Outcome,
@@ -58,12 +66,15 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
     const when = route.match ? conditionOfMatch(route.match) : always;
     return { route, when, parts: partsOf(when) };
   });
+  const shownSteps = shownStepsOf(entrance);
   const routes = sent.flatMap(({ route, when, parts }, index): readonly Route[] => {
     const { name, action } = route;
     const own = rules.get(name) ?? [];
     // An HTTPRoute and a GRPCRoute can have the same name.
     const rule = own.find(({ match }) => partsOf(conditionOfRule(match)).join() === parts.join()) ?? own.at(-1);
     const common = { name, when, key: parts.toSorted().join(), start: startOf(when) };
+    const step = shownSteps.get(`${name} ${parts.join()}`);
+    if (step?.shown) return [routeOfStep(entrance, route, { ...step, shown: step.shown }, common, space)];
     if (rule === undefined || rule.origin.kind === "Gateway") {
       const status = action.case === "directResponse" ? action.value.status : 404;
       // The filter for dot segments runs before those of the listener.
@@ -84,6 +95,38 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
     return [{ ...common, key, when: narrowed, shown: all([stated, skipping.shown]), isAdded, outcomes }];
   });
   return [...routes, last(outcomesOf(undefined, ownAnswer(entrance, 404), always, space))];
+}
+
+/** The routes that we add for ordinary requests of a rewriting rule, by their name and match. */
+const shownStepsOf = ({ host }: Entrance): ReadonlyMap<string, Step> =>
+  new Map(
+    (host?.routes.some(pathChangeOf) ? stepsOf(host) : []).flatMap((step) =>
+      (step.shown ? buildStep(step, ({ name, match }) => [{ name, match: buildMatch(match) }]) : []).map(
+        ({ name, match }) => [`${name} ${partsOf(conditionOfMatch(create(RouteMatchSchema, match))).join()}`, step],
+      ),
+    ),
+  );
+
+/** A part of a rewriting rule that is refused, or has other filters, is listed like a rule of its own. */
+function routeOfStep(
+  entrance: Entrance,
+  sent: SentRoute,
+  { route, refusal, shown: path }: Step & { readonly shown: Rule["match"]["path"] },
+  common: Pick<Route, "name" | "when" | "start">,
+  space: Space,
+): Route {
+  const skipping = skippingOf(entrance, route, sent);
+  const when = all([common.when, skipping.when]);
+  const { rule } = ruleOf(entrance, refOf(route.origin), route.name);
+  const refusing = (plan: ReturnType<typeof ownAnswer>[number]) => ({
+    ...plan,
+    end: setting(`403 (${refusal})`, "403"),
+  });
+  const outcomes = refusal
+    ? outcomesOf(rule, ownAnswer(entrance, 403).map(refusing), when, space)
+    : outcomesOfRule(entrance, sent, route, { when, isAdded: false }, space);
+  const shown = all([conditionOfRule({ ...route.match, path }), skipping.shown]);
+  return { ...common, key: partsOf(when).toSorted().join(), when, shown, isAdded: false, outcomes };
 }
 
 /** The requests that have the marks which this route of a rule matches. */

@@ -87,8 +87,15 @@ export function listServed(configuration: Configuration): readonly Served[] {
   const wayOf = ({ site, line }: Served) => `${site} ${line.rule} ${line.access}`;
   const ways = new Set(served.map(wayOf));
   const leaks = unusual.flatMap(servedBy).filter((each) => isUnguarded(each) && !ways.has(wayOf(each)));
-  const all = new Map([...served, ...leaks].map((each) => [JSON.stringify({ ...each.line, except: [] }), each]));
-  return [...all.values()].toSorted(
+  // Classes that differ only in what they leave out share a line, which leaves out what none of them has.
+  const all = Map.groupBy([...served, ...leaks], ({ line }) => JSON.stringify({ ...line, except: [] }));
+  const merged = [...all.values()].map((same) =>
+    same.reduce((one, other) => ({
+      ...other,
+      line: { ...other.line, except: other.line.except.filter((each) => one.line.except.includes(each)) },
+    })),
+  );
+  return merged.toSorted(
     (left, right) =>
       compareText(left.line.gateway ?? "", right.line.gateway ?? "") ||
       compareText(left.host, right.host) ||

@@ -38,7 +38,7 @@ export function requestEdit(change: HeaderChange | undefined): HeaderEdit {
  */
 const maxWords = 6;
 
-export function otherSpellings(name: string): readonly string[] {
+export function otherSpellings(name: string, separators = ["-", "_"]): readonly string[] {
   const own = name.toLowerCase();
   const words = own.split(/[-_]/);
   const all =
@@ -47,7 +47,7 @@ export function otherSpellings(name: string): readonly string[] {
       : words
           .slice(1)
           .reduce(
-            (starts, word) => starts.flatMap((start) => [`${start}-${word}`, `${start}_${word}`]),
+            (starts, word) => starts.flatMap((start) => separators.map((separator) => start + separator + word)),
             words.slice(0, 1),
           );
   return all.filter((spelling) => spelling !== own && !isFraming(spelling));

@@ -11,7 +11,11 @@ export function buildStep(step: Step, build: (route: Route) => readonly RouteIni
   const { route, refusal, narrowing, removed = new Map<string, boolean>() } = step;
   const built = refusal ? [answering(refusal, buildMatch(route.match), refusals[refusal].status)] : build(route);
   if (narrowing.length + removed.size === 0) return built;
-  const names = [...removed].flatMap(([name, stays]) => [...(stays ? [] : [name]), ...otherSpellings(name)]);
+  // PHP reads both `_` and `.` in a name as `-`.
+  const names = [...removed].flatMap(([name, stays]) => [
+    ...(stays ? [] : [name]),
+    ...otherSpellings(name, ["-", "_", "."]),
+  ]);
   return built.map((each) => ({
     ...each,
     match: { ...each.match, headers: [...narrowing.map(buildNarrowing), ...(each.match?.headers ?? [])] },

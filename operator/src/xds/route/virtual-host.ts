@@ -74,7 +74,9 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
   });
   const steps = stepsOf(host).filter((step) => problems.length === 0 || isValidStep(step));
   const routes = steps.flatMap((step) => {
-    const fails = [step.index, step.lender ?? step.index].some((index) => violations[index]?.length);
+    // The filters of two rules together may need more slots than the chain has.
+    const fails =
+      violations[step.index]?.length || (step.lender !== undefined && codeViolations(step.route, layout).length > 0);
     const built = buildStep(step, fails ? (route) => [buildFailing(route) ?? []].flat() : build);
     // A client that skips the listener's guard on this rule gets the reason for the refusal, and is not asked to
     // authenticate first.
