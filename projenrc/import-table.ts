@@ -3,7 +3,7 @@
 // Imports go one way: a folder may import what its row names, and a row may name only folders that stand before it here.
 // `operator/src/main.ts` and `compat` may import everything.
 const layout = [
-  { group: "core", folders: ["lib", "text", "ir", "store", "telemetry", "proto", "replay"] },
+  { group: "core", folders: ["lib", "text", "ir", "store", "telemetry", "proto", "replay", "conditions"] },
   { folders: ["modules", "providers", "filters", "access", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "relay", "delivery", "agent", "admission", "envoy"] },
@@ -107,12 +107,16 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   providers: { folders: ["ir", "lib", "modules", "telemetry"], libraries: [] },
   proto: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
   replay: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"] },
+  conditions: { folders: ["ir", "lib", "replay"], libraries: ["@gatewright/crd-types"] },
   filters: { folders: ["ir", "lib", "proto", "replay"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
   access: {
-    folders: ["filters", "ir", "lib", "replay"],
+    folders: ["conditions", "filters", "ir", "lib", "replay"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
-  gatewayapi: { folders: ["access", "filters", "ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
+  gatewayapi: {
+    folders: ["access", "conditions", "filters", "ir", "lib", "modules", "store"],
+    libraries: ["@gatewright/crd-types"],
+  },
   xds: {
     folders: ["access", "filters", "ir", "lib", "proto"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@bufbuild/protovalidate"],
@@ -189,7 +193,19 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"],
   },
   "request-classes": {
-    folders: ["access", "explain", "filters", "gatewayapi", "ir", "lib", "overview", "replay", "store", "xds"],
+    folders: [
+      "access",
+      "conditions",
+      "explain",
+      "filters",
+      "gatewayapi",
+      "ir",
+      "lib",
+      "overview",
+      "replay",
+      "store",
+      "xds",
+    ],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"],
   },
   review: {

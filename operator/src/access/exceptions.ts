@@ -34,11 +34,12 @@ import {
   traitsOf,
   unambiguousPath,
 } from "../filters/index.ts";
-import { allPaths, coversPaths, lower, overlap, takesAll, withoutSlash } from "./paths.ts";
-import { leadOf } from "./leads.ts";
-import { createDetours, exceptedDetourOf, maxDetours } from "./rewrites.ts";
-import { type Rules, rulesOf, sharesBackend } from "./rules.ts";
-import { byPath, staysWithin, withoutOverride } from "./step.ts";
+import { allPaths, coversPaths, lower, overlap, takesAll, withoutSlash } from "./rules/paths.ts";
+import { reachOf } from "./rewrites/reach.ts";
+import { createBypassFinder, maxBypasses } from "./rewrites/bypasses.ts";
+import { excludedRequestsOf } from "./rewrites/routes.ts";
+import { type Rules, rulesOf, sharesBackend } from "./rules/rules.ts";
+import { pathMatches, staysWithin, withoutOverride } from "./planned-route.ts";
 
 /** `beside` returns the routes that share a backend with this one, including those that currently fail closed. */
 type LazyRules = { readonly host: VirtualHost; readonly beside: (route: Route) => readonly Route[] };
@@ -60,10 +61,10 @@ export function createExceptionLimits(host: VirtualHost) {
  * The extra conditions that a request must meet to use an exception, because a backend may interpret the request
  * differently.
  */
-export function provisosOf({ methods, path, unless, isByRoute }: FilterException, filter: RequestFilter) {
+export function extraTestsOf({ methods, path, unless, isByRoute }: FilterException, filter: RequestFilter) {
   const keepsOut = traitsOf(filter).isGuard ?? gatesAnswer(filter);
   const overrides = methods && keepsOut ? withoutOverride(anyMethodBut(methods)) : [];
-  const paths = unless && !isByRoute ? [byPath(unambiguousPath)] : path ? [staysWithin(path)] : [];
+  const paths = unless && !isByRoute ? [pathMatches(unambiguousPath)] : path ? [staysWithin(path)] : [];
   return {
     ofMethod: { tests: overrides, cause: "an override header names another method" },
     ofPath: { tests: paths, cause: "the backend may interpret the path differently" },
@@ -73,13 +74,13 @@ export function provisosOf({ methods, path, unless, isByRoute }: FilterException
 /**
  * Narrows the exceptions of a host's guards, so that they never apply to a request that is rewritten to a guarded path.
  */
-export function withDetours(host: VirtualHost): VirtualHost {
+export function withNarrowedExceptions(host: VirtualHost): VirtualHost {
   if (!host.routes.some(pathChangeOf)) return host;
   const rules = rulesOf(host);
-  const detoursOf = createDetours(rules);
+  const bypassesOf = createBypassFinder(rules);
   const found = rules.all.map((own) =>
-    detoursOf(own).flatMap((detour) =>
-      detour.excepting.flatMap((guard) => exceptedDetourOf(own, detour).map((each) => ({ guard, each }))),
+    bypassesOf(own).flatMap((bypass) =>
+      bypass.enforced.flatMap((guard) => excludedRequestsOf(own, bypass).map((each) => ({ guard, each }))),
     ),
   );
   function narrow<F extends RequestFilter>(filter: F, among: (typeof found)[number], isOfListener = false): F {
@@ -209,13 +210,13 @@ function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Ro
       return routesReachedBy({ path: result }, { routes }).filter(({ origin }) => origin.namespace === namespace);
     }),
   );
-  const leads = guarded
+  const reaches = guarded
     .filter((other) => pathChangeOf(other) ?? reached.has(other))
-    .map((other) => ({ ...leadOf(route, other), isPlain: other.match.method === undefined }))
+    .map((other) => ({ ...reachOf(route, other), isPlain: other.match.method === undefined }))
     .filter(({ kind }) => kind !== "none");
   // Another team's route must not expose any part of a guarded Service.
-  if (leads.length > (isOwner || !isOfService(filter, route) ? maxDetours : 0)) return true;
-  return leads.some((lead) => (lead.kind === "unknown" && !lead.paths) || (lead.kind === "whole" && lead.isPlain));
+  if (reaches.length > (isOwner || !isOfService(filter, route) ? maxBypasses : 0)) return true;
+  return reaches.some(({ kind, paths, isPlain }) => (kind === "unknown" && !paths) || (kind === "whole" && isPlain));
 }
 
 /** Whether a route's author can make it set one of these request headers. */

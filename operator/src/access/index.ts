@@ -1,26 +1,54 @@
-export * from "./conditions/condition.ts";
-export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, preflight } from "./conditions/matchers.ts";
-export { holds, type Sample, testsIn } from "./conditions/sample.ts";
-export { findRequest, plainSpace, type Space, tryFindRequest } from "./conditions/search.ts";
-export * from "./effects.ts";
-export { createExceptionLimits, ownsGuarded, provisosOf, routesReachedBy, withDetours } from "./exceptions.ts";
+// Decides who gets through a rule, and adds the routes that keep requests from getting around a guard.
+//
+// Envoy selects a route by the request as it was sent, but a backend may interpret that request differently. This
+// folder has one rule: a request must pass the guards of each interpretation, and no others. For example, a host has
+// three rules for the same backend, in the order of their precedence:
+//
+//   /admin   has a basicAuth
+//   /de      rewrites its prefix to /
+//   /
+//
+// `planRoutes` gives Envoy these routes, of which the first that matches gets the request:
+//
+//   requests                 served by                      because                                   decided in
+//   /admin                   /admin                         it is the rule as written
+//   /de/admin, any variant   /de, with /admin's basicAuth   the backend gets /admin                   rewrites
+//   /de                      /de                            it is the rule as written
+//   /Admin, /admin;x         /admin                         the backend may read these as /admin      plan/path-variants
+//   /                        /                              it is the rule as written
+//
+// The routes of /de and / also remove `X-Original-URL`, from which a backend may take the path (override-headers.ts).
+// Where no route can run the missing guard, the added route refuses its requests (`refusals` in planned-route.ts).
+//
+// Read the parts in this order. Each imports only those above it:
+//
+//   verdict               what one filter does to an unauthenticated client, and who gets through one rule
+//   rules                 the guards and backends of a host's rules, and whether one rule bypasses another
+//   planned-route.ts      the result: a route with extra tests, which is served or refused
+//   override-headers.ts   headers that replace the method or the path: which are removed, and which are refused
+//   rewrites              which guarded paths a rewrite reaches, and what happens to these requests
+//   exceptions.ts         where a filter's `except` is ignored, because it would open more than it names
+//   plan                  all routes of a host in their order, with those for variants of paths and for method overrides
+//
+// docs/reference/protections.md describes the same for users.
 export {
-  codeRefuses,
-  formatRange,
-  guardLabel,
-  type Network,
-  networkOf,
-  knowsSentPaths,
-  type Premise,
-} from "./premises.ts";
-export { pathsAtBackend, pathsLeadingTo } from "./rewritten-paths.ts";
-export { asksServer, reasonOfRemoval } from "./overrides.ts";
-export { coversPaths, overlap, startOf, takesAll, takesPath } from "./paths.ts";
-export { warnOfRewrite } from "./policy-rewrites.ts";
-export { createDetours, routesServedOn } from "./rewrites.ts";
-export { lostGuards, mayHaveGuards, onlyChanges } from "./route-guards.ts";
-export { isClosedBy, type Rule, type Rules, rulesOf, sharesBackend } from "./rules.ts";
-export { refusals, type Step } from "./step.ts";
-export { stepsOf } from "./steps.ts";
-export { checksAs, mayDecideByPath, unseenRewritesOf, withAskedRewrites } from "./unseen-rewrites.ts";
-export * from "./verdict.ts";
+  createExceptionLimits,
+  extraTestsOf,
+  ownsGuarded,
+  routesReachedBy,
+  withNarrowedExceptions,
+} from "./exceptions.ts";
+export { asksServer, reasonOfRemoval } from "./override-headers.ts";
+export { planRoutes } from "./plan/plan.ts";
+export { type PlannedRoute, refusals } from "./planned-route.ts";
+export { createBypassFinder } from "./rewrites/bypasses.ts";
+export { pathsAtBackend, pathsLeadingTo } from "./rewrites/paths.ts";
+export { warnOfRewrite } from "./rewrites/policy-warning.ts";
+export { routesServedOn } from "./rewrites/routes.ts";
+export { checksAs, mayDecideByPath, unseenRewritesOf, withAskedRewrites } from "./rewrites/unseen.ts";
+export { lostGuards, mayHaveGuards, onlyChanges } from "./rules/guards.ts";
+export { coversPaths, overlap, startOf, takesAll, takesPath } from "./rules/paths.ts";
+export { isClosedBy, type Rule, type Rules, rulesOf, sharesBackend } from "./rules/rules.ts";
+export * from "./verdict/assumptions.ts";
+export * from "./verdict/effects.ts";
+export * from "./verdict/verdict.ts";

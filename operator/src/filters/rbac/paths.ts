@@ -1,4 +1,4 @@
-// Policies must apply to a path both with and without its parameters: access/spellings.ts.
+// Policies must apply to a path both with and without its parameters: access/plan/path-variants.ts.
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
   type Permission,

@@ -1,6 +1,6 @@
 import {
   checksAs,
-  createDetours,
+  createBypassFinder,
   lostGuards,
   mayDecideByPath,
   type Rule,
@@ -28,18 +28,18 @@ function holdBehindRewrite(own: Rule, past: Rule): boolean {
 export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
   if (!host.routes.some(pathChangeOf)) return;
   const rules = rulesOf(host);
-  const detoursOf = createDetours(rules);
+  const detoursOf = createBypassFinder(rules);
   for (const rule of rules.all) {
     const [{ origin }, detours] = [rule.route, detoursOf(rule)];
-    const detour = detours.find(({ paths }) => paths === undefined) ?? detours.find(({ isSettled }) => !isSettled);
+    const detour = detours.find(({ paths }) => paths === undefined) ?? detours.find(({ isUnusual }) => !isUnusual);
     if (detour === undefined) continue;
     const closed =
       detour.remedy === "refuse" ? "so it returns 403 for these requests" : "so these requests need that guard";
     const effect = detour.paths ? closed : "and serves them without that guard";
-    const advice = holdBehindRewrite(rule, detour.past)
+    const advice = holdBehindRewrite(rule, detour.guarded)
       ? "give these paths a rule with that guard"
       : "a copy of that guard would check the path before the rewrite, so give these paths a rule that redirects to the guarded ones";
-    const message = `this rule can rewrite requests to paths that ${formatOrigin(detour.past.route.origin)} guards at the same backend, ${effect}; ${advice}, or narrow the rewrite`;
+    const message = `this rule can rewrite requests to paths that ${formatOrigin(detour.guarded.route.origin)} guards at the same backend, ${effect}; ${advice}, or narrow the rewrite`;
     yield warn(origin, warningOf("guarded-rewrite", message, origin.field));
   }
 }

@@ -8,22 +8,18 @@ import {
   type Route,
   type VirtualHost,
 } from "../../core/ir/index.ts";
+import { isClosedBy, lostGuards, type Rule, rulesOf, sharesBackend } from "../../access/index.ts";
 import {
   all,
   type Condition,
   conditionOfPath,
   conditionOfRule,
   holds,
-  isClosedBy,
-  lostGuards,
   not,
   plainSpace,
-  type Rule,
-  rulesOf,
-  sharesBackend,
   type Space,
   tryFindRequest,
-} from "../../access/index.ts";
+} from "../../core/conditions/index.ts";
 import { restrictsAccess, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { listed } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";

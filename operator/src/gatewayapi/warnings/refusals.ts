@@ -13,7 +13,8 @@ import {
   wayOf,
   waysOf,
 } from "../../core/ir/index.ts";
-import { circumstancesOf, effectsOf, preflight, weakestEffect } from "../../access/index.ts";
+import { circumstancesOf, effectsOf, weakestEffect } from "../../access/index.ts";
+import { preflight } from "../../core/conditions/index.ts";
 import { authenticates, decidesByClaims, traitsOf } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
 import { coversPaths } from "../../access/index.ts";

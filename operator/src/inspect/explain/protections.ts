@@ -1,6 +1,6 @@
 // Says why we reroute a request, remove its header or ignore its exception: docs/reference/protections.md
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { provisosOf, reasonOfRemoval, refusals, takesPath } from "../../access/index.ts";
+import { extraTestsOf, reasonOfRemoval, refusals, takesPath } from "../../access/index.ts";
 import type { FilterException, HeaderTest, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
 import { headerOf, matchesRegex } from "../../core/replay/index.ts";
 import { anyParameters, credentialName, disguisesOf, isUnambiguousPath } from "../../filters/index.ts";
@@ -61,7 +61,7 @@ function ignored(entry: FilterException, filter: RequestFilter, request: Request
     return because("the rule could route the request to a guarded path or backend");
   const fails = ({ header, pattern, isNegated = false }: HeaderTest) =>
     matchesRegex(pattern, header === ":path" ? request.path : headerOf(request, header)) === isNegated;
-  return Object.values(routes ? {} : provisosOf(entry, filter)).flatMap(({ cause, tests }) =>
+  return Object.values(routes ? {} : extraTestsOf(entry, filter)).flatMap(({ cause, tests }) =>
     tests.some(fails) ? because(cause) : [],
   );
 }

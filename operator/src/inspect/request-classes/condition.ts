@@ -15,4 +15,4 @@ export {
   type Test,
   test,
   testsIn,
-} from "../../access/index.ts";
+} from "../../core/conditions/index.ts";

@@ -3,7 +3,7 @@
 import { useKey, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { holds } from "../../access/index.ts";
+import { holds } from "../../core/conditions/index.ts";
 import { refOf, routeKeyOf } from "../explain/index.ts";
 import { certificateOf, selectionOf } from "./backends.ts";
 import { all, always, any, type Condition, findRequest, not, type Sample, type Space } from "./condition.ts";
@@ -140,6 +140,14 @@ function derive(locations: Iterable<Location>): Derivation {
 
 const isRefusal = ({ isAdded }: Route, { handling }: Outcome): boolean => isAdded && handling.rule === undefined;
 
+/** A policy denies its paths case-insensitively, although only one spelling is shown. We prefer a request with that one. */
+function usualRequestOf(when: Condition, shown: Condition, space: Space) {
+  const first = findRequest(when, space);
+  const isOtherCase = first !== undefined && /[A-Z]/.test(String(first.get("path"))) && !holds(shown, first);
+  const asShown = isOtherCase ? findRequest(all([when, shown]), space) : first;
+  return { usual: asShown ?? first, isShown: asShown !== undefined };
+}
+
 function createDivision(location: Location) {
   const spaces = spacesOf(location);
   const found = new Map<string, RequestClass | Undecided>();
@@ -194,15 +202,11 @@ function createDivision(location: Location) {
     ]);
     const whole = { ...location, when: known ? any([when, known.when]) : when, shown, handlings };
     try {
-      const first = findRequest(when, spaces.usual);
-      // A policy denies its paths case-insensitively, although only one spelling is shown.
-      const isOtherCase = first !== undefined && /[A-Z]/.test(String(first.get("path"))) && !holds(shown, first);
-      const asShown = isOtherCase ? findRequest(all([when, shown]), spaces.usual) : first;
-      const usual = asShown ?? first;
+      const { usual, isShown } = usualRequestOf(when, shown, spaces.usual);
       const sample = usual ?? findRequest(when, spaces.all);
       if (sample === undefined) return;
       const isUnusual =
-        asShown === undefined ||
+        !isShown ||
         location.site.serverName !== undefined ||
         routes.some(({ isAdded }) => isAdded) ||
         outcomes.some((outcome) => outcome.isPreflight === true || outcome.isUnusual);

@@ -2,7 +2,7 @@
 import type { HttpConnectionManager } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { FilterChain } from "../../core/ir/index.ts";
 import { addHeader, CannotSay, type Request } from "../../core/replay/index.ts";
-import { tryFindRequest } from "../../access/index.ts";
+import { tryFindRequest } from "../../core/conditions/index.ts";
 import {
   arrive,
   findMismatch,

@@ -8,7 +8,7 @@ import {
   knowsSentPaths,
   type Network,
   only,
-  restingOn,
+  assuming,
   unseenRewritesOf,
 } from "../../access/index.ts";
 import { forwardAuth, isOf, shortNameOf, traitsOf } from "../../filters/index.ts";
@@ -90,7 +90,7 @@ export function assumingSentPaths(host: VirtualHost | undefined, route: Route): 
   const types = unseen.flatMap(({ shared, others }) => [...shared, ...others].map(({ filter }) => shortNameOf(filter)));
   return (filter) =>
     types.includes(filter.type) || (unseen.length > 0 && filter.type === "program")
-      ? { ...filter, cases: filter.cases.map((each) => restingOn([knowsSentPaths], each)) }
+      ? { ...filter, cases: filter.cases.map((each) => assuming([knowsSentPaths], each)) }
       : filter;
 }
 

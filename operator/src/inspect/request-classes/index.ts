@@ -6,7 +6,7 @@
 // Envoy's resources, which include the routes that we add. Handling comes from the IR, because Envoy's names and slots
 // can change without any effect. Client addresses do not form classes, since a reader just wants to see "guarded".
 //
-// Anything new counts as unknown: a new authentication filter until access/effects.ts knows it, and a new member of the
+// Anything new counts as unknown: a new authentication filter until access/verdict/effects.ts knows it, and a new member of the
 // IR until outcomes.ts or remainder.ts does. test/review/differential.long.property.test.ts checks both directions on a
 // real Envoy.
 export { partsOf } from "./backends.ts";

@@ -1,1 +1,7 @@
-export { conditionOfMatch, conditionOfPath, conditionOfRule, everyPath, preflight } from "../../access/index.ts";
+export {
+  conditionOfMatch,
+  conditionOfPath,
+  conditionOfRule,
+  everyPath,
+  preflight,
+} from "../../core/conditions/index.ts";

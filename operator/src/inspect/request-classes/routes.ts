@@ -7,7 +7,7 @@ import {
   RouteSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
-import { routesServedOn, type Step, stepsOf } from "../../access/index.ts";
+import { routesServedOn, type PlannedRoute, planRoutes } from "../../access/index.ts";
 import { isStandIn, pathChangeOf, type Route as Rule, type RouteTable, wayOf } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
@@ -98,9 +98,9 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
 }
 
 /** The routes that we add for ordinary requests of a rewriting rule, by their name and match. */
-const shownStepsOf = ({ host }: Entrance): ReadonlyMap<string, Step> =>
+const shownStepsOf = ({ host }: Entrance): ReadonlyMap<string, PlannedRoute> =>
   new Map(
-    (host?.routes.some(pathChangeOf) ? stepsOf(host) : []).flatMap((step) =>
+    (host?.routes.some(pathChangeOf) ? planRoutes(host) : []).flatMap((step) =>
       (step.shown ? buildStep(step, ({ name, match }) => [{ name, match: buildMatch(match) }]) : []).map(
         ({ name, match }) => [`${name} ${partsOf(conditionOfMatch(create(RouteMatchSchema, match))).join()}`, step],
       ),
@@ -111,7 +111,7 @@ const shownStepsOf = ({ host }: Entrance): ReadonlyMap<string, Step> =>
 function routeOfStep(
   entrance: Entrance,
   sent: SentRoute,
-  { route, refusal, shown: path }: Step & { readonly shown: Rule["match"]["path"] },
+  { route, refusal, shown: path }: PlannedRoute & { readonly shown: Rule["match"]["path"] },
   common: Pick<Route, "name" | "when" | "start">,
   space: Space,
 ): Route {

@@ -1,6 +1,6 @@
 // Lets requests skip the steps of a filter. Envoy's matchers decide once, at the filter's first step, and leave a mark
 // that its other steps follow: docs/adr/0120-exceptions.md
-import { provisosOf } from "../../access/index.ts";
+import { extraTestsOf } from "../../access/index.ts";
 import {
   type ExceptedDetour,
   type FilterException,
@@ -161,7 +161,7 @@ export function matchesExceptions(filter: RequestFilter): Predicate {
 function matchesEntry(entry: FilterException, filter: RequestFilter): Predicate {
   const { hostnames, methods, path, clients, routes, isByRoute, detours = [] } = entry;
   const unless = isByRoute ? undefined : entry.unless;
-  const { ofMethod, ofPath } = provisosOf(entry, filter);
+  const { ofMethod, ofPath } = extraTestsOf(entry, filter);
   return allOf([
     ...(isByRoute ? [routes ? stateIsTrue(flagOf(entry)) : not(stateIsTrue(flagOf(entry)))] : []),
     ...(methods ? [headerMatches(":method", methods.map(escapeRegex).join("|"))] : []),

@@ -1,4 +1,4 @@
-import { refusals, type Step } from "../../access/index.ts";
+import { refusals, type PlannedRoute } from "../../access/index.ts";
 import { type HeaderTest, maxRegexProgramSize, type Route } from "../../core/ir/index.ts";
 import { regexProblem } from "../../core/lib/index.ts";
 import { headerByRegex } from "../../filters/index.ts";
@@ -6,11 +6,11 @@ import { otherSpellings } from "./headers.ts";
 import { buildMatch, matchViolations } from "./match.ts";
 import { answering, type RouteInit } from "./route-init.ts";
 
-/** Envoy's routes for one step. `build` gives those of a route that is served. */
-export function buildStep(step: Step, build: (route: Route) => readonly RouteInit[]): readonly RouteInit[] {
-  const { route, refusal, narrowing, removed = new Map<string, boolean>() } = step;
+/** Envoy's routes for a planned one. `build` gives those of a route that is served. */
+export function buildStep(step: PlannedRoute, build: (route: Route) => readonly RouteInit[]): readonly RouteInit[] {
+  const { route, refusal, headerTests, removed = new Map<string, boolean>() } = step;
   const built = refusal ? [answering(refusal, buildMatch(route.match), refusals[refusal].status)] : build(route);
-  if (narrowing.length + removed.size === 0) return built;
+  if (headerTests.length + removed.size === 0) return built;
   // PHP reads both `_` and `.` in a name as `-`.
   const names = [...removed].flatMap(([name, stays]) => [
     ...(stays ? [] : [name]),
@@ -18,15 +18,15 @@ export function buildStep(step: Step, build: (route: Route) => readonly RouteIni
   ]);
   return built.map((each) => ({
     ...each,
-    match: { ...each.match, headers: [...narrowing.map(buildNarrowing), ...(each.match?.headers ?? [])] },
+    match: { ...each.match, headers: [...headerTests.map(buildNarrowing), ...(each.match?.headers ?? [])] },
     requestHeadersToRemove: [...(each.requestHeadersToRemove ?? []), ...names],
   }));
 }
 
-/** A step can take its conditions from another route, whose regex may be invalid. That route then gets no requests. */
-export const isValidStep = ({ route, narrowing }: Step): boolean =>
+/** A planned route can take its conditions from another route, whose regex may be invalid. That route then gets no requests. */
+export const isValidStep = ({ route, headerTests }: PlannedRoute): boolean =>
   matchViolations(route.match).length === 0 &&
-  narrowing.every(({ pattern }) => regexProblem(pattern, maxRegexProgramSize) === undefined);
+  headerTests.every(({ pattern }) => regexProblem(pattern, maxRegexProgramSize) === undefined);
 
 const buildNarrowing = ({ header, pattern, isNegated = false }: HeaderTest) => ({
   ...headerByRegex(header, pattern),

@@ -1,6 +1,6 @@
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { stepsOf } from "../../access/index.ts";
+import { planRoutes } from "../../access/index.ts";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
 import {
   canShareLists,
@@ -72,11 +72,10 @@ export function layOutHost(host: VirtualHost, tableName: string, layout: Layout,
       { ...about, origin: route.origin, effect: buildFailing(route) ? "answers-500" : "left-out", violations: own },
     ];
   });
-  const steps = stepsOf(host).filter((step) => problems.length === 0 || isValidStep(step));
+  const steps = planRoutes(host).filter((step) => problems.length === 0 || isValidStep(step));
   const routes = steps.flatMap((step) => {
     // The filters of two rules together may need more slots than the chain has.
-    const fails =
-      violations[step.index]?.length || (step.lender !== undefined && codeViolations(step.route, layout).length > 0);
+    const fails = violations[step.index]?.length || (step.hasBorrowed && codeViolations(step.route, layout).length > 0);
     const built = buildStep(step, fails ? (route) => [buildFailing(route) ?? []].flat() : build);
     // A client that skips the listener's guard on this rule gets the reason for the refusal, and is not asked to
     // authenticate first.

@@ -1,5 +1,11 @@
 // Adapts the exceptions of filters to a host and its rules: docs/adr/0120-exceptions.md
-import { createExceptionLimits, overlap, routesReachedBy, takesAll, withDetours } from "../../../access/index.ts";
+import {
+  createExceptionLimits,
+  overlap,
+  routesReachedBy,
+  takesAll,
+  withNarrowedExceptions,
+} from "../../../access/index.ts";
 import {
   configurationTraits,
   coversHost,
@@ -29,7 +35,7 @@ export function withFittedExceptions(host: VirtualHost, isNew?: (filter: Request
     isNew?.(filter) === false ? filter : fit(filter, route);
   const copiesOf = (route: Route) => (isNew ? [route] : withCorsCopies(route));
   const inRoute = (route: Route) => mapRouteFilters(route, (list) => list.map((filter) => fitted(filter, route)));
-  return withDetours({
+  return withNarrowedExceptions({
     ...host,
     ...(filters && { filters: filters.map((filter) => fitted(filter)) }),
     routes: routes.flatMap((route) => (isConcerned(route) ? copiesOf(route).map(inRoute) : route)),

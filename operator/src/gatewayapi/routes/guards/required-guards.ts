@@ -2,7 +2,7 @@
 import { type Cause, keyOfOrigin } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
-import type { WayVerdict } from "../../../access/index.ts";
+import type { BackendVerdict } from "../../../access/index.ts";
 import { listed } from "../../messages.ts";
 import { describeProblems, type Problem, type RouteRemark } from "../../problem.ts";
 import { parseRouteKey, publicLabel } from "../../route-objects.ts";
@@ -79,7 +79,7 @@ export function createRequiredGuards(
     });
   }
 
-  const isOnlyTargeted = ({ passed }: WayVerdict): boolean =>
+  const isOnlyTargeted = ({ passed }: BackendVerdict): boolean =>
     passed.every(({ effect, filter }) => {
       if (effect !== "guards" || filter === undefined) return true;
       const { targetRefs, targetSelectors } = store.objects.HTTPFilter.get(keyOfOrigin(filter.origin))?.spec ?? {};

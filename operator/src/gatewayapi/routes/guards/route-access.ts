@@ -24,9 +24,9 @@ import {
   type Judgement,
   type Network,
   networkOf,
-  type WayVerdict,
+  type BackendVerdict,
   type Passed,
-  type Place,
+  type RuleContext,
   verdictOn,
   whoPasses,
 } from "../../../access/index.ts";
@@ -44,7 +44,7 @@ export type RuleAccess = {
   readonly listener: string;
   readonly routeTable: string;
   /** For each way to a backend of the rule, who gets through it. */
-  readonly passages?: readonly WayVerdict[];
+  readonly passages?: readonly BackendVerdict[];
 } & (
   | /** `declared`: no guard, but the rule is public, solves an ACME challenge, or returns a fixed page to unauthenticated clients. `no-backend`: the rule forwards nothing. */
   { readonly kind: "guarded" | "declared" | "no-backend" }
@@ -55,7 +55,7 @@ export type RuleAccess = {
 );
 
 /**
- * Evaluates access to the rules of a route at each listener of a parent that serves it. Only premises depend on
+ * Evaluates access to the rules of a route at each listener of a parent that serves it. Only assumptions depend on
  * `network`.
  */
 export type AccessReader = (routeKey: string, parent: ParentView, network?: Network) => readonly RuleAccess[];
@@ -117,7 +117,11 @@ export type AccessSources = {
 };
 
 export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
-  const placeOf = (listener: ListenerGuards | undefined, code: readonly ExtensionGuard[], network: Network): Place => ({
+  const placeOf = (
+    listener: ListenerGuards | undefined,
+    code: readonly ExtensionGuard[],
+    network: Network,
+  ): RuleContext => ({
     filters: [...code.flatMap(({ ofService, gate }) => (ofService ? [] : (gate ?? []))), ...(listener?.filters ?? [])],
     besides: (backend) => [
       ...(listener?.certificates ?? []),
@@ -190,7 +194,7 @@ const forwardingOf = ({ routes }: RuleView): readonly Route[] =>
 /**
  * A rule with a `directResponse` forwards only the requests that skip it, so the response blocks all other requests.
  */
-function ofRule(rule: RuleView, place: Place, isDeclared: boolean, mayBeExcepted: boolean) {
+function ofRule(rule: RuleView, place: RuleContext, isDeclared: boolean, mayBeExcepted: boolean) {
   const passagesWith = (counts: (gate: RequestFilter) => boolean) =>
     forwardingOf(rule).flatMap((route) => {
       const gates = route.skips?.filter((gate) => gate.config === "answer" && counts(gate)) ?? [];
@@ -216,7 +220,7 @@ function ofConnections(
   listener: ListenerGuards | undefined,
   code: readonly ExtensionGuard[],
   network: Network,
-): readonly WayVerdict[] {
+): readonly BackendVerdict[] {
   if (udp?.cluster === undefined && ![tcp, reencrypted].some((each) => each?.backends.length)) return [];
   const lists = [...(listener?.addressLists ?? []), ...((udp ?? tcp)?.addressLists ?? [])];
   const passed: readonly Passed[] = [
@@ -230,7 +234,7 @@ function ofConnections(
   return [{ ...verdictOn(passed), passed, isExcepted: false }];
 }
 
-function accessOf(passages: readonly WayVerdict[], isDeclared: boolean, mayBeExcepted = true) {
+function accessOf(passages: readonly BackendVerdict[], isDeclared: boolean, mayBeExcepted = true) {
   if (passages.length === 0) return { kind: "no-backend", passages } as const;
   const unguarded = passages.filter(({ access }) => access !== "guarded");
   if (unguarded.length === 0) return { kind: "guarded", passages } as const;
@@ -242,13 +246,13 @@ function accessOf(passages: readonly WayVerdict[], isDeclared: boolean, mayBeExc
 }
 
 /** Tells a rule's author why a filter does not count as a guard. */
-function remarkOn({ filter, effect, premises }: Passed): readonly string[] {
+function remarkOn({ filter, effect, assumptions }: Passed): readonly string[] {
   if (filter === undefined && effect === "unknown")
     return [`a TrafficExtension counts only if it fails closed, and has the label ${guardLabel}: "true"`];
   if (filter === undefined || effect === "changes") return [];
   const { origin } = filter;
   const title = origin ? `${origin.kind} ${keyOfOrigin(origin)}` : shortNameOf(filter.filter);
-  if (premises) return [`${title} admits an address that any client can forge`];
+  if (assumptions) return [`${title} admits an address that any client can forge`];
   if (effect !== "unknown") return [`${title} admits unauthenticated clients`];
   return [
     `${title} may admit unauthenticated clients${traitsOf(filter).runsCode ? `, and lacks the label ${guardLabel}` : ""}`,

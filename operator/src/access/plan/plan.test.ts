@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { configurationOf, type PathMatch, type Route } from "../../core/ir/index.ts";
+import { planRoutes } from "./plan.ts";
+
+const login = {
+  filter: "respond",
+  config: { status: 401 },
+  origin: { kind: "HTTPFilter", namespace: "a", name: "login" },
+};
+
+const routeAt = (path: PathMatch, method: string, isGuarded: boolean): Route => ({
+  name: path.value,
+  origin: { kind: "HTTPRoute", namespace: "a", name: path.value },
+  match: { path, method, headers: [], queryParams: [] },
+  action: { kind: "forward", backends: [{ cluster: "a/app|80", weight: 1 }], mirrors: [] },
+  extensions: isGuarded ? [login] : [],
+});
+
+describe("the routes of a host", () => {
+  it("grow with the number of its rules, and not with that of their pairs", () => {
+    const routes = [
+      ...Array.from({ length: 16 }, (_, at) => routeAt({ kind: "regex", value: `.*x${at}` }, "DELETE", true)),
+      ...Array.from({ length: 300 }, (_, at) => routeAt({ kind: "prefix", value: `/${at}` }, "POST", false)),
+    ];
+    const planned = planRoutes({ proxy: configurationOf("a/gw"), routeTable: "table", host: "*", routes });
+    assert.ok(planned.length < 1_200 + 8 * routes.length, `${planned.length} routes`);
+    const checked = new Set(planned.flatMap(({ headerTests }) => headerTests.map(({ pattern }) => pattern)));
+    const refusing = new Set(planned.flatMap(({ route, refusal }) => (refusal ? route.name : [])));
+    for (const { name } of routes.slice(16))
+      assert.ok(refusing.has(name) || checked.values().some((pattern) => pattern.includes(`${name}(`)), name);
+  });
+});

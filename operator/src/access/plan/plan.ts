@@ -1,0 +1,96 @@
+// Puts the routes of a host in order. A rule is called `matched` if Envoy would select it for a request, and `guarded`
+// if the backend may interpret the request as one for that rule. The routes for such requests come directly before the
+// matched rule.
+import type { VirtualHost } from "../../core/ir/index.ts";
+import {
+  createHeaderRemoval,
+  filtersAt,
+  isExemptByMethod,
+  refuseUncheckedOverrides,
+  withoutHeaders,
+} from "../override-headers.ts";
+import { type PlannedRoute, unchanged } from "../planned-route.ts";
+import { type Bypass, createBypassFinder } from "../rewrites/bypasses.ts";
+import { routesOfBypasses } from "../rewrites/routes.ts";
+import { mayHaveGuards } from "../rules/guards.ts";
+import { isClosedBy, type Rule, type Rules, rulesOf } from "../rules/rules.ts";
+import { methodGuardsOf, routesForOverrides } from "./method-overrides.ts";
+import { laterOverlapping, routesForOtherCases } from "./path-variants.ts";
+import { createRouteLimit, forAnyRequest, limitedTo, maxAdded, maxPairs, type Planner } from "./planner.ts";
+import { routesForAmbiguousPaths, routesForGuardedVariants } from "./variant-routes.ts";
+
+/** The routes that Envoy must try for a host, in their order. */
+export function planRoutes(host: VirtualHost): readonly PlannedRoute[] {
+  const { routes, filters = [] } = host;
+  if (filters.length === 0 && !host.ignoresCase && !routes.some(mayHaveGuards))
+    return routes.map((route, index) => unchanged({ index, route }));
+  const rules = rulesOf(host);
+  const planner = createPlanner(rules);
+  const variantsBefore = routesForGuardedVariants(planner);
+  // An invalid match fails closed with a broader one. That comes last if it must not block some later rule.
+  const deferred = rules.all.filter(
+    (own) => own.route.match.isWidened && laterOverlapping(own, rules).some((each) => !isClosedBy(each, own)),
+  );
+  const ofAllRoutes = filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute));
+  return [
+    ...rules.all.slice(0, 1).flatMap((rule) => refuseUncheckedOverrides(forAnyRequest(rule), ofAllRoutes)),
+    ...rules.all.flatMap((rule) => [
+      ...routesOfInvalidMatches(rule, deferred, planner),
+      ...(variantsBefore.get(rule) ?? []),
+      ...routesForAmbiguousPaths(rule, planner),
+      ...routesForOverrides(rule, planner),
+      ...(deferred.includes(rule) ? [] : [unchanged(rule), ...routesForOtherCases(rule, rules)]).flatMap(
+        planner.protect,
+      ),
+    ]),
+    ...deferred.map(unchanged),
+  ];
+}
+
+function createPlanner(rules: Rules): Planner {
+  const limit = createRouteLimit(rules);
+  const bypassesOf = createBypassFinder(rules);
+  const headersRemovedBy = createHeaderRemoval(rules);
+  const hasMethods = rules.all.some(({ route }) => route.match.method);
+  const forwarding = rules.all.map((rule) => {
+    if (rule.route.action.kind !== "forward") return undefined;
+    const bypasses = bypassesOf(rule);
+    const methodGuards = hasMethods ? methodGuardsOf(rule, rules) : [];
+    const removed = headersRemovedBy(rule, methodGuards.length > 0 || bypasses.some(dependsOnMethod));
+    return { rule, bypasses, methodGuards, removed };
+  });
+
+  function protect(stated: PlannedRoute): readonly PlannedRoute[] {
+    const own = forwarding[stated.index];
+    if (stated.refusal || own === undefined) return [stated];
+    const { rule, bypasses, removed } = own;
+    const planned = withoutHeaders(stated, removed);
+    return [
+      ...refuseUncheckedOverrides(planned, filtersAt(rules, rule.route)),
+      ...limit.charge(rule, routesOfBypasses(planned, rule, bypasses, limit.hasRoom(rule) ? maxAdded / 4 : 0)),
+      planned,
+    ];
+  }
+
+  return {
+    ...limit,
+    rules,
+    protect,
+    methodGuardsOf: ({ index }) => forwarding[index]?.methodGuards ?? [],
+    removedBy: ({ index }) => forwarding[index]?.removed ?? [],
+  };
+}
+
+const dependsOnMethod = ({ guarded: { route }, paths, exemptions = [] }: Bypass): boolean =>
+  paths !== undefined && [{ match: route.match, of: route }, ...exemptions].some(isExemptByMethod);
+
+/** Repeats the `deferred` rules before a rule that they must block. */
+function routesOfInvalidMatches(matched: Rule, deferred: readonly Rule[], { rules, hasRoom, charge }: Planner) {
+  if (deferred.length === 0 || matched.route.action.kind !== "forward") return [];
+  const blocking = rules
+    .near(matched)
+    .filter((own) => own.index < matched.index && deferred.includes(own) && isClosedBy(matched, own));
+  const areTooMany = blocking.length > (hasRoom(matched) ? maxPairs : 1);
+  const routes = areTooMany ? blocking.slice(0, 1).map(forAnyRequest) : blocking.map(unchanged);
+  return routes.flatMap((planned) => charge(matched, limitedTo(matched, planned, rules)));
+}

@@ -1,0 +1,94 @@
+// What `access` gives to `xds`: routes with extra tests of headers, each of which is served or refused.
+import type { HeaderTest, PathMatch, Route, RouteMatch } from "../core/ir/index.ts";
+import { regexTokens } from "../core/lib/index.ts";
+import { leavingPrefix, overridingHeaders, unambiguousPath, wholePathPattern } from "../filters/index.ts";
+import { allPaths, coversPaths } from "./rules/paths.ts";
+
+/** Our own refusals, by the name that the access log gives their route. */
+export const refusals = {
+  "ambiguous-path": {
+    status: 400,
+    cause:
+      "the path's parameters (;), unnormalized slashes or uppercase letters could let the request bypass a rule's guards",
+  },
+  "ambiguous-method": {
+    status: 400,
+    cause: "a backend could convert the method to uppercase, which would bypass that method's guards",
+  },
+  "method-override": {
+    status: 400,
+    cause: "a header such as X-HTTP-Method-Override names a method whose guards cannot check this request",
+  },
+  "guarded-rewrite": { status: 403, cause: "the matching rule would rewrite the path to one that another rule guards" },
+} as const;
+
+export type PlannedRoute = {
+  /** The index of the host's route from which `route` is made. */
+  readonly index: number;
+  readonly route: Route;
+  /** Set if `route` has filters of another rule. */
+  readonly hasBorrowed?: true;
+  /** What a request must meet in addition to the match of `route`. The path is the header `:path`. */
+  readonly headerTests: readonly HeaderTest[];
+  /** The paths that `headerTests` select, in the form in which `exposure` lists them. Unset for unusual requests. */
+  readonly shown?: PathMatch | undefined;
+  /** Set if the route's requests are refused, and not served. */
+  readonly refusal?: keyof typeof refusals;
+  /**
+   * The request headers that the backend must not get. Each has a flag that says whether only variants of its name are
+   * removed.
+   */
+  readonly removed?: ReadonlyMap<string, boolean>;
+};
+
+/** The route of a rule as it is written. */
+export const unchanged = ({ index, route }: Pick<PlannedRoute, "index" | "route">): PlannedRoute => ({
+  index,
+  route,
+  headerTests: [],
+});
+
+export const requiring = (planned: PlannedRoute, ...more: readonly HeaderTest[]): PlannedRoute => ({
+  ...planned,
+  headerTests: [...planned.headerTests, ...more],
+});
+
+export const pathMatches = (pattern: string, isNegated = false): HeaderTest => ({
+  header: ":path",
+  pattern,
+  isNegated,
+});
+
+/** No header of the request overrides its method with one of these. */
+export const withoutOverride = (pattern = ".+"): readonly HeaderTest[] =>
+  overridingHeaders.method.map((header) => ({ header, pattern, isNegated: true }));
+
+/** No backend reads the path as one outside of this match. */
+export const staysWithin = ({ kind }: PathMatch): HeaderTest =>
+  kind === "prefix" ? pathMatches(leavingPrefix, true) : pathMatches(unambiguousPath);
+
+/** Extends a pattern of whole paths to the header `:path`, which also has the query. */
+export function withQuery(pattern: string): string {
+  const tokens = regexTokens(pattern).map((token) => (/^(\$|\\z)$/.test(token) ? String.raw`(?:\?.*)?$` : token));
+  return String.raw`(?:${tokens.join("")})(?:\?.*)?`;
+}
+
+export const pathIsIn = (path: PathMatch, isNegated = false): HeaderTest =>
+  pathMatches(coversPaths(path, allPaths) ? ".*" : withQuery(wholePathPattern(path)), isNegated);
+
+/** Adds the conditions of a match, except its path, to a route. Returns no route if their methods differ. */
+export function alsoMatching(
+  planned: PlannedRoute,
+  { method, headers, queryParams, marks = [] }: RouteMatch,
+): readonly PlannedRoute[] {
+  const own = planned.route.match;
+  if (method && own.method && method !== own.method) return [];
+  const match = {
+    ...own,
+    ...(method && { method }),
+    headers: [...own.headers, ...headers],
+    queryParams: [...own.queryParams, ...queryParams],
+    ...(marks.length > 0 && { marks: [...(own.marks ?? []), ...marks] }),
+  };
+  return [{ ...planned, route: { ...planned.route, match } }];
+}

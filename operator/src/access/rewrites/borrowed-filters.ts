@@ -1,0 +1,72 @@
+// The filters with which a rewriting rule serves the paths of a guarded rule. They run before the rewrite, so they see
+// `/de/admin` where the guarded rule's own requests have `/admin`.
+import { never } from "../../core/conditions/index.ts";
+import { type Filters, filtersOfRoute, filtersOfRule, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { isEnvoyFilter, isOf, keepsPath, lua, traitsOf } from "../../filters/index.ts";
+import { asksServer } from "../override-headers.ts";
+import { admitsOthers, type Guard, isPolicy } from "../rules/guards.ts";
+import { overlap } from "../rules/paths.ts";
+import type { Rule } from "../rules/rules.ts";
+import { plainEffectsOf } from "../verdict/effects.ts";
+import { testsDecidingAt } from "../verdict/verdict.ts";
+import { movePolicy } from "./policy-paths.ts";
+
+/** The filters of the rule `base`, followed by copies of guards. */
+export type Borrowed = { readonly base: Route; readonly added: Filters };
+
+/** A route of a rewriting rule with other filters. `explain` and access logs name both rules. */
+export const withBorrowed = (own: Route, guarded: Route, { base, added }: Borrowed): Route => ({
+  ...own,
+  name: `${own.name} like ${guarded.name}`,
+  extensions: [...base.extensions, ...added.map((each) => ({ origin: guarded.origin, ...each }))],
+  ...(base.filters && { filters: base.filters }),
+  ...(base.extensionNamespaces && { extensionNamespaces: base.extensionNamespaces }),
+});
+
+const isAmong = (filters: Filters, own?: RequestFilter): boolean =>
+  filters.some((each) => deepEqual(each.origin ?? each, own?.origin ?? own));
+
+/** Whether the filters of `guarded` can replace a rule's own: they must include those, and must not depend on the path. */
+export function canBorrowAll({ route, guards }: Rule, guarded: Rule, lacked: readonly Guard[]): boolean {
+  const filters = filtersOfRule(guarded.route);
+  const ignoresPath = (filter: RequestFilter) =>
+    keepsPath(filter) &&
+    !asksServer(filter) &&
+    !traitsOf(filter).storesResponses &&
+    testsDecidingAt(filter).length === 0 &&
+    plainEffectsOf(filter).cases.every(({ effect, when }) => effect !== "unknown" || when === never) &&
+    !filter.except?.some(({ path, detours }) => detours ?? (path && overlap(path, route.match.path)));
+  return (
+    guarded.route.action.kind === "forward" &&
+    guarded.route.origin.namespace === route.origin.namespace &&
+    !admitsOthers(guarded.guards, guards) &&
+    [...filtersOfRule(route), ...lacked.map(({ filter }) => filter)].every((each) => isAmong(filters, each)) &&
+    filters.every(ignoresPath)
+  );
+}
+
+/**
+ * Copies of these guards of `guarded` that decide on the requests of `own` as if these were already rewritten.
+ * Undefined if a guard has no such copy.
+ */
+export function copiesOf(guards: readonly Guard[], own: Route, guarded: Route): Filters | undefined {
+  const copies = [...new Map(guards.map((guard) => [guard.id, guard])).values()].flatMap((guard) => {
+    if (guard.filter === undefined) return undefined;
+    // No script gets the responses of another namespace's rule.
+    if (isOf(lua, guard.filter) && guarded.origin.namespace !== own.origin.namespace) return [];
+    const { except: _except, exceptOnHost: _onHost, isEarly: _early, isOfService: _service, ...filter } = guard.filter;
+    // The requests for excepted paths have routes of their own.
+    const except = guard.except.flatMap(({ path, isByRoute: _isByRoute, ...entry }) => (path ? [] : entry));
+    const copy = { ...filter, ...(except.length > 0 && { except }) };
+    if (!isPolicy(guard) || !isEnvoyFilter(filter)) return testsDecidingAt(filter).length === 0 ? copy : undefined;
+    const config = movePolicy(filter.config, own, guarded);
+    return config && { ...copy, config };
+  });
+  // A guard may decide by what an earlier filter has found out.
+  const inputs = filtersOfRoute(guarded).filter((filter) => {
+    const { isGuard, writesMetadata, tagsClients, provides } = traitsOf(filter);
+    return !isGuard && (writesMetadata ?? tagsClients ?? provides) && !isAmong(filtersOfRoute(own), filter);
+  });
+  return copies.every((each) => each !== undefined) ? [...(copies.length > 0 ? inputs : []), ...copies] : undefined;
+}

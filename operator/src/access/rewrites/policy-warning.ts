@@ -1,0 +1,117 @@
+// A policy sees a path before the route rewrites it. Its author may rely on that, so we warn and do not check
+// the new path.
+import { fromBinary } from "@bufbuild/protobuf";
+import { RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import {
+  backendsOf,
+  checksOf,
+  destinationsOf,
+  filtersOfRoute,
+  formatOrigin,
+  matchesByPathAlone,
+  type PathChange,
+  pathChangeOf,
+  type PathMatch,
+  type RequestFilter,
+  type Route,
+} from "../../core/ir/index.ts";
+import { deepEqual, remembering } from "../../core/lib/index.ts";
+import { replaceRegex } from "../../core/replay/index.ts";
+import { type FilterWarning, isEnvoyFilter, isReadable, type Passage } from "../../filters/index.ts";
+import { holds, testsIn } from "../../core/conditions/index.ts";
+import { literalOf, takesPath, withoutSlash as bare } from "../rules/paths.ts";
+import { passing } from "../verdict/rbac.ts";
+import { routesServedOn } from "./routes.ts";
+
+/** The most paths of a filter that are tried for each rule. */
+const maxPaths = 32;
+
+const policiesOf = remembering((bytes: Uint8Array) => {
+  const { action, policies: named = {} } = fromBinary(RBACPerRouteSchema, bytes).rbac?.rules ?? {};
+  const policies = Object.values(action === RBAC_Action.LOG ? {} : named).map((policy) => ({
+    principals: policy.principals,
+    when: passing({ action: RBAC_Action.ALLOW, policies: { policy } }, "someone", { isSecret: false, isByPath: true }),
+  }));
+  const paths = policies
+    .flatMap(({ when }) => testsIn(when))
+    .map(({ by, value }) => literalOf({ kind: by, value }).replace(/^\/?/, "/"));
+  return { denies: action === RBAC_Action.DENY, policies, paths: [...new Set(paths)].slice(0, maxPaths) };
+});
+
+export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Passage): FilterWarning | undefined {
+  const change = pathChangeOf(route);
+  const isOfService = backendsOf(route).flatMap(checksOf).includes(filter);
+  if (change === undefined) return undefined;
+  if (!isEnvoyFilter(filter) || !isReadable(filter) || !filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName))
+    return undefined;
+  const { denies, policies, paths } = policiesOf(filter.config.value);
+  if (paths.length === 0) return undefined;
+
+  const clientsAt = (path: string) =>
+    policies.flatMap(({ when, principals }) => (holds(when, new Map([["path", [path]]])) ? [principals] : []));
+  function admitsMore(sent: string, received: string): boolean {
+    const [wider, narrower] = denies ? [clientsAt(received), clientsAt(sent)] : [clientsAt(sent), clientsAt(received)];
+    return wider.some(
+      (own) =>
+        !narrower.some((other) => other.some(({ identifier }) => identifier.case === "any") || deepEqual(own, other)),
+    );
+  }
+  const takerOf = (path: string) =>
+    host.routes.find((each) => (each === route || matchesByPathAlone(each.match)) && takesPath(each.match.path, path));
+  // Unless it targets a Service, a policy names paths of the host, which may belong to another backend.
+  const isSamePage = (other: Route | undefined) =>
+    other && !pathChangeOf(other) && destinationsOf(other)?.some((each) => destinationsOf(route)?.includes(each));
+
+  // An author who lists a filter on a rule knows about that rule's rewrite, but may have copied it from the other rule.
+  const isMeantFor = (other: Route | undefined) =>
+    filter.isTargeting ||
+    lists[0]?.includes(filter) ||
+    (other && filtersOfRoute(other).some(({ origin }) => origin && deepEqual(origin, filter.origin)));
+
+  const found = rewritesOf(route.match.path, change, paths).find(
+    ([sent, received]) =>
+      admitsMore(sent, received) &&
+      takerOf(sent) === route &&
+      (isOfService || (isSamePage(takerOf(received)) && isMeantFor(takerOf(received)))),
+  );
+  // The rule may run a second copy of the policy, for the rewritten paths.
+  const hasCopy = ({ name, extensions }: Route) =>
+    name.startsWith(`${route.name} like `) &&
+    extensions.some(({ origin, config }) => deepEqual(origin, filter.origin) && !deepEqual(config, filter.config));
+  if (found === undefined || routesServedOn(host).some(hasCopy)) return undefined;
+  const what = filter.hasSecrets ? "a path that it admits to one" : found.join(" to ");
+  return [
+    "rewritten-path",
+    `this filter sees paths before they are rewritten, and ${formatOrigin(route.origin)} rewrites ${what}, for which it has stricter policies; give both paths the same policies, or match only on the client`,
+  ];
+}
+
+/**
+ * Sample paths that a client may send, each with the rewritten path that the backend gets. They are chosen to reach
+ * `targets`.
+ */
+function rewritesOf(
+  match: PathMatch,
+  change: PathChange,
+  targets: readonly string[],
+): readonly (readonly [string, string])[] {
+  const matched = literalOf(match);
+  if (change.kind === "fullPath") return [matched, `${bare(matched)}/x`].map((sent) => [sent, change.value]);
+  const start = change.kind === "regex" ? literalOf({ kind: "regex", value: change.pattern }) || matched : matched;
+  const replacement = bare(change.kind === "regex" ? change.substitution.replace(/\\.*/, "") : change.value);
+  // A target below the matched prefix is probably written as clients send it.
+  const ofBackend = targets.filter(
+    (target) => bare(start) === "" || replacement.startsWith(start) || !target.startsWith(`${bare(start)}/`),
+  );
+  const rests = ofBackend.flatMap((target) =>
+    target.startsWith(`${replacement}/`) ? target.slice(replacement.length) : [],
+  );
+  return [...rests, "", "/x"].map((rest) => {
+    const sent = bare(start) + rest || "/";
+    return [
+      sent,
+      change.kind === "regex" ? replaceRegex(change.pattern, change.substitution, sent) : replacement + rest || "/",
+    ];
+  });
+}

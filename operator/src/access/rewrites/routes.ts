@@ -1,0 +1,195 @@
+// Turns the remedies of bypasses.ts into routes, or into tests for a guard's exceptions.
+import {
+  type ExceptedDetour,
+  type FilterException,
+  hasValueConditions,
+  holdsFor,
+  maxRegexProgramSize,
+  pathChangeOf,
+  type Route,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
+import { deepEqual, regexProblem } from "../../core/lib/index.ts";
+import {
+  gatesAnswer,
+  hostWideGateOf,
+  ignoringParameters,
+  leavingPrefix,
+  markOf,
+  unambiguousPath,
+} from "../../filters/index.ts";
+import {
+  headersDecidingIn,
+  namingMethod,
+  refuseUncheckedOverrides,
+  withEachOverride,
+  withoutHeaders,
+} from "../override-headers.ts";
+import {
+  alsoMatching,
+  pathMatches,
+  type PlannedRoute,
+  requiring,
+  unchanged,
+  withoutOverride,
+  withQuery,
+} from "../planned-route.ts";
+import { allPaths, coversPaths, overlap } from "../rules/paths.ts";
+import { type Exemption, type Rule, rulesOf } from "../rules/rules.ts";
+import { withBorrowed } from "./borrowed-filters.ts";
+import { type Bypass, createBypassFinder, maxBypasses } from "./bypasses.ts";
+import { isExact, pathsAtBackend, pathsLeadingTo } from "./paths.ts";
+import { backendPathsOf, reachOfPaths } from "./reach.ts";
+
+const refused = (planned: PlannedRoute): PlannedRoute => ({ ...planned, refusal: "guarded-rewrite" });
+
+const unshown = (planned: PlannedRoute): PlannedRoute => ({ ...planned, shown: undefined });
+
+const preflightTests = [
+  { header: ":method", pattern: "OPTIONS" },
+  { header: "access-control-request-method", pattern: ".+" },
+];
+
+/** The routes that precede a route of a rewriting rule: for each bypass its exemptions, and then its remedy. */
+export function routesOfBypasses(
+  planned: PlannedRoute,
+  rewriting: Rule,
+  all: readonly Bypass[],
+  maxExemptions: number,
+) {
+  return all.flatMap((bypass): readonly PlannedRoute[] => {
+    const { remedy, borrowed, refusesPreflights, paths } = bypass;
+    if (remedy === undefined && !refusesPreflights) return [];
+    const isAsWritten = planned.headerTests.length === 0 && deepEqual(planned.route.match, rewriting.route.match);
+    const start = { ...planned, shown: isAsWritten ? paths?.usual : undefined };
+    const { exempt, guarded } = splitRoute(start, rewriting.route, bypass, Math.ceil(maxExemptions / all.length));
+    const preflights = refusesPreflights ? guarded.map((each) => requiring(unshown(each), ...preflightTests)) : [];
+    const rest = remedy === "refuse" ? guarded.map((each) => (borrowed ? unshown(each) : each)) : [];
+    return [
+      ...exempt,
+      ...preflights.map(refused),
+      ...guarded.flatMap((each) => borrowingRoutes(each, rewriting.route, bypass)),
+      ...rest.map(refused),
+    ];
+  });
+}
+
+/** The requests of `planned` whose rewrite reaches the guarded rule, and those of them that are exempt from its guards. */
+function splitRoute(planned: PlannedRoute, own: Route, bypass: Bypass, maxExemptions: number) {
+  const [{ paths, exemptions: stated = [] }, change] = [bypass, pathChangeOf(own)];
+  if (paths === undefined || change === undefined) return { exempt: [], guarded: [] };
+  const { marks: _marks, method, ...match } = bypass.guarded.route.match;
+  const exemptions = (isExact(own.match.path, change) ? stated : [])
+    .flatMap((each) => withoutForeignMarks(each, own))
+    .slice(0, maxExemptions);
+  const guarded = alsoMatching(requiring(planned, pathMatches(paths.pattern)), match).flatMap((each) =>
+    method
+      ? [
+          ...alsoMatching(each, { ...match, method, headers: [], queryParams: [] }),
+          ...withEachOverride(unshown(each), namingMethod(method)),
+        ]
+      : each,
+  );
+  const exempt = guarded.flatMap((each) =>
+    exemptions.flatMap((one) => narrowedTo(one, each, own, bypass.guarded.route)),
+  );
+  return { exempt, guarded };
+}
+
+/** The routes that serve some guarded requests with borrowed filters. */
+function borrowingRoutes(planned: PlannedRoute, own: Route, { remedy, borrowed, guarded: { route: other } }: Bypass) {
+  if (borrowed === undefined) return [];
+  const match = { ...other.match, headers: [], queryParams: [] };
+  const asMatched = other.skips?.some(gatesAnswer)
+    ? withoutForeignMarks({ match, of: other }, own)
+    : [{ match: { ...match, marks: [] } }];
+  const served = remedy === "borrow" ? [planned] : asMatched.flatMap((each) => narrowedTo(each, planned, own, other));
+  return served.flatMap((each): readonly PlannedRoute[] => [
+    ...refuseUncheckedOverrides(unshown(each), borrowed.added),
+    withoutHeaders(
+      { ...each, route: withBorrowed(each.route, other, borrowed), hasBorrowed: true },
+      headersDecidingIn(borrowed.added),
+    ),
+  ]);
+}
+
+/**
+ * All exceptions of a fixed response set the same mark. If `own` has an exception that the exempting rule lacks, the mark
+ * does not show that this rule would serve the request. The request then also needs the host-wide mark.
+ */
+function withoutForeignMarks(exemption: Exemption, own: Route): readonly Exemption[] {
+  const { of, match } = exemption;
+  if (of?.skips === undefined) return [exemption];
+  const applies = (entry: FilterException, route: Route) =>
+    holdsFor(entry, route.origin) && overlap(entry.path, route.match.path);
+  const gates = of.skips
+    .filter((gate) => gatesAnswer(gate) && gate.except?.some((entry) => applies(entry, own) && !applies(entry, of)))
+    .map(hostWideGateOf);
+  if (!gates.every((gate) => gate !== undefined)) return [];
+  return [{ of, match: { ...match, marks: [...(match.marks ?? []), ...gates.map(markOf)] } }];
+}
+
+/** The paths that the backend gets for the requests of an exemption. Undefined if we cannot tell. */
+function backendPathsOfExemption({ match, of }: Exemption, guarded: Route) {
+  const change = pathChangeOf(of ?? guarded);
+  const [paths, whole] = [pathsAtBackend(match.path, change), backendPathsOf(guarded)];
+  // We know where a rewritten path arrives only for a rule that names a subset of the guarded rule's paths.
+  const isPart = of && paths && whole && coversPaths(guarded.match.path, match.path) && !coversPaths(paths, whole);
+  return change === undefined || isPart || (!of && deepEqual(match.path, guarded.match.path)) ? paths : undefined;
+}
+
+/** Narrows a route of `own` to the requests that it rewrites to those of an exemption, without any variant. */
+function narrowedTo(exemption: Exemption, planned: PlannedRoute, own: Route, guarded: Route) {
+  const [{ match }, change, target] = [exemption, pathChangeOf(own), backendPathsOfExemption(exemption, guarded)];
+  if (change === undefined || target === undefined) return [];
+  const sent = pathsLeadingTo(target, own.match.path, change);
+  if (sent.kind !== "some" && sent.kind !== "all") return [];
+  const paths = sent.kind === "some" ? sent.pattern : ".*";
+  const pattern = target.kind === "regex" ? ignoringParameters(paths) : withQuery(paths);
+  if (pattern === undefined) return [];
+  const isPlain = target.kind === "regex" ? pathMatches(unambiguousPath) : pathMatches(leavingPrefix, true);
+  const overrides = match.method === undefined ? [] : withoutOverride();
+  const shown = planned.shown && (reachOfPaths(target, own.match.path, change).paths?.usual ?? planned.shown);
+  return alsoMatching(requiring({ ...planned, shown }, pathMatches(pattern), isPlain, ...overrides), match);
+}
+
+/** The requests of a bypass, in a form that an exception can test. If an exemption has no such form, the guard runs. */
+export function excludedRequestsOf({ index, route }: Rule, bypass: Bypass): readonly ExceptedDetour[] {
+  const {
+    paths,
+    guarded: {
+      route: {
+        match: { method },
+      },
+    },
+  } = bypass;
+  const anyRequest = unchanged({ index, route: { ...route, match: { path: allPaths, headers: [], queryParams: [] } } });
+  const parts = splitRoute({ ...anyRequest, shown: paths?.usual }, route, bypass, maxBypasses / 4);
+  const testsOf = (routes: readonly PlannedRoute[]) =>
+    routes
+      .map(({ headerTests, route: { match } }) =>
+        match.method ? [...headerTests, { header: ":method", pattern: match.method }] : headerTests,
+      )
+      .filter((tests) => tests.every(({ pattern }) => regexProblem(pattern, maxRegexProgramSize) === undefined));
+  const exempt = parts.exempt.filter(({ route: { match } }) => !hasValueConditions(match) && !match.marks);
+  const shownOpen = exempt.flatMap(({ shown: path, route: { match } }) =>
+    path ? { path, ...(match.method && { method: match.method }) } : [],
+  );
+  const guarded = testsOf(parts.guarded);
+  if (guarded.length === 0 || paths === undefined) return [];
+  const shown = { path: paths.usual, ...(method && { method }) };
+  return [{ rule: route.origin, guarded, open: testsOf(exempt), shown, ...(shownOpen.length > 0 && { shownOpen }) }];
+}
+
+/** The routes of a host, and their copies with borrowed filters. Each Envoy route is named after one of them. */
+export function routesServedOn(host: VirtualHost): readonly Route[] {
+  if (!host.routes.some(pathChangeOf)) return host.routes;
+  const rules = rulesOf(host);
+  const bypassesOf = createBypassFinder(rules);
+  return rules.all.flatMap((rule) => [
+    rule.route,
+    ...bypassesOf(rule).flatMap(({ guarded, borrowed }) =>
+      borrowed ? withBorrowed(rule.route, guarded.route, borrowed) : [],
+    ),
+  ]);
+}

@@ -1,0 +1,160 @@
+// The rules of a host with their guards and backends. A backend may interpret a request in several ways. The request
+// must pass the guards of each interpretation, and no others. `bypasses` says whether an interpretation matters:
+// docs/reference/protections.md
+import {
+  backendsOf,
+  destinationsOf,
+  type FilterException,
+  gatewayOf,
+  isStandIn,
+  namespaceOfDestination,
+  type Route,
+  type RouteMatch,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
+import { deepEqual, namespaceOf } from "../../core/lib/index.ts";
+import { coversPaths, indexByStart, lower, overlap, startOf, takesAll } from "./paths.ts";
+import { admitsOthers, createGuards, type Guards, lostGuards } from "./guards.ts";
+
+export type Rule = {
+  readonly route: Route;
+  /** Its position on the host. The rule with the lowest one wins. */
+  readonly index: number;
+  /** The literal text with which all its paths start. */
+  readonly start: string;
+  readonly guards: Guards;
+  /** The backends that the rule's guards protect. */
+  readonly destinations: readonly string[];
+  /**
+   * Like `destinations`, but without the routes of other namespaces. Only these backends also represent other backends
+   * with the same pods.
+   */
+  readonly named: readonly string[];
+};
+
+export type Rules = {
+  readonly host: VirtualHost;
+  readonly all: readonly Rule[];
+  /** The rules that may share a path with this one, itself included, in their order. */
+  readonly near: (rule: Rule) => readonly Rule[];
+};
+
+export function rulesOf(host: VirtualHost): Rules {
+  const guardsOf = createGuards(host);
+  const all = host.routes.map((route, index) => {
+    // The callback and logout paths of an OIDC filter do not correspond to any path of a backend.
+    const own =
+      route.origin.kind === "HTTPFilter" ? [] : (destinationsOf(route) ?? (isRefusal(route) ? undefined : []));
+    const later = own ? [] : host.routes.slice(index + 1);
+    const destinations = own ?? refusedBy(route, later, host);
+    const named =
+      own ??
+      refusedBy(
+        route,
+        later.filter(({ origin }) => origin.namespace === route.origin.namespace),
+        host,
+      );
+    return { route, index, start: startOf(route.match.path), guards: guardsOf(route), destinations, named };
+  });
+  let near: Rules["near"] | undefined;
+  return { host, all, near: (rule) => (near ??= indexByStart(all))(rule) };
+}
+
+const isRefusal = ({ action }: Route): boolean =>
+  action.kind === "respond" && (isStandIn(action) || [401, 403, 404].includes(action.status));
+
+/**
+ * A fixed 401, 403 or 404, or a rule that fails closed, counts as a guard of the backends that would otherwise get its
+ * paths, unless they are another team's.
+ */
+function refusedBy({ match, origin }: Route, routes: readonly Route[], { proxy }: VirtualHost): readonly string[] {
+  const later = routes.filter((each) => overlap(lower(each.match.path), lower(match.path)));
+  // A rule for all these paths hides only the later rules of its own namespace, so that no neighbour can lift the guard.
+  const reached = Map.groupBy(later, (each) => each.origin.namespace)
+    .values()
+    .flatMap((own) => {
+      const end = own.findIndex((each) => each.action.kind === "forward" && takesAll(each.match, match.path));
+      return own.slice(0, end + 1 || undefined);
+    });
+  const owners = (route: Route, destination: string) => [
+    route.origin.namespace,
+    namespaceOfDestination(destination),
+    namespaceOf(gatewayOf(proxy)),
+  ];
+  return reached
+    .flatMap((each) => destinationsOf(each)?.filter((one) => owners(each, one).includes(origin.namespace)) ?? [])
+    .toArray();
+}
+
+export const newHostOf = ({ route }: Pick<Rule, "route">): string | undefined =>
+  route.action.kind === "forward" ? (backendsOf(route)[0]?.hostRewrite ?? route.action.rewrite?.host) : undefined;
+
+/** Whether `matched` forwards to a backend of `guarded`. With `sharesPods`, the Services of one owner count as one. */
+export function sharesBackend(
+  matched: Pick<Rule, "route" | "destinations">,
+  guarded: Rule,
+  sharesPods = false,
+): boolean {
+  const [one, other] = [newHostOf(matched), newHostOf(guarded)];
+  if (matched.route.action.kind !== "forward" || (one && other && one !== other)) return false;
+  const { namespace } = guarded.route.origin;
+  const mayShare = (own: string, its: string) =>
+    namespaceOfDestination(own) === namespaceOfDestination(its) &&
+    [namespaceOfDestination(own), matched.route.origin.namespace].includes(namespace);
+  return matched.destinations.some(
+    (own) => guarded.destinations.includes(own) || (sharesPods && guarded.named.some((its) => mayShare(own, its))),
+  );
+}
+
+/** Whether `matched` lets clients reach a backend that `guarded` blocks them from. */
+export const bypasses = (matched: Rule, guarded: Rule): boolean =>
+  admitsOthers(matched.guards, guarded.guards) && sharesBackend(matched, guarded);
+
+/**
+ * Whether the fail-closed replacement of an invalid match precedes a rule. It never precedes other teams' rules for
+ * other backends, or their fixed responses.
+ */
+export const isClosedBy = (matched: Rule, { route: { origin }, destinations }: Rule): boolean =>
+  matched.route.origin.namespace === origin.namespace ||
+  (matched.route.action.kind === "forward" &&
+    matched.destinations.some((at) => destinations.includes(at) || namespaceOfDestination(at) === origin.namespace));
+
+/**
+ * A subset of a rule's requests that is exempt from its guards. `of` is the earlier rule that matches them; without it,
+ * an exception exempts them.
+ */
+export type Exemption = { readonly match: RouteMatch; readonly of?: Route };
+
+/**
+ * The requests of `guarded` that the host already serves with no more guards than `matched` has, through precedence or
+ * exceptions. For paths with parameters, rate limits, body limits, module overrides and other Services count too.
+ */
+export function exemptionsOf(
+  matched: Rule,
+  guarded: Rule,
+  { near }: Rules,
+  ofParameters = false,
+): readonly Exemption[] {
+  const earlier = near(guarded).filter(
+    (each) =>
+      each.index < guarded.index &&
+      each.index !== matched.index &&
+      each.route.action.kind === "forward" &&
+      sharesBackend(matched, each, ofParameters) &&
+      !admitsOthers(matched.guards, each.guards),
+  );
+  const [first, ...others] = lostGuards(matched.guards, guarded.guards).filter(
+    (each) => ofParameters || each.choosesClients,
+  );
+  const isCommon = (entry: FilterException) =>
+    others.every(({ except }) => except.some((one) => deepEqual(one, entry)));
+  const own = guarded.route.match.path;
+  const excepted = (first?.except ?? [])
+    .filter((entry) => (entry.clients ?? entry.hostnames) === undefined && isCommon(entry))
+    .flatMap(({ path = own, methods = [undefined] }) =>
+      methods.map((method) => ({
+        match: { path: coversPaths(path, own) ? own : path, headers: [], queryParams: [], ...(method && { method }) },
+      })),
+    );
+  return [...earlier.map(({ route }) => ({ match: route.match, of: route })), ...excepted];
+}

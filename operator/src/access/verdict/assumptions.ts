@@ -1,0 +1,192 @@
+// The assumptions on which a guard relies, and which Envoy cannot verify. See
+// docs/reference/commands/exposure.md#conditions
+import type { AddressRange, ClientSettings, Proxy, WarningRule } from "../../core/ir/index.ts";
+import { parseIpRange } from "../../core/lib/index.ts";
+
+/** Its texts name no object and no value, since the owner of a guard may not be allowed to read them. */
+export type Assumption = {
+  /** Completes the sentence "Unauthenticated clients are refused if …". */
+  readonly text: string;
+  /** Set if the settings show that the assumption does not hold. */
+  readonly isFalse?: true;
+  /** Set if the guard's author is probably unaware of the assumption, and can eliminate it. */
+  readonly warning?: { readonly rule: WarningRule; readonly message: string };
+};
+
+/** How requests get to a Gateway's Envoys. */
+export type Network = Pick<ClientSettings, "trustedProxies" | "proxyProtocol"> & {
+  /** Whether nodes replace the source of connections with their own address. */
+  readonly hasSourceNat?: boolean;
+  /** Whether the Gateway's Service has the type ClusterIP, or accepts only narrow source ranges. */
+  readonly isFenced?: boolean;
+};
+
+/** Even without `proxy`, the result has everything needed to decide whether an assumption is false. */
+export function networkOf({ trustedProxies, proxyProtocol }: ClientSettings = {}, proxy?: Proxy): Network {
+  const stated = { ...(trustedProxies && { trustedProxies }), ...(proxyProtocol && { proxyProtocol }) };
+  if (proxy === undefined || (proxy.deployment.network ?? "Pod") !== "Pod") return stated;
+  const { type, externalTrafficPolicy, loadBalancerSourceRanges: sources = [] } = proxy.deployment.service ?? {};
+  return {
+    ...stated,
+    hasSourceNat: type !== "ClusterIP" && externalTrafficPolicy !== "Local",
+    isFenced: type === "ClusterIP" || (sources.length > 0 && !sources.some(isWide)),
+  };
+}
+
+export const formatRange = ({ address, prefixLength }: AddressRange): string => `${address}/${prefixLength}`;
+
+/** Whether a range is so large that it may well include arbitrary clients, as with `0.0.0.0/0` or `2000::/3`. */
+export const isWide = (range: string): boolean => /\/[0-6]$|^::ffff:.*\/(9[6-9]|10[0-2])$/.test(range);
+
+function overlap(left: readonly string[], right: readonly string[]): boolean {
+  const others = right.map(parseIpRange);
+  return left
+    .map(parseIpRange)
+    .some((one) =>
+      others.some((other) => one.bits === other.bits && one.first <= other.last && other.first <= one.last),
+    );
+}
+
+const privateRanges = ["10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"];
+
+const onlyProxies: Assumption = { text: "only your proxies can reach the port" };
+
+const forgeable = (cause: string, remedy: string) =>
+  ({ rule: "forged-address", message: `${cause}, and pass the guard; ${remedy}` }) as const;
+
+const optionalHeader: Assumption = {
+  ...onlyProxies,
+  warning: forgeable(
+    "with clients.proxyProtocol Optional, a client that bypasses your proxies can forge an allowed address",
+    "set it to Required or Disabled",
+  ),
+};
+
+const everyoneTrusted: Assumption = {
+  ...onlyProxies,
+  isFalse: true,
+  warning: forgeable(
+    "clients.trustedProxies lets any client forge an allowed address",
+    "list only the addresses of your proxies there",
+  ),
+};
+
+const countedHops: Assumption = {
+  ...onlyProxies,
+  warning: forgeable(
+    "with clients.trustedProxies.hops, a client that bypasses your proxies can forge an allowed address",
+    "list the proxies in trustedProxies.addresses, or in proxy.service.loadBalancerSourceRanges",
+  ),
+};
+
+const proxiesNameClients: Assumption = {
+  text: "your proxies name the client in every request",
+  warning: {
+    rule: "proxy-address",
+    message:
+      "this filter allows addresses in clients.trustedProxies, so a request passes whenever a proxy sends no client address; remove the proxies from the filter's ranges",
+  },
+};
+
+const nodesAreOutside: Assumption = { text: "no node's address is admitted or trusted" };
+
+const nodesMayBeInside: Assumption = {
+  ...nodesAreOutside,
+  warning: {
+    rule: "proxy-address",
+    message:
+      "this filter allows a whole private network, and in a cluster every client can arrive with the private address of a node; " +
+      "set proxy.service.externalTrafficPolicy: Local in the MeshConfig, or remove the nodes from the filter's ranges",
+  },
+};
+
+/** UDP has no handshake that proves an address. */
+export const genuineSenders: Assumption = { text: "your network drops datagrams with a forged sender" };
+
+/**
+ * Where a guard gets the client's address: from the socket only, also from a PROXY header, or also from request
+ * headers.
+ */
+export type AddressSource = "socket" | "connection" | "request";
+
+/**
+ * What a guard relies on if it admits the clients in these ranges. `ranges` is empty for a guard that admits by
+ * country.
+ */
+export function assumptionsOfAddresses(
+  source: AddressSource,
+  ranges: readonly string[],
+  network: Network,
+): readonly Assumption[] {
+  const header = source === "socket" ? undefined : network.proxyProtocol;
+  const proxies = source === "request" ? network.trustedProxies : undefined;
+  const listed = proxies?.kind === "addresses" ? proxies : undefined;
+  const trusted = listed?.ranges.map(formatRange) ?? [];
+  if (trusted.some(isWide)) return [everyoneTrusted];
+  if (header === "optional") return [optionalHeader];
+  if (proxies?.kind === "hops") return [network.isFenced ? onlyProxies : countedHops];
+  return [
+    ...(header ? [onlyProxies] : assumptionsOfNat(ranges, trusted, network)),
+    ...(overlap(ranges, trusted) && !listed?.header?.isRequired ? [proxiesNameClients] : []),
+  ];
+}
+
+function assumptionsOfNat(
+  ranges: readonly string[],
+  trusted: readonly string[],
+  network: Network,
+): readonly Assumption[] {
+  if (!network.hasSourceNat || !overlap([...ranges, ...trusted], privateRanges)) return [];
+  const isWhole = ranges.some((range) => privateRanges.includes(range) || range === "fd00::/8");
+  return [isWhole && !network.isFenced ? nodesMayBeInside : nodesAreOutside];
+}
+
+/** The well-known issuers that give a token to whoever registers. The ID is that of Microsoft's personal accounts. */
+const publicIssuers = new Set([
+  "accounts.google.com",
+  "appleid.apple.com",
+  "gitlab.com",
+  "id.twitch.tv/oauth2",
+  "login.microsoftonline.com/9188040d-6c67-4c5b-b112-36a304b66dad/v2.0",
+  "login.microsoftonline.com/consumers/v2.0",
+  "token.actions.githubusercontent.com",
+  "www.facebook.com",
+  "www.linkedin.com/oauth",
+]);
+
+const fewAccounts: Assumption = {
+  text: "the issuer, where anybody can register, gives tokens for this application only to your users",
+  warning: {
+    rule: "public-issuer",
+    message:
+      "anybody can register at this filter's issuer, and every account is accepted; add an rbac that admits only your users by a claim",
+  },
+};
+
+const oneApplication: Assumption = {
+  text: "no outsider has a token that the issuer made for another application",
+  warning: {
+    rule: "any-audience",
+    message:
+      "a provider has no audiences, so the issuer's tokens for other applications are accepted too; list the audiences of your application",
+  },
+};
+
+/** What a guard relies on if it admits the tokens of an issuer. */
+export const assumptionsOfTokens = (issuer: string, hasAudiences: boolean): readonly Assumption[] => [
+  ...(publicIssuers.has(issuer.replaceAll(/^https:\/\/|\/$/g, "")) ? [fewAccounts] : []),
+  ...(hasAudiences ? [] : [oneApplication]),
+];
+
+/**
+ * The label by which the author of a script, a module or a processor declares that it refuses unauthenticated clients.
+ */
+export const guardLabel = "gatewright.dev/guard";
+
+export const codeRefuses: Assumption = {
+  text: `the code with the label ${guardLabel} refuses unauthenticated clients`,
+};
+
+export const knowsSentPaths: Assumption = {
+  text: "the guard's server or code checks the paths as clients send them, before the rule rewrites them",
+};

@@ -1,0 +1,277 @@
+// Decides whether a single filter blocks unauthenticated clients, and under which assumptions. `verdict.ts`
+// combines these effects.
+import { type DescMessage, fromBinary, type MessageShape } from "@bufbuild/protobuf";
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import type { RBAC } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
+import { ExternalProcessorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";
+import {
+  type JwtAuthentication,
+  JwtAuthenticationSchema,
+  type JwtRequirement,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
+import {
+  RBACPerRouteSchema,
+  RBACSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import type { AddressList, ClientValidation, RequestFilter } from "../../core/ir/index.ts";
+import { CannotSay } from "../../core/replay/index.ts";
+import {
+  all,
+  always,
+  type Condition,
+  conditionOfMatch,
+  type Described,
+  never,
+  not,
+  operandsOf,
+  preflight,
+} from "../../core/conditions/index.ts";
+import {
+  type AddressSource,
+  codeRefuses,
+  formatRange,
+  genuineSenders,
+  guardLabel,
+  isWide,
+  type Network,
+  type Assumption,
+  assumptionsOfAddresses,
+  assumptionsOfTokens,
+} from "./assumptions.ts";
+import { admittedAddresses, type Client, decidesByAddress, type MethodTest, methodTestsOf, passing } from "./rbac.ts";
+import {
+  buildFilter,
+  isEnvoyFilter,
+  isOf,
+  isReadable,
+  oidc,
+  respond,
+  restrictsAccess,
+  shortNameOf,
+  traitsOf,
+  vouchesForHeaders,
+} from "../../filters/index.ts";
+
+/**
+ * - `guards`: the filter blocks unauthenticated clients.
+ * - `restricts`: it refuses some requests, but unauthenticated clients can pass, as with a rate limit or a deny list.
+ * - `unknown`: it may do either, as a script may.
+ * - `changes`: it is not a guard.
+ * - `skipped`: it lets the request pass, whoever sends it.
+ * - `refuses`: it returns an error, whoever sends the request.
+ */
+export type Effect = "guards" | "restricts" | "unknown" | "changes" | "skipped" | "refuses";
+
+/** An effect, with the assumptions that it depends on. A guard with a false assumption only `restricts`. */
+export type Judgement = { readonly effect: Effect; readonly assumptions?: readonly Assumption[] };
+
+/** Hardly any client sends the requests of an `isUnusual` case, so the other cases are shown as if it did not exist. */
+export type Case = Described & Judgement & { readonly isUnusual?: boolean };
+
+/** Adds assumptions to a judgement that says unauthenticated clients are blocked. */
+export function assuming<J extends Judgement>(added: readonly Assumption[], judgement: J): J {
+  const { effect, assumptions: own = [] } = judgement;
+  if (added.length === 0 || (effect !== "guards" && effect !== "refuses")) return judgement;
+  const assumptions = [...new Set([...own, ...added])];
+  const fails = effect === "guards" && assumptions.some(({ isFalse }) => isFalse);
+  return { ...judgement, assumptions, effect: fails ? "restricts" : effect };
+}
+
+/** What the effects of a filter depend on, besides its configuration. */
+export type Circumstances = {
+  /** Whether the filter has values from a Secret, which must not appear in a displayed condition. */
+  readonly isSecret: boolean;
+  /** Whether the filter has the `guardLabel`. */
+  readonly isDeclared: boolean;
+  readonly network: Network;
+};
+
+export const circumstancesOf = (object: HTTPFilter | undefined, network: Network): Circumstances => ({
+  isSecret: object?.spec.valuesFrom !== undefined,
+  isDeclared: object?.metadata.labels?.[guardLabel] === "true",
+  network,
+});
+
+export type Effects = {
+  /** The first case that holds for a request applies. The last one always holds. */
+  readonly cases: readonly Case[];
+  /** The status of the effect `refuses`. */
+  readonly status?: number;
+  /** For a policy: the requests that it admits. If this condition is not exact, the policy may refuse some of them. */
+  readonly admits?: { readonly when: Condition; readonly isExact: boolean };
+  /** For a policy: the parts that depend on the method. */
+  readonly methodTests?: readonly MethodTest[];
+};
+
+export const everywhere = (judgement: Judgement): readonly Case[] => [{ when: always, shown: always, ...judgement }];
+
+export const only = (effect: Effect): readonly Case[] => everywhere({ effect });
+
+const guardsIf = (assumptions: readonly Assumption[]): Judgement =>
+  assuming<Judgement>(assumptions, { effect: "guards" });
+
+/** The judgement on code that has the `guardLabel`. */
+export const declaredGuard = guardsIf([codeRefuses]);
+
+/** The configuration that Envoy gets for this filter, if it has this type. */
+function builtOf<Desc extends DescMessage>(filter: RequestFilter, schema: Desc): MessageShape<Desc> | undefined {
+  const found = buildFilter(filter).filters.find(({ typedConfig }) => typedConfig?.typeUrl?.endsWith(schema.typeName));
+  return found && fromBinary(schema, found.typedConfig?.value ?? new Uint8Array());
+}
+
+/** The authentication filters that cannot be configured to allow a request without credentials. */
+const strictLogins = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth"]);
+
+const known = new WeakMap<object, Map<string, Effects>>();
+
+/** The effects of a filter on the requests that its exceptions do not cover. */
+export function effectsOf(filter: RequestFilter, circumstances: Circumstances): Effects {
+  const { config, except = [] } = filter;
+  // All uses of an HTTPFilter share its configuration.
+  const shared = typeof config === "object" && config !== null ? config : filter;
+  const [variants, id] = [
+    known.get(shared) ?? new Map<string, Effects>(),
+    JSON.stringify([filter.filter, circumstances]),
+  ];
+  const own = variants.get(id) ?? effectsOfConfig(filter, circumstances);
+  known.set(shared, variants.set(id, own));
+  const ranges = except.flatMap(({ clients = [] }) => clients.map(formatRange)).filter((range) => !isWide(range));
+  if (ranges.length === 0) return own;
+  const assumptions = assumptionsOfAddresses("request", ranges, circumstances.network);
+  return { ...own, cases: own.cases.map((each) => assuming(assumptions, each)) };
+}
+
+/** The effects of a filter's configuration alone. */
+export const plainEffectsOf = (filter: RequestFilter): Effects =>
+  effectsOf({ ...filter, except: [] }, circumstancesOf(undefined, {}));
+
+function effectsOfConfig(filter: RequestFilter, circumstances: Circumstances): Effects {
+  const type = shortNameOf(filter.filter);
+  if (isOf(respond, filter)) return { cases: only("refuses"), status: filter.config.status };
+  if (isOf(oidc, filter))
+    return {
+      cases: everywhere(guardsIf(filter.config.tokenIssuers.flatMap((each) => assumptionsOfTokens(each, true)))),
+    };
+  if (strictLogins.has(type)) return { cases: only("guards") };
+  if (!isReadable(filter)) return { cases: only(traitsOf(filter).isGuard ? "unknown" : "changes") };
+  try {
+    if (type === "rbac") return effectsOfRbac(filter, circumstances);
+    if (type === "jwt") return { cases: casesOfJwt(builtOf(filter, JwtAuthenticationSchema), circumstances.isSecret) };
+  } catch (error) {
+    if (!(error instanceof CannotSay)) throw error;
+    return { cases: only("unknown") };
+  }
+  const asked = type === "ext_authz" ? builtOf(filter, ExtAuthzSchema) : undefined;
+  if (asked && !(asked.failureModeAllow || asked.shadowMode || asked.filterEnabled || asked.filterEnabledMetadata))
+    return { cases: only("guards") };
+  return { cases: everywhere(judgeByTraits(filter, circumstances)) };
+}
+
+function judgeByTraits(filter: RequestFilter, { isDeclared }: Circumstances): Judgement {
+  const traits = traitsOf(filter);
+  if (traits.authenticates) return { effect: "unknown" };
+  if (traits.runsCode ?? (traits.isGuard && traits.changesAnyHeader))
+    return isDeclared && !failsOpen(filter) ? declaredGuard : { effect: "unknown" };
+  return { effect: restrictsAccess(traits) && !vouchesForHeaders(traits) ? "restricts" : "changes" };
+}
+
+function failsOpen(filter: RequestFilter): boolean {
+  const processor = builtOf(filter, ExternalProcessorSchema);
+  return processor !== undefined && (processor.failureModeAllow || processor.observabilityMode);
+}
+
+function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Effects {
+  const { rules, matcher } = builtOf(filter, RBACSchema) ?? {};
+  const written = isEnvoyFilter(filter) ? fromBinary(RBACPerRouteSchema, filter.config.value).rbac?.rules : undefined;
+  if (matcher !== undefined) return { cases: only("unknown") };
+  if (rules === undefined || written === undefined) return { cases: only("skipped") };
+  const casesOf = (client: Client, effect: Effect, forged: readonly AddressSource[] = []): readonly Case[] => {
+    const conditionIn = (form: RBAC) => {
+      const passes = passing(form, client, { ...circumstances, forged });
+      return effect === "refuses" ? not(passes) : passes;
+    };
+    const [when, shown] = [conditionIn(rules), conditionIn(written)];
+    // Each alternative is a case of its own, so that it can be shown with its own path.
+    const alternatives = operandsOf("any", shown);
+    const parts = alternatives.length > 1 ? alternatives : [];
+    return [...parts.map((part) => ({ when: all([when, part]), shown: part, effect })), { when, shown, effect }];
+  };
+  // The requests that are blocked only because of the client's address. In each case, the client also forges the
+  // address sources of the earlier cases.
+  const doubted = admittedAddresses(written)
+    .map(({ source, ranges }) => ({
+      source,
+      assumptions: assumptionsOfAddresses(source, ranges, circumstances.network),
+    }))
+    .filter(({ assumptions }) => assumptions.length > 0);
+  const byAddress = doubted.flatMap(({ assumptions }, index) => {
+    const forged = doubted.slice(0, index + 1).map(({ source }) => source);
+    return casesOf("clever stranger", "guards", forged).map((each) => assuming(assumptions, each));
+  });
+  const cases = [
+    ...casesOf("someone", "refuses"),
+    ...casesOf("everyone", "skipped"),
+    ...casesOf("stranger", "restricts"),
+    ...casesOf("clever stranger", "unknown"),
+    ...byAddress,
+    ...only("guards"),
+  ];
+  const isExact = !circumstances.isSecret && decidesByAddress(rules);
+  return {
+    cases,
+    status: 403,
+    admits: { when: passing(rules, "sender", circumstances), isExact },
+    methodTests: methodTestsOf(rules),
+  };
+}
+
+function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): readonly Case[] {
+  if (config === undefined || config.filterStateRules !== undefined) return only("unknown");
+  const ofRules = config.rules.map(({ match, requirementType: type }): Case => {
+    const when = match ? conditionOfMatch(match) : never;
+    if (isSecret && (when.kind !== "test" || when.value !== "/")) throw new CannotSay("rules with secret values");
+    const requirement = type.case === "requirementName" ? config.requirementMap[type.value] : type.value;
+    return {
+      when,
+      shown: when,
+      ...(needsToken(requirement) ? guardsIf(assumptionsOfJwt(requirement, config)) : { effect: "restricts" }),
+    };
+  });
+  const exempt = config.bypassCorsPreflight ? preflight : never;
+  return [{ when: exempt, shown: exempt, effect: "skipped" }, ...ofRules, ...only("skipped")];
+}
+
+function needsToken(requirement: JwtRequirement | undefined): boolean {
+  const type = requirement?.requiresType;
+  if (type?.case === "requiresAll") return type.value.requirements.some(needsToken);
+  if (type?.case === "requiresAny") return type.value.requirements.every(needsToken);
+  return type?.case === "providerName" || type?.case === "providerAndAudiences";
+}
+
+function assumptionsOfJwt(requirement: JwtRequirement | undefined, config: JwtAuthentication): readonly Assumption[] {
+  const type = requirement?.requiresType;
+  if (type?.case === "requiresAll" || type?.case === "requiresAny") {
+    const parts = type.value.requirements.filter(needsToken).map((each) => assumptionsOfJwt(each, config));
+    return type.case === "requiresAll" && parts.some(({ length }) => length === 0) ? [] : parts.flat();
+  }
+  const { providerName = "", audiences = [] } = type?.case === "providerAndAudiences" ? type.value : {};
+  const provider = config.providers[type?.case === "providerName" ? type.value : providerName];
+  // `subjects` names the accounts that pass.
+  if (provider === undefined || provider.subjects !== undefined) return [];
+  return assumptionsOfTokens(provider.issuer, audiences.length + provider.audiences.length > 0);
+}
+
+/** The `rbac` filter of a TCP, TLS or UDP port blocks unauthenticated clients if it admits only narrow ranges. */
+export function judgeAddressList({ action, ranges, except }: AddressList, isUdp: boolean, network: Network): Judgement {
+  const admitted = [...(action === "allow" ? ranges : []), ...except].map(formatRange);
+  const refusesRest = action === "allow" || ranges.filter(({ prefixLength }) => prefixLength === 0).length === 2;
+  if (!refusesRest || admitted.some(isWide)) return { effect: "restricts" };
+  if (admitted.length === 0) return guardsIf([]);
+  const assumptions = assumptionsOfAddresses(isUdp ? "socket" : "connection", admitted, network);
+  return guardsIf(isUdp ? [...assumptions, genuineSenders] : assumptions);
+}
+
+export const judgeClientValidation = ({ accept }: ClientValidation): Judgement => ({
+  effect: accept === "valid" ? "guards" : "restricts",
+});

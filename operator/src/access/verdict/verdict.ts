@@ -1,0 +1,141 @@
+// Who gets through a rule: docs/reference/commands/exposure.md#open-or-guarded
+import {
+  backendsOf,
+  exceptedRouteKey,
+  type FilterException,
+  isSkippedOnRule,
+  type PathMatch,
+  type RequestFilter,
+  type Route,
+  sequenceOf,
+  type VirtualHost,
+  waysOf,
+  type WeightedBackend,
+} from "../../core/ir/index.ts";
+import { deepEqual, parseRegex, remembering } from "../../core/lib/index.ts";
+import { everyPath, holdsFor, preflight, testsIn } from "../../core/conditions/index.ts";
+import { formatRange, isWide, type Assumption } from "./assumptions.ts";
+import { type Circumstances, effectsOf, type Judgement, plainEffectsOf, assuming } from "./effects.ts";
+
+/** Whether an unauthenticated client reaches a backend. */
+export type Access = "guarded" | "unknown" | "open";
+
+export type Verdict<J extends Judgement> = {
+  readonly access: Access;
+  /**
+   * The guards that block unauthenticated clients only if their assumptions hold. Empty if some guard blocks them
+   * unconditionally.
+   */
+  readonly doubted: readonly (J & { readonly assumptions: readonly Assumption[] })[];
+};
+
+/** Whether an unauthenticated client passes all checks of a request: those of its connection, and its filters. */
+export function verdictOn<J extends Judgement>(passed: readonly J[]): Verdict<J> {
+  const guards = passed.filter(({ effect }) => effect === "guards");
+  const isCertain = guards.some(({ assumptions }) => assumptions === undefined);
+  const doubted = isCertain
+    ? []
+    : passed.flatMap((each) => (each.assumptions ? [{ ...each, assumptions: each.assumptions }] : []));
+  if (guards.length > 0) return { access: "guarded", doubted };
+  return { access: passed.some(({ effect }) => effect === "unknown") ? "unknown" : "open", doubted };
+}
+
+type Listener = Pick<VirtualHost, "filters">;
+
+/**
+ * The filters on the way to each of a route's backends. Those `inEffect` have only the exceptions that apply to this
+ * route. The `skipped` ones are skipped by all its requests.
+ */
+const filtersPerBackend = (listener: Listener, route: Route) =>
+  waysOf(listener, route).map((way) => {
+    const all = sequenceOf(way).map((filter) => atRoute(filter, route));
+    return { inEffect: all.filter((each) => !isSkippedOnRule(each)), skipped: all.filter(isSkippedOnRule) };
+  });
+
+function atRoute(filter: RequestFilter, { origin }: Route): RequestFilter {
+  if (!filter.except?.some(({ routes, detours }) => routes ?? detours)) return filter;
+  const { except: stated, ...rest } = filter;
+  const except = stated.flatMap(({ routes, detours: _detours, ...entry }) => {
+    if (routes === undefined) return entry;
+    return routes.includes(exceptedRouteKey(origin)) ? (isForEverybody(entry) ? {} : entry) : [];
+  });
+  return except.length > 0 ? { ...rest, except } : rest;
+}
+
+/** Whether an exception matches unauthenticated clients, whatever they request. */
+const isForEverybody = ({ hostnames, methods, unless, path, clients }: FilterException): boolean =>
+  (hostnames ?? methods ?? unless) === undefined &&
+  (path === undefined || takesAnyPath(path)) &&
+  (clients?.map(formatRange).some(isWide) ?? true);
+
+/** A regex that matches these arbitrary paths is treated as matching every path. */
+const arbitraryPaths = ["/zq9", "/Qz/x-7/j.k_"];
+
+function takesAnyPath({ kind, value }: PathMatch): boolean {
+  if (kind !== "regex") return kind === "prefix" && value === "/";
+  const regex = parseRegex(value);
+  return regex.kind !== "invalid" && arbitraryPaths.every(regex.matches);
+}
+
+/** The path and method tests by which a filter's own policies decide who gets through. */
+export const testsDecidingAt = (filter: RequestFilter) => testsDecidingIn(plainEffectsOf(filter));
+
+const testsDecidingIn = remembering(({ cases }: ReturnType<typeof effectsOf>) =>
+  cases
+    .flatMap(({ shown }) => (shown === preflight ? [] : testsIn(shown)))
+    .flatMap(({ on, ...test }) => (on === "path" || on === "method" ? ({ ...test, on } as const) : []))
+    .filter((test) => !deepEqual(test, everyPath)),
+);
+
+/** What a rule's requests pass at one listener. */
+export type RuleContext = Listener & {
+  /** What the requests to a backend pass besides filters: the check of certificates, and TrafficExtensions. */
+  readonly besides: (backend: WeightedBackend | undefined) => readonly Judgement[];
+  /** Undefined for a filter that replaces a missing one, and is assumed to be a guard. */
+  readonly circumstancesOf: (filter: RequestFilter) => Circumstances | undefined;
+};
+
+export type Passed = Judgement & { readonly filter?: RequestFilter };
+
+export type BackendVerdict = Verdict<Passed> & {
+  readonly passed: readonly Passed[];
+  /** Whether a filter would refuse unauthenticated clients, but exempts the whole route. */
+  readonly isExcepted: boolean;
+};
+
+/**
+ * Who gets through a route to each of its backends. It ignores the requests that a guard's author has deliberately
+ * exempted: by `except`, or as CORS preflights.
+ */
+export const whoPasses = (route: Route, context: RuleContext): readonly BackendVerdict[] =>
+  filtersPerBackend(context, route).map(({ inEffect, skipped }, index) => {
+    const judge = (filter: RequestFilter) => weakestEffect(filter, route, context.circumstancesOf(filter));
+    const passed: readonly Passed[] = [
+      ...context.besides(backendsOf(route)[index]),
+      ...inEffect.map((filter): Passed => {
+        const own = judge(filter);
+        return {
+          filter,
+          ...(own.effect !== "changes" && filter.except?.some(isForEverybody) ? { effect: "skipped" } : own),
+        };
+      }),
+    ];
+    return { ...verdictOn(passed), passed, isExcepted: skipped.some((each) => judge(each).effect === "guards") };
+  });
+
+/** A filter that refuses everybody counts as a guard. */
+export function weakestEffect(
+  filter: RequestFilter,
+  { match }: Pick<Route, "match">,
+  circumstances: Circumstances | undefined,
+): Judgement {
+  let weakest: Judgement = { effect: "guards" };
+  for (const each of circumstances ? effectsOf(filter, circumstances).cases : []) {
+    const isMet = each.shown !== preflight && holdsFor(each.shown, match);
+    if (isMet === false) continue;
+    if (each.effect !== "guards" && each.effect !== "refuses") return each;
+    weakest = assuming(each.assumptions ?? [], weakest);
+    if (isMet) break;
+  }
+  return weakest;
+}

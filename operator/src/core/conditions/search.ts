@@ -1,0 +1,180 @@
+// Finds a request that meets a condition, or proves that there is none.
+import { escapeRegex } from "../lib/index.ts";
+import { CannotSay, inlineHeaders } from "../replay/index.ts";
+import { edgesOf } from "./addresses.ts";
+import { type Budget, findText, spend } from "./automaton.ts";
+import { type Condition, not, type Subject, type Test } from "./condition.ts";
+import { everyPath } from "./matchers.ts";
+import { accepts, holds, type Sample } from "./sample.ts";
+
+/** The set of requests that can arrive at one place, such as a host. */
+export type Space = {
+  /** The values of the parts that a condition does not mention. */
+  readonly defaults: Sample;
+  /** The constraints that every value of a request part satisfies: tests, or their negations. */
+  readonly limitsOf: (subject: Subject) => readonly Condition[];
+  /** Whether a request may repeat a header with different values. */
+  readonly repeatsHeaders: boolean;
+  /** Limits the work of all searches in this space together. */
+  readonly budget?: Budget;
+};
+
+/** The space of one host's requests, whose searches together take at most this many steps. */
+export const plainSpace = (steps: number): Space & { readonly budget: Budget } => ({
+  defaults: new Map(Object.entries({ path: ["/"], method: ["GET"] })),
+  limitsOf: (on) => (on === "path" ? [everyPath] : []),
+  repeatsHeaders: false,
+  budget: { steps },
+});
+
+type Demands = { readonly wanted: Test[]; readonly unwanted: Test[] };
+
+/** The most alternatives that one search tries. */
+const maxBranches = 2_000;
+
+/** The cost of one test of a value, in steps of the budget. */
+const stepsOfTest = 100;
+
+/** Throws `CannotSay` if the condition is too complex. */
+export function findRequest(condition: Condition, space: Space): Sample | undefined {
+  let branches = 0;
+  // Satisfies the plain tests first. If the result fails a disjunction, tries each operand of that disjunction.
+  function search(conditions: readonly Condition[]): Sample | undefined {
+    if (++branches > maxBranches) throw new CannotSay("too many matches to compare");
+    const { literals, choices } = flatten(conditions);
+    spend(space.budget, stepsOfTest * (literals.length + choices.length));
+    const sample = meet(literals, space);
+    const [missed] = choices
+      .filter((of) => sample !== undefined && !of.some((each) => holds(each, sample)))
+      .toSorted((left, right) => left.length - right.length);
+    if (missed === undefined) return sample;
+    const others = choices.filter((of) => of !== missed).map((of): Condition => ({ kind: "any", of }));
+    for (const operand of missed) {
+      const found = search([...literals, ...others, operand]);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+  return search([condition]);
+}
+
+/** Like `findRequest`, but returns `unknown` if the condition is too complex. */
+export function tryFindRequest(condition: Condition, space: Space): Sample | "none" | "unknown" {
+  try {
+    return findRequest(condition, space) ?? "none";
+  } catch (error) {
+    if (error instanceof CannotSay) return "unknown";
+    throw error;
+  }
+}
+
+/** Splits a conjunction into tests or their negations, and the operands of disjunctions. */
+function flatten(conditions: readonly Condition[]) {
+  const literals: Condition[] = [];
+  const choices: (readonly Condition[])[] = [];
+  function add(condition: Condition): void {
+    const isNegated = condition.kind === "not";
+    const inner = condition.kind === "not" ? condition.of : condition;
+    if (inner.kind === "test") return void literals.push(condition);
+    if (inner.kind === "not") return add(inner.of);
+    const operands = isNegated ? inner.of.map(not) : inner.of;
+    if ((inner.kind === "all") === isNegated) choices.push(operands);
+    else for (const operand of operands) add(operand);
+  }
+  for (const condition of conditions) add(condition);
+  return { literals, choices };
+}
+
+function meet(literals: readonly Condition[], space: Space): Sample | undefined {
+  const demands = new Map<Subject, Demands>();
+  function add(literal: Condition): void {
+    const test = literal.kind === "not" ? literal.of : literal;
+    if (test.kind !== "test") return;
+    const own = demands.get(test.on) ?? { wanted: [], unwanted: [] };
+    demands.set(test.on, own);
+    (test === literal ? own.wanted : own.unwanted).push(test);
+  }
+  for (const literal of literals) add(literal);
+  const sample = new Map(space.defaults);
+  for (const [subject, own] of demands) {
+    for (const limit of space.limitsOf(subject)) add(limit);
+    const values = valuesFor(subject, own, space);
+    if (values === undefined) return undefined;
+    sample.set(subject, values);
+  }
+  return sample;
+}
+
+function valuesFor(subject: Subject, { wanted, unwanted }: Demands, space: Space): readonly string[] | undefined {
+  const usual = space.defaults.get(subject);
+  if (usual === undefined && wanted.length === 0) return [];
+  const value = findValue(subject, { wanted, unwanted }, usual ?? [], space);
+  if (value !== undefined) return [value];
+  // A header matches if one of its lines does, so each test may be satisfied by a separate line.
+  const [part, name = ""] = subject.split(" ");
+  if (!space.repeatsHeaders || part !== "header" || inlineHeaders.has(name) || wanted.length < 2) return undefined;
+  const lines = wanted.flatMap((test) => findValue(subject, { wanted: [test], unwanted }, [], space) ?? []);
+  return lines.length === wanted.length ? [...new Set(lines)] : undefined;
+}
+
+const methods = ["POST", "PUT", "DELETE", "PATCH", "OPTIONS", "HEAD", "get"];
+
+function findValue(
+  subject: Subject,
+  { wanted, unwanted }: Demands,
+  usual: readonly string[],
+  { budget }: Space,
+): string | undefined {
+  const fits = (value: string) =>
+    wanted.every((test) => accepts(test, value)) && !unwanted.some((test) => accepts(test, value));
+  if (subject === "client")
+    return [...usual, ...edgesOf([...wanted, ...unwanted].map(({ value }) => value))].find(fits);
+  const exact = wanted.find(({ by }) => by === "exact");
+  if (exact !== undefined) return [exact.value].find(fits);
+  // Most searches end with one of these guesses.
+  const prefixes = wanted.filter(({ by }) => by === "prefix" || by === "segments").map(({ value }) => value);
+  const guess = [
+    ...usual,
+    ...prefixes.flatMap((prefix) => [prefix, `${prefix.replace(/\/$/, "")}/x`]),
+    ...(subject === "method" ? methods : ["x"]),
+  ].find(fits);
+  if (guess !== undefined) return guess;
+  // Most of the negated tests are irrelevant. So the search adds one only after a candidate value has matched it.
+  const patterns = [...new Set(wanted.map(patternOf))];
+  const avoided: string[] = [];
+  while (avoided.length <= maxAvoided) {
+    const bytes = findText(patterns, avoided, alphabetOf(subject), budget);
+    if (bytes === undefined) return undefined;
+    const value = Buffer.from(bytes, "latin1").toString();
+    if (value.includes("\uFFFD")) throw new CannotSay(`a value of ${subject} that is not UTF-8`);
+    const met = unwanted.filter((test) => accepts(test, value)).map(patternOf);
+    if (met.length === 0) return value;
+    if (met.some((pattern) => patterns.includes(pattern))) return undefined;
+    avoided.push(...new Set(met));
+  }
+  throw new CannotSay("too many matches to compare");
+}
+
+/** The maximum number of negated tests that one search for a value takes into account. */
+const maxAvoided = 200;
+
+const endings = { exact: "", prefix: ".*", segments: "(?:/.*)?", present: ".*", range: "" };
+const patternOf = ({ by, value }: Test): string => (by === "regex" ? value : escapeRegex(value) + endings[by]);
+
+const bytes = (from: number, to: number): string =>
+  String.fromCharCode(...Array.from({ length: to - from + 1 }, (_, index) => from + index));
+const visible = [...new Set(`x${bytes(0x61, 0x7a)}1234567890${bytes(0x41, 0x5a)}/-._${bytes(0x21, 0x7e)}`)].join("");
+
+/**
+ * The bytes that each request part can contain when Envoy matches it. In a path, Envoy has already percent-encoded all
+ * other bytes.
+ */
+const alphabets: Readonly<Record<string, string>> = {
+  path: visible.replaceAll(/["#<>?\\^`{|}]/g, ""),
+  method: visible.replaceAll(/[^\w-]/g, ""),
+  host: visible.replaceAll(/[^a-z\d.-]/g, ""),
+  query: visible.replaceAll(/[#&]/g, "") + bytes(0x80, 0xff),
+  header: `${visible} \t${bytes(0x80, 0xff)}`,
+};
+
+const alphabetOf = (subject: Subject): string => alphabets[subject.split(" ")[0] ?? ""] ?? visible;
