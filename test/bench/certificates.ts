@@ -49,7 +49,7 @@ async function measureStart(sources: string, served: readonly Tenant[], rejected
 }
 
 /** `rejected` of the tenants have a certificate that only Envoy rejects. */
-export async function benchCertificates(other = ".", count = "2500", rejected = "0"): Promise<void> {
+export async function benchCertificates(other = ".", count = "2500", rejected = "0"): Promise<number> {
   const tenants = Array.from({ length: Number(count) }, (_, index) => tenantOf(`tenant-${index}`));
   const odd = tenants
     .splice(0, Number(rejected))
@@ -66,4 +66,5 @@ export async function benchCertificates(other = ".", count = "2500", rejected = 
     return median;
   });
   console.log(`ratio ${(ours / theirs).toFixed(2)}`);
+  return 0;
 }

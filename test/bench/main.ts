@@ -3,6 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { cpus, release } from "node:os";
 import { parseArgs } from "node:util";
 import type { Layout } from "./routes.ts";
+import { benchCertificates } from "./certificates.ts";
 import { benchChain } from "./chain.ts";
 import { benchChecks, benchDiff } from "./check.ts";
 import { benchReconnect } from "./cluster/fleet-return.ts";
@@ -43,6 +44,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- endpoints [routes [created a second [changes]]]\`: how soon a changed endpoint is served while routes are created.
 \`npm run bench -- filters [all|oidc,jwt [/,/api]]\`: what an edit costs Envoy beside 100 hosts with each typed filter, on rules for these paths.
 \`npm run bench -- reconnect [Envoys [Services]]\`: the operator's memory, and the wait for an endpoint, while many Envoys reconnect.
+\`npm run bench -- certificates FOLDER [2500 [rejected]]\`: a start with so many ListenerSets and certificates, beside the checkout in FOLDER.
 \`npm run bench -- translation [hosts]\`: the CPU of translating hosts, with and without a Gateway's limit and gzip.
 \`npm run bench -- chain [--instructions]\`: what each part of our configuration costs Envoy for a request.
 \`npm run bench -- requests [commit]\`: the instructions of a plain, guarded, logged-in and traced request, with these sources or those of a commit.
@@ -93,6 +95,7 @@ if (verb === "endpoints") {
   console.log(JSON.stringify(await benchEndpoints(routes, perSecond, changes), undefined, 2));
   process.exit(0);
 }
+if (verb === "certificates") process.exit(await benchCertificates(...verbArgs));
 if (verb === "filters") process.exit(await benchFilterEdits(...verbArgs));
 if (verb === "reconnect") process.exit(await benchReconnect(...verbArgs.map(Number)));
 if (verb === "translation") process.exit(benchTranslation(...verbArgs.map(Number)));
