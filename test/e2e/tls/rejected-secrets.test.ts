@@ -402,6 +402,15 @@ describe("TLS that Envoy rejects", function () {
     assert.deepEqual(leftOut(), ["Gateway team-a/gw as chain tls/wrong.tls.example", "TLSRoute team-a/wrong"]);
   });
 
+  it("tells only its own listener of a rejected route table that has no culprit, until the table goes", async () => {
+    spoiled.set("garbled table", "\xff");
+    await apply(secret("garbled", valid("garbled")), site("garbled"));
+    await says("ListenerSet garbled", /Envoy rejected the configuration: [^}]*; no single object/);
+    await othersAreServed("second");
+    await apply(site("garbled", {}, ["missing"]));
+    await until("the rejection ends", () => Promise.resolve(plane.reconciler.refusals().length === 0 || undefined));
+  });
+
   it("ends the rejection of a listener when the edit is undone", async () => {
     await apply(secret("odd", valid("odd")), site("odd"));
     await othersAreServed("second");

@@ -9,6 +9,7 @@ import { contentOf, type Inputs } from "../inputs.ts";
 import { unusedServiceProblem } from "../filters/index.ts";
 import { meshSettingsOf } from "../mesh/index.ts";
 import { peerBundleProblems } from "../mtls/index.ts";
+import { routesKeyOf } from "../rejections.ts";
 import {
   createRemarkableFilters,
   dependsOnClass,
@@ -217,7 +218,9 @@ function createListenerSurroundings(
       placement: placements.get(gateway),
       state: proxyStates.get(gateway),
       refusal: (listener) => {
-        const refused = refusedListeners.get(listenerKeyOf(configuration, listener));
+        const refused =
+          refusedListeners.get(listenerKeyOf(configuration, listener)) ??
+          refusedListeners.get(routesKeyOf(listener.routeTable ?? ""));
         // Read the Gateway only if there is a rejection, so that an edit of the Gateway does not recompute the statuses
         // of all its ListenerSets.
         const object = refused && Gateway.get(gateway);
