@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import { diffAsText } from "../../operator/src/inspect/review/index.ts";
-import { ask, tablesOf } from "../explain/support/tables.ts";
+import { ask, askAbout, tablesOf } from "../explain/support/tables.ts";
 import { basicsOf, onPath, sharedGateway, teamFilter, teamListeners, teamRoute } from "../support/team-objects.ts";
 import type { Manifest } from "../support/translation.ts";
 import { filterRef } from "../e2e/support/filters.ts";
@@ -123,5 +123,6 @@ describe("hostOwners in explain", () => {
     const tables = await tablesOf(textOf([shop], [set, teamRoute("blog/all", { set: "blog/set" })]));
     assert.match(ask(tables, "http://shop.test/shop").summary, /^HTTPRoute shop\/site/);
     assert.match(ask(tables, "http://blog.test/shop").summary, /^HTTPRoute blog\/all/);
+    assert.match(askAbout(tables, "gateway/team-a/gw").summary, / on 2 listeners/);
   });
 });

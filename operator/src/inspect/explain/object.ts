@@ -124,7 +124,8 @@ function explainListeners(context: Context, ref: Ref): Explained {
     return { summary: `${nameOf(context, ref)} is not served: ${cause}.`, inEffect: false, steps, served: [] };
   }
   const listeners = listenersOfGateway(context.listenerGroups, group.gateway).filter(
-    ({ parent }) => isSame(parseRef(parent), ref) || (ref.kind === "Gateway" && isVisible(context, parseRef(parent))),
+    ({ parent, isCopy }) =>
+      !isCopy && (isSame(parseRef(parent), ref) || (ref.kind === "Gateway" && isVisible(context, parseRef(parent)))),
   );
   for (const listener of listeners) {
     const { name, protocol, port, hostname = "any host", programmable, conditions } = listener;
