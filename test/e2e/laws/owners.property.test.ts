@@ -23,15 +23,15 @@ const drawList = (dice: Dice): readonly HostOwner[] =>
     const namespaces = dice.chance(0.1) ? ["*"] : tenants.filter(() => dice.chance(0.4));
     const guest = tenants.filter((team) => !namespaces.includes(team) && namespaces[0] !== "*" && dice.chance(0.25));
     return [
-      ...(dice.chance(hostname === "*" ? 0.2 : 0.5) ? [{ hostname, namespaces }] : []),
+      ...(dice.chance(hostname.startsWith("*") ? 0.3 : 0.7) ? [{ hostname, namespaces }] : []),
       ...(guest.length > 0 ? [{ hostname, namespaces: guest, pathPrefixes: [dice.pick(["/api", "/api/x"])] }] : []),
     ];
   });
 
 function drawInput(dice: Dice) {
-  const sets = times(dice.pick([0, 1, 2, 3]), (index) => ({
+  const sets = times(dice.pick([0, 1, 2, 3, 4]), (index) => ({
     key: `${dice.pick(teams)}/set${index}`,
-    hostname: dice.pick(hostnames.slice(1)),
+    hostname: dice.pick([...hostnames, "*.test", "*.test", "*.b.test"]),
     isBroken: dice.chance(0.2),
     year: dice.pick(years),
   }));
