@@ -1,6 +1,6 @@
 // Finds an app's problems, with the checks of `gatewright check` and with those that only constructs make possible.
 import type { Finding } from "@gatewright/check";
-import { acknowledgedBy } from "@gatewright/crd-types/internal";
+import { acknowledgedBy, withRenamedRules } from "@gatewright/crd-types/internal";
 import { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
 import { type ConstructProblem, missingValues, mistakesOf, unquotedNumbers } from "./app-mistakes.ts";
@@ -23,7 +23,7 @@ const acknowledged = new WeakMap<IConstruct, Set<string>>();
  * ends with the name of its rule, such as `[no-effect]`.
  */
 export function acknowledge(construct: IConstruct, ...rules: readonly [string, ...string[]]): void {
-  acknowledged.set(construct, new Set([...(acknowledged.get(construct) ?? []), ...rules]));
+  acknowledged.set(construct, new Set([...(acknowledged.get(construct) ?? []), ...withRenamedRules(rules)]));
 }
 
 const isOpen = ({ construct, rule }: Pick<ConstructProblem, "construct" | "rule">): boolean =>

@@ -24,6 +24,9 @@ const added: Readonly<Record<string, RegExp>> = {
     /^it matches every IPv|^no Gateway of the app has this class|both read the one header|limits add up|of the class, it runs first/,
 };
 
+/** The warnings of `closed-rule` that had the rule `no-effect` in 0.4.0. */
+const formerlyNoEffect = /: on the listener, |the rules that the patch matches/;
+
 /**
  * Whether a rule is the reason of a condition. Such a finding is a warning only if it would be an error, but the app
  * does not show the whole cluster.
@@ -32,5 +35,6 @@ export const isReason = (rule: string): boolean => /^[A-Z]/.test(rule);
 
 export function failsWith({ strict }: ClusterSettings, { severity, rule, message }: Problem): boolean {
   if (strict !== true) return strict === "all";
+  if (rule === "closed-rule") return formerlyNoEffect.test(message);
   return severity === "error" || isReason(rule) || (rules.has(rule) && !added[rule]?.test(message));
 }

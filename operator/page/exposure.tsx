@@ -87,7 +87,7 @@ export function ExposureView() {
               <p class="facts">{[...pathTypes[pathType], ...when].join(", ")}</p>
             </>
           ),
-          Backends: ({ answer, remark }) => answer || remark,
+          Backends: ({ answer, remark, causes }) => (causes ? `${answer}: ${causes.join("; ")}` : answer || remark),
           Guards: ({ guards, otherGuards, conditions, reasons }) => (
             <>
               <p>{guards.join(", ")}</p>

@@ -88,11 +88,24 @@ export const observedAt = (generation: number, conditions: readonly DesiredCondi
     ...(wording && { wording }),
   }));
 
-/** Adds the unresolved reference that `find` returns to a route's rules, unless they already have one. */
+/** Adds the unresolved reference that `find` returns to a route's rules. The first one gives the reason. */
 export function withUnresolved(
   rules: RulesView,
   find: () => Pick<Problem, "reason" | "message"> | undefined,
 ): RulesView {
-  const problem = rules.resolvedRefs.kind === "ok" ? find() : undefined;
-  return problem === undefined ? rules : { ...rules, resolvedRefs: { kind: "problem", ...problem } };
+  const [problem, earlier] = [find(), rules.resolvedRefs];
+  if (problem === undefined) return rules;
+  const { reason, message } =
+    earlier.kind === "ok" ? problem : { ...earlier, message: `${earlier.message}; ${problem.message}` };
+  return { ...rules, resolvedRefs: { kind: "problem", reason, message } };
 }
+
+/** The errors of a route's rules. A view without a list of them has them only in its outcomes. */
+export const problemsOf = ({ problems, resolvedRefs, accepted }: RulesView): readonly Problem[] =>
+  problems ?? [resolvedRefs, accepted].filter((outcome) => outcome.kind !== "ok");
+
+/** Adds errors to the list of a route's rules. Call it before you change the outcomes. */
+export const withProblems = (rules: RulesView, problems: readonly Problem[]): RulesView => ({
+  ...rules,
+  problems: [...problems, ...problemsOf(rules)],
+});

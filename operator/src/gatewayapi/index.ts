@@ -100,14 +100,13 @@ export { meshSettingsOf } from "./mesh/index.ts";
 export { validateMeshConfig } from "./mesh-config.ts";
 export { patchRefusal } from "./proxy-patches.ts";
 export { addressRequest, assumedAddresses, authorityDataOf, firstToExpire, parseTlsSecret } from "./gateway/index.ts";
-export { problemsIn } from "./conditions.ts";
+export { problemsIn, problemsOf } from "./conditions.ts";
 export { describeProblem, type Problem, type Subject } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";
 export {
   comparePrecedence,
   decidingCriterion,
   disallowancesOf,
-  misordersAt,
   misordersOf,
   swapsOf,
   routeWhere,
@@ -118,7 +117,13 @@ export {
 } from "./routes/index.ts";
 export { parseRouteKey, routeKey, type RouteKindName } from "./route-objects.ts";
 export { allowedAnywhere, describeLeaving, notAllowedWords, statusKey, withInvalidObjects } from "./status/index.ts";
-export { type BehindReason, envoyFaultsIn, type StuckReason } from "./status/index.ts";
+export {
+  type BehindReason,
+  closedRuleWarnings,
+  envoyFaultsIn,
+  type RulesAtParent,
+  type StuckReason,
+} from "./status/index.ts";
 export { targetedServices } from "./refs/index.ts";
 export { createTranslation, type Inspected, type Translation } from "./translate.ts";
 export type {

@@ -1,4 +1,4 @@
-import type { WarningRule } from "../core/ir/index.ts";
+import type { Subject, WarningRule } from "../core/ir/index.ts";
 import { listed } from "./messages.ts";
 
 /** An error or warning for the user. Code may branch on any field except `message`, which is only for people. */
@@ -12,6 +12,8 @@ export type Problem = {
   readonly message: string;
   /** Set if the object still works. */
   readonly isWarning?: true;
+  /** Set if the problem makes rules of other objects fail closed. */
+  readonly closesRules?: true;
   /** The problems that this one summarizes, each with its own field. Empty if they are reported elsewhere. */
   readonly parts?: readonly Problem[];
   /** How to mend it. A status has it after the message, and `check` on a line of its own. */
@@ -34,18 +36,7 @@ export const warningOf = (rule: WarningRule, message: string, field?: string): P
   isWarning: true,
 });
 
-export type Subject = {
-  readonly kind: string;
-  readonly key: string;
-  readonly trouble: /** It does not exist. */
-    | "missing"
-    /** No ReferenceGrant in the subject's namespace permits the reference. */
-    | "not-granted"
-    /** The subject has a problem of its own. */
-    | "invalid"
-    /** The class of the Gateway does not allow it. */
-    | "not-allowed";
-};
+export type { Subject };
 
 /** A problem with its place, in one sentence. */
 export const describeProblem = ({ field, message, hint }: Pick<Problem, "field" | "message" | "hint">): string =>

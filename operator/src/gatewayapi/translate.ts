@@ -28,7 +28,7 @@ import { createCapturedListeners, type XMeshView, type MeshView } from "./mesh/i
 import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/index.ts";
 import { createSplitTables, type RequiredGuards } from "./routes/index.ts";
 import { withRouteAttributes } from "./observability/index.ts";
-import { createStatuses } from "./status/index.ts";
+import { createServedRules, createStatuses, type ServedRules } from "./status/index.ts";
 import type { HostShares } from "./attach/index.ts";
 import { createGatewaySide } from "./translate-gateways.ts";
 import { createRouteSide } from "./translate-routes.ts";
@@ -97,6 +97,9 @@ export type Translation = {
   readonly xmeshes: Table<XMeshView>;
   /** Which rules have guards, and which fail closed for lack of one. */
   readonly guards?: RequiredGuards;
+  /** What becomes of a route's rules at a parent, and why some fail closed. */
+  readonly rulesAt?: ServedRules["rulesAt"];
+  readonly closedRules?: ServedRules["closedRules"];
   /** What the routes of each namespace cost, and which do not fit. */
   readonly budgets?: Budgets;
   /** The TLS Secrets in use, by key. This and the next are optional for programs that build a `Translation`. */
@@ -171,6 +174,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     inputs.settings,
   );
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
+  const served = graph.deferrable(() => createServedRules(graph, inputs, { ...side, ...routes }));
   return {
     ir: {
       proxies,
@@ -186,16 +190,22 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     },
     // Statuses report what all steps have found.
     statuses: graph.deferrable(() =>
-      createStatuses(graph, inputs, {
-        ...side,
-        ...routes,
-        clusters,
-        listeners: extended,
-        http3: http3.views,
-        inFlight,
-        splitViews,
-      }),
+      createStatuses(
+        graph,
+        inputs,
+        {
+          ...side,
+          ...routes,
+          clusters,
+          listeners: extended,
+          http3: http3.views,
+          inFlight,
+          splitViews,
+        },
+        served,
+      ),
     ),
+    ...served,
     classes,
     listenerGroups,
     extensionPlans: routes.extensions.plans,

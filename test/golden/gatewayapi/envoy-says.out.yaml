@@ -220,7 +220,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[1]
               message: the rule has no backend
         extensions:

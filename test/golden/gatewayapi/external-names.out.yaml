@@ -198,6 +198,10 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: RefNotPermitted
+            message: GatewayClass strict does not allow external names as backends, such as Service team-a/outside
+            field: filters.requests[0].externalAuth.backendRef
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/*

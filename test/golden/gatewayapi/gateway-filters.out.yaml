@@ -93,6 +93,13 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidFilter
+            subject:
+              kind: HTTPFilter
+              key: edge/not-allowed
+              trouble: invalid
+            message: HTTPFilter edge/not-allowed, which guards the listener, cannot be used; requests get 500
   edge/web|80/outside.io:
     proxy: edge/web
     routeTable: edge/web|80
@@ -102,6 +109,13 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidFilter
+            subject:
+              kind: HTTPFilter
+              key: edge/denied-server
+              trouble: invalid
+            message: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests get 500
 virtualHostsOf:
   edge/web|80:
     - edge/web|80/*

@@ -69,7 +69,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -94,7 +94,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -114,7 +114,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -139,7 +139,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -164,7 +164,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -189,7 +189,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -209,7 +209,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []

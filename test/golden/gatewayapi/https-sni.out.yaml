@@ -154,7 +154,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -239,7 +239,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -289,7 +289,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -334,7 +334,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []

@@ -160,7 +160,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []

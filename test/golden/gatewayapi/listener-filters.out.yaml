@@ -170,6 +170,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilter
+            subject:
+              kind: HTTPFilter
+              key: infra/refused
+              trouble: invalid
+            message: "HTTPFilter infra/refused cannot be used: Envoy rejected the configuration: Envoy does not like it"
+            field: filters.requests[0].extensionRef
   infra/bad|80/a.example.com:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -238,6 +246,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilter
+            subject:
+              kind: HTTPFilter
+              key: infra/refused
+              trouble: invalid
+            message: "HTTPFilter infra/refused cannot be used: Envoy rejected the configuration: Envoy does not like it"
+            field: filters.requests[0].extensionRef
   infra/bad|80/b.example.com:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -279,6 +295,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: RefNotPermitted
+            subject:
+              kind: Service
+              key: auth/other
+              trouble: not-granted
+            message: no ReferenceGrant in namespace auth permits Gateways in infra to refer to Service other
+            field: filters.requests[0].externalAuth.backendRef
   infra/bad|80/misnamed.io:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -288,6 +312,10 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilter
+            field: filters.requests[0].externalAuth.http.allowedHeaders[0]
+            message: '"a b" is not a valid header name'
   infra/bad|80/missing.io:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -324,6 +352,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilterRef
+            subject:
+              kind: HTTPFilter
+              key: infra/missing
+              trouble: missing
+            message: HTTPFilter infra/missing does not exist
+            field: filters.requests[0].extensionRef
   infra/bad|80/no-backend.io:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -333,6 +369,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilterRef
+            subject:
+              kind: Service
+              key: infra/missing
+              trouble: missing
+            message: Service infra/missing does not exist
+            field: filters.requests[0].externalAuth.backendRef
   infra/bad|80/served.io:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -374,6 +418,10 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilterRef
+            message: '"Widget.example.com" is not supported as a filter; use HTTPFilter.config.aether.io'
+            field: filters.requests[0].extensionRef
   infra/bad|8080/*:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -383,6 +431,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilterRef
+            subject:
+              kind: HTTPFilter
+              key: infra/missing
+              trouble: missing
+            message: HTTPFilter infra/missing does not exist
+            field: filters.requests[0].extensionRef
   infra/bad|8080/a.example.com:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -419,6 +475,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilterRef
+            subject:
+              kind: HTTPFilter
+              key: infra/missing
+              trouble: missing
+            message: HTTPFilter infra/missing does not exist
+            field: filters.requests[0].extensionRef
   infra/bad|8080/a.refused.io:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -455,6 +519,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilterRef
+            subject:
+              kind: HTTPFilter
+              key: infra/missing
+              trouble: missing
+            message: HTTPFilter infra/missing does not exist
+            field: filters.requests[0].extensionRef
   infra/bad|8080/b.example.com:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -491,6 +563,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilterRef
+            subject:
+              kind: HTTPFilter
+              key: infra/missing
+              trouble: missing
+            message: HTTPFilter infra/missing does not exist
+            field: filters.requests[0].extensionRef
   infra/bad|8080/missing.io:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -527,6 +607,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilterRef
+            subject:
+              kind: HTTPFilter
+              key: infra/missing
+              trouble: missing
+            message: HTTPFilter infra/missing does not exist
+            field: filters.requests[0].extensionRef
   infra/bad|8080/served.io:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -563,6 +651,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: InvalidListenerFilterRef
+            subject:
+              kind: HTTPFilter
+              key: infra/missing
+              trouble: missing
+            message: HTTPFilter infra/missing does not exist
+            field: filters.requests[0].extensionRef
   infra/good|443|secure/secure.example.com:
     proxy: infra/good
     routeTable: infra/good|443|secure
@@ -887,6 +983,14 @@ virtualHosts:
       - filter: respond
         config:
           status: 500
+        causes:
+          - reason: RefNotPermitted
+            subject:
+              kind: Service
+              key: auth/asker
+              trouble: not-granted
+            message: no ReferenceGrant in namespace auth permits ListenerSets in infra to refer to Service asker
+            field: filters.requests[0].externalAuth.backendRef
   infra/sets|80/good.io:
     proxy: infra/sets
     routeTable: infra/sets|80

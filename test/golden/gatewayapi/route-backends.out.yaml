@@ -126,7 +126,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -146,7 +146,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[1]
               message: all backends of the rule have the weight 0
           standsFor:

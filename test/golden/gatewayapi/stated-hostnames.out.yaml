@@ -51,7 +51,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -71,7 +71,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []
@@ -91,7 +91,7 @@ virtualHosts:
           kind: respond
           status: 500
           causes:
-            - reason: BackendNotFound
+            - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
         extensions: []

@@ -1,3 +1,4 @@
+import type { Cause } from "./cause.ts";
 import { type FilterException, holdsFor, isSameRule } from "./filter-exception.ts";
 import type { Origin } from "./origin.ts";
 
@@ -53,6 +54,8 @@ export type RequestFilter<Config = unknown> = {
   readonly hasSecrets?: true;
   /** Set if the filter runs before TrafficExtensions of phase AUTHZ. */
   readonly isEarly?: true;
+  /** Set for the filter that refuses all requests in place of others: why. */
+  readonly causes?: readonly Cause[];
   /** The HTTPFilter that this filter comes from, if any. For an endpoint picker, it is the backend object. */
   readonly origin?: Origin;
 };

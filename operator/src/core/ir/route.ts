@@ -77,10 +77,7 @@ export type Route = {
   readonly extensionNamespaces?: readonly string[];
   /** Set in the copy of a route for the requests that skip some of its settings: the gates of these HTTPFilters. */
   readonly skips?: readonly RequestFilter[];
-  /**
-   * Set if the route returns 500 because its filters cannot run as written on this host. It says which filter must
-   * move.
-   */
+  /** @deprecated Never set: `action.causes` says why a route fails closed. */
   readonly misorder?: string;
   /** @deprecated Never set. Programs of 0.6.0 may read it. */
   readonly detours?: readonly { readonly past: Origin; readonly refused?: RouteMatch; readonly isSettled?: true }[];

@@ -61,6 +61,7 @@ export const warningRules = {
     "A Secret of a Service's filter is sent to the Gateway of a team that is only allowed to route to the Service.",
 
   // Rules and filters that miss their purpose
+  "closed-rule": "A rule fails closed because of another object, such as an invalid override of its guard.",
   script: "A Lua script uses something that its sandbox does not provide, or has code that cannot take effect.",
   refilled: "A rate limit in Envoy's own format resets its counters whenever another route is edited.",
   "ipv6-prefix": "A limit by client address does not say which IPv6 addresses count as one client.",

@@ -1,6 +1,7 @@
 // The budget of configuration that each namespace has on a Gateway: docs/reference/budgets.md
 import { formatMebibytes, type Graph, namespaceOf, remembering, sumOf, type Table } from "../../core/lib/index.ts";
 import { budgetOf, initialBudget } from "../namespace-budget.ts";
+import { withProblems } from "../conditions.ts";
 import { describeProblem, type Problem, warningOf } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import { closedStatus, closeRoute, mergedStandIns, standInsOf } from "../routes/index.ts";
@@ -160,5 +161,5 @@ export function withExcess(view: RulesView, problem: BudgetProblem | undefined):
     return { ...view, remarks: [{ field: "spec.rules", message: problem.message, rule: "over-budget" }, ...remarks] };
   const message = [describeProblem(problem), ...(accepted.kind === "ok" ? [] : [accepted.message])].join("; ");
   const kind = problem.isPartial && accepted.kind !== "problem" ? "partial" : "problem";
-  return { ...view, accepted: { kind, reason: problem.reason, message } };
+  return { ...withProblems(view, [problem]), accepted: { kind, reason: problem.reason, message } };
 }

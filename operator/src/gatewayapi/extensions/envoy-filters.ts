@@ -43,6 +43,12 @@ export const createEnvoyFilters = (
     },
   });
 
+const closing = (problem: Problem): Problem => ({
+  ...problem,
+  message: `${problem.message}; the rules that the patch matches return 500`,
+  closesRules: true,
+});
+
 function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grants): EnvoyFilterView {
   const { namespace = "", name = "" } = object.metadata;
   const { configPatches = [], priority = 0 } = object.spec;
@@ -62,7 +68,6 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grant
       const key = parseExtensionName(entry.extension) ?? "";
       const failure = overrideFailure(key, entry, inputs);
       const problem = overrideProblem(key, origin, inputs, grants) ?? own ?? failure;
-      if (problem !== undefined) report({ field: entriesField, ...problem });
       const isUnread = unreadFieldsOf(object, ["configPatches", index]).length > 0;
       const isBad = problem !== undefined || rejection !== undefined || isUnread;
       const spec = inputs.store.objects.TrafficExtension.get(key)?.spec;
@@ -70,6 +75,7 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grant
       // effect until a new build made Envoy reject it.
       const failsClosed =
         spec !== undefined && (isGuard(spec) || (rejection ?? failure) !== undefined) && fallbackOf(spec) === "deny";
+      if (problem !== undefined) report({ field: entriesField, ...(failsClosed ? closing(problem) : problem) });
       if (isBad && !failsClosed) return [];
       return [{ match: patch.match ?? {}, override: { ...entry, origin, builds: [] }, isBlocking: isBad }];
     });

@@ -3,6 +3,7 @@ import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { type Cluster, formatOrigin, type GatewayKey, gatewayOf, parseUseKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type BackendView, isUnverified } from "../backends/index.ts";
+import type { Problem } from "../problem.ts";
 import { withUnresolved } from "../conditions.ts";
 import { describeClass } from "../messages.ts";
 import type { ClassView, RulesView } from "../views.ts";
@@ -51,9 +52,19 @@ function denial({ className, deniesNames, deniesUnverified }: BackendLimits, { n
 export const deniedNames = (limits: BackendLimits | undefined): string | undefined =>
   limits?.deniesNames ? `${describeClass(limits.className)} does not allow external names as backends` : undefined;
 
+/** `isByDefault` is set if a class needs no setting for the denial, but one to lift it. */
+export type Denial = Problem & { readonly isByDefault: boolean };
+
+/** Why a Gateway with these limits may not connect to some backends of a route. */
+export const deniedBackends = ({ clusters }: RulesView, limits: BackendLimits | undefined): readonly Denial[] =>
+  clusters.flatMap((cluster) => {
+    const problem = limits && denial(limits, cluster);
+    return problem ? { ...problem, isByDefault: !limits.deniesNames || cluster.endpoints.kind !== "dns" } : [];
+  });
+
 /** The rules of a route, with a `resolvedRefs` problem added if the Gateway's class forbids one of their backends. */
 export const rulesWithin = (rules: RulesView, limits: BackendLimits | undefined): RulesView =>
-  withUnresolved(rules, () => limits && rules.clusters.flatMap((cluster) => denial(limits, cluster) ?? [])[0]);
+  withUnresolved(rules, () => deniedBackends(rules, limits)[0]);
 
 /** The backends that listeners may use under these limits. */
 export const backendsWithin = (

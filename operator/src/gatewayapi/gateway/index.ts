@@ -19,6 +19,8 @@ export {
   createBackendLimits,
   deniedNames,
   isDeniedCluster,
+  type Denial,
+  deniedBackends,
   rulesWithin,
 } from "./backend-limits.ts";
 export { createClaims } from "./claims.ts";

@@ -91,7 +91,7 @@ describe("checkListenerFilters()", () => {
   for (const [what, filter, reason, message] of refused)
     it(`refuses the listener, which lets nobody by, for ${what}`, () => {
       const checked = check(extension("good"), filter);
-      assert.deepEqual(checked.requests, [{ filter: "respond", config: { status: 500 } }]);
+      assert.deepEqual(checked.requests, [{ filter: "respond", config: { status: 500 }, causes: [checked.refusal] }]);
       assert.equal(checked.blocked, true);
       assert.equal(checked.refusal?.reason, reason);
       assert.match(told(checked.refusal), message);
@@ -113,7 +113,9 @@ describe("checkListenerFilters()", () => {
   for (const [what, filter, reason] of unresolved)
     it(`lets nobody by for a reference to ${what}`, () => {
       const checked = check(extension("good"), filter);
-      assert.deepEqual(checked.requests, [{ filter: "respond", config: { status: 500 } }]);
+      assert.deepEqual(checked.requests, [
+        { filter: "respond", config: { status: 500 }, causes: [checked.unresolved] },
+      ]);
       assert.equal(checked.unresolved?.reason, reason);
       assert.match(told(checked.unresolved), /^filters\.requests\[1\]\./);
       assert.equal(checked.refusal, undefined);

@@ -10,13 +10,13 @@ import {
   ListenerReasonUnsupportedValue,
   type LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import { keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
+import { type RequestFilter } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { refuseAll, traitsOf } from "../../filters/index.ts";
 import { isHttp } from "../attach/index.ts";
 import type { BackendView } from "../backends/index.ts";
-import { joinProblems, type Problem, unusableFilter } from "../problem.ts";
+import { joinProblems, partsOf, type Problem, unusableFilter } from "../problem.ts";
 import { type ClassFilters, countedFor, disallowance, guardConnections } from "../filters/index.ts";
 import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
 import { lacksClaims, limitsLast, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../order/index.ts";
@@ -123,7 +123,7 @@ export function checkListenerFilters(
   const unresolved = joinProblems([...attached.flat().flatMap(unusableGuard), ...problemsOf("unresolved")]);
   const isBlocked = (refusal ?? unresolved) !== undefined;
   return {
-    requests: isBlocked ? [refuseAll] : requests,
+    requests: isBlocked ? refusing(refusal, unresolved) : requests,
     ...(isBlocked && { blocked: true }),
     ...(hasOwnGuard(lists.flat(), owner) && { hasOwnGuard: true }),
     ...(outcomes.length > 0 && { attached: outcomes }),
@@ -133,6 +133,10 @@ export function checkListenerFilters(
     swaps,
   };
 }
+
+const refusing = (...problems: readonly (Problem | undefined)[]): readonly RequestFilter[] => [
+  { ...refuseAll, causes: problems.flatMap((problem) => (problem ? partsOf(problem) : [])) },
+];
 
 const hasOwnGuard = (attached: readonly AttachedFilter[], { gateway }: Owner): boolean =>
   attached.some(({ isGuard, target }) => isGuard && target !== parentKey("Gateway", gateway));
@@ -181,16 +185,13 @@ function problemsOfOrder(
  * replacement stays in the list of filters, so that the guard's own status can report the problem.
  */
 function closedByClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters, "blocked" | "unresolved"> {
-  const guard = requests.find(lacksClaims)?.origin;
-  if (guard === undefined) return {};
-  const key = keyOfOrigin(guard);
-  const message = `HTTPFilter ${key} needs JWT claims, but no jwt or oidc runs before it; requests get 500`;
-  return { blocked: true, unresolved: unusableFilter(key, message) };
+  const [cause] = requests.find(lacksClaims)?.causes ?? [];
+  return cause ? { blocked: true, unresolved: { ...cause, message: `${cause.message}; requests get 500` } } : {};
 }
 
 /** If there is a problem, replaces a listener's filters by one that refuses all requests. */
 export const blockedBy = (refusal: Problem | undefined, filters: CheckedFilters): CheckedFilters =>
-  refusal === undefined ? filters : { ...filters, requests: [refuseAll], blocked: true, refusal };
+  refusal === undefined ? filters : { ...filters, requests: refusing(refusal), blocked: true, refusal };
 
 const none: CheckedFilters = { requests: [] };
 

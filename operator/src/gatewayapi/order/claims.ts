@@ -3,8 +3,16 @@
 // Without one, an `rbac` that denies by claims would admit everybody, and a warning would not prevent that. So its
 // requests get 500. A route's authentication filter does not count for a Service's `rbac`, since the route's team could
 // issue any claims.
-import type { RequestFilter } from "../../core/ir/index.ts";
+import { keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
 import { claimKeysOf, refuseAll, traitsOf } from "../../filters/index.ts";
+import { unusableFilter } from "../problem.ts";
+
+/** The replacement for a guard that gets no claims. */
+export function refusingFor<F extends RequestFilter>(guard: F): F {
+  const key = keyOfOrigin(guard.origin);
+  const cause = unusableFilter(key, `HTTPFilter ${key} needs JWT claims, but no jwt or oidc runs before it`);
+  return { ...guard, ...refuseAll, causes: [cause] };
+}
 
 /**
  * Whether the filter is the replacement for a guard that gets no claims. The replacement refuses all requests, since

@@ -13,11 +13,10 @@ import {
   mayWait,
   metadataReadBy,
   needs,
-  refuseAll,
   traitsOf,
 } from "../../filters/index.ts";
 import type { ClassFilters } from "../views.ts";
-import { givesClaims, settlesClaims } from "./claims.ts";
+import { givesClaims, refusingFor, settlesClaims } from "./claims.ts";
 import { byPhase, byRank, byRankOfRule, byRankOfTargets } from "./ranks.ts";
 import { holdsRequests } from "./swaps.ts";
 import { forgeableHeader } from "./identity.ts";
@@ -131,7 +130,7 @@ export function afterTheirClaims<F extends RequestFilter>(
   if (waiting.length === 0) return filters;
   const loginOf = (guard: RequestFilter) => filters.findIndex((filter) => givesClaims(filter, guard));
   const opens = (guard: F) => waiting.includes(guard) && loginOf(guard) < 0 && traitsOf(guard).opensWithoutClaims;
-  const closed = filters.map((each) => (opens(each) ? { ...each, ...refuseAll } : each));
+  const closed = filters.map((each) => (opens(each) ? refusingFor(each) : each));
   return movedToEnd(closed, (each) => isGuard(each) && !stays(each), Math.max(...waiting.map(loginOf)) + 1);
 }
 

@@ -26,7 +26,7 @@ export { carrying, withForwarded, withOwnCredentials } from "./forwarding/forwar
 export { type ReceivedRule, receivedRule } from "./hosts/received-rule.ts";
 export { inRunningOrder, withRuleFilters } from "./running-order.ts";
 export { withUsersForExtensions } from "./guards/service-logins.ts";
-export { misordersAt, misordersOf, overtakingIn, swapsOf, withMisorders } from "./written-order.ts";
+export { misordersOf, overtakingIn, swapsOf, withMisorders } from "./written-order.ts";
 export { delaysFailover, missedStandby } from "./forwarding/slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./forwarding/defaults.ts";
 export { sidesIn } from "./hosts/shared-limits.ts";

@@ -1,6 +1,7 @@
 // What the written order of a rule's filters means in a class: docs/reference/filter-laws.md
 import { filtersOfRule, isStandIn, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { headerModifier, isOf, keptHeaders } from "../../filters/index.ts";
+import { withProblems } from "../conditions.ts";
 import { listed } from "../messages.ts";
 import { effectOf, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../order/index.ts";
 import { describeProblems, type Problem, type Remark } from "../problem.ts";
@@ -68,7 +69,8 @@ export const swapsOf = ({ rules }: RulesView, settings: ClassFilters | undefined
 /** Drops the rules that these problems are about. */
 export function withMisorders(view: RulesView, problems: readonly Problem[]): RulesView {
   const { rules, accepted } = view;
-  if (problems.length === 0 || accepted.kind === "problem") return view;
+  if (problems.length === 0) return view;
+  if (accepted.kind === "problem") return withProblems(view, problems);
   const dropped = [...rules.keys()].filter((index) =>
     problems.some(({ field }) => field?.startsWith(`spec.rules[${index}]`)),
   );
@@ -81,7 +83,10 @@ export function withMisorders(view: RulesView, problems: readonly Problem[]): Ru
     [which + describeProblems(problems), ...(accepted.kind === "ok" ? [] : [accepted.message])],
     "; ",
   );
-  return { ...view, accepted: { kind: isAll ? "problem" : "partial", reason: "IncompatibleFilters", message } };
+  return {
+    ...withProblems(view, problems),
+    accepted: { kind: isAll ? "problem" : "partial", reason: "IncompatibleFilters", message },
+  };
 }
 
 /**
@@ -110,19 +115,8 @@ export function withoutOvertaking(host: VirtualHost, settingsOf: () => ClassFilt
     const [found] = overtakingIn(route);
     if (found === undefined || !settingsOf()?.isAsWritten) return route;
     const { first, second, effect } = found;
-    const misorder = `move ${second.title} before ${first.title}: a TrafficExtension of phase AUTHZ makes it run first, so ${effect}`;
-    return {
-      ...closeRoute(route, [asProblem({ field: `${route.origin.field}.filters`, message: misorder })]),
-      misorder,
-    };
+    const message = `move ${second.title} before ${first.title}: a TrafficExtension of phase AUTHZ makes it run first, so ${effect}`;
+    return closeRoute(route, [asProblem({ field: `${route.origin.field}.filters`, message })]);
   });
   return { ...host, routes };
 }
-
-/** The problems of the routes that `withoutOvertaking` has closed, each with the route object that has the rule. */
-export const misordersAt = ({ routes }: VirtualHost) =>
-  routes.flatMap(({ origin, misorder }) =>
-    misorder === undefined
-      ? []
-      : { origin, problem: asProblem({ field: `${origin.field}.filters`, message: misorder }) },
-  );

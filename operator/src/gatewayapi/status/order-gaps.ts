@@ -35,7 +35,6 @@ import {
   setsMetadata,
   traitsOf,
 } from "../../filters/index.ts";
-import { withUnresolved } from "../conditions.ts";
 import {
   forgeableHeader,
   isRepeatable,
@@ -45,9 +44,8 @@ import {
   writtenAs,
 } from "../order/index.ts";
 import type { Problem } from "../problem.ts";
-import { routeKey } from "../route-objects.ts";
-import { delaysFailover, misordersAt, missedStandby, overtakingIn, withMisorders } from "../routes/index.ts";
-import type { ClassFilters, RulesView } from "../views.ts";
+import { delaysFailover, missedStandby, overtakingIn } from "../routes/index.ts";
+import type { ClassFilters } from "../views.ts";
 import { indexFindings } from "./findings.ts";
 import { behindLogins, besideEarlierGuards } from "./futile-guards.ts";
 
@@ -61,8 +59,6 @@ const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning, reas
 });
 
 const nameOf = (origin: Origin): string => describeRoute(origin.kind, keyOfOrigin(origin));
-const routeKeyOf = (origin: Origin): string =>
-  routeKey(origin.kind === "GRPCRoute" ? origin.kind : "HTTPRoute", keyOfOrigin(origin));
 
 /** Returns the problems that an HTTPFilter has because of its places in the order. */
 export function createOrderGaps(
@@ -268,37 +264,3 @@ function* missedCounts(filter: RequestFilter, position: Position, { action, orig
 }
 
 const movedLogin = "because a TrafficExtension of phase AUTHZ makes authentication run earlier";
-
-/**
- * Returns a function that adds a problem to a route's rules if some of them return 500 on a host: because a guard gets
- * no claims, or because an extension keeps their filters from running as written.
- */
-export function createClosedRules(graph: Graph, hosts: Table<VirtualHost>) {
-  const closing = indexFindings(graph, "hostsClosingRules", hosts, ({ routes }) =>
-    routes.flatMap((route) =>
-      filtersOfRoute(route)
-        .filter(lacksClaims)
-        .map((guard) => ({
-          about: routeKeyOf(route.origin),
-          message: `${route.origin.field ?? "spec.rules"}: HTTPFilter ${keyOfOrigin(guard.origin)} needs JWT claims, but no jwt or oidc runs before it; the rule's requests get 500`,
-        })),
-    ),
-  );
-  const misordering = indexFindings(graph, "hostsWithMisorders", hosts, (host) =>
-    misordersAt(host).map(({ origin, problem }) => ({ about: routeKeyOf(origin), problem })),
-  );
-  return (route: string, gateway: string, stated: RulesView): RulesView => {
-    // Most routes have no filters, and need not depend on the hosts.
-    const hasFilters = stated.rules.some(({ routes }) => routes.some((each) => filtersOfRoute(each.route).length > 0));
-    if (!hasFilters) return stated;
-    const misorders = misordering(route).flatMap((each) => (each.gateway === gateway ? each.found : []));
-    const rules = withMisorders(
-      stated,
-      [...misorders].map(({ problem }) => problem),
-    );
-    return withUnresolved(rules, () => {
-      const [first] = closing(route).find((each) => each.gateway === gateway)?.found ?? [];
-      return first && { reason: "InvalidFilter", message: first.message };
-    });
-  };
-}

@@ -2,7 +2,7 @@ import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewrig
 import { configurationOf, preferredListenersKey } from "../../core/ir/index.ts";
 import { databaseKinds, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, withWarnings } from "../conditions.ts";
-import { listenerKeyOf, rulesWithin } from "../gateway/index.ts";
+import { listenerKeyOf } from "../gateway/index.ts";
 import { keyOf, type OptionalField, type StoredKind, type StoredKinds } from "../../core/store/index.ts";
 import { namesDatabases } from "../databases.ts";
 import { contentOf, type Inputs } from "../inputs.ts";
@@ -10,13 +10,7 @@ import { unusedServiceProblem } from "../filters/index.ts";
 import { meshSettingsOf } from "../mesh/index.ts";
 import { peerBundleProblems } from "../mtls/index.ts";
 import { routesKeyOf } from "../rejections.ts";
-import {
-  createRemarkableFilters,
-  dependsOnClass,
-  type RemarkableFilters,
-  remarksAt,
-  rulesWhere,
-} from "../routes/index.ts";
+import { createRemarkableFilters, type RemarkableFilters, remarksAt } from "../routes/index.ts";
 import { unusableFetchAuthorities } from "../filters/index.ts";
 import { meshConfigProblem, neglectedPart, overriddenFields } from "../mesh-config.ts";
 import type { ClassView, DesiredStatus, ListenerSetView, ParentView } from "../views.ts";
@@ -27,27 +21,19 @@ import { withAcknowledgements } from "./acknowledged.ts";
 import { createAncestors, createPolicyStatuses } from "./backend-tls.ts";
 import { createBackendStatuses } from "./backends.ts";
 import { databaseConditions } from "./databases.ts";
-import { withExcess } from "../budgets/index.ts";
 import { createCostlyNamespaces } from "./costly-namespaces.ts";
 import { deriveStatuses, statusOf } from "./derive.ts";
 import { futileHttpsPorts } from "./futile-settings.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatuses } from "./http-filter.ts";
 import { createMemoryWarnings } from "./memory-limit.ts";
-import { createClosedRules } from "./order-gaps.ts";
 import { createUnusedSettings, type UnusedSettings } from "./unused-settings.ts";
 import type { ListenerSurroundings } from "./listener.ts";
 import { createExtensionStatuses } from "../extensions/index.ts";
 import { createLostExceptions } from "./lost-exceptions.ts";
 import { listenerSetStatus } from "./listener-set.ts";
-import {
-  hasEntriesOf,
-  isAccepted,
-  type ParentConditions,
-  parentConditions,
-  withRefusedClusters,
-  withUnservedRules,
-} from "./route.ts";
+import { hasEntriesOf, isAccepted, type ParentConditions, parentConditions } from "./route.ts";
+import { closedRuleWarnings, createServedRules, type ServedRules } from "./rules-at.ts";
 import { withPrunedFields } from "./pruned-fields.ts";
 import { withInvalidObjects } from "./invalid-objects.ts";
 import { createPrimaries, createServicePolicyStatuses } from "./service-policy.ts";
@@ -65,10 +51,15 @@ export const statusKey = (kind: DesiredStatus["kind"], key: string): string => `
 type StatusTables = { readonly [K in Exclude<DesiredStatus["kind"], ReportedBackendKind>]: Table<DesiredStatus> };
 
 /** The statuses that we want, of all kinds, by `statusKey`. */
-export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSources): Table<DesiredStatus> {
+export function createStatuses(
+  graph: Graph,
+  inputs: Inputs,
+  sources: StatusSources,
+  { rulesAt }: ServedRules = createServedRules(graph, inputs, sources),
+): Table<DesiredStatus> {
   const remarkable = createRemarkableFilters(graph, sources.listenerGroups);
   const warnings = createWarnings(graph, inputs.store, sources, remarkable);
-  const routes = createRouteConditions(graph, { remarkable, warnings }, inputs, sources);
+  const routes = createRouteConditions(graph, { remarkable, warnings }, rulesAt, sources);
   const surround = createListenerSurroundings(graph, inputs, sources, routes);
   const ancestors = createAncestors(graph, sources, createPrimaries(graph, inputs.store, sources.servicePolicies));
   const unused = createUnusedSettings(graph, inputs);
@@ -144,28 +135,30 @@ function createClassStatuses(
 function createRouteConditions(
   graph: Graph,
   { remarkable, warnings }: { readonly remarkable: Table<RemarkableFilters>; readonly warnings: Warnings },
-  { refusedClusters, unservedRules }: Inputs,
-  { attachments, rules, backendLimits, classFilters, clientSettings, virtualHosts, guards, budgets }: StatusSources,
+  rulesAt: ServedRules["rulesAt"],
+  { attachments, rules, clientSettings }: StatusSources,
 ): Table<readonly ParentConditions[]> {
-  const withClosedRules = createClosedRules(graph, virtualHosts);
   return graph.map("routeConditions", {
     sharesParts: true,
     from: attachments,
     compute: (attachment, key): readonly ParentConditions[] => {
       const stated = rules.get(key);
       if (stated === undefined) return parentConditions(attachment, () => undefined);
-      const view = withRefusedClusters(stated, refusedClusters);
-      const needsLeave = view.rules.some(dependsOnClass);
-      const rulesAt = (gateway: string, parent: ParentView) => {
-        const remarks = remarksAt(view, parent, remarkable.get(parent.parent), clientSettings);
-        const told = remarks.length > 0 ? { ...view, remarks: [...(view.remarks ?? []), ...remarks] } : view;
-        const named = rulesWithin(told, backendLimits.get(gateway));
-        const allowed = needsLeave ? rulesWhere(classFilters.get(gateway), named) : named;
-        const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
-        const built = withUnservedRules(withClosedRules(key, gateway, allowed), unserved);
-        return withExcess(guards?.withClosures(key, parent, built) ?? built, budgets?.problemAt(key, gateway));
+      const { parents } = attachment;
+      const viewAt = (parent: ParentView) => {
+        const remarks = remarksAt(stated, parent, remarkable.get(parent.parent), clientSettings);
+        const told = remarks.length > 0 ? { ...stated, remarks: [...(stated.remarks ?? []), ...remarks] } : stated;
+        return rulesAt(key, parent, told);
       };
-      return parentConditions(attachment, rulesAt, (parent) => warnings.ofRoute(key, view, parent, attachment.parents));
+      const views = new Map(parents.map((parent) => [parent, viewAt(parent)]));
+      return parentConditions(
+        attachment,
+        (_, parent) => views.get(parent),
+        (parent) => [
+          ...closedRuleWarnings(views.get(parent)?.otherCauses ?? []),
+          ...warnings.ofRoute(key, stated, parent, parents),
+        ],
+      );
     },
   });
 }

@@ -1,5 +1,6 @@
 // Rules that are valid, but cannot do what their authors intended.
 import type { GRPCRouteRule, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import { type Cause, causesOf } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { answeringFilters } from "../../filters/index.ts";
@@ -25,18 +26,17 @@ export function createRuleWarnings(graph: Graph, { objects }: Store) {
     return (spec.lua ?? spec.externalProcessor ?? spec.oidc ?? spec.filter) !== undefined;
   }
 
-  function unanswered(ranked: RankedRoute, view: RulesView, stated: readonly Rule[], key: string): readonly Problem[] {
+  function unanswered(ranked: RankedRoute, stated: readonly Rule[], key: string): readonly Problem[] {
     const [{ action }, index] = [ranked.route, ranked.rank.rule];
     const rule = stated[index];
-    if (rule === undefined || action.kind !== "respond" || action.answer !== undefined) return [];
-    if (rule.backendRefs?.some(({ weight = 1 }) => weight > 0)) return [];
-    if (view.problems?.some(({ field }) => field?.startsWith(`spec.rules[${index}]`))) return [];
+    const [cause] = action.kind === "respond" ? causesOf(action) : [];
+    if (rule === undefined || cause?.reason !== "NoBackend") return [];
     const filters = (rule.filters ?? []).flatMap(({ extensionRef }) =>
       extensionRef ? objectKey(namespaceOf(key), extensionRef.name) : [],
     );
     // The code of a TrafficExtension may answer any request.
     if (filters.some(mayAnswer) || extensions.get("any") !== undefined) return [];
-    return [{ ...noBackend(ranked, stated), dependsOn: filters.map((filter) => `HTTPFilter ${filter}`) }];
+    return [{ ...noBackend(ranked, stated, cause), dependsOn: filters.map((filter) => `HTTPFilter ${filter}`) }];
   }
 
   return (kind: "HTTPRoute" | "GRPCRoute", key: string, view: RulesView): readonly Problem[] => {
@@ -46,7 +46,7 @@ export function createRuleWarnings(graph: Graph, { objects }: Store) {
       ...view.rules
         .flatMap((rule) => rule.routes)
         .flatMap((ranked) => [
-          ...unanswered(ranked, view, stated, key),
+          ...unanswered(ranked, stated, key),
           ...(kind === "HTTPRoute" ? misreadMatch(ranked) : []),
         ]),
       ...stated.flatMap(({ filters }, index) =>
@@ -58,17 +58,17 @@ export function createRuleWarnings(graph: Graph, { objects }: Store) {
 
 const noRule = warningOf("no-backend", "the route has no rule, so it sends no request to a backend", "spec.rules");
 
-function noBackend({ route: { action, match }, rank }: RankedRoute, rules: readonly Rule[]): Problem {
+function noBackend({ route: { action, match }, rank }: RankedRoute, rules: readonly Rule[], cause: Cause): Problem {
   const { backendRefs = [], filters = [] } = rules[rank.rule] ?? {};
   // The API server gives an HTTPRoute without rules one for all paths.
   const mayBeDefault = rules.length === 1 && filters.length === 0 && match.path.value === "/";
-  const cause =
+  const why =
     backendRefs.length > 0
-      ? "all backends of the rule have the weight 0"
+      ? cause.message
       : mayBeDefault
         ? "the route has no rule with a backend"
-        : "the rule has no backend, and no filter that answers";
-  const message = `${cause}, so its requests get ${action.kind === "respond" ? action.status : 500}`;
+        : `${cause.message}, and no filter that answers`;
+  const message = `${why}, so its requests get ${action.kind === "respond" ? action.status : 500}`;
   return warningOf("no-backend", message, `spec.rules[${rank.rule}]`);
 }
 

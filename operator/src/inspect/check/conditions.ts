@@ -1,8 +1,8 @@
 import { PolicyReasonTargetNotFound } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import {
+  closedRuleWarnings,
   dataRefsOf,
-  disallowancesOf,
   hasTargets,
   validateFilter,
   type ParentView,
@@ -10,10 +10,10 @@ import {
   parseRouteKey,
   type Problem,
   problemsIn,
+  problemsOf,
   remarkableFiltersOf,
   remarksAt,
   routeKey as keyOfRoute,
-  type RulesView,
 } from "../../gatewayapi/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import type { StoredKind } from "../../core/store/index.ts";
@@ -49,37 +49,27 @@ export function tellConditions(translated: Translated, options: ConditionOptions
 }
 
 function tellRoutes(translated: Translated, options: ConditionOptions): void {
-  const { attachments, rules, classFilters, store } = translated;
+  const { attachments, store } = translated;
   const { reporter } = options;
   for (const routeKey of attachments.keys()) {
     const { kind, key } = parseRouteKey(routeKey);
     const route = store.objects[kind].get(key);
     if (route === undefined) continue;
-    const view = rules.get(routeKey);
     for (const parent of attachments.get(routeKey)?.parents ?? []) {
       tellParent(kind, key, parent, route.spec.parentRefs ?? [], { ...options, store });
-      for (const problem of view === undefined ? [] : disallowancesOf(view, classFilters.get(parent.gateway)))
-        reporter.tellProblem(kind, key, problem);
-      for (const problem of translated.guards?.closuresAt(routeKey, parent) ?? [])
-        reporter.tellProblem(kind, key, problem);
-      const excess = translated.budgets?.problemAt(routeKey, parent.gateway);
-      if (excess) reporter.tellProblem(kind, key, excess);
-    }
-    for (const problem of problemsOf(view)) reporter.tellProblem(kind, key, problem);
-    const atParents = (attachments.get(routeKey)?.parents ?? []).flatMap((parent) => {
+      const view = translated.rulesAt?.(routeKey, parent);
+      if (view === undefined) continue;
+      for (const problem of problemsOf(view)) reporter.tellProblem(kind, key, problem);
+      // A MeshConfig that the files lack may lift a denial that is only the default.
+      const denials = view.denials.filter(({ isByDefault }) => options.isComplete || !isByDefault);
+      for (const warning of closedRuleWarnings(denials)) reporter.tellProblem(kind, key, warning);
       const group = translated.listenerGroups.get(parent.parent);
-      const own = view && group ? remarksAt(view, parent, remarkableFiltersOf(group), translated.clientSettings) : [];
-      return [...own, ...(translated.guards?.remarksAt?.(routeKey, parent) ?? [])];
-    });
-    for (const remark of [...(view?.remarks ?? []), ...atParents])
-      reporter.tell({ kind, key, rule: "no-effect", severity: "warning", ...remark });
+      const ofListeners = group ? remarksAt(view, parent, remarkableFiltersOf(group), translated.clientSettings) : [];
+      // `tellFilterOrder` reports the order of filters.
+      for (const remark of [...(view.remarks ?? []).filter(({ rule }) => rule !== "filter-order"), ...ofListeners])
+        reporter.tell({ kind, key, rule: "no-effect", severity: "warning", ...remark });
+    }
   }
-}
-
-function problemsOf(view: RulesView | undefined): readonly Problem[] {
-  if (view === undefined) return [];
-  if (view.problems !== undefined) return view.problems;
-  return [view.resolvedRefs, view.accepted].filter((outcome) => outcome.kind !== "ok");
 }
 
 type ParentRefs = readonly { readonly name: string; readonly sectionName?: string; readonly port?: number }[];

@@ -38,4 +38,8 @@ export function tellExtensions(translated: Translated, reporter: Reporter, isCom
     }
 }
 
-const asWarning = (problem: Problem): Problem => ({ ...problem, isWarning: true });
+const asWarning = (problem: Problem): Problem => ({
+  ...problem,
+  ...(problem.closesRules && { reason: "closed-rule" }),
+  isWarning: true,
+});

@@ -1,7 +1,7 @@
 // Reports the rules and listeners whose filters do not run as they are written: docs/reference/filter-laws.md
 import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import type { Change } from "../../core/store/index.ts";
-import { misordersAt, misordersOf, parseRouteKey, swapsOf } from "../../gatewayapi/index.ts";
+import { misordersOf, parseRouteKey, swapsOf } from "../../gatewayapi/index.ts";
 import type { ConditionOptions } from "./conditions.ts";
 import { orderHint, type Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
@@ -11,14 +11,13 @@ const classHint =
   "write the filters in the order in which they run; if your class has the fixed order, add it to the files";
 
 export function tellFilterOrder(translated: Translated, { reporter, mayBeAsWritten }: ConditionOptions): void {
-  const { attachments, rules, classFilters, ir } = translated;
+  const { attachments, rules, classFilters } = translated;
   for (const routeKey of attachments.keys()) {
     const { kind, key } = parseRouteKey(routeKey);
     const view = rules.get(routeKey);
     if (view === undefined) continue;
     const parents = attachments.get(routeKey)?.parents ?? [];
     for (const settings of new Set(parents.map(({ gateway }) => classFilters.get(gateway)))) {
-      for (const problem of misordersOf(view, settings)) reporter.tellProblem(kind, key, problem);
       const refusals = mayBeAsWritten && settings ? misordersOf(view, { ...settings, isAsWritten: true }) : [];
       for (const { field = "spec", message } of refusals) {
         const told = `${newInstallation} answers 500 for this rule: ${message}`;
@@ -31,9 +30,6 @@ export function tellFilterOrder(translated: Translated, { reporter, mayBeAsWritt
         reporter.tell({ kind, key, ...swap, severity: "warning", rule: "filter-order", hint: orderHint });
     }
   }
-  for (const host of [...ir.virtualHosts.keys()].flatMap((key) => ir.virtualHosts.get(key) ?? []))
-    for (const { origin, problem } of misordersAt(host))
-      reporter.tellProblem(origin.kind, `${origin.namespace}/${origin.name}`, problem);
 }
 
 type Rendered = {

@@ -1,6 +1,7 @@
 import { type Ref, namespaceOf } from "../overview/index.ts";
 import { type Exposure, listServed, type Served, tabulate } from "../review/index.ts";
 import type { ModelOptions } from "./model/model.ts";
+import { redactText } from "./redact.ts";
 import type { MayRead, Viewer } from "./viewer.ts";
 
 /** The maximum number of lines that a page gets. */
@@ -46,6 +47,8 @@ export function redactServed(served: Served, mayRead: MayRead): Served | undefin
   const mayName = ({ kind, key }: Ref) => namespaceOf(key) === namespace || mayRead(kind, namespaceOf(key));
   const hidden = [...named].flatMap(([name, ref]) => (ref === undefined || mayName(ref) ? [] : name));
   const hide = (text: string) => hidden.reduce((rest, name) => rest.replaceAll(name, "another namespace"), text);
+  const hideIn = (cause: string) =>
+    redactText(cause, ({ kind, ...object }) => mayName({ kind, key: `${object.namespace}/${object.name}` }));
   const { gateway = "", remark, ...rest } = line;
   return {
     ...served,
@@ -63,6 +66,7 @@ export function redactServed(served: Served, mayRead: MayRead): Served | undefin
       backends: line.backends.map(hide),
       guards: line.guards.map(hide),
       otherGuards: line.otherGuards.map(hide),
+      ...(line.causes && { causes: line.causes.map(hideIn) }),
       ...(line.errorPages && { errorPages: line.errorPages.map(hide) }),
     },
   };

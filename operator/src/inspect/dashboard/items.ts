@@ -83,6 +83,8 @@ export type Rule = {
    * `sample`, and is absent if that is not certain.
    */
   readonly answers?: number;
+  /** Why its requests fail closed, on some hosts or for some backends. */
+  readonly causes?: readonly string[];
   /** Where it redirects to, such as `https://{host}{path}`. The parts in braces are those of the request. */
   readonly redirect?: string;
   readonly filters?: readonly FilterUse[];

@@ -74,7 +74,7 @@ function redactRoute(route: RouteItem, mayName: MayName): RouteItem {
   const { attachments, rules } = route;
   const isOpen =
     attachments.every(isOpenParent) &&
-    rules.every(({ backends }) => backends.every(isOpenBackend)) &&
+    rules.every(({ backends, causes }) => backends.every(isOpenBackend) && causes === undefined) &&
     [...attachments, ...rules].every(({ filters = [] }) => filters.every((filter) => isOpenFilter(filter, mayName)));
   if (isOpen) return route;
   return {
@@ -87,6 +87,7 @@ function redactRoute(route: RouteItem, mayName: MayName): RouteItem {
     rules: rules.map((rule) => ({
       ...rule,
       ...(rule.filters && { filters: redactFilters(rule.filters, mayName) }),
+      ...(rule.causes && { causes: rule.causes.map((cause) => redactText(cause, mayName)) }),
       backends: rule.backends.map((each) => (isOpenBackend(each) ? each : { ...each, id: "" })),
     })),
   };
@@ -110,7 +111,7 @@ const mention = new RegExp(
   "g",
 );
 
-const redactText = (text: string, mayName: MayName): string =>
+export const redactText = (text: string, mayName: MayName): string =>
   text.replace(mention, (whole, kind: string, namespace: string, name: string) =>
     mayName({ kind, namespace, name }) ? whole : `${/^[EH]/.test(kind) ? "an" : "a"} ${kind} of another namespace`,
   );

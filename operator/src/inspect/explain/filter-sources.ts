@@ -1,5 +1,5 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
-import { parseExtensionName, type RequestFilter } from "../../core/ir/index.ts";
+import { type Cause, parseExtensionName, type RequestFilter } from "../../core/ir/index.ts";
 import {
   contextOf,
   finalScriptNames,
@@ -24,6 +24,8 @@ export const isSkipped = ({ label, text }: { readonly label: string; readonly te
 
 export type FilterSources = {
   readonly isSecret: (config: Any) => boolean;
+  /** Why one of these events refuses all requests in place of invalid filters. */
+  readonly causesIn: (events: readonly Event[]) => readonly Cause[];
   /** Adds the event with the object that causes it. */
   readonly tell: (draft: Draft, event: Event) => void;
 };
@@ -59,6 +61,10 @@ export function traceFilters(context: Context, filters: readonly RequestFilter[]
       ));
   return {
     isSecret: (config) => find(config).map(objectOf).some(hasSecrets),
+    causesIn: (events) =>
+      events
+        .flatMap(({ filter }) => (filter ? find(filter) : []))
+        .flatMap((filter) => (isVisible(context, objectOf(filter)) && filter.causes) || []),
     tell: (draft, event) => {
       if (event.filter === undefined) return addEvent(draft, event);
       const skipped = filters.find((each) => each.except && markOf(each) === event.name);

@@ -1,7 +1,15 @@
 // Puts the replay of an HTTP request into words, with the objects behind each step.
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Problem } from "../../gatewayapi/index.ts";
-import { partKeyOf, partKeys, type Route, virtualHostKey } from "../../core/ir/index.ts";
+import {
+  type Cause,
+  causeKey,
+  causesOf,
+  partKeyOf,
+  partKeys,
+  type Route,
+  virtualHostKey,
+} from "../../core/ir/index.ts";
 import { deepEqual, sumOf } from "../../core/lib/index.ts";
 import { filtersOfRoute } from "../../xds/index.ts";
 import { clusterTitle, credentialHeadersAt, describeCluster, shareLabel, tellPolicy } from "./backends.ts";
@@ -10,7 +18,7 @@ import { addBranch, type Draft, type Position } from "./draft.ts";
 import type { Backend, LocalResponse } from "./explanation.ts";
 import { traceFilters } from "./filter-sources.ts";
 import { labelOf, mismatchOf } from "./lost.ts";
-import { problemsOfRule, problemStep, requireRead } from "./problems.ts";
+import { problemsOfRule, problemStep, requireRead, rulesAtGateway } from "./problems.ts";
 import { routesServedOn } from "../../access/index.ts";
 import { refusalAt, tellExceptions, tellReading, tellRemovals } from "./protections.ts";
 import { enrolledPortOf, receive, type Received } from "./receiver.ts";
@@ -56,7 +64,8 @@ export function explainHttp(scene: HttpScene, arrival: Arrival): void {
   for (const event of routing.events) filters.tell(draft, event);
   const { route, request, response } = routing;
   tellExceptions(context, draft, host.filters, request);
-  if (response !== undefined && response.details !== "route_not_found") return respond(scene, response);
+  if (response !== undefined && response.details !== "route_not_found")
+    return respond(scene, response, filters.causesIn(routing.events));
   if (refusalAt(route)?.status !== 400) position.request = request;
 
   // An HTTPRoute and a GRPCRoute can have the same name.
@@ -70,9 +79,10 @@ export function explainHttp(scene: HttpScene, arrival: Arrival): void {
     route && (rule === undefined || rule.origin.kind === "Gateway")
       ? followRoute(routing, route, filters.isSecret)[0]
       : undefined;
-  for (const event of unowned?.events ?? []) filters.tell(draft, event);
+  const ownEvents = unowned?.events ?? [];
+  for (const event of ownEvents) filters.tell(draft, event);
   if (route === undefined || rule === undefined || unowned !== undefined)
-    return respond(scene, unowned?.response ?? response, route);
+    return respond(scene, unowned?.response ?? response, filters.causesIn(ownEvents), route);
   position.isRouted = true;
   if (isVisible(context, refOf(rule.origin))) explainRule(scene, routing, route, rule);
   else draft.summary = "A route of another namespace takes the request.";
@@ -144,10 +154,34 @@ const grpcStatuses: Readonly<Record<number, string>> = {
 const statusText = ({ original }: HttpScene, { status, location }: LocalResponse): string =>
   `${status}${isGrpc(original) ? ` (gRPC ${grpcStatuses[status] ?? "UNKNOWN"})` : ""}${location === undefined ? "" : ` to ${location}`}`;
 
-function respond(scene: HttpScene, response: LocalResponse | undefined, route?: SentRoute): void {
+const describeCauses = (causes: readonly Cause[]): string =>
+  [...new Set(causes.map(({ message, reason }) => `${message} [${reason}]`))].join("; ");
+
+function respond(
+  scene: HttpScene,
+  response: LocalResponse | undefined,
+  causes: readonly Cause[],
+  route?: SentRoute,
+): void {
   if (response === undefined) throw new CannotSay("a route that belongs to no rule");
-  scene.draft.response = response;
-  scene.draft.summary = `${statusText(scene, response)}: ${(response.details === "direct_response" && refusalAt(route)?.cause) || causeOf(response, scene.position)}`;
+  const refusal = response.details === "direct_response" && refusalAt(route)?.cause;
+  scene.draft.response = { ...response, ...(causes[0] && { reason: causes[0].reason }) };
+  scene.draft.summary = `${statusText(scene, response)}: ${describeCauses(causes) || refusal || causeOf(response, scene.position)}`;
+}
+
+/** The recorded causes of a response that a rule does not ask for. */
+function causesOfFailure(
+  { context, proxy }: HttpScene,
+  response: LocalResponse,
+  rule: Route,
+  problems: readonly Problem[],
+): readonly Cause[] {
+  const { action, origin } = rule;
+  if (response.details === "cluster_not_found")
+    return [...causesOf(action), ...rulesAtGateway(context, refOf(origin), proxy).flatMap(({ denials }) => denials)];
+  if (response.details !== "direct_response" || response.status < 500) return [];
+  // `xds` closes a route that Envoy would reject.
+  return action.kind === "respond" ? causesOf(action) : problems;
 }
 
 function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule: Route): void {
@@ -156,7 +190,7 @@ function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule:
   tellWinner(scene, route.name, ref);
   tellReading(draft, rule, routing.request);
   const problems = problemsOfRule(context, ref, proxy, scene.position.routeTable);
-  requireRead(context, problems);
+  requireRead(context, [...causesOf(rule.action), ...problems]);
   const filters = traceFilters(context, filtersOfRoute(rule), ref);
   const all = followRoute(routing, route, filters.isSecret);
   const isOneResponse = all.every(({ response }) => response !== undefined && deepEqual(response, all[0]?.response));
@@ -166,6 +200,9 @@ function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule:
     ({ cluster, events }) => cluster === undefined || deepEqual(events, outcomes[0]?.events),
   );
 
+  const causesIn = ({ response, events }: Outcome) =>
+    response ? [...filters.causesIn(events), ...causesOfFailure(scene, response, rule, problems)] : [];
+
   for (const [index, outcome] of outcomes.entries()) {
     if (!isUniform) draft.steps.push({ label: "share", text: `for ${clusterTitle(context, outcome.cluster ?? "")}:` });
     if (!isUniform || index === 0) for (const event of outcome.events) filters.tell(draft, event);
@@ -173,7 +210,7 @@ function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule:
     const { text, ...backend } =
       outcome.response === undefined
         ? toBackend(scene, outcome)
-        : (toAnswer(scene, outcome.response, rule) ?? toResponse(scene, outcome.response, ref, problems));
+        : (toAnswer(scene, outcome.response, rule) ?? toResponse(scene, outcome.response, ref, causesIn(outcome)));
     const { status = 0, object, place, reason } = backend;
     draft.steps.push({
       label: isOneResponse ? "answer" : shareLabel(outcome.weight, total),
@@ -186,8 +223,8 @@ function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule:
     else draft.backends.push({ share: outcome.weight / total, ...backend });
   }
   tellExceptions(context, draft, filtersOfRoute(rule), routing.request);
-  if (!outcomes.some(({ response }) => response && isFailure(response) && !toAnswer(scene, response, rule)))
-    draft.steps.push(...problems.map((problem) => problemStep(context, ref, problem)));
+  const told = new Set(outcomes.flatMap(causesIn).map(causeKey));
+  draft.steps.push(...problems.flatMap((each) => (told.has(causeKey(each)) ? [] : problemStep(context, ref, each))));
   if (draft.response === undefined)
     tellForwarding(
       scene,
@@ -207,9 +244,6 @@ function tellWinner({ context, draft, holder }: HttpScene, route: string, rule: 
 
 type Told = Omit<Backend, "share"> & { readonly text: string };
 
-const isFailure = ({ status, details }: LocalResponse): boolean =>
-  details === "cluster_not_found" || (details === "direct_response" && status >= 500);
-
 /** Explains a fixed response that an HTTPFilter of the rule configures. Undefined for any other response. */
 function toAnswer(scene: HttpScene, response: LocalResponse, { action, responseHeaders }: Route): Told | undefined {
   const isStated = action.kind === "respond" && action.status === response.status;
@@ -224,18 +258,14 @@ function toAnswer(scene: HttpScene, response: LocalResponse, { action, responseH
   };
 }
 
-function toResponse(scene: HttpScene, response: LocalResponse, rule: Ref, problems: readonly Problem[]): Told {
-  const status = statusText(scene, response);
-  if (!isFailure(response)) return { ...response, text: `${status}, by Envoy; no backend is asked` };
-  const [first] = problems;
-  if (first === undefined)
-    return { ...response, text: `${status}: the rule has no usable backend with a weight above 0` };
-  const causes = new Set(problems.map(({ message, reason }) => `${message} [${reason}]`));
+function toResponse(scene: HttpScene, response: LocalResponse, rule: Ref, causes: readonly Cause[]): Told {
+  const [status, [first]] = [statusText(scene, response), causes];
+  if (first === undefined) return { ...response, text: `${status}, by Envoy; no backend is asked` };
   return {
     ...response,
     reason: first.reason,
-    text: `${status}: ${[...causes].join("; ")}`,
-    ...sourceOf(scene.context, { ...rule, field: first.field }),
+    text: `${status}: ${describeCauses(causes)}`,
+    ...sourceOf(scene.context, { ...rule, field: first.field ?? rule.field }),
   };
 }
 

@@ -25,7 +25,7 @@ export { clusterTitle } from "./backends.ts";
 export { refOf, sentTo } from "./context.ts";
 export { refOfListener } from "./entry.ts";
 export { connectionWinner, labelOf } from "./lost.ts";
-export { problemsOfRule, routeKeyOf } from "./problems.ts";
+export { problemsOfRule, routeKeyOf, rulesAtGateway } from "./problems.ts";
 export {
   arrive,
   findMismatch,

@@ -1,12 +1,5 @@
-import {
-  disallowancesOf,
-  misordersAt,
-  misordersOf,
-  type Problem,
-  routeKey,
-  type RouteKindName,
-} from "../../gatewayapi/index.ts";
-import { gatewayOf, type VirtualHost } from "../../core/ir/index.ts";
+import { type Problem, problemsOf, routeKey, type RouteKindName, type RulesAtParent } from "../../gatewayapi/index.ts";
+import { distinctCauses } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
 import type { Step } from "./explanation.ts";
@@ -21,43 +14,33 @@ export function routeKeyOf({ kind, key }: Ref): string {
   return known === undefined ? "" : routeKey(known, key);
 }
 
-const misorders = new WeakMap<VirtualHost, ReturnType<typeof misordersAt>>();
-
-/** Cached, because each rule of a host needs the same result. */
-function knownMisordersAt(host: VirtualHost): ReturnType<typeof misordersAt> {
-  const found = misorders.get(host) ?? misordersAt(host);
-  misorders.set(host, found);
-  return found;
+/** A route's rules at each of its parents that belong to this Gateway. */
+export function rulesAtGateway(context: Context, route: Ref, gateway: string): readonly RulesAtParent[] {
+  const key = routeKeyOf(route);
+  const parents = context.attachments.get(key)?.parents.filter((parent) => parent.gateway === gateway) ?? [];
+  return parents.flatMap((parent) => context.rulesAt?.(key, parent) ?? []);
 }
 
-/** Why a rule, or a whole route, is not served as written. Without a `routeTable`, any listener counts. */
+/** The errors of a rule, or of a whole route. Without a `routeTable`, any listener counts. */
 export function problemsOfRule(context: Context, rule: Ref, gateway: string, routeTable?: string): readonly Problem[] {
-  const rules = context.rules.get(routeKeyOf(rule));
-  if (rules === undefined) return [];
-  const { accepted, problems = [] } = rules;
-  if (accepted.kind === "problem" && (problems.length === 0 || accepted.reason === "TooLarge")) return [accepted];
-  const excess = context.budgets?.problemAt(routeKeyOf(rule), gateway);
-  if (excess && !excess.isWarning && !excess.isPartial) return [excess];
+  const stated = context.rules.get(routeKeyOf(rule));
+  if (stated === undefined) return [];
+  const views = rulesAtGateway(context, rule, gateway);
   const unsendable = [...context.xds.problems.keys()].flatMap((key): readonly Problem[] => {
     const { origin, violations = [] } = context.xds.problems.get(key) ?? {};
     if (origin === undefined || !isSame(refOf(origin), rule)) return [];
     return violations.map(({ message }) => ({ reason: "Invalid", field: origin.field ?? "", message }));
   });
-  const settings = context.classFilters.get(gateway);
-  const { virtualHosts } = context.ir;
-  const hosts = rules.rules.some(({ order }) => order)
-    ? [...virtualHosts.keys()].flatMap((key) => virtualHosts.get(key) ?? [])
-    : [];
-  const atHosts = hosts.filter(({ proxy }) => gatewayOf(proxy) === gateway).flatMap(knownMisordersAt);
-  const overtaken = atHosts.find(({ origin }) => isSame(refOf(origin), rule) && origin.field === rule.field)?.problem;
-  const ofOrder = [...misordersOf(rules, settings), ...(overtaken ? [overtaken] : [])];
-  const closures = (context.attachments.get(routeKeyOf(rule))?.parents ?? [])
-    .flatMap((parent) => (parent.gateway === gateway && context.guards?.closuresAt(routeKeyOf(rule), parent)) || [])
-    .filter(({ routeTables }) => routeTable === undefined || routeTables.includes(routeTable));
-  const own = [...closures, ...problems, ...disallowancesOf(rules, settings), ...ofOrder, ...unsendable].filter(
-    ({ field = "" }) => field.startsWith(rule.field ?? ""),
-  );
-  return excess?.isPartial ? [...own, excess] : own;
+  const all = [
+    ...(views.length > 0 ? views : [stated]).flatMap(problemsOf),
+    ...(rule.field === undefined ? views.flatMap(({ otherCauses, denials }) => [...otherCauses, ...denials]) : []),
+    ...unsendable,
+  ];
+  const { field: own = "" } = rule;
+  const isAbout = ({ field = "", routeTables }: Problem & { readonly routeTables?: readonly string[] }) =>
+    (field.startsWith(own) || own.startsWith(field)) &&
+    (routeTable === undefined || (routeTables?.includes(routeTable) ?? true));
+  return distinctCauses(all.filter(isAbout));
 }
 
 /** Throws `CannotSay` if a problem may exist only because something could not be read. */

@@ -1,5 +1,5 @@
 // What each filter means for the requests that reach it.
-import type { RequestFilter, Route, VirtualHost } from "../../core/ir/index.ts";
+import type { Cause, RequestFilter, Route, VirtualHost } from "../../core/ir/index.ts";
 import {
   type Case,
   circumstancesOf,
@@ -30,6 +30,8 @@ export type Filter = Effects & {
   /** Equal for filters that do the same, whatever their names and exceptions are. */
   readonly id: string;
   readonly isGuard: boolean;
+  /** Set if it refuses all requests in place of invalid filters: why. */
+  readonly causes?: readonly Cause[];
   /** The server from which it takes error pages. */
   readonly pages?: Backend;
   /**
@@ -51,7 +53,7 @@ export function describeFilter(configuration: Configuration, filter: RequestFilt
 
 /** The members of a filter that say where it comes from, or that are compared in another form. */
 const beside = Object.fromEntries(
-  "origin counter isOfService isTargeting isRepeated hasSecrets servers config except exceptOnHost"
+  "origin causes counter isOfService isTargeting isRepeated hasSecrets servers config except exceptOnHost"
     .split(" ")
     .map((name) => [name, undefined]),
 );
@@ -78,6 +80,7 @@ function describe(configuration: Configuration, filter: RequestFilter, network: 
     ]),
     isGuard: own.cases.every(({ effect }) => effect !== "changes"),
     ...(pages && { pages }),
+    ...(filter.causes && { causes: filter.causes }),
     ...(traitsOf(filter).limit && { count: { name: filter.counter ?? ref?.key ?? "", isLocal: "counter" in filter } }),
     ...own,
     cases: afterExceptions(filter, own.cases),

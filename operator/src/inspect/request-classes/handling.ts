@@ -1,4 +1,5 @@
 // What happens to the requests of a class, in a form that can be compared. Names of routes and filters do not count.
+import type { Cause } from "../../core/ir/index.ts";
 import { compareText, sumOf } from "../../core/lib/index.ts";
 import { type Access, codeRefuses, type Judgement, verdictOn } from "../../access/index.ts";
 import type { Ref } from "../overview/index.ts";
@@ -40,6 +41,8 @@ export type Share = {
   /** The backend, or else what Envoy does instead. */
   readonly end: Setting;
   readonly status?: number;
+  /** Set if these requests fail closed: why. */
+  readonly causes?: readonly Cause[];
   /** The filter that answers with `status`. */
   readonly refusedBy?: Filter;
   readonly filters: readonly Applied[];

@@ -1,5 +1,8 @@
 // What a rule does with its requests. Exceptions and policies of its filters divide them further.
 import {
+  type Cause,
+  causesOf,
+  useKey,
   admitsNobody,
   type FilterChain,
   filtersOnWay,
@@ -30,7 +33,7 @@ import {
 } from "../../access/index.ts";
 import { extensionGate, extensionMark, gateName, guardingGate, hasSettings, isOf } from "../../filters/index.ts";
 import { isDeclaredGuard, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
-import { connectionWinner, labelOf, problemsOfRule, refOf } from "../explain/index.ts";
+import { connectionWinner, labelOf, problemsOfRule, rulesAtGateway, refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
 import { describeAddressList } from "./address-lists.ts";
 import { type Backend, backendOf, partsOf } from "./backends.ts";
@@ -171,6 +174,14 @@ export function ruleOf({ configuration, listener }: Entrance, ref: Ref, name: st
   return { rule, reason: problems[0]?.reason };
 }
 
+/** Why Envoy does not get a cluster. A mere default does not count, since the input may lack the MeshConfig. */
+function denialsOf({ configuration, listener }: Entrance, { origin }: Route, cluster: string): readonly Cause[] {
+  const proxy = listener?.proxy ?? "";
+  if (configuration.ir.clusterUses.get(useKey(proxy, cluster)) !== undefined) return [];
+  const denials = rulesAtGateway(configuration, refOf(origin), proxy).flatMap((view) => view.denials);
+  return denials.filter(({ isByDefault }) => !isByDefault);
+}
+
 /** The shares of an HTTP rule. `reason` says why it is invalid. `isLiteral` is as for `pathSettings`. */
 export function plansOf(
   entrance: Entrance,
@@ -198,7 +209,10 @@ export function plansOf(
   const ofHeaders = headerSettings("response", route.responseHeaders, action.kind === "respond");
   const ofResponses = [...ofHeaders, ...corsSettings(route.cors)];
   const common = { weight: 1, filters: [...first, ...describeAll(entrance, ofRule)] };
-  const failure = (status: number) => answer(status, reason ? `${status} (${reason})` : String(status));
+  const failure = (status: number, causes = causesOf(action)) => {
+    const name = causes[0]?.reason ?? reason;
+    return { ...answer(status, name ? `${status} (${name})` : String(status)), causes };
+  };
   if (action.kind === "redirect") {
     const rewrites = [...locationSettings(action), ...pathSettings(match.path, action.path, isLiteral)];
     const end = answer(action.status, `${action.status} redirect`);
@@ -225,15 +239,17 @@ export function plansOf(
   }
   const { backends, failing } = action;
   const total = backends.reduce((sum, { weight }) => sum + weight, failing?.weight ?? 0) || 1;
-  const failed = (weight: number): Plan => ({
+  const failed = (weight: number, causes?: readonly Cause[]): Plan => ({
     ...common,
     ofResponses,
     weight,
-    ...failure(failing?.status ?? 500),
+    ...failure(failing?.status ?? 500, causes),
     settings: {},
   });
   const beforeRewrite = assumingSentPaths(entrance.host, route);
   const shares = backends.flatMap((own) => {
+    const denials = denialsOf(entrance, route, own.cluster);
+    if (denials.length > 0) return [failed(own.weight / total, denials)];
     const way = entrance.host ? filtersOnWay(entrance.host, route, own) : [];
     const host = own.hostRewrite ?? action.rewrite?.host;
     const settings = {
@@ -380,6 +396,7 @@ const apply = (plans: readonly Plan[], effects: ReadonlyMap<Filter, Judgement>):
       weight: plan.weight,
       ...refusal,
       refusedBy,
+      ...(refusedBy.causes && { causes: refusedBy.causes }),
       filters: applied.slice(0, end),
       settings: { filters: plan.ofResponses ?? [] },
     };

@@ -9,7 +9,7 @@ import { type Setting, setting } from "./handling.ts";
 /** The members that `plansOf` describes, that follow from these, or that only say where something comes from. */
 const described = {
   host: "proxy routeTable host routes filterSettings rerouting hasFirstExtension pathScripts ignoresCase modules",
-  route: "name origin match action requestHeaders responseHeaders cors overrides misorder",
+  route: "name origin match action requestHeaders responseHeaders cors overrides",
   action:
     "kind status standsFor causes answer scheme host port path backends failing hashBy rewrite mirrors requestTimeoutMs backendTimeoutMs idleTimeoutMs retry inherited",
   backend:

@@ -64,9 +64,10 @@ function servedBy(of: RequestClass | Undecided): readonly Served[] {
   return [...groups.values()].map((shares) => {
     const backends = shares.flatMap(({ backend }) => (backend ? [backend, ...backend.standbys] : []));
     const filters = shares.flatMap(({ filters: passed, refusedBy }) => [...passed, ...(refusedBy ? [refusedBy] : [])]);
+    const causes = distinct(shares.flatMap((share) => share.causes ?? []).map(({ message }) => message));
     return {
       ...common,
-      line: { ...requests, ...treatmentOf(handling, shares), ...remark },
+      line: { ...requests, ...treatmentOf(handling, shares), ...remark, ...(causes.length > 0 && { causes }) },
       backends: backends.map(({ ref, pods }) => ({ ...ref, pods })),
       named: new Map(
         [...backends, ...filters, ...filters.flatMap(({ pages }) => pages ?? [])].map(({ name, ref }) => [name, ref]),

@@ -43,8 +43,9 @@ const tablesOf = ({ lines }: Exposure) => [
   ),
 ];
 
-function conditionsOf(lines: readonly Line[]): readonly string[] {
-  const all = lines.flatMap(({ url, conditions = [] }) => conditions.map((text) => ({ url, text })));
+/** Each of these texts once, with the URLs of its lines. */
+function withUrls(lines: readonly Line[], member: "conditions" | "causes"): readonly string[] {
+  const all = lines.flatMap(({ url, [member]: texts = [] }) => texts.map((text) => ({ url, text })));
   return [...Map.groupBy(all, ({ text }) => text)].map(
     ([text, own]) => `${text}: ${listSome(distinct(own.map(({ url }) => url)), 3)}`,
   );
@@ -52,7 +53,8 @@ function conditionsOf(lines: readonly Line[]): readonly string[] {
 
 function sectionsOf({ lines, partlyGuarded, sharedHosts, notAllowed = [], gaps }: Exposure) {
   return Object.entries({
-    "Guarded only if": conditionsOf(lines),
+    "Guarded only if": withUrls(lines, "conditions"),
+    "Closed, because": withUrls(lines, "causes"),
     "Reached with and without a guard": partlyGuarded.map(
       ({ backend, guarded, unguarded }) =>
         `${backend}: without at ${listSome(unguarded, 3)}; with at ${listSome(guarded, 3)}`,

@@ -111,6 +111,8 @@ export type Line = Requests &
   Treatment & {
     /** What cannot be said, if the requests could not be followed. */
     readonly remark?: string;
+    /** Set if some of the requests fail closed: why. */
+    readonly causes?: readonly string[];
   };
 
 export type Exposure = {

@@ -112,7 +112,7 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
 }
 
 const noBackend = (refs: readonly HTTPBackendRef[], report: RuleReport): Cause => ({
-  reason: "BackendNotFound",
+  reason: "NoBackend",
   field: report.place(""),
   message: refs.length === 0 ? "the rule has no backend" : "all backends of the rule have the weight 0",
 });

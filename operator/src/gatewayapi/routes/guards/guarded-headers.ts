@@ -41,7 +41,7 @@ export const tenantFilters = (filters: readonly RequestFilter[], gateway: string
   filters.filter(({ origin }) => origin !== undefined && !gateway.startsWith(`${origin.namespace}/`));
 
 /** Why the filters `ofSet`, which come from `tenantFilters`, cannot run before the Services of a route. */
-export const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): readonly string[] => [
+const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): readonly string[] => [
   ...lateReadsOf(ofSet, route),
   ...foreignClaimsOf(ofSet, route),
 ];

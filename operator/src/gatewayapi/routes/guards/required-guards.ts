@@ -3,6 +3,7 @@ import { type Cause, keyOfOrigin } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import type { BackendVerdict } from "../../../access/index.ts";
+import { withProblems } from "../../conditions.ts";
 import { listed } from "../../messages.ts";
 import { describeProblems, type Problem, type RouteRemark } from "../../problem.ts";
 import { parseRouteKey, publicLabel } from "../../route-objects.ts";
@@ -129,13 +130,14 @@ export function createRequiredGuards(
       const remarks = remarksOf(route, all);
       const view = remarks.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...remarks] };
       const closures = closuresOf(route, parent, all);
-      const { accepted } = view;
       if (closures.length === 0) return view;
+      const closed = withProblems(view, closures);
+      const { accepted } = view;
       if (accepted.kind === "problem")
-        return { ...view, accepted: { ...accepted, message: `${accepted.message}; ${describeProblems(closures)}` } };
+        return { ...closed, accepted: { ...accepted, message: `${accepted.message}; ${describeProblems(closures)}` } };
       const message = [describeProblems(closures), ...(accepted.kind === "ok" ? [] : [accepted.message])].join("; ");
       const kind = all.every((each) => each.kind === "unguarded") ? "problem" : "partial";
-      return { ...view, accepted: { kind, reason, message } };
+      return { ...closed, accepted: { kind, reason, message } };
     },
   };
 }

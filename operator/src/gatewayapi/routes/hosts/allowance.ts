@@ -1,4 +1,5 @@
 import { mapRuleFilters, type Route } from "../../../core/ir/index.ts";
+import { withProblems } from "../../conditions.ts";
 import { describeProblem, type Problem } from "../../problem.ts";
 import { type ClassFilters, disallowance } from "../../filters/index.ts";
 import { listed } from "../../messages.ts";
@@ -36,7 +37,10 @@ export function rulesWhere(filters: ClassFilters | undefined, stated: RulesView)
   const { resolvedRefs } = rules;
   const { reason, message } = resolvedRefs.kind === "ok" ? { reason: first.reason, message: "" } : resolvedRefs;
   const messages = [...(message === "" ? [] : [message]), ...problems.map(describeProblem)];
-  return { ...rules, resolvedRefs: { kind: "problem", reason, message: listed(messages, "; ") } };
+  return {
+    ...withProblems(rules, problems),
+    resolvedRefs: { kind: "problem", reason, message: listed(messages, "; ") },
+  };
 }
 
 /** Whether a rule's translation depends on the filter settings of a class. */

@@ -6,7 +6,7 @@ import { notInMesh } from "../../filters/index.ts";
 import type { ListenerGroup, ParentView, RulesView } from "../../views.ts";
 import { additionsOf, loginsIn } from "../additions.ts";
 import { certificateHeader, changesCertificateHeader } from "../guards/certificate-header.ts";
-import { conflictsOf, tenantFilters } from "../guards/guarded-headers.ts";
+import { tenantFilters } from "../guards/guarded-headers.ts";
 import type { Remark } from "../../problem.ts";
 import { blinded, futileChanges, lostResponseHeaders } from "../guards/service-privacy.ts";
 
@@ -79,7 +79,6 @@ function remarksByFilters(
     const backends = backendsOf(route);
     const messages = [
       ...backends.flatMap((backend) => futileChanges(route, backend, named, route.origin.namespace)),
-      ...conflictsOf(ofSet, route).map((why) => `requests get 500: on the listener, ${why}`),
       ...ofSet
         .filter((each) => blinded(each, backends, each.origin?.namespace ?? "") !== each)
         .map(lostResponseHeaders),

@@ -80,7 +80,9 @@ export function* routeItems({ translation, store, xds, statuses }: Reconciler): 
     const failure = attached.length === 0 && { failure: whyUnattached(parents) };
     const answering = own.map((rule, index) => {
       const answers = answerOf(view.rules[index]?.routes.map(({ route: each }) => each) ?? [], rule.sample, parents);
-      return answers === undefined ? rule : { ...rule, answers };
+      const causes = causesOfRule(translation, id, index);
+      if (answers === undefined && causes.length === 0) return rule;
+      return { ...rule, ...(answers !== undefined && { answers }), ...(causes.length > 0 && { causes }) };
     });
     yield { type: "route", id, object, attachments: attached, rules: answering, ...failure };
   }
@@ -99,6 +101,11 @@ function effectsOf(
   const uncovered = listener ? uncoveredHosts(hosts, listener.certificates, translation) : [];
   const filters = [...describeStated(listener?.filters ?? []), ...(extensions ?? [])];
   return { ...(uncovered.length > 0 && { uncovered }), ...(filters.length > 0 && { filters }) };
+}
+
+function causesOfRule({ closedRules }: Translation, route: string, index: number): readonly string[] {
+  const own = closedRules?.get(route)?.filter(({ rule }) => rule === `spec.rules[${index}]`) ?? [];
+  return [...new Set(own.map(({ cause }) => cause.message))];
 }
 
 const whyUnattached = (parents: AttachmentView["parents"]): string =>

@@ -1,0 +1,85 @@
+// What becomes of a route's rules at one parent. Its status, `check` and `explain` all report this one value.
+import { causeKey, distinctCauses } from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { withExcess } from "../budgets/index.ts";
+import { problemsOf, withProblems, withUnresolved } from "../conditions.ts";
+import { type Denial, deniedBackends } from "../gateway/index.ts";
+import type { Inputs } from "../inputs.ts";
+import { describeProblems, type Problem, warningOf } from "../problem.ts";
+import { dependsOnClass, rulesWhere, withMisorders } from "../routes/index.ts";
+import type { ParentView, RulesView } from "../views.ts";
+import { type ClosedRule, createClosedRules } from "./closed-rules.ts";
+import { withRefusedClusters, withUnservedRules } from "./route.ts";
+import type { StatusSources } from "./sources.ts";
+
+type Failure = Problem & { readonly status?: number };
+
+export type RulesAtParent = RulesView & {
+  /** The causes of closed rules that are not among `problems`. They change no condition, and count as warnings. */
+  readonly otherCauses: readonly Failure[];
+  /** Why the Gateway's Envoys do not get some of the rules' clusters. */
+  readonly denials: readonly Denial[];
+};
+
+export type ServedRules = {
+  /** Keyed by `routeKey`. */
+  readonly closedRules: Table<readonly ClosedRule[]>;
+  /** `stated` replaces the route's entry in the table of rules. */
+  readonly rulesAt: (routeKey: string, parent: ParentView, stated?: RulesView) => RulesAtParent | undefined;
+};
+
+/** A rule without backends has the warning `no-backend` instead, since one of its filters may respond. */
+export const closedRuleWarnings = (causes: readonly Failure[]): readonly Problem[] =>
+  causes
+    .filter(({ reason }) => reason !== "NoBackend")
+    .map(({ field, message, status = 500 }) => warningOf("closed-rule", `requests get ${status}: ${message}`, field));
+
+/** Fails the conditions for the two mistakes of a route's author that show only on a host. */
+function withMistakesOnHosts(view: RulesView, closed: readonly ClosedRule[]): RulesView {
+  const known = new Set(problemsOf(view).map(causeKey));
+  const fresh = closed.filter(({ cause }) => !known.has(causeKey(cause)));
+  const causesWhere = (test: (each: ClosedRule) => unknown) =>
+    distinctCauses(fresh.filter(test).map(({ cause }) => cause));
+  const misorders = causesWhere(({ cause }) => cause.reason === "IncompatibleFilters");
+  const guards = causesWhere(({ isOfFilter }) => isOfFilter);
+  const ordered = withMisorders(view, misorders);
+  if (guards.length === 0) return ordered;
+  const message = `${describeProblems(guards)}; the rule's requests get 500`;
+  return withUnresolved(withProblems(ordered, guards), () => ({ reason: "InvalidFilter", message }));
+}
+
+export function createServedRules(
+  graph: Graph,
+  { refusedClusters, unservedRules }: Inputs,
+  {
+    rules,
+    backendLimits,
+    classFilters,
+    virtualHosts,
+    guards,
+    budgets,
+  }: Pick<StatusSources, "rules" | "backendLimits" | "classFilters" | "virtualHosts" | "guards" | "budgets">,
+): ServedRules {
+  const closedRules = createClosedRules(graph, virtualHosts);
+  return {
+    closedRules,
+    rulesAt: (key, parent, stated = rules.get(key)) => {
+      if (stated === undefined) return undefined;
+      const { gateway, listeners } = parent;
+      const closed = closedRules.get(key)?.filter((each) => each.gateway === gateway) ?? [];
+      const denials = deniedBackends(stated, backendLimits.get(gateway));
+      const named = withUnresolved(withRefusedClusters(withProblems(stated, []), refusedClusters), () => denials[0]);
+      const allowed = stated.rules.some(dependsOnClass) ? rulesWhere(classFilters.get(gateway), named) : named;
+      const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
+      const built = withUnservedRules(withMistakesOnHosts(allowed, closed), unserved);
+      const view = withExcess(guards?.withClosures(key, parent, built) ?? built, budgets?.problemAt(key, gateway));
+      const known = new Set(problemsOf(view).map(causeKey));
+      const others = closed.flatMap(({ routeTable, cause, status }) =>
+        known.has(causeKey(cause)) || !listeners.some((each) => each.routeTable === routeTable)
+          ? []
+          : { ...cause, status },
+      );
+      return { ...view, otherCauses: distinctCauses(others), denials };
+    },
+  };
+}
