@@ -29,7 +29,7 @@ export function numberedInputs(usualRuns: number, found: readonly number[] = [])
   };
 }
 
-/** Starts an Envoy. The result replaces its objects, and resolves when it serves them. */
+/** Starts an Envoy. The result replaces its objects, and resolves to the reconciler when it serves them. */
 export async function startGateway(closing: AsyncDisposableStack) {
   const { path: folder } = closing.use(await mkdtempDisposable(join(tmpdir(), "gatewright-laws-")));
   // The DNS server knows no name, so no filter can make Envoy call another host.
@@ -53,6 +53,7 @@ export async function startGateway(closing: AsyncDisposableStack) {
     await reconciler.settled();
     await until(ads.barrier("team-a/gw"), 120_000);
     if (port !== undefined) await until(async () => (await listeners()).includes(`:${port}`), 120_000);
+    return reconciler;
   };
 }
 
