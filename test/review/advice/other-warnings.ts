@@ -22,6 +22,7 @@ export const withoutCase = [
   "unmatched-hostname",
   "owned-hostname",
   "redirect-loop",
+  "closed-rule",
   "no-backend",
   "literal-path",
   "unencoded-query",
