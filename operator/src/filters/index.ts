@@ -33,4 +33,4 @@ export {
   isRefilledByEdits,
 } from "./local-ratelimit/index.ts";
 export { headerModifier, type Kept, keeping, keptHeaders, notesKey } from "./owned-headers/index.ts";
-export { mayCreateDotSegment, rewriteCheck, rewriteNamespace } from "./rewrite-check/index.ts";
+export { mayCreateDotSegment, rewriteCheck } from "./rewrite-check/index.ts";

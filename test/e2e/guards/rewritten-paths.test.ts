@@ -113,8 +113,10 @@ describe("forwardAuth on a rule with a rewrite", function () {
   );
 
   filter("strip", { pathRewrite: { pattern: "^/en(/|$)(.*)", replacement: "/$2" } });
+  filter("swap", { pathRewrite: { pattern: "^/v[0-9]+/([a-z]+)/([a-z]+)", replacement: "/$2/$1" } });
   route("kinds", [
     admin,
+    rule("~/v[0-9]+/.*", "app", ["login", "swap"]),
     rule("/en", "app", ["login", "strip"]),
     rule("~/[a-z]+/panel", "app", ["login", rewriting({ type: "ReplaceFullPath", replaceFullPath: "/admin/panel" })]),
     rule("/", "app", ["login", to("/admin")]),
@@ -122,6 +124,9 @@ describe("forwardAuth on a rule with a rewrite", function () {
   asks("kinds", "knows each kind of rewrite", {
     "/en/admin/a": "401 /en/admin/a /admin/a",
     "/en": "200 /en",
+    "/v2/users/admin?a": "401 /v2/users/admin?a /admin/users?a",
+    "/v2/admin/users": "200 /v2/admin/users",
+    "/v2/7": "200 /v2/7",
     "/fr/panel?a": "401 /fr/panel?a /admin/panel?a",
     "/users": "401 /users /admin/users",
   });

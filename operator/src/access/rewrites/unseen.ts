@@ -6,6 +6,7 @@ import {
   isSameRule,
   isSkippedOnRule,
   mapRouteFilters,
+  type PathChange,
   pathChangeOf,
   type PathMatch,
   type RequestFilter,
@@ -14,16 +15,16 @@ import {
   type VirtualHost,
   waysOf,
 } from "../../core/ir/index.ts";
-import { deepEqual, remembering } from "../../core/lib/index.ts";
+import { deepEqual, remembering, sumOf } from "../../core/lib/index.ts";
 import { type AskedPaths, type AskedRewrite, forwardAuth, isOf, lua, traitsOf } from "../../filters/index.ts";
 import { reachOf, backendPathsOf } from "./reach.ts";
 import { asksServer } from "../override-headers.ts";
-import { allPaths, coversPaths, literalOf, overlap, takesAll, withoutSlash } from "../rules/paths.ts";
+import { allPaths, coversPaths, literalOf, lower, overlap, takesAll, withoutSlash } from "../rules/paths.ts";
 import { isExact } from "./paths.ts";
 import { onlyChanges } from "../rules/guards.ts";
 import { type Rule, type Rules, rulesOf, sharesBackend } from "../rules/rules.ts";
 
-/** A rewrite that reaches more rules than this is treated as if it reached one rule with all paths. */
+/** If a rewrite reaches more rules than this, or more parts that they leave out, the server is asked about each result. */
 const maxReached = 64;
 
 /** Whether a filter may refuse requests by their path, in a way that its configuration does not show. */
@@ -43,28 +44,47 @@ const isSameFilter = (one: RequestFilter, other: RequestFilter): boolean =>
     ? deepEqual(one.origin, other.origin)
     : deepEqual([one.config, one.servers], [other.config, other.servers]));
 
-/** The other rules whose paths, at the same backend, a rule's rewrite can reach. */
-const reachedBy = (own: Rule, { all }: Rules): readonly Rule[] =>
-  pathChangeOf(own.route) === undefined
-    ? []
-    : all
-        .values()
-        .filter(({ route }) => route.action.kind === "forward" && !isSameRule(route.origin, own.route.origin))
-        .filter((other) => sharesBackend(own, other) && reachOf(own.route, other.route).kind !== "none")
-        .take(maxReached + 1)
-        .toArray();
+/** The forwarding rules of each backend, with the paths that they send to it. */
+const byDestination = remembering(({ all }: Rules) =>
+  Map.groupBy(
+    all
+      .filter(({ route }) => route.action.kind === "forward")
+      .flatMap((rule) =>
+        rule.destinations.map((at) => ({ rule, at, paths: lower(backendPathsOf(rule.route) ?? allPaths) })),
+      ),
+    ({ at }) => at,
+  ),
+);
 
-/** How a script computes the path that a route sends to its backends. Undefined if that needs a regex. */
-function replacementOf(route: Route): Pick<AskedRewrite, "from" | "to"> | undefined {
-  const [{ path }, change, result] = [route.match, pathChangeOf(route), backendPathsOf(route)];
-  if (change === undefined || result === undefined) return undefined;
-  if (result.kind === "exact") return { to: result.value };
-  return isExact(path, change) ? { from: path.value, to: withoutSlash(result.value) } : undefined;
+/** The other rules whose paths, at the same backend, a rule's rewrite can reach. */
+function reachedBy(own: Rule, rules: Rules, counts: (other: Route) => boolean): readonly Rule[] {
+  const reach = lower(backendPathsOf(own.route) ?? allPaths);
+  const near = own.destinations.flatMap(
+    (at) =>
+      byDestination(rules)
+        .get(at)
+        ?.filter(({ paths }) => overlap(paths, reach)) ?? [],
+  );
+  return new Set(near.map(({ rule }) => rule))
+    .values()
+    .filter(({ route }) => counts(route) && !isSameRule(route.origin, own.route.origin))
+    .filter((other) => sharesBackend(own, other) && reachOf(own.route, other.route).kind !== "none")
+    .take(maxReached + 1)
+    .toArray();
 }
 
-/** Whether a filter of `own` checks a request for the paths of `other` as if the client had sent it there. */
-export const checksAs = (filter: RequestFilter, own: Route, other: Route): boolean =>
-  isOf(forwardAuth, filter) && pathChangeOf(other) === undefined && replacementOf(own) !== undefined;
+/** How to compute the path that a route sends to its backends. A regex costs more, so it is the last resort. */
+function replacementOf(route: Route, change: PathChange, { ignoresCase }: VirtualHost) {
+  const [{ path }, result = allPaths] = [route.match, backendPathsOf(route)];
+  if (result.kind === "exact") return { to: result.value };
+  if (change.kind !== "regex" || isExact(path, change)) return { from: path.value, to: withoutSlash(result.value) };
+  return { pattern: `${ignoresCase ? "(?i)" : ""}${change.pattern}`, substitution: change.substitution };
+}
+
+const isDirect = (route: Route): boolean => pathChangeOf(route) === undefined;
+
+/** Whether a filter checks a request that is rewritten to the paths of `other` as if the client had sent it there. */
+export const checksAs = (filter: RequestFilter, other: Route): boolean => isOf(forwardAuth, filter) && isDirect(other);
 
 /** A script has no regular expressions. */
 const withoutRegex = (path: PathMatch): PathMatch => ({ ...path, value: literalOf(path) });
@@ -81,29 +101,23 @@ function pathsAskedAt(other: Rule, filter: RequestFilter, own: Rule, { near }: R
   return {
     path: withoutRegex(match.path),
     ...(match.method && { method: match.method }),
-    except: [...earlier, ...excepted]
-      .filter((path) => path.kind !== "regex" && overlap(path, backendPathsOf(own.route) ?? allPaths))
-      .slice(0, maxReached),
+    except: [...earlier, ...excepted].filter(
+      (path) => path.kind !== "regex" && overlap(path, backendPathsOf(own.route) ?? allPaths),
+    ),
   };
 }
 
 function askedRewriteOf(own: Rule, filter: RequestFilter, rules: Rules): AskedRewrite | undefined {
-  const [replacement, reach = allPaths, reached] = [
-    replacementOf(own.route),
-    backendPathsOf(own.route),
-    reachedBy(own, rules),
-  ];
-  const paths = reached.flatMap((other) => {
-    const its = filtersOn(rules.host, other.route).find((each) => isSameFilter(each, filter));
-    return its && checksAs(filter, own.route, other.route) ? pathsAskedAt(other, its, own, rules) : [];
-  });
-  const asked =
-    reached.length > maxReached
-      ? [{ path: allPaths, except: [] }]
-      : paths.filter(({ except }) => !except.some((path) => coversPaths(path, reach)));
-  return replacement && asked.length > 0
-    ? { match: withoutRegex(own.route.match.path), ...replacement, asked }
-    : undefined;
+  const [change, reach = allPaths] = [pathChangeOf(own.route), backendPathsOf(own.route)];
+  const filterOn = (route: Route) => filtersOn(rules.host, route).find((each) => isSameFilter(each, filter));
+  const reached = reachedBy(own, rules, (other) => isDirect(other) && filterOn(other) !== undefined);
+  const stated = reached
+    .map((other) => pathsAskedAt(other, filterOn(other.route) ?? filter, own, rules))
+    .filter(({ except }) => !except.some((path) => coversPaths(path, reach)));
+  if (change === undefined || (stated.length === 0 && reached.length <= maxReached)) return undefined;
+  const isLong = reached.length > maxReached || sumOf(stated, ({ except }) => except.length) > maxReached;
+  const asked = isLong ? [{ path: allPaths, except: [] }] : stated;
+  return { match: withoutRegex(own.route.match.path), ...replacementOf(own.route, change, rules.host), asked };
 }
 
 /** Tells each `forwardAuth` of a host about the rewrites that lead to another rule with that filter. */
@@ -149,12 +163,14 @@ function isShadowed(own: Rule, other: Rule, { near }: Rules): boolean {
 }
 
 export function unseenRewritesOf(host: VirtualHost, route: Route): readonly UnseenRewrite[] {
-  if (pathChangeOf(route) === undefined) return [];
+  if (isDirect(route)) return [];
+  const deciding = filtersOn(host, route).filter(mayDecideByPath);
+  // `rerouting` shows that the host has TrafficExtensions, which are not among its filters.
+  if (deciding.length === 0 && host.rerouting === undefined) return [];
   const rules = rulesOfHost(host);
   const own = rules.all.find((each) => each.route.match === route.match);
   if (own === undefined) return [];
-  const deciding = filtersOn(host, route).filter(mayDecideByPath);
-  return reachedBy(own, rules)
+  return [...reachedBy(own, rules, isDirect), ...reachedBy(own, rules, (other) => !isDirect(other))]
     .filter((other) => !isShadowed(own, other, rules))
     .map(({ route: other }) => {
       const its = filtersOn(host, other);
@@ -162,7 +178,7 @@ export function unseenRewritesOf(host: VirtualHost, route: Route): readonly Unse
       const hasOwnServer = its.some((each) => asksServer(each) && !deciding.some((one) => isSameFilter(one, each)));
       return {
         other,
-        shared: deciding.filter((each) => isShared(each) && !checksAs(each, route, other)),
+        shared: deciding.filter((each) => isShared(each) && !checksAs(each, other)),
         others: hasOwnServer ? deciding.filter(asksServer) : [],
       };
     });

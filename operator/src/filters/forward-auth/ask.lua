@@ -1,5 +1,5 @@
 -- Envoy lets a request pass if a script fails, so all of the decision is within pcall. Many backends read `_` in a header's name as `-`.
--- `hop` is the set of headers that belong to a connection. Only a filter that has `rewrites` gets second-path.lua.
+-- `hop` is the set of headers that belong to a connection. Only a filter with `rewrites` has `after_rewrites`, from second-path.lua.
 local namespace = "gatewright.forward_auth"
 
 local function end_to_end(headers, connection)
@@ -95,7 +95,7 @@ local function denial(handle)
   local sent = headers_for_server(handle, handle:filterContext(), variables)
   local function question(about) return ask_about_methods(handle, sent, about, own, other) end
   local response, body = question(variables)
-  if handle:filterContext():get("rewrites") and allows(response) then
+  if after_rewrites and allows(response) then
     response, body = after_rewrites(handle, question, sent, variables, {[own] = true, [other or own] = true}, response)
   end
   local context = handle:filterContext()

@@ -19,6 +19,8 @@ import {
   requestVariables,
   type ServerCall,
   serverOf,
+  storingRewrites,
+  type Substitution,
   templateProblems,
   typedForm,
 } from "../kit/index.ts";
@@ -26,16 +28,11 @@ import {
 /** Paths of another rule. Here and in `AskedRewrite`, a regex has only the text with which its paths start. */
 export type AskedPaths = { readonly path: PathMatch; readonly method?: string; readonly except: PathMatch[] };
 
-/**
- * A route's rewrite, and those of its results about which the server is asked too. It replaces the prefix `from` by
- * `to`. Without `from`, it replaces the whole path.
- */
-export type AskedRewrite = {
-  readonly match: PathMatch;
-  readonly from?: string;
-  readonly to: string;
-  readonly asked: AskedPaths[];
-};
+/** A route's rewrite, and those of its results about which the server is asked too. */
+export type AskedRewrite = { readonly match: PathMatch; readonly asked: AskedPaths[] } & (
+  | /** It replaces the prefix `from`, or else the whole path. */ { readonly from?: string; readonly to: string }
+  | Substitution
+);
 
 /** The settings of `forwardAuth`: an HTTP server is asked about each request, and allows it with any 2xx status. */
 type ForwardAuth = ServerCall & {
@@ -56,10 +53,14 @@ const hop = [...framingHeaders, "expect"].map((name) => `["${name}"] = true`).jo
 const source = () => `local hop = {${hop}}\n${script()}`;
 const sourceForRewrites = () => `${secondPath()}\n${source()}`;
 
+/** Each rewrite is an entry of the context, so that a request converts only that of its route into a Lua table. */
+const rewriteKey = "rewrite ";
+
 const alsoAsked = " (also for a rewritten path that leads to another rule with this filter)";
 
 const replay: FilterReplay = (config, request) => {
-  const { responseHeaders, signInUrl, rewrites } = contextOf(config);
+  const { responseHeaders, signInUrl, ...others } = contextOf(config);
+  const rewrites = Object.keys(others).some((key) => key.startsWith(rewriteKey));
   const names = listOf(responseHeaders).map(textOf);
   for (const name of request.headers.keys())
     if (names.some((reserved) => normalName(reserved) === normalName(name))) request.headers.delete(name);
@@ -102,9 +103,17 @@ export const forwardAuth: Filter<ForwardAuth> = {
     }),
   }),
   build: (filter) => {
-    const { config } = filter;
-    const context = { ...config, responseHeaders: [...config.responseHeaders], cluster: serverOf(filter).cluster };
-    return { filters: [buildScript("forward_auth", config.rewrites ? sourceForRewrites : source, context)] };
+    const { rewrites: byRoute = {}, ...config } = filter.config;
+    const rewrites = Object.entries(byRoute);
+    const context = {
+      ...config,
+      responseHeaders: [...config.responseHeaders],
+      cluster: serverOf(filter).cluster,
+      ...Object.fromEntries(rewrites.map(([route, each]) => [rewriteKey + route, each])),
+    };
+    const byRegex = rewrites.flatMap(([route, each]) => ("pattern" in each ? [[route, each] as const] : []));
+    const asking = buildScript("forward_auth", rewrites.length > 0 ? sourceForRewrites : source, context);
+    return { filters: [...(byRegex.length > 0 ? storingRewrites(byRegex) : []), asking] };
   },
   headersOf: ({ responseHeaders }) => ({ writes: responseHeaders, reads: () => true }),
   replays: { forward_auth: replay },

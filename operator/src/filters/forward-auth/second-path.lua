@@ -1,5 +1,5 @@
--- Asks the server about the path that the backend will get, if another rule has this filter for that path. The setting `rewrites` has an
--- `AskedRewrite` for each route.
+-- Asks the server about the path that the backend will get, if another rule has this filter for that path. The context has an
+-- `AskedRewrite` for each route that leads there.
 
 -- What follows a prefix in a path, or nil. Like the routes for variants of paths, it ignores case, parameters and repeated slashes.
 local function rest_after(prefix, path)
@@ -13,7 +13,8 @@ end
 
 local function with_slashes(path) return (path:gsub("%%2[fF]", "/"):gsub("%%5[cC]", "/"):gsub("\\", "/")) end
 
-local function rewritten(rewrite, path)
+local function rewritten(handle, route, rewrite, path)
+  if rewrite.pattern then return assert((handle:streamInfo():dynamicMetadata():get("gatewright.rewrite") or {})[route], "the path is too long") end
   if not rewrite.from then return rewrite.to end
   local rest = rest_after(rewrite.from, path) or rest_after(rewrite.from, with_slashes(path))
   return rest and (rewrite.to == "" and "/" .. rest:gsub("^/+", "") or rewrite.to .. rest)
@@ -42,10 +43,21 @@ local function is_asked(paths, path, methods)
 end
 
 -- While the listener's filters run, an upgrade has a temporary route, so its path alone must tell which rules may get it.
+local function rewrites_for(handle, path)
+  local route, context = handle:streamInfo():routeName():match("^%S*"), handle:filterContext()
+  if route ~= "upgrade" then return {[route] = context:get("rewrite " .. route)} end
+  local found = {}
+  for key, rewrite in pairs(context) do
+    local name = key:match("^rewrite (.*)")
+    if name and may_match(rewrite.match, path) then found[name] = rewrite end
+  end
+  return found
+end
+
 local function second_paths(handle, path, methods)
-  local route, found = handle:streamInfo():routeName():match("^%S*"), {}
-  for name, rewrite in pairs(handle:filterContext():get("rewrites")) do
-    local result = (name == route or (route == "upgrade" and may_match(rewrite.match, path))) and rewritten(rewrite, path)
+  local found = {}
+  for route, rewrite in pairs(rewrites_for(handle, path)) do
+    local result = rewritten(handle, route, rewrite, path)
     for _, paths in ipairs(result and result ~= path and rewrite.asked or {}) do
       if is_asked(paths, result, methods) then found[result] = true end
     end

@@ -26,6 +26,7 @@ export * from "./ipv6-clients.ts";
 export * from "./limit-headers.ts";
 export * from "./limit-keys.ts";
 export * from "./lookup.ts";
+export * from "./rewritten-path.ts";
 export * from "./script.ts";
 export * from "./server-call.ts";
 export * from "./traits.ts";

@@ -8,16 +8,21 @@ import {
   testsDecidingAt,
   unseenRewritesOf,
 } from "../../access/index.ts";
-import { formatOrigin, pathChangeOf, type RequestFilter, type VirtualHost } from "../../core/ir/index.ts";
+import {
+  filtersOfHost,
+  formatOrigin,
+  pathChangeOf,
+  type RequestFilter,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
+import { forwardAuth, isOf } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
 import { type HostWarning, warn } from "./host-warning.ts";
 
 /** Whether the guards of `past` would decide in the same way on a rule that has the rewrite of `own`. */
 function holdBehindRewrite(own: Rule, past: Rule): boolean {
   const holds = (filter: RequestFilter) =>
-    mayDecideByPath(filter)
-      ? checksAs(filter, own.route, past.route)
-      : testsDecidingAt(filter).every(({ on }) => on !== "path");
+    mayDecideByPath(filter) ? checksAs(filter, past.route) : testsDecidingAt(filter).every(({ on }) => on !== "path");
   return lostGuards(own.guards, past.guards).every(({ filter }) => filter !== undefined && holds(filter));
 }
 
@@ -46,6 +51,9 @@ export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
 
 /** Warns about a script or a server that guards two rules, of which one rewrites to the paths of the other. */
 export function* unseenRewrites(host: VirtualHost): Generator<HostWarning> {
+  if (!host.routes.some(pathChangeOf)) return;
+  const isWarned = (filter: RequestFilter) => mayDecideByPath(filter) && !isOf(forwardAuth, filter);
+  if (host.pathScripts === undefined && !filtersOfHost(host).some(isWarned)) return;
   for (const route of host.routes) {
     // If the other rule has a rewrite too, the guard knows neither by the backend's own paths.
     const direct = unseenRewritesOf(host, route).filter(({ other }) => pathChangeOf(other) === undefined);
