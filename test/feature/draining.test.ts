@@ -15,6 +15,8 @@ import { buildBootstrap, checkExtension } from "../../operator/src/xds/index.ts"
 import { changesOf } from "../e2e/support/control-plane.ts";
 import { allowingClass, atPath, filterRef, httpFilter, rules } from "../e2e/support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments } from "../e2e/support/manifests.ts";
+import type { DataPlaneOptions } from "../e2e/support/control-plane.ts";
+import { startCgroupStandIn } from "../e2e/support/measured-gateway.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { freePort } from "../support/free-port.ts";
 import { placed } from "../support/translation.ts";
@@ -72,9 +74,9 @@ describe("the shutdown of a proxy", function () {
     await startEnvoy();
   });
 
-  async function startEnvoy(limits: { maxHeapBytes?: number } = {}) {
+  async function startEnvoy(alter?: DataPlaneOptions["alter"]) {
     const bootstrap = buildBootstrap({
-      ...limits,
+      watchesCgroup: alter !== undefined,
       nodeId: "pod-1",
       nodeCluster: "team-a/gw",
       ads: { path: join(folder, "ads.sock") },
@@ -82,11 +84,10 @@ describe("the shutdown of a proxy", function () {
       probePort,
       drain,
     });
-    await writeFile(join(folder, "bootstrap.json"), JSON.stringify(bootstrap));
+    await writeFile(join(folder, "bootstrap.json"), JSON.stringify(alter?.(bootstrap) ?? bootstrap));
     const flags = ["--disable-hot-restart", "--concurrency", "1", "--log-level", "off"];
     envoy = spawn(await envoyBinary(), ["-c", join(folder, "bootstrap.json"), ...flags], { stdio: "ignore" });
-    const isUp = async () =>
-      limits.maxHeapBytes ? (await ask(probePort, "/ready", false)).status === 200 : await ask(port, "/", false);
+    const isUp = () => ask(port, "/", false);
     for (const deadline = Date.now() + 30_000; !(await isUp().catch(() => undefined)); ) {
       assert.ok(Date.now() < deadline, "Envoy does not serve");
       await new Promise((resolve) => setTimeout(resolve, 20));
@@ -186,9 +187,15 @@ describe("the shutdown of a proxy", function () {
   it("can be probed, scraped and drained while Envoy sheds load", async () => {
     envoy.kill("SIGKILL");
     await once(envoy, "exit");
-    await startEnvoy({ maxHeapBytes: 2 ** 20 });
-    // So far beyond its limit, Envoy closes new connections.
-    while (await ask(port, "/").catch(() => undefined));
+    await using started = new AsyncDisposableStack();
+    const { alter, use } = await startCgroupStandIn(started);
+    // Lowers the share of the heap at which Envoy refuses requests.
+    const refusing = /(stop_accepting_requests.*?"value":)[\d.]+/;
+    await startEnvoy((bootstrap) => JSON.parse(JSON.stringify(alter(bootstrap)).replace(refusing, "$1 0.00001")));
+    while ((await ask(port, "/")).status !== 503);
+    await use(1);
+    const isPaused = /^envoy_overload_\w*stop_accepting_connections_active\S* 1$/m;
+    while (!isPaused.test(await (await fetch(`http://127.0.0.1:${probePort}/stats/prometheus`)).text()));
     for (const path of ["/ready", "/stats/prometheus", drain.path])
       assert.equal((await ask(probePort, path)).status, 200, path);
   });

@@ -10,6 +10,7 @@ export const rootProtoFiles: readonly string[] = [
   "envoy/config/bootstrap/v3/",
   "envoy/config/overload/v3/",
   "envoy/admin/v3/",
+  "envoy/extensions/resource_monitors/cgroup_memory/v3/",
   "envoy/extensions/resource_monitors/downstream_connections/v3/",
   "envoy/extensions/resource_monitors/fixed_heap/v3/",
 

@@ -6,6 +6,7 @@ import {
   ScaleTimersOverloadActionConfig_TimerType as Timer,
   ScaleTimersOverloadActionConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/config/overload/v3/overload_pb";
+import { CgroupMemoryConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/cgroup_memory/v3/cgroup_memory_pb";
 import { DownstreamConnectionsConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/downstream_connections/v3/downstream_connections_pb";
 import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/fixed_heap/v3/fixed_heap_pb";
 import { defaultHeapBytes, heapShare } from "../core/ir/index.ts";
@@ -22,9 +23,15 @@ export type OverloadOptions = {
    * `runtimeKey`, which states that memory in bytes.
    */
   readonly containerMemory?: { readonly runtimeKey: string; readonly heapShare: number };
+  /**
+   * Also acts on all memory of Envoy's cgroup, which includes the kernel's buffers of its sockets, and the page cache of
+   * the files that it writes. Envoy does not start if `/sys/fs/cgroup` lacks the files of a memory controller.
+   */
+  readonly watchesCgroup?: boolean;
 };
 
 const connectionMonitor = "envoy.resource_monitors.global_downstream_max_connections";
+const cgroupMonitor = "envoy.resource_monitors.cgroup_memory";
 
 const above = (name: string, value: number) =>
   ({ name, triggerOneof: { case: "threshold", value: { value } } }) as const;
@@ -44,6 +51,7 @@ export function buildOverloadManager({
   maxConnections = 50_000,
   maxHeapBytes = defaultHeapBytes,
   containerMemory,
+  watchesCgroup = false,
 }: OverloadOptions): Init<typeof OverloadManagerSchema> {
   const connections = packAny(DownstreamConnectionsConfigSchema, {
     maxActiveDownstreamConnections: BigInt(maxConnections),
@@ -53,15 +61,13 @@ export function buildOverloadManager({
     share: 1,
     config: { maxHeapSizeBytes: BigInt(maxHeapBytes) },
   };
-  // A trigger ends at 100 % of its monitor. With this one, two steps can go beyond the heap's limit.
+  // A trigger ends at 100 % of its monitor. With this one, a step can go beyond the heap's limit.
   const withReserve = {
     name: "heap_and_reserve",
     share: heapShare,
     config: { maxHeapSizeBytes: BigInt(Math.floor(maxHeapBytes / heapShare)) },
   };
-  // The container's limit also uses a heap monitor, because Envoy's cgroup monitor would count the page cache too.
-  // That monitor would see socket buffers, but no action frees them: a closed socket keeps its unsent data, so Envoy
-  // would go on returning 503 after it has ended the paused downloads.
+  // The container's limit has a heap monitor too, because not every Envoy can watch its cgroup.
   const container = [containerMemory ?? []].flat().map((limit) => ({
     name: "container_memory",
     share: limit.heapShare,
@@ -76,39 +82,47 @@ export function buildOverloadManager({
   const heapAbove = (level: number) => heaps.map(({ name, share }) => above(name, level * share));
   const heapBetween = (from: number, to: number) =>
     heaps.map(({ name, share }) => between(name, from * share, to * share));
+  // Returning 503 frees no socket, and a closed socket keeps its unsent data for a while. So the cgroup triggers no 503.
+  const cgroups = watchesCgroup ? [cgroupMonitor] : [];
+  const cgroupAbove = (level: number) => cgroups.map((name) => above(name, level));
+  const cgroupBetween = (from: number, to: number) => cgroups.map((name) => between(name, from, to));
   return {
     // A worker resets at most 50 streams in each interval, and that must keep up with the streams that it starts.
     refreshInterval: durationFromMs(20),
     resourceMonitors: [
       typed(connectionMonitor, connections),
+      ...cgroups.map((name) => typed(name, packAny(CgroupMemoryConfigSchema, {}))),
       ...[withReserve, ...heaps].map(({ name, config }) => typed(name, packAny(FixedHeapConfigSchema, config))),
     ],
     actions: [
-      { name: "envoy.overload_actions.shrink_heap", triggers: heapAbove(0.9) },
+      // The cgroup counts free heap until Envoy returns it.
+      { name: "envoy.overload_actions.shrink_heap", triggers: [...heapAbove(0.9), ...cgroupAbove(0.75)] },
       { name: "envoy.overload_actions.disable_http_keepalive", triggers: heapAbove(0.95) },
       { name: "envoy.overload_actions.stop_accepting_requests", triggers: heapAbove(0.98) },
       // Envoy resets streams only when the level of this action changes, so its scale ends with the container's memory.
       {
         name: "envoy.overload_actions.reset_high_memory_stream",
-        triggers: reserves.map(({ name, share }) => between(name, 0.7 * share, 1)),
+        triggers: [...reserves.map(({ name, share }) => between(name, 0.7 * share, 1)), ...cgroupBetween(0.7, 1)],
       },
       // An HTTP/2 connection needs some seconds to close, and more arrive meanwhile. So this scale is short.
       {
         name: "gatewright.close_idle_connections",
-        triggers: [...heapBetween(0.7, 0.71), between(connectionMonitor, 0.8, 0.9)],
+        triggers: [...heapBetween(0.7, 0.71), ...cgroupBetween(0.8, 0.81), between(connectionMonitor, 0.8, 0.9)],
         typedConfig: shortening(2_000, Timer.HTTP_DOWNSTREAM_CONNECTION_IDLE),
       },
       // Envoy cannot tell what a stream of HTTP/1.1 or HTTP/3 holds, only that it makes no progress.
       {
         name: "gatewright.end_idle_streams",
-        triggers: heapBetween(0.8, 0.85),
+        triggers: [...heapBetween(0.8, 0.85), ...cgroupBetween(0.8, 0.85)],
         typedConfig: shortening(5_000, Timer.HTTP_DOWNSTREAM_STREAM_IDLE, Timer.HTTP_DOWNSTREAM_STREAM_FLUSH),
       },
-    ],
-    // Nothing else bounds the connections of TCPRoutes and TLSRoutes. The action `reject_incoming_connections` would
-    // also hit the probe port.
-    loadshedPoints: [
-      { name: "envoy.load_shed_points.tcp_listener_accept", triggers: reserves.map(({ name }) => above(name, 0.9)) },
+      // The timeouts above need seconds to free memory, in which a crowd could take the heap to the 503. So new
+      // connections wait in the kernel's backlog meanwhile. Nothing else bounds those of TCPRoutes and TLSRoutes.
+      // The probe port is exempt, unless Envoy is already this full when it opens that port: it then never gets ready.
+      {
+        name: "envoy.overload_actions.stop_accepting_connections",
+        triggers: [...heapAbove(0.9), ...cgroupAbove(0.88)],
+      },
     ],
     // Streams fall into eight classes, from 4 KiB to 512 KiB and more. Each eighth of the scale adds the next smaller one.
     bufferFactoryConfig: { minimumAccountToTrackPowerOfTwo: 12 },

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { createServer as createHttp1Server } from "node:http";
 import { createServer } from "node:http2";
-import { type AddressInfo, connect } from "node:net";
+import { type AddressInfo, connect, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { until } from "../../lab/testing/until.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -14,7 +14,7 @@ import { skipWithout } from "../../support/needs.ts";
 import { ignoringErrors, pauseOverHttp1, pauseOverHttp2, serveMebibytes } from "../../support/paused-clients.ts";
 import type { DataPlaneOptions } from "../support/control-plane.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
-import { classWithDefaults, startMeasuredGateway } from "../support/measured-gateway.ts";
+import { classWithDefaults, startCgroupStandIn, startMeasuredGateway } from "../support/measured-gateway.ts";
 
 const mebibyte = 2 ** 20;
 const download = { host: "app.test", path: "/16" };
@@ -62,6 +62,32 @@ describe("clients that read nothing", function () {
     });
     pauseOverHttp1(open(), download);
     await reaches("^http.*downstream_rq_idle_timeout$", 1);
+  });
+
+  it("lose their downloads when the cgroup runs short, while new connections wait and open ones get no 503", async () => {
+    await using started = new AsyncDisposableStack();
+    const { alter, use } = await startCgroupStandIn(started);
+    const { open, reaches, statistic } = await start(started, { alter, limits: { watchesCgroup: true } });
+    const get = (socket: Socket) => {
+      socket.write(`GET / HTTP/1.1\r\nhost: ${download.host}\r\n\r\n`);
+      return once(socket, "data").then(String);
+    };
+    pauseOverHttp1(open(), download);
+    await reaches("^cluster.team-a.*upstream_flow_control_paused_reading_total$", 1);
+    const kept = open();
+    await get(kept);
+    await use(1);
+    await reaches("stop_accepting_connections.active$", 1);
+    assert.match(await get(kept), /^HTTP\/1.1 200/);
+    await reaches("^http.*downstream_rq_idle_timeout$", 1);
+    const forwarded = () => statistic("^cluster.team-a.*upstream_rq_total$");
+    const [before, waiting] = [await forwarded(), open()];
+    await once(waiting, "connect");
+    const response = get(waiting);
+    assert.equal(await forwarded(), before);
+    await use(0.5);
+    assert.match(await response, /^HTTP\/1.1 200/);
+    assert.equal(await forwarded(), before + 1);
   });
 
   it("end no idle WebSocket by taking all connections", async () => {

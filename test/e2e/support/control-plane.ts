@@ -97,7 +97,7 @@ export type DataPlaneOptions = {
   /** Modifies Envoy's bootstrap. */
   readonly alter?: (bootstrap: JsonObject) => JsonObject;
   readonly env?: NodeJS.ProcessEnv;
-  readonly limits?: Pick<BootstrapOptions, "maxHeapBytes" | "maxConnections">;
+  readonly limits?: Pick<BootstrapOptions, "maxHeapBytes" | "maxConnections" | "watchesCgroup">;
   /** Default: 1. */
   readonly workers?: number;
 };

@@ -1,6 +1,6 @@
 // The Gateway team-a/gw on a real Envoy whose limits the caller chooses, and whose statistics it reads.
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -28,6 +28,28 @@ apiVersion: config.aether.io/v1
 kind: MeshConfig
 metadata: {name: mesh, namespace: gatewright-system}
 spec: ${JSON.stringify(settings)}`;
+
+/**
+ * Stands in for the cgroup of a container: Envoy's monitor reads from a file which share of the limit is used. Pass
+ * `alter` with the limit `watchesCgroup`.
+ */
+export async function startCgroupStandIn(started: AsyncDisposableStack) {
+  const folder = await mkdtemp(join(tmpdir(), "gatewright-cgroup-"));
+  started.defer(() => rm(folder, { recursive: true, force: true }));
+  const filename = join(folder, "share");
+  /** Envoy notices only a file that is moved into place. */
+  async function use(share: number): Promise<void> {
+    await writeFile(`${filename}.next`, Math.min(1, share).toFixed(4));
+    await rename(`${filename}.next`, filename);
+  }
+  await use(0);
+  const type = "type.googleapis.com/envoy.extensions.resource_monitors.injected_resource.v3.InjectedResourceConfig";
+  const alter: NonNullable<DataPlaneOptions["alter"]> = (bootstrap) =>
+    JSON.parse(JSON.stringify(bootstrap), (_, value) =>
+      value?.["@type"]?.endsWith(".CgroupMemoryConfig") ? { "@type": type, filename } : value,
+    );
+  return { alter, use };
+}
 
 /** Resolves once Envoy listens. `started` gets all that must be stopped. */
 export async function startMeasuredGateway(

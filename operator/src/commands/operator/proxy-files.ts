@@ -32,6 +32,7 @@ export function proxyFiles(
       ...(management.drain && { drain: management.drain }),
       maxHeapBytes,
       containerMemory,
+      watchesCgroup: proxy.watchesCgroup === true,
     }),
     ...(!hasAgent && adsIdentityFiles(identity)),
   };

@@ -28,6 +28,8 @@ export type Proxy = {
   readonly deployment: ProxyDeployment;
   /** Set if an agent beside each Envoy fetches its modules and databases. */
   readonly hasAgent?: true;
+  /** Set if each Envoy can tell from its container's cgroup that memory runs short. */
+  readonly watchesCgroup?: true;
   readonly clients?: ClientSettings;
   /** The idle timeout of backend connections. 0 disables it; undefined uses the default. */
   readonly backendIdleTimeoutMs?: number;

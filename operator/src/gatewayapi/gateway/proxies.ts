@@ -20,6 +20,7 @@ import { deliveryOf } from "../module-policy.ts";
 import type { ClassView, GatewayView } from "../views.ts";
 import { requestedAddresses } from "./address-requests.ts";
 import type { CertificateView } from "./certificate.ts";
+import { canWatchCgroup } from "./cgroup.ts";
 import { withinGrant } from "./host-access.ts";
 import { deploymentOf, type GatewayParameters, mergeDeployments } from "./parameters.ts";
 import { inFlightBudgetOf } from "../namespace-budget.ts";
@@ -63,6 +64,7 @@ export function createProxies(
         ...(addresses && { addresses }),
         deployment: withinGrant(deployment, view.namespace, mesh),
         ...(needsAgent(mesh) && { hasAgent: true }),
+        ...(canWatchCgroup(deployment, mesh) && { watchesCgroup: true }),
         ...(clients && { clients }),
         ...backendIdleTimeout(mesh),
         ...inFlightBudgetOf(mesh?.spec),

@@ -131,6 +131,15 @@ func systemFolders(root string) error {
 	if err := mount("sysfs", "sys", unix.MS_RDONLY|unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, ""); err != nil {
 		return err
 	}
+	// A container has no cgroup here, but Envoy does not start without the files of one.
+	if err := mount("tmpfs", "sys/fs/cgroup", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "mode=755"); err != nil {
+		return err
+	}
+	for name, content := range map[string]string{"memory.current": "0\n", "memory.max": "max\n"} {
+		if err := generate(filepath.Join(root, "sys/fs/cgroup", name), content); err != nil {
+			return err
+		}
+	}
 	if err := mount("tmpfs", "dev", unix.MS_NOSUID, "mode=755"); err != nil {
 		return err
 	}
