@@ -8,8 +8,8 @@ const usage = `Usage: npm run bench -- unattended NAME [arguments]
 
 Each runs a real Envoy on Linux, and sends traffic only over loopback.
 
-  pressure [pattern [MiB [seconds]]]  paused, slow and idle clients ask examples/production for ten times its memory limit
-                                      (default 512 MiB), and stay (default 20 s); needs nginx and ss
+  pressure [pattern [MiB [seconds]]]  paused, slow and idle clients, and new keys of rate limits, ask examples/production for more
+                                      than its memory limit (default 512 MiB), and stay (default 20 s); needs nginx and ss
   uploads [window…]                   an upload over HTTP/2 at 100 ms, beside nginx; needs curl and nginx
   sizes [clients|workers]             what a connection, a stream, a worker, a script and the cache take; needs ss
   soak [seconds [rounds a second]]    ever new names, tokens, cookies, keys and addresses (default 3600 s, 20 rounds)

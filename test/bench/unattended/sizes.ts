@@ -29,7 +29,7 @@ async function ofClients() {
   started.defer(server.close);
   const { open, admin, statistic, socketMiB } = await startProduction(started, server);
   async function usage() {
-    const { clients, backend: toBackend } = socketMiB();
+    const { clients, backend: toBackend } = await socketMiB();
     return { heap: Number(JSON.parse(await admin("/memory")).allocated) / 1024, kernel: 1024 * (clients + toBackend) };
   }
   async function each(count: number, add: () => unknown) {

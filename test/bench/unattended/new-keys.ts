@@ -1,0 +1,64 @@
+// Fifty teams have five limits each on one listener, and every request brings a new key.
+import { connect } from "node:net";
+
+const [teams, limitsOfTeam] = [50, 5];
+
+function objectsOf(namespace: string): readonly object[] {
+  const filter = (name: string, spec: object) => ({
+    apiVersion: "config.aether.io/v1",
+    kind: "HTTPFilter",
+    metadata: { name, namespace },
+    spec,
+  });
+  const use = (name: string) => ({
+    type: "ExtensionRef",
+    extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
+  });
+  const names = Array.from({ length: limitsOfTeam }, (_, index) => `limit-${index}`);
+  return [
+    filter("app", { directResponse: { status: 200 } }),
+    ...names.map((name) =>
+      filter(name, { localRateLimit: { requests: 100, per: "1m", keys: { headers: ["x-key"] } } }),
+    ),
+    {
+      apiVersion: "gateway.networking.k8s.io/v1",
+      kind: "HTTPRoute",
+      metadata: { name: "api", namespace },
+      spec: {
+        parentRefs: [{ name: "gw", namespace: "team-a", sectionName: "http" }],
+        hostnames: [`${namespace}.test`],
+        rules: names.map((name) => ({ matches: [{ path: { value: `/${name}` } }], filters: [use(name), use("app")] })),
+      },
+    },
+  ];
+}
+
+export const limitsOfTeams = Array.from({ length: teams }, (_, team) => objectsOf(`team-${team}`))
+  .flat()
+  .map((object) => JSON.stringify(object));
+
+const requestWith = (key: number): string =>
+  `GET /limit-${Math.floor(key / teams) % limitsOfTeam} HTTP/1.1\r\nhost: team-${key % teams}.test\r\nx-key: ${key}\r\n\r\n`;
+
+const [connections, batch] = [4, 50];
+
+/** Sends the requests in pipelined batches. A connection stops at the first response that is not 200. */
+export async function sendNewKeys(port: number, count: number): Promise<void> {
+  let [sent, served] = [0, 0];
+  async function sendOnOneConnection(): Promise<void> {
+    const socket = connect(port, "127.0.0.1").setEncoding("latin1");
+    const sendBatch = () => socket.write(Array.from({ length: batch }, () => requestWith(sent++)).join(""));
+    let received = "";
+    sendBatch();
+    for await (const text of socket) {
+      const heads = (received += text).split("\r\n\r\n").slice(0, -1);
+      if (!heads.every((head) => head.startsWith("HTTP/1.1 200"))) return;
+      if (heads.length < batch) continue;
+      [received, served] = ["", served + batch];
+      if (sent >= count) return;
+      sendBatch();
+    }
+  }
+  await Promise.allSettled(Array.from({ length: connections }, sendOnOneConnection));
+  if (served < count) throw new Error(`Envoy has served only ${served} of ${count} new keys`);
+}
