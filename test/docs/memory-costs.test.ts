@@ -11,7 +11,7 @@ it("docs/reference/proxies.md has the costs by which the warning memory-limit ju
     `| Lua script, in each worker | ${memoryCosts.script / 1024} KiB |`,
     `plus ${memoryCosts.download / 1024} KiB |`,
     `| ${Math.round((backstopBuckets.perPool * memoryCosts.limitedClient) / 2 ** 20)} MiB once full |`,
-    `| ${Math.round((10_000 * memoryCosts.limitedClient) / 2 ** 20)} MiB once full |`,
+    `| ${Math.round((backstopBuckets.smallTable * memoryCosts.limitedClient) / 1024)} KiB or ${Math.round((10_000 * memoryCosts.limitedClient) / 2 ** 20)} MiB once `,
     `| full cache, in each worker | ${memoryCosts.cacheFactor} × `,
   ])
     assert.ok(page.includes(text), text);

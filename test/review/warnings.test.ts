@@ -575,7 +575,8 @@ const behindLogin = (exceptedHost: string) =>
   onGateway("outer", limitOf(byHeader)) +
   shop(rule("/", "app")) +
   route("shop/admin", [rule("/", "app")], "admin.io");
-const remembering = (maxDynamicDescriptors: number) => {
+const ofHeader = { requestHeaders: { headerName: "x-key", descriptorKey: "key" } };
+const remembering = (maxDynamicDescriptors: number, action: object = { remoteAddress: {} }) => {
   const [tokenBucket, always] = [{ maxTokens: 10, fillInterval: "1s" }, { defaultValue: { numerator: 100 } }];
   const typedConfig = {
     "@type": "type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit",
@@ -583,8 +584,8 @@ const remembering = (maxDynamicDescriptors: number) => {
     tokenBucket,
     filterEnabled: always,
     filterEnforced: always,
-    rateLimits: [{ actions: [{ requestHeaders: { headerName: "x-key", descriptorKey: "key" } }] }],
-    descriptors: [{ entries: [{ key: "key" }], tokenBucket }],
+    rateLimits: [{ actions: [action] }],
+    descriptors: [{ entries: [{ key: "remoteAddress" in action ? "remote_address" : "key" }], tokenBucket }],
     maxDynamicDescriptors,
   };
   return { filter: "envoy.filters.http.local_ratelimit", typedConfig };
@@ -594,32 +595,48 @@ const [byAddress, byHeader] = [{ perClient: { ipv6PrefixLength: 64 } }, { keys: 
 describeRule("memory-limit", {
   "a limit by address in little memory": [
     countedOn([80], "128Mi", byAddress),
-    /remembers can need .* 183 MiB, but Envoy has 128/,
+    /remembers can need .* 173 MiB, but Envoy has 128/,
   ],
   "a limit by address on two ports": [countedOn([80, 81], "256Mi", byAddress)],
   "a limit by header on one port": [countedOn([80], "256Mi", byHeader)],
-  "a limit by header on two ports": [countedOn([80, 81], "256Mi", byHeader), /300 MiB/],
+  "a limit by header on two ports": [countedOn([80, 81], "256Mi", byHeader), /279 MiB/],
   "a limit between two fill times": [countedOn([80], "256Mi", { ...byAddress, per: "3s" }), /289 MiB/],
-  "20 rules that limit by header": [inRules(20, byHeader), /385 MiB/],
+  "20 rules that limit by header": [inRules(20, byHeader)],
+  "20 rules that limit by header, between two fill times": [inRules(20, { ...byHeader, per: "3s" }), /491 MiB/],
+  "a limit by header on a Gateway whose trusted proxies have a filter chain of their own": [
+    limited({ memory: "256Mi" }, { trustedProxies: { addresses: ["10.0.0.0/8"] } }) + filtered(limitOf(byHeader)),
+    /289 MiB/,
+  ],
   "20 rules that limit by address": [inRules(20, byAddress)],
   "a limit by header on a rule, and one on the Gateway": [
     countedOn([80], "256Mi", byHeader) + onGateway("outer", limitOf(byHeader)),
-    /300 MiB/,
+    /279 MiB/,
   ],
   "a limit by header that is enforced, and one that is audited": [
     inOneRule(limitOf(byHeader), limitOf({ ...byHeader, mode: "AUDIT" })),
-    /300 MiB/,
+    /289 MiB/,
   ],
   "two limits by header with one fill time": [inOneRule(limitOf(byHeader), limitOf({ ...byHeader, requests: 20 }))],
-  "a limit by header on each side of a login": [inOneRule(limitOf(byHeader), basicAuth, limitOf(byHeader)), /300 MiB/],
+  "a limit by header on each side of a login": [inOneRule(limitOf(byHeader), basicAuth, limitOf(byHeader)), /279 MiB/],
   "a limit behind a login that all hosts run": [behindLogin("other.io")],
   "a limit behind a login that one of two hosts skips": [behindLogin("shop.io"), /289 MiB/],
   "two limits by header behind a login": [inOneRule(basicAuth, limitOf(byHeader), limitOf(byHeader))],
   "20 rules that limit by header with globalRateLimit": [
     inRules(20, byHeader).replaceAll("localRateLimit", "globalRateLimit"),
   ],
-  "an opaque limit that remembers a million clients": [inOneRule(remembering(1e6)), /1127 MiB/],
+  "an opaque limit that remembers a million clients": [inOneRule(remembering(1e6)), /1233 MiB/],
   "an opaque limit that remembers a thousand clients": [inOneRule(remembering(1e3))],
+  "an opaque limit that keeps the whole header of a thousand clients": [
+    inOneRule(remembering(1e3, ofHeader)),
+    /own0 spec.typedConfig: .* can take 251 MiB .* use localRateLimit, which keeps only a digest/,
+  ],
+  "the same, if headers are short": [
+    limited({ memory: "256Mi" }, { maxRequestHeadersKiB: 16 }) + filtered(remembering(1e3, ofHeader)),
+  ],
+  "long keys without a memory limit": [
+    limited({}) + filtered(remembering(1e4, ofHeader)),
+    /can need 2506 MiB of Envoy's heap, which is limited to 2048 MiB/,
+  ],
   "a limit without keys": [countedOn([80], "128Mi", {})],
   "a cache in 64 workers": [
     limited({ cpu: "64", memory: "2Gi" }) + filtered({ cache: {} }),
@@ -635,6 +652,31 @@ describeRule("memory-limit", {
   ],
   "large buffers that fit": [limited({ memory: "2Gi" }, { bufferSize: "1Mi" })],
   "the default buffer, spelled out": [limited({ memory: "80Mi" }, { bufferSize: "32Ki" })],
+});
+
+describe("the rate limits of fifty teams on one listener", () => {
+  const fillTimes = ["1s", "10s", "1m", "1h", "24h"];
+  const teams = Array.from({ length: 50 }, (_, team) => [
+    ...fillTimes.map((per) => manifest("HTTPFilter", `team-${team}/${per}`, limitOf({ ...byHeader, per }))),
+    manifest("Service", `team-${team}/app`, { ports: [{ name: "http", port: 80 }] }),
+    route(
+      `team-${team}/api`,
+      fillTimes.map((per) => rule(`/${per}`, "app", [per])),
+      `team-${team}.io`,
+    ),
+  ]);
+  const warned = (more = "") =>
+    findingsOf(limited({ memory: "2Gi" }) + teams.flat().join("") + more)
+      .filter((each) => each.rule === "memory-limit" || each.severity === "error")
+      .map(({ kind, namespace }) => `${kind} in ${namespace}`);
+
+  it("fit into the default memory limit, with five limits each", () => assert.deepEqual(warned(), []));
+
+  it("get no warning for another team's limit that does not fit", () =>
+    assert.deepEqual(warned(service + filtered(remembering(1e4, ofHeader))).toSorted(), [
+      "Gateway in edge",
+      "HTTPFilter in shop",
+    ]));
 });
 
 describeRule("hindered-filter", {

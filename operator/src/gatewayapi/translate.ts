@@ -26,7 +26,7 @@ import type { Inputs } from "./inputs.ts";
 import type { BackendTlsView } from "./policies/index.ts";
 import { createCapturedListeners, type XMeshView, type MeshView } from "./mesh/index.ts";
 import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/index.ts";
-import { createSplitTables, type RequiredGuards } from "./routes/index.ts";
+import { createSmallTables, createSplitTables, type RequiredGuards } from "./routes/index.ts";
 import { withRouteAttributes } from "./observability/index.ts";
 import { createServedRules, createStatuses, type ServedRules } from "./status/index.ts";
 import type { HostShares } from "./attach/index.ts";
@@ -173,6 +173,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     { ...routes, proxies, listenerGroups, http3: http3.views },
     inputs.settings,
   );
+  const smallLimitTables = createSmallTables(graph, { virtualHosts, proxies, http3: http3.views });
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   const served = graph.deferrable(() => createServedRules(graph, inputs, { ...side, ...routes }));
   return {
@@ -183,6 +184,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
       routeTables: withRouteAttributes(graph, withHttp3(graph, routeTables, http3), telemetry),
       virtualHosts,
       virtualHostsOf: routes.virtualHostsOf,
+      smallLimitTables,
       clusters,
       endpoints,
       clusterUses,
@@ -201,6 +203,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
           http3: http3.views,
           inFlight,
           splitViews,
+          smallLimitTables,
         },
         served,
       ),

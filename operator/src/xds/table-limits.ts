@@ -1,6 +1,6 @@
 import { type Ir, parseVirtualHostKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { currentLayout, type Limit, limitsOf } from "./filters/index.ts";
+import { currentLayout, type Limit, limitsOf, withSmallTable } from "./filters/index.ts";
 
 /** The limits of all hosts of a route table, by its key. Only released programs pass `isEarlier`: see `compat/xds.ts`. */
 export type TableLimits = (routeTable: string, isEarlier?: boolean) => readonly Limit[];
@@ -10,7 +10,7 @@ const keyOf = (host: string, { place, counter }: Limit): string =>
 
 export function createTableLimits(
   graph: Graph,
-  ir: Pick<Ir, "virtualHosts">,
+  ir: Pick<Ir, "virtualHosts" | "smallLimitTables">,
   limitedHosts: Table<unknown>,
 ): { readonly limitsIn: TableLimits; readonly limitsOfHost: (key: string) => readonly Limit[] } {
   const limits = graph.join("xds limits", {
@@ -20,14 +20,21 @@ export function createTableLimits(
       return host && limitsOf(host, currentLayout(host));
     },
   });
+  const sized = (host: string, limit: Limit): Limit =>
+    ir.smallLimitTables?.get(`${parseVirtualHostKey(host).routeTable} ${limit.counter}`)
+      ? withSmallTable(limit)
+      : limit;
   // A listener's limit is in each of its hosts. The table reads it once, so that a new host does not rebuild the table.
   const hostsOfLimits = graph.index("xds hosts of limits", limits, (all, host) => all.map((each) => keyOf(host, each)));
   const distinct = graph.map("xds distinct limits", {
     from: hostsOfLimits,
-    compute: ([host = ""], key) => limits.get(host)?.find((limit) => keyOf(host, limit) === key),
+    compute: ([host = ""], key) => {
+      const limit = limits.get(host)?.find((each) => keyOf(host, each) === key);
+      return limit && sized(host, limit);
+    },
   });
   const ofTables = graph.index("xds limits of tables", distinct, (_, key) => [key.slice(0, key.indexOf(" "))]);
   const limitsIn: TableLimits = (routeTable) =>
     [...(ofTables.get(routeTable) ?? [])].flatMap((key) => distinct.get(key) ?? []);
-  return { limitsIn, limitsOfHost: (key) => limits.get(key) ?? [] };
+  return { limitsIn, limitsOfHost: (key) => (limits.get(key) ?? []).map((limit) => sized(key, limit)) };
 }

@@ -120,7 +120,7 @@ each spec:
               path.0:
                 key: header=x-team
             default_value: none
-      max_dynamic_descriptors: 10000
+      max_dynamic_descriptors: 100
       enable_retry_after_header: true
     virtualHost shop/web|80+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
@@ -147,7 +147,22 @@ each spec:
                     metadata: []
                   shared_vm_id: gatewright
               - name: gatewright.limit/shop/filter for HTTPRoute shop/app
-                typed_config: (as in localRateLimit, ba58282e)
+                typed_config:
+                  "@type": LocalRateLimit
+                  stat_prefix: backstop
+                  token_bucket:
+                    max_tokens: 4294967295
+                    tokens_per_fill: 4294967295
+                    fill_interval: 1s
+                  filter_enabled.default_value.numerator: 100
+                  filter_enforced.default_value: {}
+                  descriptors: (as in localRateLimit, 855b1f49)
+                  request_headers_to_add_when_not_enforced: (as in localRateLimit, 1cc5a959)
+                  always_consume_default_token_bucket: false
+                  rate_limited_as_resource_exhausted: true
+                  rate_limits: (as in localRateLimit, be48d0a5)
+                  max_dynamic_descriptors: 10000
+                  enable_retry_after_header: true
               - name: gatewright.backstop
                 typed_config:
                   "@type": Config
@@ -337,7 +352,7 @@ each spec:
               - name: gatewright.backstop
                 typed_config:
                   "@type": LocalRateLimit
-                  stat_prefix: backstop
+                  stat_prefix: http_filter
                   status.code: ServiceUnavailable
                   filter_enabled.default_value.numerator: 100
                   filter_enforced.default_value.numerator: 100
@@ -361,7 +376,7 @@ the last spec with except:
           - (as in localRateLimit, c9007994)
           - (as in localRateLimit, 7e8b17ac)
           - (as in localRateLimit, c9db7251)
-          - (as in localRateLimit, 98834ff8)
+          - (as in localRateLimit, 9cc0d6d2)
       gatewright.listener.first:
         "@type": FilterChainConfigPerRoute
         filter_chain.filters:
@@ -423,7 +438,7 @@ the last spec with except:
   virtualHost shop/web|80+host/shop.example.com:
     routes: (as in apiKeyAuth, 5df47d7f)
     typed_per_filter_config:
-      gatewright.listener: (as in localRateLimit, 46a25c2d)
+      gatewright.listener: (as in localRateLimit, 02ba1d31)
       gatewright.listener.first: (as in localRateLimit, fc070403)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -2,13 +2,12 @@ import { createHash } from "node:crypto";
 import {
   type ConfigurationKey,
   configurationKey,
-  defaultHeapBytes,
+  heapLimitOf,
   heapShare,
   ownFolders,
   ownPorts,
   type Proxy,
 } from "../../core/ir/index.ts";
-import { parseQuantity } from "../../core/lib/index.ts";
 import { loopbackOf, networkOf } from "./network.ts";
 
 /** The port for readiness, metrics and draining. It is the only one that Gateways cannot use. */
@@ -50,16 +49,6 @@ export const proxyFolders = { configFolder: ownFolders.config, secretFolder: own
  */
 export const containerMemory = { runtimeKey: "gatewright.container_memory_bytes", heapShare } as const;
 
-/**
- * The limit of Envoy's heap: a share of its memory limit. Without such a limit, the heap may grow to twice the memory
- * request, to leave room for bursts.
- */
-function maxHeapBytes({ resources }: Proxy["deployment"]): number {
-  const limit = parseQuantity(resources?.limits?.["memory"] ?? "") ?? 0;
-  if (limit > 0) return Math.floor(limit * heapShare);
-  return Math.max(defaultHeapBytes, 2 * (parseQuantity(resources?.requests?.["memory"] ?? "") ?? 0));
-}
-
 export function bootstrapNeeds(proxy: Proxy): BootstrapNeeds {
   const { namespace, name, uid, deployment } = proxy;
   const seconds = deployment.drainSeconds ?? defaultDrainSeconds;
@@ -73,6 +62,6 @@ export function bootstrapNeeds(proxy: Proxy): BootstrapNeeds {
       port: managementPort,
       ...(seconds > 0 && { drain: { path, seconds } }),
     },
-    maxHeapBytes: maxHeapBytes(deployment),
+    maxHeapBytes: heapLimitOf(deployment),
   };
 }

@@ -4,7 +4,7 @@ import { type AdsServer, createAdsServer, keyMethods } from "../../serve/ads/ind
 import { createDelivery } from "../../serve/delivery/index.ts";
 import { shortNameOf } from "../../filters/index.ts";
 import { type ListenerView, parentKey, type Settings } from "../../gatewayapi/index.ts";
-import { configurationOf, gatewayOf } from "../../core/ir/index.ts";
+import { configurationOf, gatewayOf, heapLimitOf } from "../../core/ir/index.ts";
 import { createFileMemory, findOutbound, type Logger, userCacheFolder } from "../../core/lib/index.ts";
 import { ownArchitecture, userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
@@ -161,6 +161,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
             nodeCluster: configurationOf(gateway),
             ads: { path: adsPath },
             admin: { path: adminPath },
+            maxHeapBytes: heapLimitOf(reconciler.ir.proxies.get(gateway)?.deployment),
           }),
         ),
     },

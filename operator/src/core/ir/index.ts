@@ -70,7 +70,15 @@ export {
   passedOnChain,
   producerPortOf,
 } from "./capture.ts";
-export { defaultHeapBytes, heapShare, maxHeaders, maxModuleBytes, maxRegexProgramSize, memoryCosts } from "./limits.ts";
+export {
+  defaultHeapBytes,
+  heapLimitOf,
+  heapShare,
+  maxHeaders,
+  maxModuleBytes,
+  maxRegexProgramSize,
+  memoryCosts,
+} from "./limits.ts";
 export { computesFingerprints, fingerprintCommands, hasNetworkExtensions, withTelemetry } from "./listener.ts";
 export type {
   Binding,

@@ -1,3 +1,6 @@
+import { parseQuantity } from "../lib/index.ts";
+import type { ProxyDeployment } from "./proxy.ts";
+
 /**
  * The number and size of headers that requests and responses may have. Applications with many cookies and links come
  * near Envoy's defaults of 100 headers and 60 KiB.
@@ -11,6 +14,16 @@ export const defaultHeapBytes = 2 * 1024 ** 3;
 
 /** The share of the container's memory limit that Envoy's heap may take. Envoy also needs memory outside of its heap. */
 export const heapShare = 0.85;
+
+/**
+ * The limit of Envoy's heap: a share of its memory limit. Without such a limit, the heap may grow to twice the memory
+ * request, to leave room for bursts.
+ */
+export function heapLimitOf({ resources }: ProxyDeployment = {}): number {
+  const limit = parseQuantity(resources?.limits?.["memory"] ?? "") ?? 0;
+  if (limit > 0) return Math.floor(limit * heapShare);
+  return Math.max(defaultHeapBytes, 2 * (parseQuantity(resources?.requests?.["memory"] ?? "") ?? 0));
+}
 
 /**
  * The largest program (in RE2's instructions, as Envoy counts them) of a regular expression in a route. Envoy's own

@@ -18,6 +18,8 @@ export type Ir = {
   readonly virtualHosts: Table<VirtualHost>;
   /** Keys of virtual hosts by route table key. */
   readonly virtualHostsOf: Table<ReadonlySet<string>>;
+  /** The limits whose backstop remembers their clients. Keyed by route table key, a blank, and `counter`. */
+  readonly smallLimitTables?: Table<true>;
   /** Keyed by cluster name. */
   readonly clusters: Table<Cluster>;
   /** Keyed by cluster name; only for clusters with EDS. */

@@ -14,6 +14,11 @@ export const backstopBuckets = {
   capacity: 1_000_000_000,
   /** The buckets for each fill time and kind of key. Beyond that, Envoy forgets the one that was used least recently. */
   perPool: 100_000,
+  /**
+   * The buckets that a limit keeps itself, if its backstop counts exactly. They hold its latest clients, whatever other
+   * limits do to the pool.
+   */
+  smallTable: 100,
 };
 
 /** The seconds in which a limit's own bucket fills. */

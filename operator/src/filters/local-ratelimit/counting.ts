@@ -8,7 +8,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { CidrRange } from "@gatewright/crd-types/proto/xds/core/v3/cidr_pb";
 import { digestNamespace, type NamedFilter } from "../kit/index.ts";
-import { anyClient, clientAddress, statPrefix } from "./form.ts";
+import { anyClient, clientAddress, maxClients, statPrefix } from "./form.ts";
 
 /** How a local rate limit counts, so that another filter can count in the same way. */
 export type Counting = {
@@ -24,6 +24,8 @@ export type Counting = {
   /** Envoy's format string for the values of its keys. */
   readonly format: string;
   readonly exempt: readonly CidrRange[];
+  /** Whether it has the table of clients that `localRateLimit` builds, whose size no user has chosen. */
+  readonly hasUsualTable: boolean;
 };
 
 /**
@@ -55,6 +57,7 @@ function readCounting(typedConfig: NamedFilter["typedConfig"]): Counting | undef
     keys: keys.some(({ isChosen }) => isChosen) ? "chosen" : keys.length > 0 ? "given" : "none",
     format: keys.map(({ format }) => format).join(" "),
     exempt: keys.flatMap(({ exempt = [] }) => exempt),
+    hasUsualTable: keys.length > 0 && config.statPrefix === statPrefix && config.maxDynamicDescriptors === maxClients,
   };
 }
 

@@ -52,9 +52,10 @@ export const form: TypedForm<"localRateLimit"> = {
 };
 
 /**
- * How many clients a limit keeps a bucket for. Beyond that, Envoy forgets the client that it has seen least recently.
+ * How many clients a limit keeps a bucket for, unless its backstop does so. Beyond that, Envoy forgets the client that
+ * it has seen least recently.
  */
-const maxClients = 10_000;
+export const maxClients = 10_000;
 
 /** A bucket that never runs out, for exempt clients. They match no descriptor, and so use the default bucket. */
 export const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillInterval: "1s" };

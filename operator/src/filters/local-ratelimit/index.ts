@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { AnySchema, anyUnpack } from "@bufbuild/protobuf/wkt";
+import type { RateLimit_Action } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { XRateLimitHeadersRFCVersion } from "@gatewright/crd-types/proto/envoy/extensions/common/ratelimit/v3/ratelimit_pb";
 import {
   type LocalRateLimit,
@@ -69,18 +70,36 @@ export const countingIn = (filter: RequestFilter): Counting | undefined =>
 
 /**
  * How many clients the filter remembers, if it is a local limit. Envoy has a table for each descriptor in which an
- * entry has no value.
+ * entry has no value. `rawClients` are those among them whose key is a part of the request, of any length.
  */
-export const clientsIn = (filter: RequestFilter): number =>
-  isOf(localRatelimit, filter) ? clientsOf(filter.config).count : 0;
+export const clientsIn = (filter: RequestFilter): { readonly clients: number; readonly rawClients: number } =>
+  isOf(localRatelimit, filter) ? clientsOf(filter.config) : { clients: 0, rawClients: 0 };
 
 const clientsOf = remembering((typedConfig: ExtensionConfig) => {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   // 20 is Envoy's default.
-  const { descriptors = [], maxDynamicDescriptors = 20 } = config ?? {};
-  const tables = descriptors.filter(({ entries }) => entries.some(({ value }) => value === ""));
-  return { count: tables.length * maxDynamicDescriptors };
+  const { descriptors = [], rateLimits = [], maxDynamicDescriptors = 20 } = config ?? {};
+  const rawKeys = new Set(rateLimits.flatMap(({ actions }) => actions).flatMap(rawKeyOf));
+  const tables = descriptors.map(({ entries }) => entries.filter(({ value }) => value === "")).filter(([key]) => key);
+  const raw = tables.filter((entries) => entries.some(({ key }) => rawKeys.has(key)));
+  return { clients: tables.length * maxDynamicDescriptors, rawClients: raw.length * maxDynamicDescriptors };
 });
+
+/** The key of the action's entry, if a client can make its value as long as a request's headers. */
+function rawKeyOf({ actionSpecifier: action }: RateLimit_Action): string | [] {
+  if (action.case === "requestHeaders" || action.case === "queryParameters") return action.value.descriptorKey;
+  if (action.case === "extension") return action.value.name;
+  if (action.value === undefined || !("descriptorValue" in action.value)) return [];
+  const { descriptorKey, descriptorValue } = action.value;
+  return /%(REQ|PATH|QUERY|CEL)/.test(descriptorValue) ? descriptorKey || (defaultKeys[action.case] ?? "") : [];
+}
+
+const defaultKeys: Readonly<Record<string, string>> = {
+  genericKey: "generic_key",
+  headerValueMatch: "header_match",
+  queryParameterValueMatch: "query_match",
+  remoteAddressMatch: "remote_address_match",
+};
 
 /**
  * Whether the filter is a local limit whose buckets are refilled by each edit of the route table. Other limits are

@@ -46,6 +46,7 @@ import { keysConditions } from "./keys.ts";
 import { createDoubtedGuards } from "./doubted-guards.ts";
 import type { LostExceptions } from "./lost-exceptions.ts";
 import { createLostPaths } from "./lost-paths.ts";
+import type { MemoryWarnings } from "./memory-limit.ts";
 import { createMeshGaps } from "./mesh-gaps.ts";
 import { createOrderGaps } from "./order-gaps.ts";
 import { createReach, type Reach } from "./parent-targets.ts";
@@ -74,7 +75,11 @@ type Targets = {
 export function createFilterStatuses(
   graph: Graph,
   inputs: Inputs,
-  sources: StatusSources & { readonly warnings: Warnings; readonly lostExceptionsOf: LostExceptions },
+  sources: StatusSources & {
+    readonly warnings: Warnings;
+    readonly lostExceptionsOf: LostExceptions;
+    readonly memory: MemoryWarnings;
+  },
   { requesting, sending }: Ancestors,
 ): Table<DesiredStatus> {
   const { classes, classFilters, filters, serviceFilters, virtualHosts } = sources;
@@ -173,6 +178,7 @@ export function createFilterStatuses(
           ...ofOrder,
           ...sources.warnings.ofFilter(filter),
           ...(sources.inFlight?.warningsOf(`HTTPFilter ${key}`) ?? []),
+          ...sources.memory.ofFilter(key),
           ...opaqueWarnings(view),
           ...formWarnings(filter.spec),
         ])

@@ -1,35 +1,84 @@
 // The tables in which Envoy remembers the clients of local limits. One client can fill every table that is keyed by a
 // header, so we count each of those. A table that is keyed by address or identity fills only with many real clients,
 // which seldom happens at several limits at once, so we count such tables only once.
-import { filtersOfRoute, type RequestFilter, sequenceOf, type VirtualHost, waysOf } from "../../core/ir/index.ts";
-import { backstopBuckets, clientsIn, countingIn, fillTimesNear, traitsOf } from "../../filters/index.ts";
-import { sidesIn } from "../routes/index.ts";
+import { gatewayOf, keyOfOrigin, maxHeaders, memoryCosts, type VirtualHost } from "../../core/ir/index.ts";
+import { compareText, type Graph, sumOf, type Table } from "../../core/lib/index.ts";
+import { backstopBuckets, clientsIn, countingIn, fillTimesNear } from "../../filters/index.ts";
+import { type LimitUse, limitUsesOf, secondChainOf } from "../routes/index.ts";
+import type { StatusSources } from "./sources.ts";
 
-/** Tables with the same name are one. */
-export type LimitTable = { readonly name: string; readonly clients: number };
+/** One table of an HTTPFilter, or a backstop's pool in which it counts. */
+export type LimitTable = {
+  /** The key of the HTTPFilter. */
+  readonly filter: string;
+  /** Tables with the same name and size are one. */
+  readonly name: string;
+  readonly bytes: number;
+};
 
-const isLimit = (filter: RequestFilter): boolean => traitsOf(filter).limit === "local";
-
-export const limitTablesOf = ({ routeTable, filters = [], routes }: VirtualHost): readonly LimitTable[] => [
-  ...tablesOfList(routeTable, "listener", filters),
-  ...routes
-    .filter((route) => filtersOfRoute(route).some(isLimit))
-    .flatMap((route) => waysOf({}, route))
-    .flatMap((way) => tablesOfList(routeTable, "route", sequenceOf(way))),
-];
+/** What a host alone says of a table. */
+type Described = Omit<LimitTable, "bytes"> & {
+  readonly gateway: string;
+  readonly clients: number;
+  /** How many of the clients are known by a value as they have sent it, and not by its digest. */
+  readonly rawClients?: number;
+  /** Its key among the small tables. */
+  readonly smallKey?: string;
+  /** Set if each filter chain of this route table has a copy. */
+  readonly inChainsOf?: string;
+};
 
 /** A limit has a table of its own, and shares the pools of a backstop: docs/adr/0019-limits-stand-in-the-route-table.md */
-function tablesOfList(routeTable: string, section: string, filters: readonly RequestFilter[]): readonly LimitTable[] {
-  const sideAt = sidesIn(filters);
-  return filters.flatMap((filter, index) => {
-    const clients = clientsIn(filter);
-    if (clients === 0) return [];
-    const counting = countingIn(filter);
-    const isChosen = counting?.keys !== "given";
-    const own = { name: isChosen ? `${routeTable} ${filter.counter}` : "given", clients };
-    if (counting === undefined) return own;
-    const backstop = `${isChosen ? routeTable : "given"} ${section} ${sideAt(index)} ${counting.mode}`;
-    const pools = fillTimesNear(counting).map((seconds) => `${backstop} ${seconds}`);
-    return [own, ...pools.map((name) => ({ name, clients: backstopBuckets.perPool }))];
+function describe({ proxy, routeTable, host }: VirtualHost, { filter, route, backstop }: LimitUse): Described[] {
+  const { clients, rawClients } = clientsIn(filter);
+  if (clients === 0) return [];
+  const owner = { gateway: gatewayOf(proxy), filter: keyOfOrigin(filter.origin) };
+  const counting = countingIn(filter);
+  const isChosen = counting?.keys !== "given";
+  const smallKey = `${routeTable} ${filter.counter}`;
+  const own = { ...owner, name: isChosen ? smallKey : "given", clients, rawClients };
+  // A limit that also runs before TrafficExtensions has another instance in each of Envoy's routes.
+  const early = filter.isEarly && isChosen ? [{ ...own, name: `${smallKey} ${host} ${route?.name}` }] : [];
+  const pools = (counting ? fillTimesNear(counting) : []).map((seconds) => ({
+    ...owner,
+    name: `${isChosen ? routeTable : "given"} ${backstop} ${counting?.mode} ${seconds}`,
+    clients: backstopBuckets.perPool,
+    ...(isChosen && { inChainsOf: routeTable }),
+  }));
+  return [{ ...own, smallKey }, ...early, ...pools];
+}
+
+/** Returns a function that gives the tables of a Gateway, by its key. */
+export function createLimitTables(graph: Graph, sources: StatusSources): (gateway: string) => readonly LimitTable[] {
+  const { virtualHosts, clientSettings, smallLimitTables } = sources;
+  const described = graph.index("hostsOfDescribedTables", virtualHosts, (host) =>
+    limitUsesOf(host).flatMap((use) => describe(host, use).map((table) => JSON.stringify(table))),
+  );
+  const tables: Table<LimitTable & Pick<Described, "gateway">> = graph.map("limitTables", {
+    from: described,
+    compute: (_, key) => {
+      const { gateway, filter, name, clients, rawClients, smallKey, inChainsOf }: Described = JSON.parse(key);
+      const count = smallKey && smallLimitTables?.get(smallKey) ? backstopBuckets.smallTable : clients;
+      const copies = inChainsOf && secondChainOf(inChainsOf, sources) ? 2 : 1;
+      // Envoy keeps each key twice: in the table, and in the list that orders it by last use.
+      const keyBytes = () => 2 * 1024 * (clientSettings?.get(gateway)?.maxHeadersKibibytes ?? maxHeaders.kibibytes);
+      const bytes = copies * count * memoryCosts.limitedClient + (rawClients ? rawClients * keyBytes() : 0);
+      return { gateway, filter, name, bytes };
+    },
   });
+  const ofGateways = graph.index("limitTablesOfGateways", tables, ({ gateway }) => [gateway]);
+  return (gateway) => [...(ofGateways.get(gateway) ?? [])].toSorted().flatMap((key) => tables.get(key) ?? []);
+}
+
+export type Share = { readonly filter: string; readonly bytes: number };
+
+/** What each HTTPFilter takes, the largest first. Filters that share a table have equal parts of it. */
+export function sharesOf(tables: readonly LimitTable[]): readonly Share[] {
+  const parts = [...Map.groupBy(tables, ({ name, bytes }) => `${bytes} ${name}`).values()].flatMap((same) => {
+    const filters = [...new Set(same.map(({ filter }) => filter))];
+    return filters.map((filter) => ({ filter, bytes: (same[0]?.bytes ?? 0) / filters.length }));
+  });
+  return [...Map.groupBy(parts, ({ filter }) => filter)]
+    .map(([filter, own]) => ({ filter, bytes: Math.round(sumOf(own, ({ bytes }) => bytes)) }))
+    .toSorted((left, right) => right.bytes - left.bytes || compareText(left.filter, right.filter));
 }

@@ -1,42 +1,65 @@
-// Warns of a Gateway whose settings cannot fit into its memory limit: docs/reference/proxies.md#memory
-import { concurrencyOf, filtersOfHost, gatewayOf, keyOfOrigin, memoryCosts } from "../../core/ir/index.ts";
+// Warns of a Gateway whose settings cannot fit into its memory limit, and of the HTTPFilters whose limits cause that:
+// docs/reference/proxies.md#memory
+import {
+  concurrencyOf,
+  filtersOfHost,
+  gatewayOf,
+  heapLimitOf,
+  heapShare,
+  keyOfOrigin,
+  memoryCosts,
+  type Proxy,
+} from "../../core/ir/index.ts";
 import { formatMebibytes, type Graph, parseQuantity, sumOf } from "../../core/lib/index.ts";
-import { connectionBufferBytes, storedBytesIn, traitsOf } from "../../filters/index.ts";
+import { clientsIn, connectionBufferBytes, storedBytesIn, traitsOf } from "../../filters/index.ts";
+import { listed } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
-import { limitTablesOf } from "./limit-tables.ts";
+import type { FilterView } from "../views.ts";
+import { createLimitTables, type Share, sharesOf } from "./limit-tables.ts";
 import type { StatusSources } from "./sources.ts";
 
 type WorkerState = { readonly scripts: number; readonly cacheBytes: number };
 
-/** Returns a function that gives the warnings of a Gateway, by its key. */
-export function createMemoryWarnings(graph: Graph, sources: StatusSources) {
-  const { virtualHosts, proxies, classes, clientSettings } = sources;
-  const uses = graph.index("hostsWithState", virtualHosts, (host) => [
-    ...limitTablesOf(host).map(({ clients, name }) => `table ${gatewayOf(host.proxy)}\n${clients}\n${name}`),
-    ...filtersOfHost(host).flatMap((filter) => {
+/** Both functions take the key of the object. */
+export type MemoryWarnings = Record<"ofGateway" | "ofFilter", (key: string) => readonly Problem[]>;
+
+export function createMemoryWarnings(graph: Graph, sources: StatusSources): MemoryWarnings {
+  const { virtualHosts, proxies, classes, clientSettings, filters } = sources;
+  const uses = graph.index("hostsWithState", virtualHosts, (host) =>
+    filtersOfHost(host).flatMap((filter) => {
       const { runsCode, storesResponses } = traitsOf(filter);
       if (storesResponses) return `cache ${gatewayOf(host.proxy)}`;
       return runsCode ? `script ${gatewayOf(host.proxy)}\n${keyOfOrigin(filter.origin)}` : [];
     }),
-  ]);
+  );
   const distinct = graph.index("proxyState", uses, (_, key) => key.split("\n", 1));
-  return (key: string): readonly Problem[] => {
+  const tablesOf = createLimitTables(graph, sources);
+  const excesses = graph.map("excessOfLimitTables", {
+    from: proxies,
+    compute: (proxy, key) => excessOf(proxy, sharesOf(tablesOf(key))),
+  });
+  const caused = graph.index("excessesOfFilters", excesses, ({ causes }) => causes.map(({ filter }) => filter));
+  function ofSettings(key: string): readonly (Problem | undefined)[] {
     const proxy = proxies.get(key);
-    const limit = parseQuantity(proxy?.deployment.resources?.limits?.["memory"] ?? "");
+    const limit = proxy && memoryLimitOf(proxy);
     if (proxy === undefined || limit === undefined) return [];
     const ofWorkers = workersWarning(limit, concurrencyOf(proxy.deployment), {
       scripts: distinct.get(`script ${key}`)?.size ?? 0,
       cacheBytes: distinct.get(`cache ${key}`) ? storedBytesIn(classes.get(proxy.className)?.mesh?.spec) : 0,
     });
-    const tables = [...(distinct.get(`table ${key}`) ?? [])];
-    const clients = sumOf(tables, (table) => Number(table.split("\n", 2)[1]));
-    return [
-      ofWorkers,
-      bufferWarning(limit, clientSettings?.get(key)?.buffers?.connectionBytes),
-      tablesWarning(limit, clients),
-    ].filter((warning) => warning !== undefined);
+    return [ofWorkers, bufferWarning(limit, clientSettings?.get(key)?.buffers?.connectionBytes)];
+  }
+  return {
+    ofGateway: (key) => [...ofSettings(key), tablesWarning(excesses.get(key))].filter((each) => each !== undefined),
+    ofFilter: (key) =>
+      [...(caused.get(key) ?? [])].toSorted().flatMap((gateway) => {
+        const share = excesses.get(gateway)?.causes.find(({ filter }) => filter === key);
+        return share ? shareWarning(gateway, share, filters.get(key)) : [];
+      }),
   };
 }
+
+const memoryLimitOf = ({ deployment }: Proxy) => parseQuantity(deployment.resources?.limits?.["memory"] ?? "");
 
 /** Envoy starts to end streams when its heap has this share of the limit, and it needs the rest to get there in time. */
 const calmShare = 0.6;
@@ -46,14 +69,57 @@ const limitFor = (heapBytes: number): number => memoryCosts.envoy + heapBytes / 
 const needing = (needed: number, limit: number): string =>
   `a memory limit of ${Math.ceil(needed / 2 ** 20)} MiB, but Envoy has ${formatMebibytes(limit)}`;
 
-/** Envoy frees no such table under pressure, so only a restart would end the overload. */
-function tablesWarning(limit: number, clients: number): Problem | undefined {
-  const needed = limitFor(clients * memoryCosts.limitedClient);
-  if (clients === 0 || needed <= limit) return undefined;
-  const need = `the clients that localRateLimit remembers can need ${needing(needed, limit)}, so it can stay overloaded`;
-  const cure =
-    "raise proxy.resources.limits.memory, use fewer limits, give them all the same fill time (such as 1s), or use globalRateLimit";
-  return warningOf("memory-limit", `${need}; ${cure}`);
+type Excess = {
+  /** What the tables need, and what Envoy has, as part of a sentence. */
+  readonly need: string;
+  /** The largest filters, without which the others would fit. Filters of the same size are treated alike. */
+  readonly causes: readonly Share[];
+};
+
+/** Envoy frees no table of clients under pressure, so only a restart would end the overload. */
+function excessOf(proxy: Proxy, shares: readonly Share[]): Excess | undefined {
+  const [stated, heapLimit] = [memoryLimitOf(proxy), heapLimitOf(proxy.deployment)];
+  const fits = (bytes: number) => limitFor(bytes) <= (stated ?? heapLimit / heapShare);
+  const total = sumOf(shares, ({ bytes }) => bytes);
+  if (total === 0 || fits(total)) return undefined;
+  let rest = total;
+  const smallest = shares.find(({ bytes }) => fits((rest -= bytes)))?.bytes ?? 0;
+  return {
+    need:
+      stated === undefined
+        ? `${formatMebibytes(total)} of Envoy's heap, which is limited to ${formatMebibytes(heapLimit)}`
+        : needing(limitFor(total), stated),
+    causes: shares.filter(({ bytes }) => bytes >= smallest),
+  };
+}
+
+function tablesWarning(excess: Excess | undefined): Problem | undefined {
+  if (excess === undefined) return undefined;
+  const need = `the clients that localRateLimit remembers can need ${excess.need}, so it can stay overloaded`;
+  const causes = listed(excess.causes.map(({ filter }) => `HTTPFilter ${filter}`));
+  return warningOf("memory-limit", `${need}; raise proxy.resources.limits.memory, or change ${causes}`);
+}
+
+/** Says nothing of other filters, which may belong to other teams. */
+function shareWarning(gateway: string, { bytes }: Share, view: FilterView | undefined): Problem {
+  const need = `the clients that this limit remembers can take ${formatMebibytes(Math.max(bytes, 2 ** 20))} in each Envoy of Gateway ${gateway}`;
+  const effect = "whose limits together do not fit into its memory, so all its routes can stop serving";
+  const [field, cure] = cureFor(view);
+  return warningOf("memory-limit", `${need}, ${effect}; ${cure}, or have its memory limit raised`, field);
+}
+
+function cureFor(view: FilterView | undefined): readonly [field: string, cure: string] {
+  if (view?.kind !== "valid" || view.typed)
+    return [
+      "spec.localRateLimit",
+      "let it target whole routes instead of single rules, give all limits one fill time (such as 1m), use globalRateLimit",
+    ];
+  return [
+    "spec.typedConfig",
+    clientsIn({ filter: view.filter, config: view.config }).rawClients > 0
+      ? "Envoy keeps each key at its full length, so use localRateLimit, which keeps only a digest, lower maxDynamicDescriptors"
+      : "lower maxDynamicDescriptors",
+  ];
 }
 
 /** So many downloads can begin at once, before Envoy notices that its memory runs short. */

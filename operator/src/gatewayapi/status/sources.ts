@@ -42,6 +42,7 @@ export type StatusSources = {
   readonly http3: Table<Http3View>;
   /** Keyed by the key of a route table. */
   readonly splitViews?: Table<SplitView>;
+  readonly smallLimitTables?: Table<true>;
   readonly mesh: Table<MeshView>;
   readonly xmeshes: Table<XMeshView>;
   readonly overlapsOf: OverlapsOf;

@@ -26,7 +26,7 @@ import { deriveStatuses, statusOf } from "./derive.ts";
 import { futileHttpsPorts } from "./futile-settings.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatuses } from "./http-filter.ts";
-import { createMemoryWarnings } from "./memory-limit.ts";
+import { createMemoryWarnings, type MemoryWarnings } from "./memory-limit.ts";
 import { createUnusedSettings, type UnusedSettings } from "./unused-settings.ts";
 import type { ListenerSurroundings } from "./listener.ts";
 import { createExtensionStatuses } from "../extensions/index.ts";
@@ -64,10 +64,11 @@ export function createStatuses(
   const ancestors = createAncestors(graph, sources, createPrimaries(graph, inputs.store, sources.servicePolicies));
   const unused = createUnusedSettings(graph, inputs);
   const lostExceptionsOf = createLostExceptions(graph, inputs.store, sources.virtualHosts);
+  const memory = createMemoryWarnings(graph, sources);
   const tables: StatusTables = {
     GatewayClass: createClassStatuses(graph, inputs, sources.classes, unused),
     XMesh: createXMeshStatuses(graph, inputs, sources.xmeshes),
-    Gateway: createGatewayStatuses(graph, inputs, { ...sources, warnings }, surround),
+    Gateway: createGatewayStatuses(graph, inputs, { ...sources, warnings }, surround, memory),
     ListenerSet: createListenerSetStatuses(graph, sources.listenerSets, surround, warnings),
     HTTPRoute: createRouteStatuses(graph, "HTTPRoute", inputs, routes),
     GRPCRoute: createRouteStatuses(graph, "GRPCRoute", inputs, routes),
@@ -76,7 +77,7 @@ export function createStatuses(
     UDPRoute: createRouteStatuses(graph, "UDPRoute", inputs, routes),
     BackendTLSPolicy: createPolicyStatuses(graph, inputs, sources, ancestors),
     ServicePolicy: createServicePolicyStatuses(graph, inputs, sources, ancestors),
-    HTTPFilter: createFilterStatuses(graph, inputs, { ...sources, warnings, lostExceptionsOf }, ancestors),
+    HTTPFilter: createFilterStatuses(graph, inputs, { ...sources, warnings, lostExceptionsOf, memory }, ancestors),
     ...createExtensionStatuses(graph, inputs, {
       ...sources,
       warningsOf: (object) => [
@@ -236,9 +237,9 @@ function createGatewayStatuses(
   { store, unavailable }: Inputs,
   sources: StatusSources & { readonly warnings: Warnings },
   surround: Surround,
+  memory: MemoryWarnings,
 ): Table<DesiredStatus> {
   const { budgets, gateways, listenerSets, proxies, clientSettings } = sources;
-  const memoryWarningsOf = createMemoryWarnings(graph, sources);
   const { Gateway } = store.objects;
   const sets = graph.index("attachedListenerSets", listenerSets, ({ gateway, accepted: { status } }) =>
     status === "True" ? [gateway] : [],
@@ -260,7 +261,7 @@ function createGatewayStatuses(
         ports: () => proxies.get(key)?.ports ?? [],
         warnings: [
           behindBalancer ? futileHttpsPorts(behindBalancer) : [],
-          memoryWarningsOf(key),
+          memory.ofGateway(key),
           sources.warnings.ofParent(parentKey("Gateway", key)),
         ].flat(),
       };

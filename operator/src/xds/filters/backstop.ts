@@ -232,10 +232,10 @@ function announce(key: string, { limit, seconds, cost }: Charge): readonly Named
 
 /**
  * Refuses or audits a request that a backstop has marked as over the limit, just as the limit itself would.
- * `Retry-After` is the time in which a bucket gains one request. Where the backstop counts alone, its refusals
- * appear in the limit's metrics.
+ * `Retry-After` is the time in which a bucket gains one request. Where the backstop counts alone, or for the clients
+ * that a small table has forgotten, its refusals appear in the limit's metrics.
  */
-function answerMarked({ config, mode, perSecond, spansParts }: Counted): readonly NamedFilter[] {
+function answerMarked({ config, mode, perSecond, spansParts, hasUsualTable }: Counted): readonly NamedFilter[] {
   const { statPrefix, filterEnforced, status, rateLimitedAsResourceExhausted, enableRetryAfterHeader } = config;
   const retryAfter = { header: { key: "retry-after", value: String(Math.ceil(1 / perSecond - 1e-6)) } };
   const mark = markOf(mode);
@@ -251,7 +251,6 @@ function answerMarked({ config, mode, perSecond, spansParts }: Counted): readonl
     ...(enableRetryAfterHeader && (status?.code ?? 429) === 429 ? [retryAfter] : []),
   ];
   const response = { ...(status && { status }), responseHeadersToAdd, rateLimitedAsResourceExhausted };
-  return [
-    limiter({ ...ofMarked, ...(filterEnforced && { filterEnforced }), ...(spansParts && { statPrefix }), ...response }),
-  ];
+  const metrics = (spansParts || hasUsualTable) && { statPrefix };
+  return [limiter({ ...ofMarked, ...(filterEnforced && { filterEnforced }), ...metrics, ...response })];
 }

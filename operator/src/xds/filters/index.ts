@@ -3,7 +3,7 @@ export { dotSegments, dotSegmentsFilter } from "./dot-segments.ts";
 export { locks, matchesExceptions, reroutingFilter } from "./exceptions.ts";
 export { buildRespond, formatFilterState, maxPageBytes, setFilterState } from "../../filters/index.ts";
 export type { NamedFilter } from "../../filters/index.ts";
-export { type Limit, tableLimits } from "./limits.ts";
+export { type Limit, tableLimits, withSmallTable } from "./limits.ts";
 export { corsFilter, routerFilter, skippableCors } from "./names.ts";
 export { buildHttpFilters } from "./order.ts";
 export { backstopFilter } from "./backstop.ts";

@@ -1,11 +1,16 @@
 // Envoy keeps a token bucket in each instance of a filter, and a rule becomes many routes. So a limit has one instance, in the route
 // table, and routes select it by name: docs/adr/0019-limits-stand-in-the-route-table.md.
-import type { Any } from "@bufbuild/protobuf/wkt";
-import { CompositePerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
+import { type Any, anyUnpack } from "@bufbuild/protobuf/wkt";
+import {
+  CompositePerRouteSchema,
+  ExecuteFilterActionSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
+import { LocalRateLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import type { Origin } from "../../core/ir/index.ts";
-import { compareText } from "../../core/lib/index.ts";
+import { compareText, remembering } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
+import { backstopBuckets } from "../../filters/index.ts";
 import { action, byValue } from "./predicates.ts";
 
 /** One instance of a limit. */
@@ -34,6 +39,20 @@ export const tableLimits = (limits: readonly Limit[]): Record<string, Any> =>
       .toSorted(([left], [right]) => compareText(left, right))
       .map(([place, here]) => [place, here[0] && isInList(here[0]) ? here[0].action : limitsAt(place, here)]),
   );
+
+/**
+ * The limit with a small table of clients. Only this instance changes: a limit's configuration names its buckets in the
+ * backstop, which must keep their counts when the table changes its size.
+ */
+export const withSmallTable = remembering((limit: Limit): Limit => ({ ...limit, action: shrunk(limit.action) }));
+
+function shrunk(config: Any): Any {
+  const limit = anyUnpack(config, LocalRateLimitSchema);
+  if (limit) return packAny(LocalRateLimitSchema, { ...limit, maxDynamicDescriptors: backstopBuckets.smallTable });
+  const inSlot = anyUnpack(config, ExecuteFilterActionSchema);
+  for (const filter of inSlot?.filterChain?.typedConfig ?? []) filter.typedConfig &&= shrunk(filter.typedConfig);
+  return inSlot ? packAny(ExecuteFilterActionSchema, inSlot) : config;
+}
 
 const isInList = ({ place, counter }: Limit): boolean => place === nameInList(counter);
 

@@ -40,12 +40,15 @@ export function sidesIn(filters: readonly RequestFilter[]): (index: number) => "
   return (index) => (login === -1 || index < login ? "anonymous" : "authenticated");
 }
 
+/** Whether other filters of a listener run between the limit at this index and its backstop, because of exceptions. */
+export const isOvertaken = (filters: readonly RequestFilter[], index: number): boolean =>
+  sidesIn(filters)(index) === "authenticated" && index < filters.length - 1 && filters.some(({ except }) => except);
+
 function placeAt(filters: readonly RequestFilter[], index: number): Place {
   const sideAt = sidesIn(filters);
   const side = sideAt(index);
   if (filters.some((filter, at) => at !== index && isLimit(filter) && sideAt(at) === side)) return "crowded";
-  const isOvertaken = side === "authenticated" && index < filters.length - 1 && filters.some(({ except }) => except);
-  return isOvertaken ? "overtaken" : side;
+  return isOvertaken(filters, index) ? "overtaken" : side;
 }
 
 const keyOf = (table: string, place: string, counter = ""): string => `${table} ${place} ${counter}`;

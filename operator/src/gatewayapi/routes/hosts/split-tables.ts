@@ -19,13 +19,25 @@ import type { RouteTables } from "./tables.ts";
 /** The decision for a table that is large enough to be split, at a Gateway that asks for it. */
 export type SplitView = { readonly kind: "split" } | { readonly kind: "whole"; readonly problem: Problem };
 
-type Sources = Pick<RouteTables, "routeTables" | "virtualHostsOf"> & {
+export type ChainSources = {
   readonly proxies: Table<Proxy>;
-  readonly listenerGroups: GatewaySide["listenerGroups"];
-  readonly virtualHosts: Table<VirtualHost>;
   /** Has the key of each route table whose listener has HTTP/3 enabled. */
   readonly http3: Table<unknown>;
 };
+
+type Sources = ChainSources &
+  Pick<RouteTables, "routeTables" | "virtualHostsOf"> & {
+    readonly listenerGroups: GatewaySide["listenerGroups"];
+    readonly virtualHosts: Table<VirtualHost>;
+  };
+
+/** Why several filter chains may serve a table. Each has its own backstops. */
+export function secondChainOf(table: string, { proxies, http3 }: ChainSources): string | undefined {
+  if (http3.get(table)) return "its listener has HTTP/3 enabled";
+  const proxy = proxies.get(gatewayOf(parseRouteTableKey(table).proxy));
+  if (proxy === undefined) return "it belongs to the mesh";
+  return proxy.clients?.trustedProxies?.kind === "addresses" ? "its Gateway has trustedProxies.addresses" : undefined;
+}
 
 const defaultMinHosts = 100;
 
@@ -66,13 +78,6 @@ export function createSplitTables(
   }
   const sharedLimitsOf = createSharedLimits(graph, virtualHosts, (table) => minHostsOf(table) !== undefined);
 
-  /** Why several filter chains serve a table. Each has its own backstops. */
-  function secondChainOf(table: string): string | undefined {
-    if (http3.get(table)) return "its listener has HTTP/3 enabled";
-    const { clients } = proxies.get(gatewayOf(parseRouteTableKey(table).proxy)) ?? {};
-    return clients?.trustedProxies?.kind === "addresses" ? "its Gateway has trustedProxies.addresses" : undefined;
-  }
-
   function hasLargeWildcards(table: string): boolean {
     const keys = wildcards.get(table) ?? new Set();
     const sizeOf = (key: string) => Math.max(1, virtualHosts.get(key)?.routes.length ?? 0);
@@ -87,7 +92,7 @@ export function createSplitTables(
     compute: (_, table) => {
       if (minHostsOf(table) === undefined) return undefined;
       if (extended.get(table)) return whole("a TrafficExtension can move its requests to other hosts");
-      for (const { name, obstacle = secondChainOf(table) } of sharedLimitsOf(table))
+      for (const { name, obstacle = secondChainOf(table, { proxies, http3 }) } of sharedLimitsOf(table))
         if (obstacle !== undefined)
           return whole(
             `${name} counts the requests of several hostnames, and the parts cannot share its count: ${obstacle}`,

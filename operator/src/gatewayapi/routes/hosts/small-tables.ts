@@ -1,0 +1,83 @@
+// A limit by client has a table of its own, and also counts in a pool of its backstop, which all limits share. Tables
+// never shrink, so clients can fill each of them. This file finds the limits whose backstop refuses exactly what their
+// table would, and which therefore need only a small one: docs/adr/0019-limits-stand-in-the-route-table.md
+import {
+  filtersOfRoute,
+  keyOfOrigin,
+  type RequestFilter,
+  type Route,
+  sequenceOf,
+  type VirtualHost,
+  waysOf,
+} from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import { countingIn, differenceFromBackstop, traitsOf } from "../../../filters/index.ts";
+import { isOvertaken, sidesIn } from "./shared-limits.ts";
+import { type ChainSources, secondChainOf } from "./split-tables.ts";
+
+/** A local limit in one list of filters. */
+export type LimitUse = {
+  readonly filter: RequestFilter;
+  /** Undefined for a filter of the listener. */
+  readonly route: Route | undefined;
+  /** The level, and the side of authentication. Each has a backstop of its own. */
+  readonly backstop: string;
+  /** Whether the backstop directly follows the limit, and so sees each request that the limit has allowed. */
+  readonly isFollowed: boolean;
+};
+
+const isLimit = (filter: RequestFilter): boolean => traitsOf(filter).limit === "local";
+
+export const limitUsesOf = ({ filters = [], routes }: VirtualHost): readonly LimitUse[] => [
+  ...usesIn(filters),
+  ...routes
+    .filter((route) => filtersOfRoute(route).some(isLimit))
+    .flatMap((route) => waysOf({}, route).flatMap((way) => usesIn(sequenceOf(way), route, filters))),
+];
+
+/** A backstop has room for four buckets of limits in mode `AUDIT`, and a limit takes up to two. */
+const maxAudited = 2;
+
+function usesIn(filters: readonly RequestFilter[], route?: Route, ofListener: readonly RequestFilter[] = []) {
+  const sideAt = sidesIn(filters);
+  // A route leaves out a login that its listener has run, which moves its limits to the other side.
+  const repeatsLogin = filters.some(
+    (filter) =>
+      traitsOf(filter).authenticates &&
+      ofListener.some(({ origin }) => keyOfOrigin(origin) === keyOfOrigin(filter.origin)),
+  );
+  return filters.flatMap((filter, index): LimitUse | [] => {
+    if (!isLimit(filter)) return [];
+    const ofSide = filters.filter((each, at) => sideAt(at) === sideAt(index) && countingIn(each));
+    const isFollowed =
+      ofSide.at(-1) === filter &&
+      (countingIn(filter)?.mode === "enforce" || ofSide.length <= maxAudited) &&
+      !filter.isEarly &&
+      !(route ? repeatsLogin : isOvertaken(filters, index));
+    return { filter, route, backstop: `${route ? "route" : "listener"} ${sideAt(index)}`, isFollowed };
+  });
+}
+
+/** The limits that get a small table. A key is that of the route table, a blank, and the limit's `counter`. */
+export function createSmallTables(
+  graph: Graph,
+  sources: ChainSources & { readonly virtualHosts: Table<VirtualHost> },
+): Table<true> {
+  const uses = graph.index("hostsOfLimitTables", sources.virtualHosts, (host) =>
+    limitUsesOf(host).flatMap(({ filter, backstop, isFollowed }) => {
+      const counting = countingIn(filter);
+      if (!counting?.hasUsualTable) return [];
+      const isExact = isFollowed && differenceFromBackstop(counting) === undefined;
+      return `${host.routeTable} ${filter.counter}\n${isExact ? backstop : ""}`;
+    }),
+  );
+  const backstops = graph.index("backstopsOfLimits", uses, (_, key) => key.split("\n", 1));
+  // Two backstops would each allow the whole rate, so all requests of a limit must pass the same one.
+  return graph.map("smallLimitTables", {
+    from: backstops,
+    compute: ([only = "", ...others], key): true | undefined => {
+      const [table = ""] = key.split(" ", 1);
+      return others.length === 0 && !only.endsWith("\n") && !secondChainOf(table, sources) ? true : undefined;
+    },
+  });
+}

@@ -1,0 +1,25 @@
+import assert from "node:assert/strict";
+import { freePort } from "../../support/free-port.ts";
+import { eventually } from "../../support/http-client.ts";
+import { httpGateway, joinDocuments } from "../support/manifests.ts";
+import { classWithDefaults } from "../support/measured-gateway.ts";
+import { startStandalone } from "../support/standalone.ts";
+
+it("standalone mode limits Envoy's heap to 85 % of the memory limit", async function () {
+  this.timeout(60_000);
+  const [port, admin] = [await freePort(), await freePort()];
+  const settings = classWithDefaults({ proxy: { resources: { limits: { memory: "200Mi" } } } });
+  const files = { "all.yaml": joinDocuments(settings, httpGateway(port)) };
+  const gateway = await startStandalone({ files, args: ["--admin-port", String(admin)] });
+  try {
+    await gateway.outputWhen((text) => text.includes("Envoy is ready"));
+    const { body } = await eventually(
+      { port: admin, host: "localhost" },
+      "/config_dump",
+      ({ status }) => status === 200,
+    );
+    assert.match(body, new RegExp(`"max_heap_size_bytes": "${170 * 2 ** 20}"`));
+  } finally {
+    await gateway.close();
+  }
+});
