@@ -108,7 +108,10 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   proto: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
   replay: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"] },
   conditions: { folders: ["ir", "lib", "replay"], libraries: ["@gatewright/crd-types"] },
-  filters: { folders: ["ir", "lib", "proto", "replay"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
+  filters: {
+    folders: ["conditions", "ir", "lib", "proto", "replay"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
+  },
   access: {
     folders: ["conditions", "filters", "ir", "lib", "replay"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],

@@ -17,7 +17,7 @@ export { sandboxed } from "./lua/sandbox.ts";
 export { parseScript, refusesClients, scriptWarnings } from "./lua/script.ts";
 export { digestsOfUsers, passwordRemoval } from "./password-removal/index.ts";
 export { distrustingCertificates } from "./rbac/distrust.ts";
-export { type PathReplacer, replacePolicyPaths } from "./rbac/paths.ts";
+export { type Mount, movePolicy } from "./rbac/moved-paths.ts";
 export { restoredCookiesFilter } from "./oidc/request.ts";
 export { noteSessionEndpoint, sessionEndpoint } from "./session/index.ts";
 export { buildRespond, refuseAll } from "./respond/index.ts";

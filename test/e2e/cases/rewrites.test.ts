@@ -62,6 +62,13 @@ describe("a rule that rewrites to the paths of another", function () {
   route("regex", [rule("/api", "no-dumps"), rewriting("/v1", "/api")]);
   gets("regex", "runs a policy's suffixes and regexes on it", { "/v1/a.sql": 403, "/v1/7": 403, "/v1/a": "/api/a" });
 
+  filter(
+    "any-case",
+    denyingPaths(urlPath({ safeRegex: { regex: "(?i)/api/keys/.*" } }), urlPath({ safeRegex: { regex: "/(a|b)/.*" } })),
+  );
+  route("any-case", [rule("/api", "any-case"), rewriting("/v1", "/api")]);
+  gets("any-case", "runs a regex with a flag, and none for other paths", { "/v1/Keys/a": 403, "/v1/a/b": "/api/a/b" });
+
   filter("across", denyingPaths(urlPath({ contains: "pi/secret" })));
   route("across", [rule("/api", "across"), rewriting("/v1", "/api")]);
   gets("across", "is refused if a policy's test may begin inside the new prefix", { "/v1/secret": 403, "/v1/a": 403 });

@@ -1,16 +1,24 @@
 // The filters with which a rewriting rule serves the paths of a guarded rule. They run before the rewrite, so they see
 // `/de/admin` where the guarded rule's own requests have `/admin`.
 import { never } from "../../core/conditions/index.ts";
-import { type Filters, filtersOfRoute, filtersOfRule, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import {
+  type Filters,
+  filtersOfRoute,
+  filtersOfRule,
+  pathChangeOf,
+  type RequestFilter,
+  type Route,
+} from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { isEnvoyFilter, isOf, keepsPath, lua, traitsOf } from "../../filters/index.ts";
+import { isEnvoyFilter, isOf, keepsPath, lua, type Mount, movePolicy, traitsOf } from "../../filters/index.ts";
 import { asksServer } from "../override-headers.ts";
 import { admitsOthers, type Guard, isPolicy } from "../rules/guards.ts";
-import { overlap } from "../rules/paths.ts";
+import { overlap, withoutSlash } from "../rules/paths.ts";
 import type { Rule } from "../rules/rules.ts";
 import { plainEffectsOf } from "../verdict/effects.ts";
 import { testsDecidingAt } from "../verdict/verdict.ts";
-import { movePolicy } from "./policy-paths.ts";
+import { isExact } from "./paths.ts";
+import { backendPathsOf } from "./reach.ts";
 
 /** The filters of the rule `base`, followed by copies of guards. */
 export type Borrowed = { readonly base: Route; readonly added: Filters };
@@ -60,7 +68,7 @@ export function copiesOf(guards: readonly Guard[], own: Route, guarded: Route): 
     const except = guard.except.flatMap(({ path, isByRoute: _isByRoute, ...entry }) => (path ? [] : entry));
     const copy = { ...filter, ...(except.length > 0 && { except }) };
     if (!isPolicy(guard) || !isEnvoyFilter(filter)) return testsDecidingAt(filter).length === 0 ? copy : undefined;
-    const config = movePolicy(filter.config, own, guarded);
+    const config = movePolicy(filter.config, mountOf(own, guarded));
     return config && { ...copy, config };
   });
   // A guard may decide by what an earlier filter has found out.
@@ -69,4 +77,14 @@ export function copiesOf(guards: readonly Guard[], own: Route, guarded: Route): 
     return !isGuard && (writesMetadata ?? tagsClients ?? provides) && !isAmong(filtersOfRoute(own), filter);
   });
   return copies.every((each) => each !== undefined) ? [...(copies.length > 0 ? inputs : []), ...copies] : undefined;
+}
+
+function mountOf(own: Route, other: Route): Mount | undefined {
+  const [one, two] = [own, other].map((route) => {
+    const [{ path }, change, target] = [route.match, pathChangeOf(route), backendPathsOf(route)];
+    if (change === undefined) return { from: "", to: "" };
+    const replacesPrefix = path.kind === "prefix" && target?.kind === "prefix" && isExact(path, change);
+    return replacesPrefix ? { from: withoutSlash(path.value), to: withoutSlash(target.value) } : undefined;
+  });
+  return one && two && { sent: one.from + two.to.slice(one.to.length), direct: two.from + one.to.slice(two.to.length) };
 }

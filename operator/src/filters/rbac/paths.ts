@@ -1,21 +1,14 @@
 // Policies must apply to a path both with and without its parameters: access/plan/path-variants.ts.
-import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { create } from "@bufbuild/protobuf";
 import {
   type Permission,
   Permission_SetSchema,
-  PermissionSchema,
   type Principal,
-  PrincipalSchema,
   Principal_SetSchema,
   RBAC_Action,
 } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
-import {
-  type RBAC,
-  RBACPerRouteSchema,
-} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import type { RBAC } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { PathMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/path_pb";
-import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
-import type { ExtensionConfig } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import { anyParameters, byRegex, disguisingSlashes, ignoringParameters, inAnyCase } from "../kit/index.ts";
 import { coverMappedAddresses } from "./addresses.ts";
@@ -80,39 +73,3 @@ function otherReading({ rule }: PathMatcher, denies: boolean) {
 
 const urlPath = (regex: string) =>
   ({ case: "urlPath", value: { rule: { case: "path", value: byRegex(regex) } } }) as const;
-
-/** A new test for a policy's path, a fixed result, or undefined if there is none. `denies`: a match counts against the client. */
-export type PathReplacer = (test: StringMatcher, denies: boolean) => StringMatcher | boolean | undefined;
-
-/** A policy with other tests for paths. Undefined if one has no replacement, or the policy may read the path in another way. */
-export function replacePolicyPaths(config: ExtensionConfig, replace: PathReplacer): ExtensionConfig | undefined {
-  if (!config.typeUrl.endsWith(RBACPerRouteSchema.typeName)) return undefined;
-  function replaceIn(term: Permission | Principal, denies: boolean): boolean {
-    const own = "rule" in term ? term.rule : term.identifier;
-    if (own.case === "notRule" || own.case === "notId") return replaceIn(own.value, !denies);
-    if (own.case === "andRules" || own.case === "orRules")
-      return own.value.rules.every((one) => replaceIn(one, denies));
-    if (own.case === "andIds" || own.case === "orIds") return own.value.ids.every((one) => replaceIn(one, denies));
-    if (own.case === "header") return own.value.name !== ":path";
-    if (own.case !== "urlPath") return own.case !== "uriTemplate" && own.case !== "matcher";
-    const value = own.value.rule.value && replace(own.value.rule.value, denies);
-    if (value === undefined) return false;
-    const any = { case: "any", value: true } as const;
-    if (typeof value === "object") own.value.rule = { case: "path", value };
-    else if ("rule" in term)
-      term.rule = value ? any : { case: "notRule", value: create(PermissionSchema, { rule: any }) };
-    else term.identifier = value ? any : { case: "notId", value: create(PrincipalSchema, { identifier: any }) };
-    return true;
-  }
-  const message = fromBinary(RBACPerRouteSchema, config.value);
-  const { rules, shadowRules, matcher } = message.rbac ?? {};
-  // A policy that only audits refuses nothing, so it may keep some of its paths.
-  const [isReplaced] = [rules, shadowRules].map((each) =>
-    Object.values(each?.policies ?? {}).every(
-      ({ permissions, principals, condition, checkedCondition }) =>
-        (condition ?? checkedCondition) === undefined &&
-        [...permissions, ...principals].every((term) => replaceIn(term, each?.action === RBAC_Action.DENY)),
-    ),
-  );
-  return isReplaced && !matcher ? { ...config, value: toBinary(RBACPerRouteSchema, message) } : undefined;
-}

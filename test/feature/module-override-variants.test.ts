@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { ask, manifest } from "../../../../test/explain/support/tables.ts";
-import { gateway, route, rule } from "../../../../test/review/support/site.ts";
-import { translatedOf } from "../../../../test/review/support/versions.ts";
-import { extension, extensionClass, root } from "../../../../test/support/extension-manifests.ts";
+import { ask, manifest } from "../explain/support/tables.ts";
+import { gateway, route, rule } from "../review/support/site.ts";
+import { translatedOf } from "../review/support/versions.ts";
+import { extension, extensionClass, root } from "../support/extension-manifests.ts";
 
 const dynamicModule = { url: "oci://example.com/auth:v1", sha256: "0".repeat(64), filterName: "auth" };
 
