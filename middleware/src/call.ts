@@ -123,7 +123,8 @@ export class Call {
     const next = (changed = request) => this.#forward(original, request, changed);
     const response: Response | undefined = await this.#middleware.handle(request, next);
     this.#abort.signal.throwIfAborted();
-    if (typeof response?.status !== "number") throw new Failure(503, "the handler returned no Response");
+    // `Response.error()` has the status 0, for which Envoy would send 200.
+    if (!response?.status) throw new Failure(503, "the handler returned no Response");
 
     const backend = this.#response;
     if (!backend || (backend.isUpgrade && response.status !== backend.status)) return this.#respond(response);

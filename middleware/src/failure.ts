@@ -1,3 +1,5 @@
+import { inspect } from "node:util";
+
 /** Ends a request with this status, and with the message in the log. Any other error gives 503. */
 export class Failure extends Error {
   readonly status: number;
@@ -14,5 +16,6 @@ export const statusOf = (error: unknown): number => (error instanceof Failure ? 
 export function formatError(error: unknown): string {
   if (error instanceof Failure) return error.message;
   const place = error instanceof Error ? /^ +(at (?!.*\bnode:).*)$/m.exec(error.stack ?? "")?.[1] : undefined;
-  return `the handler threw ${String(error)}${place === undefined ? "" : ` ${place}`}`.replaceAll(/\s+/g, " ");
+  const what = error instanceof Error ? String(error) : inspect(error, { depth: 0 });
+  return `the handler threw ${what}${place === undefined ? "" : ` ${place}`}`.replaceAll(/\s+/g, " ");
 }

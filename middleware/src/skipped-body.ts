@@ -1,6 +1,6 @@
-// A handler can copy a request whose body it never reads, with `new Request(request)` or `clone()`. A copy has a new
-// stream, and reads one chunk ahead. So neither the identity of the stream nor a first read says what the handler does.
-// Instead, the stream gives empty chunks: a copy stops after one, and a real reader asks for more.
+// A handler can copy a request whose body it never reads. `new Request(request)` pipes the body into a new stream, and
+// reads one chunk ahead. So neither the identity of the stream nor a first read says what the handler does. Instead, a
+// piped stream gives empty chunks: a copy stops after one, and a real reader asks for more.
 import type { Failure } from "./failure.ts";
 
 /** More than any sensible number of copies reads ahead. */
@@ -8,20 +8,13 @@ const maxEmptyChunks = 32;
 
 /** Stands for a body that the handler has not declared, and that stays in Envoy. */
 export class SkippedBody {
-  readonly stream: ReadableStream<Uint8Array>;
+  readonly stream = this.#open();
   /** Fails the request, so that it does not help a handler to catch the error. */
   readonly onRead: () => Failure;
   #marker: Uint8Array | undefined;
 
   constructor(onRead: () => Failure) {
     this.onRead = onRead;
-    let chunks = 0;
-    const pull = (controller: ReadableStreamDefaultController<Uint8Array>) => {
-      if (++chunks > maxEmptyChunks) throw onRead();
-      controller.enqueue(this.#marker ?? new Uint8Array());
-      if (this.#marker) controller.close();
-    };
-    this.stream = new ReadableStream({ pull }, { highWaterMark: 0 });
   }
 
   /**
@@ -34,5 +27,23 @@ export class SkippedBody {
       if (key !== "then") throw this.onRead();
     };
     return (this.#marker = new Proxy<Uint8Array>(new Uint8Array(), { get }));
+  }
+
+  #open(): ReadableStream<Uint8Array> {
+    let emptyChunks = 0;
+    const pull = (controller: ReadableStreamDefaultController<Uint8Array>) => {
+      if (!this.#marker && emptyChunks-- === 0) throw this.onRead();
+      controller.enqueue(this.#marker ?? new Uint8Array());
+      if (this.#marker) controller.close();
+    };
+    const stream = new ReadableStream({ pull }, { highWaterMark: 0 });
+    // `clone()` calls this.
+    stream.tee = () => [this.#open(), this.#open()];
+    const pipeThrough = stream.pipeThrough.bind(stream);
+    stream.pipeThrough = (transform, options) => {
+      emptyChunks = maxEmptyChunks;
+      return pipeThrough(transform, options);
+    };
+    return stream;
   }
 }

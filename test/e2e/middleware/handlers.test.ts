@@ -194,6 +194,11 @@ describe("middleware", function () {
         assert.ok((await ask(host, post(body))).body === body);
       });
 
+      it("passes a body through clones", async () => {
+        handler = async (request, next) => (await next(new Request(request.clone()).clone())).clone();
+        assert.partialDeepStrictEqual(await ask(host, post("text")), { status: 200, body: "text", log: [] });
+      });
+
       it("replaces bodies that it has not read, or that were empty", async () => {
         const own = "x".repeat(200_000);
         handler = async (request, next) =>
@@ -417,6 +422,13 @@ describe("middleware", function () {
     const mistakes: readonly (readonly [string, Handler, RegExp])[] = [
       ["throws", () => Promise.reject(new Error("a\nb")), /^the handler threw Error: a b at .*handlers\.test\.ts:\d+/],
       ["returns nothing", (() => undefined) as unknown as Handler, /^the handler returned no Response$/],
+      ["returns a network error", () => Response.error(), /^the handler returned no Response$/],
+      ["throws an object", () => Promise.reject({ code: 7 }), /^the handler threw { code: 7 }$/],
+      [
+        "peeks at an undeclared body",
+        async (request, next) => (await request.clone().body?.getReader().read(), next()),
+        undeclared,
+      ],
       ["reads an undeclared body", async (request, next) => (await request.text(), next()), undeclared],
       ["hides that error", async (request, next) => (await request.text().catch(String), next()), undeclared],
       [
