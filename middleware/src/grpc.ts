@@ -1,6 +1,7 @@
 // The little of gRPC that Envoy's calls and the kubelet's probes need:
 // https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md
-// @grpc/grpc-js has no option for Node's limit on stream resets.
+// @grpc/grpc-js has no option for Node's limit on stream resets. With @connectrpc/connect-node, a server that changes
+// one header takes twice the CPU of this whole package.
 import type { ServerHttp2Stream } from "node:http2";
 
 export const grpcStatus = { ok: 0, unimplemented: 12, internal: 13 } as const;
