@@ -80,8 +80,8 @@ function describeShop(): void {
     assert.deepEqual(await readdir(path.join(project, "node_modules/@gatewright")), ["crd-types", "middleware"]);
     await writeDistroless(image, process.execPath);
     await cp(process.execPath, path.join(image, "bin/node"));
-    const command = ["/bin/node", "server.ts"];
-    await lab.addImage({ match: "lab.test/processor", root: image, command, user: "1000", workingDir: "/app" });
+    const entrypoint = ["/bin/node", "server.ts"];
+    await lab.addImage({ match: "lab.test/processor", root: image, entrypoint, user: "1000", workingDir: "/app" });
     await lab.kubectl(["create", "secret", "generic", "webhook", "--from-literal=WEBHOOK_SECRET=ours"]);
     await lab.kubectl(["create", "secret", "generic", "provider"]);
     await lab.kubectl(["apply", `--filename=${path.join(project, "dist")}`]);
