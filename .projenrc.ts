@@ -109,6 +109,8 @@ const typesOf = (paths: Readonly<Record<string, string>>) => ({
 });
 
 const compile = "rm -rf dist && tsc -p tsconfig.build.json";
+// Editors read the comments of the declarations. In the JavaScript they would only be half a megabyte more.
+const compileSmall = `${compile} --emitDeclarationOnly && tsc -p tsconfig.build.json --noCheck --declaration false --removeComments`;
 const commonjs = `echo '{"type":"commonjs"}' > dist/package.json`;
 // The Lua scripts of filters.
 const copyScripts = (from: string) =>
@@ -120,8 +122,7 @@ const packages: readonly Package[] = [
     dir: "crd-types",
     description: "What the objects of the Gateway API, of Kubernetes and of Gatewright look like, as TypeScript types",
     format: "commonjs",
-    // Editors read the comments of the declarations. In the JavaScript they would only be half a megabyte more.
-    build: `${compile} --emitDeclarationOnly && tsc -p tsconfig.build.json --noCheck --declaration false --removeComments && node trim.ts && ${commonjs}`,
+    build: `${compileSmall} && node trim.ts && ${commonjs}`,
     fields: {
       ...typesOf({
         "proto/*": "dist/generated/proto/*",
@@ -197,7 +198,7 @@ const packages: readonly Package[] = [
     dir: "constructs",
     description: "cdk8s constructs for the kinds of the Gateway API, of Kubernetes and of Gatewright",
     format: "commonjs",
-    build: `${compile} && node defer-libraries.ts && ${commonjs}`,
+    build: `${compileSmall} && node defer-libraries.ts && ${commonjs}`,
     fields: {
       ...typesOf({
         api: "dist/api",

@@ -11,3 +11,7 @@ for (const file of globSync(`${import.meta.dirname}/dist/generated/**/*.d.ts`)) 
     text.replaceAll(/^ *\/\*\*\n *\*\/\n/gm, "").replaceAll(/^(?: {4})+/gm, (spaces) => "\t".repeat(spaces.length / 4)),
   );
 }
+
+// The compiler first sets all exports of a file to undefined. Each export of Envoy's messages gets its value in that same file.
+for (const file of globSync(`${import.meta.dirname}/dist/generated/proto/**/*.js`))
+  writeFileSync(file, readFileSync(file, "utf8").replaceAll(/^(?:exports\.[\w$]+ = )+void 0;\n/gm, ""));

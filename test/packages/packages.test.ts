@@ -365,8 +365,9 @@ describe("packages that are installed from tarballs", function () {
       readdirSync(path.join(project, "node_modules", name), { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile())
         .reduce((sum, entry) => sum + readFileSync(path.join(entry.parentPath, entry.name)).length, 0);
-    // An app needs the charts only to install Gatewright.
-    const bytes = sizeOf("@gatewright") - sizeOf("@gatewright/charts") + sizeOf("@bufbuild");
+    // An app needs the charts only to install Gatewright, and the middleware only to serve a filter.
+    const optional = sizeOf("@gatewright/charts") + sizeOf("@gatewright/middleware");
+    const bytes = sizeOf("@gatewright") - optional + sizeOf("@bufbuild");
     assert.ok(bytes < 15_000_000, `${bytes} bytes`);
   });
 
