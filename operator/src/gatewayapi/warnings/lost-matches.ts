@@ -3,7 +3,7 @@
 import { virtualHostKey } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { listed } from "../messages.ts";
-import type { Problem } from "../problem.ts";
+import { type Problem, warningOf } from "../problem.ts";
 import type { AttachmentView, ParentView } from "../views.ts";
 import type { HostWarning } from "./host-warning.ts";
 
@@ -37,7 +37,7 @@ export function warningsOnHosts(
       const found = foundAt(virtualHostKey(routeTable, host)).map(({ problem, taker }) =>
         taker === undefined || stated === host || statesTheSame(taker)
           ? problem
-          : { ...problem, reason: "hidden-rule" },
+          : warningOf("hidden-rule", problem.message, problem.field),
       );
       return { listener, host, isStated: stated === host, found };
     }),
