@@ -28,10 +28,13 @@ export type ServedRules = {
   readonly rulesAt: (routeKey: string, parent: ParentView, stated?: RulesView) => RulesAtParent | undefined;
 };
 
-/** A rule without backends has the warning `no-backend` instead, since one of its filters may respond. */
+/**
+ * A rule without backends has the warning `no-backend` instead, since one of its filters may respond. A rule that waits
+ * for a module's trial has none: Envoys normally keep the earlier rule meanwhile.
+ */
 export const closedRuleWarnings = (causes: readonly Failure[]): readonly Problem[] =>
   causes
-    .filter(({ reason }) => reason !== "NoBackend")
+    .filter(({ reason }) => reason !== "NoBackend" && reason !== "Pending")
     .map(({ field, message, status = 500 }) => warningOf("closed-rule", `requests get ${status}: ${message}`, field));
 
 /** Fails the conditions for the two mistakes of a route's author that show only on a host. */
