@@ -44,30 +44,32 @@ const isSameFilter = (one: RequestFilter, other: RequestFilter): boolean =>
     ? deepEqual(one.origin, other.origin)
     : deepEqual([one.config, one.servers], [other.config, other.servers]));
 
-/** The forwarding rules of each backend, with the paths that they send to it. */
-const byDestination = remembering(({ all }: Rules) =>
-  Map.groupBy(
-    all
-      .filter(({ route }) => route.action.kind === "forward")
-      .flatMap((rule) =>
-        rule.destinations.map((at) => ({ rule, at, paths: lower(backendPathsOf(rule.route) ?? allPaths) })),
-      ),
-    ({ at }) => at,
-  ),
-);
+const isDirect = (route: Route): boolean => pathChangeOf(route) === undefined;
+
+/** Some rules by their backends, each with the paths that it sends there. */
+type Targets = ReadonlyMap<string, readonly { readonly rule: Rule; readonly paths: PathMatch }[]>;
+
+/** The forwarding rules of a host without a rewrite, and those with one. */
+const targetsOf = remembering(({ all }: Rules) => {
+  const indexOf = (counts: (route: Route) => boolean): Targets =>
+    Map.groupBy(
+      all
+        .filter(({ route }) => route.action.kind === "forward" && counts(route))
+        .flatMap((rule) =>
+          rule.destinations.map((at) => ({ rule, at, paths: lower(backendPathsOf(rule.route) ?? allPaths) })),
+        ),
+      ({ at }) => at,
+    );
+  return { direct: indexOf(isDirect), rewriting: indexOf((route) => !isDirect(route)) };
+});
 
 /** The other rules whose paths, at the same backend, a rule's rewrite can reach. */
-function reachedBy(own: Rule, rules: Rules, counts: (other: Route) => boolean): readonly Rule[] {
+function reachedBy(own: Rule, targets: Targets, counts?: (other: Route) => boolean): readonly Rule[] {
   const reach = lower(backendPathsOf(own.route) ?? allPaths);
-  const near = own.destinations.flatMap(
-    (at) =>
-      byDestination(rules)
-        .get(at)
-        ?.filter(({ paths }) => overlap(paths, reach)) ?? [],
-  );
+  const near = own.destinations.flatMap((at) => targets.get(at)?.filter(({ paths }) => overlap(paths, reach)) ?? []);
   return new Set(near.map(({ rule }) => rule))
     .values()
-    .filter(({ route }) => counts(route) && !isSameRule(route.origin, own.route.origin))
+    .filter(({ route }) => counts?.(route) !== false && !isSameRule(route.origin, own.route.origin))
     .filter((other) => sharesBackend(own, other) && reachOf(own.route, other.route).kind !== "none")
     .take(maxReached + 1)
     .toArray();
@@ -81,8 +83,6 @@ function replacementOf(route: Route, change: PathChange, { ignoresCase }: Virtua
   return { pattern: `${ignoresCase ? "(?i)" : ""}${change.pattern}`, substitution: change.substitution };
 }
 
-const isDirect = (route: Route): boolean => pathChangeOf(route) === undefined;
-
 /** Whether a filter checks a request that is rewritten to the paths of `other` as if the client had sent it there. */
 export const checksAs = (filter: RequestFilter, other: Route): boolean => isOf(forwardAuth, filter) && isDirect(other);
 
@@ -91,7 +91,7 @@ const withoutRegex = (path: PathMatch): PathMatch => ({ ...path, value: literalO
 
 /** The paths of a rule for which it runs a filter: those that no exception and no earlier rule takes away. */
 function pathsAskedAt(other: Rule, filter: RequestFilter, own: Rule, { near }: Rules): AskedPaths {
-  const { match, origin } = other.route;
+  const [{ match, origin }, reach = allPaths] = [other.route, backendPathsOf(own.route)];
   // Another team's rule for another backend can shadow a guarded rule, but does not lift its guard.
   const earlier = near(other)
     .filter(({ index, route }) => index < other.index && takesAll(route.match, route.match.path))
@@ -101,16 +101,14 @@ function pathsAskedAt(other: Rule, filter: RequestFilter, own: Rule, { near }: R
   return {
     path: withoutRegex(match.path),
     ...(match.method && { method: match.method }),
-    except: [...earlier, ...excepted].filter(
-      (path) => path.kind !== "regex" && overlap(path, backendPathsOf(own.route) ?? allPaths),
-    ),
+    except: [...earlier, ...excepted].filter((path) => path.kind !== "regex" && overlap(path, reach)),
   };
 }
 
 function askedRewriteOf(own: Rule, filter: RequestFilter, rules: Rules): AskedRewrite | undefined {
   const [change, reach = allPaths] = [pathChangeOf(own.route), backendPathsOf(own.route)];
   const filterOn = (route: Route) => filtersOn(rules.host, route).find((each) => isSameFilter(each, filter));
-  const reached = reachedBy(own, rules, (other) => isDirect(other) && filterOn(other) !== undefined);
+  const reached = reachedBy(own, targetsOf(rules).direct, (other) => filterOn(other) !== undefined);
   const stated = reached
     .map((other) => pathsAskedAt(other, filterOn(other.route) ?? filter, own, rules))
     .filter(({ except }) => !except.some((path) => coversPaths(path, reach)));
@@ -170,7 +168,8 @@ export function unseenRewritesOf(host: VirtualHost, route: Route): readonly Unse
   const rules = rulesOfHost(host);
   const own = rules.all.find((each) => each.route.match === route.match);
   if (own === undefined) return [];
-  return [...reachedBy(own, rules, isDirect), ...reachedBy(own, rules, (other) => !isDirect(other))]
+  return Object.values(targetsOf(rules))
+    .flatMap((targets) => reachedBy(own, targets))
     .filter((other) => !isShadowed(own, other, rules))
     .map(({ route: other }) => {
       const its = filtersOn(host, other);
