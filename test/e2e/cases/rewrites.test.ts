@@ -89,6 +89,28 @@ describe("a rule that rewrites to the paths of another", function () {
     "/de/page": "/page",
   });
 
+  filter("local-pages", {
+    rbac: {
+      policies: [
+        {
+          name: "a",
+          principals: [{ cidr: "127.0.0.0/8" }],
+          permissions: [{ pathPrefix: "/de" }, { pathPrefix: "/page" }],
+        },
+      ],
+    },
+    targetRefs: [{ kind: "Gateway", name: "gw", sectionName: "local" }],
+    except: [{ routes: [{ name: "local-de" }] }],
+  });
+  cases.listener("local", { protocol: "HTTP", tls: undefined });
+  route("local", [rule("/")]);
+  route("local-de", [rewriting("/de", "/")], { hostnames: ["local.example"] });
+  gets("local", "serves the clients whom such a policy of its listener admits", { "/de/page": "/page", "/de/a": 403 });
+
+  filter("closed", { directResponse: { status: 403 }, except: [{ path: { value: "/de/admin" } }] });
+  route("closed", [rule("/", "closed"), rewriting("/de", "/")]);
+  gets("closed", "cannot use the exception of another rule's fixed refusal", { "/de/admin": 403 });
+
   const key = { headers: { "x-api-key": "example-key" } };
   filter("login", { basicAuth: { usersFrom: { name: "users" } } });
   filter("writers", { apiKeyAuth: { keysFrom: { name: "keys" } }, except: [{ methods: ["GET", "HEAD"] }] });

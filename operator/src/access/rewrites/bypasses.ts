@@ -108,14 +108,12 @@ function closeBypass(
   rules: Rules,
 ) {
   const [own, other, isKnown] = [rewriting.route, guarded.route, kind !== "unknown"];
-  const { excepted = [], lacked = [] } = Object.groupBy(
-    lostClientGuards(rewriting.guards, guarded.guards),
-    ({ filter }) =>
-      filtersAt(rules, own).some((each) => each.except && deepEqual(each.origin, filter?.origin))
-        ? "excepted"
-        : "lacked",
-  );
   const isMisled = ({ id }: Guard) => misled.includes(id);
+  const hasException = ({ filter }: Guard) =>
+    filtersAt(rules, own).some((each) => each.except && deepEqual(each.origin, filter?.origin));
+  const { excepted = [], lacked = [] } = Object.groupBy(lostClientGuards(rewriting.guards, guarded.guards), (guard) =>
+    isMisled(guard) || hasException(guard) ? "excepted" : "lacked",
+  );
   const canCopy = (guard: Guard) => isKnown && copiesOf([guard], own, other) !== undefined;
   // If the rewrite reaches all of a guarded rule, exceptions.ts has left only the exceptions that name the rewritten
   // paths. Their author intends this.

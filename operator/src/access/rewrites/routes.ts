@@ -6,6 +6,7 @@ import {
   holdsFor,
   maxRegexProgramSize,
   pathChangeOf,
+  type RequestFilter,
   type Route,
   type VirtualHost,
 } from "../../core/ir/index.ts";
@@ -80,7 +81,7 @@ function splitRoute(planned: PlannedRoute, own: Route, bypass: Bypass, maxExempt
   if (paths === undefined || change === undefined) return { exempt: [], guarded: [] };
   const { marks: _marks, method, ...match } = bypass.guarded.route.match;
   const exemptions = (isExact(own.match.path, change) ? stated : [])
-    .flatMap((each) => withoutForeignMarks(each, own))
+    .flatMap((each) => (each.of ? withoutForeignMarks(each, own) : withMarksOf(bypass.guarded.route, each, own)))
     .slice(0, maxExemptions);
   const guarded = alsoMatching(requiring(planned, pathMatches(paths.pattern)), match).flatMap((each) =>
     method
@@ -99,10 +100,7 @@ function splitRoute(planned: PlannedRoute, own: Route, bypass: Bypass, maxExempt
 /** The routes that serve some guarded requests with borrowed filters. */
 function borrowingRoutes(planned: PlannedRoute, own: Route, { remedy, borrowed, guarded: { route: other } }: Bypass) {
   if (borrowed === undefined) return [];
-  const match = { ...other.match, headers: [], queryParams: [] };
-  const asMatched = other.skips?.some(gatesAnswer)
-    ? withoutForeignMarks({ match, of: other }, own)
-    : [{ match: { ...match, marks: [] } }];
+  const asMatched = withMarksOf(other, { match: { ...other.match, headers: [], queryParams: [], marks: [] } }, own);
   const served = remedy === "borrow" ? [planned] : asMatched.flatMap((each) => narrowedTo(each, planned, own, other));
   return served.flatMap((each): readonly PlannedRoute[] => [
     ...refuseUncheckedOverrides(unshown(each), borrowed.added),
@@ -113,6 +111,14 @@ function borrowingRoutes(planned: PlannedRoute, own: Route, { remedy, borrowed, 
   ]);
 }
 
+/** The route for an exception of a fixed response has only the requests with its marks, and so have its subsets. */
+const withMarksOf = (guarded: Route, subset: Exemption, own: Route): readonly Exemption[] =>
+  guarded.skips?.some(gatesAnswer)
+    ? withoutForeignMarks({ match: guarded.match, of: guarded }, own).map(({ match: { marks = [] } }) => ({
+        match: { ...subset.match, marks },
+      }))
+    : [subset];
+
 /**
  * All exceptions of a fixed response set the same mark. If `own` has an exception that the exempting rule lacks, the mark
  * does not show that this rule would serve the request. The request then also needs the host-wide mark.
@@ -122,8 +128,11 @@ function withoutForeignMarks(exemption: Exemption, own: Route): readonly Exempti
   if (of?.skips === undefined) return [exemption];
   const applies = (entry: FilterException, route: Route) =>
     holdsFor(entry, route.origin) && overlap(entry.path, route.match.path);
+  // An exception sees the path before the rewrite. Its author can mean that only on a rule that has the filter.
+  const isForeign = (entry: FilterException, gate: RequestFilter) =>
+    !applies(entry, of) || (entry.path && !own.skips?.some(({ origin }) => deepEqual(origin, gate.origin)));
   const gates = of.skips
-    .filter((gate) => gatesAnswer(gate) && gate.except?.some((entry) => applies(entry, own) && !applies(entry, of)))
+    .filter((gate) => gatesAnswer(gate) && gate.except?.some((entry) => applies(entry, own) && isForeign(entry, gate)))
     .map(hostWideGateOf);
   if (!gates.every((gate) => gate !== undefined)) return [];
   return [{ of, match: { ...match, marks: [...(match.marks ?? []), ...gates.map(markOf)] } }];

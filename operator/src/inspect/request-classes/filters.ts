@@ -1,6 +1,7 @@
 // What each filter means for the requests that reach it.
-import type { Cause, RequestFilter, Route, VirtualHost } from "../../core/ir/index.ts";
+import { type Cause, filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import {
+  asksServer,
   type Case,
   circumstancesOf,
   type Effects,
@@ -11,6 +12,7 @@ import {
   assuming,
   unseenRewritesOf,
 } from "../../access/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import { forwardAuth, isOf, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
@@ -87,10 +89,21 @@ function describe(configuration: Configuration, filter: RequestFilter, network: 
   };
 }
 
+const guardsOnlyOn = (route: Route, other: Route): readonly RequestFilter[] =>
+  filtersOfRoute(route).filter(
+    (own) => traitsOf(own).isGuard && !filtersOfRoute(other).some(({ origin }) => deepEqual(origin, own.origin)),
+  );
+
+/** The authorization servers that take the place of another rule's guards, for the paths to which a route rewrites. */
+const serversInPlaceOf = (other: Route, route: Route): readonly RequestFilter[] =>
+  guardsOnlyOn(other, route).length > 0 ? guardsOnlyOn(route, other).filter(asksServer) : [];
+
 /** Returns a function that adds an assumption to the guards that do not see to which paths a route rewrites. */
 export function assumingSentPaths(host: VirtualHost | undefined, route: Route): (filter: Filter) => Filter {
   const unseen = host ? unseenRewritesOf(host, route) : [];
-  const types = unseen.flatMap(({ shared, others }) => [...shared, ...others].map(({ filter }) => shortNameOf(filter)));
+  const types = unseen
+    .flatMap(({ other, shared, others }) => [...shared, ...others, ...serversInPlaceOf(other, route)])
+    .map(({ filter }) => shortNameOf(filter));
   return (filter) =>
     types.includes(filter.type) || (unseen.length > 0 && filter.type === "program")
       ? { ...filter, cases: filter.cases.map((each) => assuming([knowsSentPaths], each)) }

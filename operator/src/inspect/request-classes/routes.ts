@@ -111,7 +111,7 @@ const shownStepsOf = ({ host }: Entrance): ReadonlyMap<string, PlannedRoute> =>
 function routeOfStep(
   entrance: Entrance,
   sent: SentRoute,
-  { route, refusal, shown: path }: PlannedRoute & { readonly shown: Rule["match"]["path"] },
+  { index, route, refusal, shown: path }: PlannedRoute & { readonly shown: Rule["match"]["path"] },
   common: Pick<Route, "name" | "when" | "start">,
   space: Space,
 ): Route {
@@ -122,9 +122,10 @@ function routeOfStep(
     ...plan,
     end: setting(`403 (${refusal})`, "403"),
   });
+  const { match } = entrance.host?.routes[index] ?? route;
   const outcomes = refusal
     ? outcomesOf(rule, ownAnswer(entrance, 403).map(refusing), when, space)
-    : outcomesOfRule(entrance, sent, route, { when, isAdded: false }, space);
+    : outcomesOfRule(entrance, sent, { ...route, match }, { when, isAdded: false }, space);
   const shown = all([conditionOfRule({ ...route.match, path }), skipping.shown]);
   return { ...common, key: partsOf(when).toSorted().join(), when, shown, isAdded: false, outcomes };
 }
