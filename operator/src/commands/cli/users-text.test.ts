@@ -54,6 +54,7 @@ spec:
   parentRefs: [{name: web}]
   rules:
   - matches: [{path: {type: RegularExpression, value: "/x\u202E\u009B ##[error]x"}}]
+    filters: [{type: RequestRedirect, requestRedirect: {hostname: example.com}}]
 `;
 const broken = `a: ${text}\n? [b\n`;
 

@@ -175,22 +175,27 @@ function tellPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOption
   }
 }
 
+type Named = { readonly kind: string; readonly key: string };
+
 /** Reports the problems in statuses, except the errors of routes and policies, which their translation has. */
 function tellStatuses({ statuses, filters, store, attachments }: Translated, options: ConditionOptions): void {
   // The rules that refer to the filter already report that it is not allowed.
   const isToldElsewhere = (key: string, { subject }: Problem) =>
     subject?.trouble === "not-allowed" && !hasTargets(store.objects.HTTPFilter.get(key) ?? { spec: {} });
+  const parentsOf = ({ kind, key }: Named) =>
+    kind === "HTTPRoute" || kind === "GRPCRoute" ? attachments.get(keyOfRoute(kind, key))?.parents : undefined;
+  const isAssumed = ({ parent }: { readonly parent: string }) => options.assumed.has(parent);
   // A Gateway that the files lack may have a guard.
-  const mayBeGuarded = ({ kind, key }: { readonly kind: string; readonly key: string }) =>
-    attachments
-      .get(keyOfRoute(kind === "GRPCRoute" ? kind : "HTTPRoute", key))
-      ?.parents.some(({ parent }) => options.assumed.has(parent));
+  const mayBeGuarded = (route: Named) => parentsOf(route)?.some(isAssumed);
+  // In a cluster, a route whose parents do not exist has no status.
+  const isMadeUp = (object: Named) =>
+    options.assumed.has(`${object.kind} ${object.key}`) || (options.isComplete && parentsOf(object)?.every(isAssumed));
   // A mesh that the files lack may fail closed.
   const isCertain = ({ reason }: Problem) =>
     reason !== "mesh-fails-open" || !options.assumed.has(`XMesh ${assumedMesh}`);
   for (const name of statuses.keys()) {
     const desired = statuses.get(name);
-    if (desired === undefined || options.assumed.has(name)) continue;
+    if (desired === undefined || isMadeUp(desired)) continue;
     const { kind, key, problems = [] } = desired;
     if (kind === "TrafficExtension" || kind === "EnvoyFilter") continue;
     if (kind === "HTTPFilter" && filters.get(key)?.kind === "invalid") continue;
