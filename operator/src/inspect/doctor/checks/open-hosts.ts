@@ -1,5 +1,5 @@
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
-import type { Gateway } from "@gatewright/crd-types/gateway/v1";
+import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import { covers } from "../../../gatewayapi/index.ts";
 import { type Result, warning } from "../result.ts";
@@ -7,6 +7,9 @@ import { type Result, warning } from "../result.ts";
 type Admitted = { readonly from?: string; readonly selector?: LabelSelector } | undefined;
 
 const nameLabel = "kubernetes.io/metadata.name";
+
+/** A Gateway can have thousands of ListenerSets. */
+const maxNamed = 3;
 
 /** A selector admits only one namespace if it asks for its name. */
 const admitsSeveral = ({ from, selector: { matchLabels = {}, matchExpressions = [] } = {} }: Admitted = {}): boolean =>
@@ -18,14 +21,31 @@ const admitsSeveral = ({ from, selector: { matchLabels = {}, matchExpressions = 
     ));
 
 /** Warns where several namespaces may use any host of a Gateway. `entries` are those of its class and its own. */
-export function openHosts({ metadata, spec }: Gateway, entries: readonly HostOwner[]): readonly Result[] {
+export function openHosts(
+  { metadata, spec }: Gateway,
+  sets: readonly ListenerSet[],
+  entries: readonly HostOwner[],
+): readonly Result[] {
   const owned = entries.filter(({ namespaces, pathPrefixes }) => !pathPrefixes && !namespaces.includes("*"));
   const isOpen = (host = "*") => !owned.some(({ hostname }) => covers(hostname, host) || covers(host, hostname));
-  const places = spec.listeners
-    .filter(({ protocol }) => ["HTTP", "HTTPS", "TLS"].includes(protocol))
-    .filter(({ hostname, allowedRoutes }) => admitsSeveral(allowedRoutes?.namespaces) && isOpen(hostname))
-    .map(({ name }) => `listener ${name}`);
+  const openAmong = (listeners: Gateway["spec"]["listeners"] | ListenerSet["spec"]["listeners"]) =>
+    listeners
+      .filter(({ protocol }) => ["HTTP", "HTTPS", "TLS"].includes(protocol))
+      .filter(({ hostname, allowedRoutes }) => admitsSeveral(allowedRoutes?.namespaces) && isOpen(hostname))
+      .map(({ name }) => `listener ${name}`);
+  const isAttached = ({ metadata: { namespace }, spec: { parentRef }, status }: ListenerSet) =>
+    parentRef.name === metadata.name &&
+    (parentRef.namespace ?? namespace) === metadata.namespace &&
+    !status?.conditions?.some(({ type, status: verdict }) => type === "Accepted" && verdict === "False");
+  const ofSets = sets
+    .filter(isAttached)
+    .flatMap(({ metadata: { namespace, name }, spec: { listeners } }) =>
+      openAmong(listeners).map((place) => `${place} of ListenerSet ${namespace}/${name}`),
+    );
+  const places = openAmong(spec.listeners);
   if (admitsSeveral(spec.allowedListeners?.namespaces) && isOpen()) places.push("allowedListeners");
+  places.push(...ofSets.slice(0, maxNamed));
+  if (ofSets.length > maxNamed) places.push(`and ${ofSets.length - maxNamed} more`);
   if (places.length === 0) return [];
   return [
     warning(

@@ -121,6 +121,24 @@ describe("the doctor's checklist for production", () => {
     assert.match(await withOwners({ hostname: "*", namespaces: [] }), /^ok .*$/);
   });
 
+  it("names such listeners in the Gateway's ListenerSets", async () => {
+    const listeners = [
+      { name: "web", protocol: "HTTPS", hostname: "a.io", allowedRoutes: { namespaces: { from: "All" } } },
+    ];
+    const set = { metadata: { namespace: "shop", name: "more" }, spec: { parentRef: { name: "web" }, listeners } };
+    const withSets = (sets: readonly object[], ...hostOwners: readonly object[]) =>
+      diagnose({
+        "v1/listenersets": list(...sets),
+        "system/meshconfigs/default": { spec: { paths, requireGuards: true, hostOwners } },
+      });
+    assert.match(await withSets([set]), /^warning .*shop\/web \(listener web of ListenerSet shop\/more\), so .*$/);
+    assert.match(await withSets([set, set, set, set, set]), /shop\/more, and 2 more\)/);
+    assert.match(await withSets([set], { hostname: "a.io", namespaces: ["shop"] }), /^ok .*$/);
+    const ofOtherGateway = { ...set, metadata: { namespace: "blog", name: "more" } };
+    const refused = { ...set, status: { conditions: [{ type: "Accepted", status: "False" }] } };
+    assert.match(await withSets([ofOtherGateway, refused]), /^ok .*$/);
+  });
+
   it("names a shared Gateway whose external names can lead anywhere", async () => {
     const shared = gateways({}, { listeners: [{ allowedRoutes: { namespaces: { from: "All" } } }] });
     assert.match(await diagnose(shared), /^warning .*shop\/web connect to any address/);

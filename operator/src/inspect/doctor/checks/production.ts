@@ -3,7 +3,7 @@ import { kinds } from "@gatewright/crd-types";
 import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
+import type { Gateway, GatewayClass, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import { argoSyncOptions, fluxPrune } from "@gatewright/crd-types/internal";
 import { settingsOf } from "../class-settings.ts";
 import type { Check, ClusterFacts } from "../cluster-facts.ts";
@@ -31,9 +31,13 @@ export const checkProduction: Check = async (cluster) => {
         "install with the value monitoring: true, unless you alert in another way",
       ),
     );
+  const sets = await cluster.reader.list<ListenerSet>(pathOf(kinds.ListenerSet));
   for (const gateway of served.gateways) {
     const ofClass = served.classes.find(({ metadata }) => metadata.name === gateway.spec.gatewayClassName);
-    problems.push(...(await problemsOf(gateway, ofClass, cluster)), ...(await openEgress(gateway, ofClass, cluster)));
+    problems.push(
+      ...(await problemsOf(gateway, ofClass, sets, cluster)),
+      ...(await openEgress(gateway, ofClass, cluster)),
+    );
   }
   return orOk(problems, "replicas, requireGuards, alerts and pruning are as the checklist asks");
 };
@@ -46,7 +50,12 @@ async function hasAlerts({ reader, namespace }: ClusterFacts): Promise<boolean> 
   return groups.some(({ rules = [] }) => rules.some(({ alert = "" }) => alert.startsWith("Gatewright")));
 }
 
-async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, cluster: ClusterFacts) {
+async function problemsOf(
+  gateway: Gateway,
+  ofClass: GatewayClass | undefined,
+  sets: readonly ListenerSet[],
+  cluster: ClusterFacts,
+) {
   const { reader } = cluster;
   const { namespace = "", name } = gateway.metadata;
   const title = `Gateway ${namespace}/${name}`;
@@ -95,7 +104,7 @@ async function problemsOf(gateway: Gateway, ofClass: GatewayClass | undefined, c
         "label the public routes gatewright.dev/public=true, and then set spec.requireGuards: true in the MeshConfig",
       ),
     );
-  problems.push(...openHosts(gateway, [...(inherited.hostOwners ?? []), ...(own.hostOwners ?? [])]));
+  problems.push(...openHosts(gateway, sets, [...(inherited.hostOwners ?? []), ...(own.hostOwners ?? [])]));
 
   const pruner = prunerOf(gateway);
   if (pruner !== undefined)
