@@ -3,12 +3,14 @@ import assert from "node:assert/strict";
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import { createTranslation, validateMeshConfig } from "../../operator/src/gatewayapi/index.ts";
 import { createMemory } from "../../operator/src/serve/reconcile/memory.ts";
+import { checkExtension } from "../../operator/src/xds/index.ts";
 import {
   basicsOf,
   onPath,
   platform,
   settingsWith,
   sharedGateway,
+  teamFilter,
   teamListeners,
   type TeamRoute,
   teamRoute,
@@ -29,7 +31,7 @@ const basics = [platform, "shop", "blog", "pay"].flatMap((team) => basicsOf(team
 function openWorld(ofClass: readonly HostOwner[] | undefined, ofGateway?: readonly HostOwner[]) {
   const world = createWorld((graph, inputs) => {
     const memory = createMemory(graph);
-    const translation = createTranslation(graph, { ...inputs, memory: memory.table });
+    const translation = createTranslation(graph, { ...inputs, checkExtension, memory: memory.table });
     return { ...translation, remember: memory.follow(inputs.store, translation) };
   });
   const apply = (objects: readonly Manifest[]) => {
@@ -223,6 +225,30 @@ describe("hostOwners", () => {
     const objects = sharedGateway(listeners, [shop]).filter(({ metadata }) => metadata.namespace !== rootNamespace);
     early.apply([...basics, ...objects, teamRoute("blog/r", { hostnames: [host] })]);
     assert.equal(early.ir.virtualHosts.size(), 0);
+  });
+
+  it("counts the filter chain that keeps an owned host from a foreign wildcard", () => {
+    const list = [{ hostname: "*.shop.test", namespaces: ["shop"] }];
+    const { apply, remove, ir, statuses } = openWorld(list);
+    const settings = settingsWith(undefined, platform);
+    const https = { protocol: "HTTPS", port: 8443 } as const;
+    const localRateLimit = { requests: 10, per: "1s", perClient: {} };
+    const targetRefs = [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "gw" }];
+    apply([
+      ...sharedGateway([https], list),
+      { ...settings, spec: { proxy: { splitRouteTables: { minHosts: 0 } } } },
+      teamFilter(`${platform}/limit`, { targetRefs, localRateLimit }),
+      teamRoute("shop/r", { hostnames: ["a.shop.test", "b.shop.test"] }),
+    ]);
+    const staysWhole = () =>
+      /not split, because .* keeps an owned host/.test(JSON.stringify(statuses.get(`Gateway ${platform}/gw`)));
+    const [smallTable = ""] = ir.smallLimitTables?.keys() ?? [];
+    const state = () => ({ staysWhole: staysWhole(), isSmall: ir.smallLimitTables?.get(smallTable) ?? false });
+    assert.deepEqual(state(), { staysWhole: false, isSmall: true });
+    apply([teamListeners("blog/wide", [{ ...https, hostname: "*.test" }])]);
+    assert.deepEqual(state(), { staysWhole: true, isSmall: false });
+    remove("ListenerSet blog/wide");
+    assert.deepEqual(state(), { staysWhole: false, isSmall: true });
   });
 
   // HOST_OWNERS=1000 counts with 1,000 entries and 10,000 routes.

@@ -26,7 +26,7 @@ import type { Inputs } from "./inputs.ts";
 import type { BackendTlsView } from "./policies/index.ts";
 import { createCapturedListeners, type XMeshView, type MeshView } from "./mesh/index.ts";
 import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/index.ts";
-import { createSmallTables, createSplitTables, type RequiredGuards } from "./routes/index.ts";
+import { createHttpsTables, createSmallTables, createSplitTables, type RequiredGuards } from "./routes/index.ts";
 import { withRouteAttributes } from "./observability/index.ts";
 import { createServedRules, createStatuses, type ServedRules } from "./status/index.ts";
 import type { HostShares } from "./attach/index.ts";
@@ -168,12 +168,9 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     isDeniedCluster(use, backendLimits, clusters),
   );
   const inFlight = createInFlight(graph, inputs, inFlightSettings, { ...routes, clusters, listeners, clusterUses });
-  const { splitViews, routeTables } = createSplitTables(
-    graph,
-    { ...routes, proxies, listenerGroups, http3: http3.views },
-    inputs.settings,
-  );
-  const smallLimitTables = createSmallTables(graph, { virtualHosts, proxies, http3: http3.views });
+  const chains = { proxies, http3: http3.views, httpsTables: createHttpsTables(graph, listenerGroups) };
+  const { splitViews, routeTables } = createSplitTables(graph, { ...routes, ...chains }, inputs.settings);
+  const smallLimitTables = createSmallTables(graph, { ...chains, virtualHosts });
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   const served = graph.deferrable(() => createServedRules(graph, inputs, { ...side, ...routes }));
   return {
@@ -200,7 +197,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
           ...routes,
           clusters,
           listeners: extended,
-          http3: http3.views,
+          ...chains,
           inFlight,
           splitViews,
           smallLimitTables,

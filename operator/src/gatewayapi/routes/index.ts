@@ -30,7 +30,13 @@ export { misordersOf, overtakingIn, swapsOf, withMisorders } from "./written-ord
 export { delaysFailover, missedStandby } from "./forwarding/slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./forwarding/defaults.ts";
 export { createSmallTables, type LimitUse, limitUsesOf } from "./hosts/small-tables.ts";
-export { createSplitTables, secondChainOf, type SplitView } from "./hosts/split-tables.ts";
+export {
+  createHttpsTables,
+  createSplitTables,
+  type HttpsTables,
+  secondChainOf,
+  type SplitView,
+} from "./hosts/split-tables.ts";
 export { createRequiredGuards, type RequiredGuards } from "./guards/required-guards.ts";
 export { publicLabel } from "../route-objects.ts";
 export type { ExtensionGuard, RuleAccess } from "./guards/route-access.ts";

@@ -9,7 +9,7 @@ import type { MeshView, XMeshView } from "../mesh/index.ts";
 import type { EnrolledPods, Enrolments } from "../mtls/index.ts";
 import type { BackendTlsView, BackendTrafficPolicies, ServicePolicies } from "../policies/index.ts";
 import type { Grants } from "../refs/index.ts";
-import type { Failover, RequiredGuards, SplitView } from "../routes/index.ts";
+import type { Failover, HttpsTables, RequiredGuards, SplitView } from "../routes/index.ts";
 import type {
   AttachmentView,
   ClassFilters,
@@ -42,6 +42,7 @@ export type StatusSources = {
   readonly http3: Table<Http3View>;
   /** Keyed by the key of a route table. */
   readonly splitViews?: Table<SplitView>;
+  readonly httpsTables?: HttpsTables;
   readonly smallLimitTables?: Table<true>;
   readonly mesh: Table<MeshView>;
   readonly xmeshes: Table<XMeshView>;

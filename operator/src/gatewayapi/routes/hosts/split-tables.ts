@@ -23,17 +23,43 @@ export type ChainSources = {
   readonly proxies: Table<Proxy>;
   /** Has the key of each route table whose listener has HTTP/3 enabled. */
   readonly http3: Table<unknown>;
+  readonly httpsTables?: HttpsTables;
 };
 
 type Sources = ChainSources &
   Pick<RouteTables, "routeTables" | "virtualHostsOf"> & {
-    readonly listenerGroups: GatewaySide["listenerGroups"];
+    readonly httpsTables: HttpsTables;
     readonly virtualHosts: Table<VirtualHost>;
   };
 
+/** What the HTTPS listeners say of a route table. */
+export type HttpsTables = {
+  readonly isOfOneHost: (table: string) => boolean;
+  /** Whether its listener keeps a host from another team's wildcard, by a filter chain for that host. */
+  readonly hasCopy: (table: string) => boolean;
+};
+
+export function createHttpsTables(graph: Graph, listenerGroups: GatewaySide["listenerGroups"]): HttpsTables {
+  const traits = graph.index("traitsOfHttpsTables", listenerGroups, ({ listeners }) =>
+    listeners.flatMap(({ protocol, hostname = "*", routeTable, isCopy, programmable }) =>
+      protocol === HTTPSProtocolType && routeTable !== undefined
+        ? [
+            ...(isInEveryPart(hostname) ? [] : [`host ${routeTable}`]),
+            ...(isCopy && programmable ? [`copy ${routeTable}`] : []),
+          ]
+        : [],
+    ),
+  );
+  return {
+    isOfOneHost: (table) => traits.get(`host ${table}`) !== undefined,
+    hasCopy: (table) => traits.get(`copy ${table}`) !== undefined,
+  };
+}
+
 /** Why several filter chains may serve a table. Each has its own backstops. */
-export function secondChainOf(table: string, { proxies, http3 }: ChainSources): string | undefined {
+export function secondChainOf(table: string, { proxies, http3, httpsTables }: ChainSources): string | undefined {
   if (http3.get(table)) return "its listener has HTTP/3 enabled";
+  if (httpsTables?.hasCopy(table)) return "its listener keeps an owned host from another namespace's wildcard listener";
   const proxy = proxies.get(gatewayOf(parseRouteTableKey(table).proxy));
   if (proxy === undefined) return "it belongs to the mesh";
   return proxy.clients?.trustedProxies?.kind === "addresses" ? "its Gateway has trustedProxies.addresses" : undefined;
@@ -52,9 +78,10 @@ const whole = (message: string): SplitView => ({
 /** Both results are by the key of a route table. A table stays whole if its parts would treat a request differently. */
 export function createSplitTables(
   graph: Graph,
-  { proxies, listenerGroups, routeTables, virtualHostsOf, virtualHosts, http3 }: Sources,
+  sources: Sources,
   { keyModuleFolder = ownFolders.config }: Settings,
 ): { readonly splitViews: Table<SplitView>; readonly routeTables: Table<RouteTable> } {
+  const { proxies, httpsTables, routeTables, virtualHostsOf, virtualHosts } = sources;
   const extended = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>
     (rerouting ?? modules) ? [routeTable] : [],
   );
@@ -66,15 +93,10 @@ export function createSplitTables(
     compute: ({ deployment: { splitRouteTables } }) =>
       splitRouteTables && (splitRouteTables.minHosts ?? defaultMinHosts),
   });
-  const ofOneHost = graph.index("tablesOfOneHost", listenerGroups, ({ listeners }) =>
-    listeners.flatMap(({ protocol, hostname = "*", routeTable }) =>
-      protocol === HTTPSProtocolType && !isInEveryPart(hostname) ? (routeTable ?? []) : [],
-    ),
-  );
   /** Undefined if the table can never be split. This decides the filter chain, so it must not depend on routes. */
   function minHostsOf(table: string): number | undefined {
     const least = minHosts.get(gatewayOf(parseRouteTableKey(table).proxy));
-    return least !== undefined && least > 1 && ofOneHost.get(table) ? undefined : least;
+    return least !== undefined && least > 1 && httpsTables.isOfOneHost(table) ? undefined : least;
   }
   const sharedLimitsOf = createSharedLimits(graph, virtualHosts, (table) => minHostsOf(table) !== undefined);
 
@@ -92,7 +114,7 @@ export function createSplitTables(
     compute: (_, table) => {
       if (minHostsOf(table) === undefined) return undefined;
       if (extended.get(table)) return whole("a TrafficExtension can move its requests to other hosts");
-      for (const { name, obstacle = secondChainOf(table, { proxies, http3 }) } of sharedLimitsOf(table))
+      for (const { name, obstacle = secondChainOf(table, sources) } of sharedLimitsOf(table))
         if (obstacle !== undefined)
           return whole(
             `${name} counts the requests of several hostnames, and the parts cannot share its count: ${obstacle}`,
