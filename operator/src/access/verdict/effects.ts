@@ -63,19 +63,22 @@ import {
  */
 export type Effect = "guards" | "restricts" | "unknown" | "changes" | "skipped" | "refuses";
 
-/** An effect, with the assumptions that it depends on. A guard with a false assumption only `restricts`. */
-export type Judgement = { readonly effect: Effect; readonly assumptions?: readonly Assumption[] };
+/**
+ * An effect, with the assumptions that it depends on. A guard with a false assumption only `restricts`. Released
+ * programs know the assumptions as `premises`.
+ */
+export type Judgement = { readonly effect: Effect; readonly premises?: readonly Assumption[] };
 
 /** Hardly any client sends the requests of an `isUnusual` case, so the other cases are shown as if it did not exist. */
 export type Case = Described & Judgement & { readonly isUnusual?: boolean };
 
 /** Adds assumptions to a judgement that says unauthenticated clients are blocked. */
 export function assuming<J extends Judgement>(added: readonly Assumption[], judgement: J): J {
-  const { effect, assumptions: own = [] } = judgement;
+  const { effect, premises: own = [] } = judgement;
   if (added.length === 0 || (effect !== "guards" && effect !== "refuses")) return judgement;
-  const assumptions = [...new Set([...own, ...added])];
-  const fails = effect === "guards" && assumptions.some(({ isFalse }) => isFalse);
-  return { ...judgement, assumptions, effect: fails ? "restricts" : effect };
+  const premises = [...new Set([...own, ...added])];
+  const fails = effect === "guards" && premises.some(({ isFalse }) => isFalse);
+  return { ...judgement, premises, effect: fails ? "restricts" : effect };
 }
 
 /** What the effects of a filter depend on, besides its configuration. */
@@ -108,8 +111,7 @@ export const everywhere = (judgement: Judgement): readonly Case[] => [{ when: al
 
 export const only = (effect: Effect): readonly Case[] => everywhere({ effect });
 
-const guardsIf = (assumptions: readonly Assumption[]): Judgement =>
-  assuming<Judgement>(assumptions, { effect: "guards" });
+const guardsIf = (premises: readonly Assumption[]): Judgement => assuming<Judgement>(premises, { effect: "guards" });
 
 /** The judgement on code that has the `guardLabel`. */
 export const declaredGuard = guardsIf([codeRefuses]);
@@ -138,8 +140,8 @@ export function effectsOf(filter: RequestFilter, circumstances: Circumstances): 
   known.set(shared, variants.set(id, own));
   const ranges = except.flatMap(({ clients = [] }) => clients.map(formatRange)).filter((range) => !isWide(range));
   if (ranges.length === 0) return own;
-  const assumptions = assumptionsOfAddresses("request", ranges, circumstances.network);
-  return { ...own, cases: own.cases.map((each) => assuming(assumptions, each)) };
+  const premises = assumptionsOfAddresses("request", ranges, circumstances.network);
+  return { ...own, cases: own.cases.map((each) => assuming(premises, each)) };
 }
 
 /** The effects of a filter's configuration alone. */
@@ -202,12 +204,12 @@ function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Eff
   const doubted = admittedAddresses(written)
     .map(({ source, ranges }) => ({
       source,
-      assumptions: assumptionsOfAddresses(source, ranges, circumstances.network),
+      premises: assumptionsOfAddresses(source, ranges, circumstances.network),
     }))
-    .filter(({ assumptions }) => assumptions.length > 0);
-  const byAddress = doubted.flatMap(({ assumptions }, index) => {
+    .filter(({ premises }) => premises.length > 0);
+  const byAddress = doubted.flatMap(({ premises }, index) => {
     const forged = doubted.slice(0, index + 1).map(({ source }) => source);
-    return casesOf("clever stranger", "guards", forged).map((each) => assuming(assumptions, each));
+    return casesOf("clever stranger", "guards", forged).map((each) => assuming(premises, each));
   });
   const cases = [
     ...casesOf("someone", "refuses"),
@@ -268,8 +270,8 @@ export function judgeAddressList({ action, ranges, except }: AddressList, isUdp:
   const refusesRest = action === "allow" || ranges.filter(({ prefixLength }) => prefixLength === 0).length === 2;
   if (!refusesRest || admitted.some(isWide)) return { effect: "restricts" };
   if (admitted.length === 0) return guardsIf([]);
-  const assumptions = assumptionsOfAddresses(isUdp ? "socket" : "connection", admitted, network);
-  return guardsIf(isUdp ? [...assumptions, genuineSenders] : assumptions);
+  const premises = assumptionsOfAddresses(isUdp ? "socket" : "connection", admitted, network);
+  return guardsIf(isUdp ? [...premises, genuineSenders] : premises);
 }
 
 export const judgeClientValidation = ({ accept }: ClientValidation): Judgement => ({

@@ -26,16 +26,16 @@ export type Verdict<J extends Judgement> = {
    * The guards that block unauthenticated clients only if their assumptions hold. Empty if some guard blocks them
    * unconditionally.
    */
-  readonly doubted: readonly (J & { readonly assumptions: readonly Assumption[] })[];
+  readonly doubted: readonly (J & { readonly premises: readonly Assumption[] })[];
 };
 
 /** Whether an unauthenticated client passes all checks of a request: those of its connection, and its filters. */
 export function verdictOn<J extends Judgement>(passed: readonly J[]): Verdict<J> {
   const guards = passed.filter(({ effect }) => effect === "guards");
-  const isCertain = guards.some(({ assumptions }) => assumptions === undefined);
+  const isCertain = guards.some(({ premises }) => premises === undefined);
   const doubted = isCertain
     ? []
-    : passed.flatMap((each) => (each.assumptions ? [{ ...each, assumptions: each.assumptions }] : []));
+    : passed.flatMap((each) => (each.premises ? [{ ...each, premises: each.premises }] : []));
   if (guards.length > 0) return { access: "guarded", doubted };
   return { access: passed.some(({ effect }) => effect === "unknown") ? "unknown" : "open", doubted };
 }
@@ -134,7 +134,7 @@ export function weakestEffect(
     const isMet = each.shown !== preflight && holdsFor(each.shown, match);
     if (isMet === false) continue;
     if (each.effect !== "guards" && each.effect !== "refuses") return each;
-    weakest = assuming(each.assumptions ?? [], weakest);
+    weakest = assuming(each.premises ?? [], weakest);
     if (isMet) break;
   }
   return weakest;

@@ -37,8 +37,8 @@ export function createDoubtedGuards(
       const found = guarded.flatMap((parent) =>
         (guards?.accessAt(route, parent, networkAt(parent.gateway)) ?? [])
           .flatMap(({ passages = [] }) => passages.flatMap(({ doubted }) => doubted))
-          .flatMap(({ filter, assumptions }) =>
-            assumptions.flatMap(({ warning }): Doubt | [] =>
+          .flatMap(({ filter, premises }) =>
+            premises.flatMap(({ warning }): Doubt | [] =>
               warning && filter?.origin?.kind !== "TrafficExtension"
                 ? { filter: keyOfOrigin(filter?.origin), ...warning }
                 : [],

@@ -69,13 +69,13 @@ export const accessOf = ({ filters }: Share): Access => verdictOn(filters).acces
 
 /** The assumptions on which the guards of a share depend. */
 export const conditionsOf = ({ filters }: Share): readonly string[] =>
-  verdictOn(filters).doubted.flatMap(({ effect, assumptions }) =>
-    effect === "guards" ? assumptions.map(({ text }) => text) : [],
+  verdictOn(filters).doubted.flatMap(({ effect, premises }) =>
+    effect === "guards" ? premises.map(({ text }) => text) : [],
   );
 
 /** Whether we cannot tell what a filter does, even if its author has declared it a guard. */
-export const isProgram = ({ effect, assumptions = [] }: Applied): boolean =>
-  effect === "unknown" || assumptions.includes(codeRefuses);
+export const isProgram = ({ effect, premises = [] }: Applied): boolean =>
+  effect === "unknown" || premises.includes(codeRefuses);
 
 export const guardsOf = ({ filters }: Share): readonly Applied[] => filters.filter(({ isGuard }) => isGuard);
 

@@ -45,9 +45,9 @@ const leniencies: Readonly<Record<string, string>> = {
 /**
  * Like assumptions, these texts name no object. A rate limit needs no reason, since nobody mistakes it for authentication.
  */
-function whyStrangersPass({ effect, assumptions = [], type }: Applied): readonly string[] {
+function whyStrangersPass({ effect, premises = [], type }: Applied): readonly string[] {
   if (effect !== "restricts") return [];
-  const failed = assumptions.flatMap(({ isFalse, warning }) => (isFalse && warning ? warning.message : []));
+  const failed = premises.flatMap(({ isFalse, warning }) => (isFalse && warning ? warning.message : []));
   return failed.length > 0 ? failed : [leniencies[type] ?? []].flat();
 }
 
