@@ -40,23 +40,20 @@ export const limitsOfTeams = Array.from({ length: teams }, (_, team) => objectsO
 const requestWith = (key: number): string =>
   `GET /limit-${Math.floor(key / teams) % limitsOfTeam} HTTP/1.1\r\nhost: team-${key % teams}.test\r\nx-key: ${key}\r\n\r\n`;
 
-const [connections, batch] = [4, 50];
+const connections = 32;
 
-/** Sends the requests in pipelined batches. A connection stops at the first response that is not 200. */
+/** A connection stops at the first response that is not 200. Envoy would close one that pipelines its requests. */
 export async function sendNewKeys(port: number, count: number): Promise<void> {
   let [sent, served] = [0, 0];
   async function sendOnOneConnection(): Promise<void> {
     const socket = connect(port, "127.0.0.1").setEncoding("latin1");
-    const sendBatch = () => socket.write(Array.from({ length: batch }, () => requestWith(sent++)).join(""));
-    let received = "";
-    sendBatch();
-    for await (const text of socket) {
-      const heads = (received += text).split("\r\n\r\n").slice(0, -1);
-      if (!heads.every((head) => head.startsWith("HTTP/1.1 200"))) return;
-      if (heads.length < batch) continue;
-      [received, served] = ["", served + batch];
+    socket.write(requestWith(sent++));
+    // A response has no body, so it arrives in one piece.
+    for await (const response of socket) {
+      if (!response.startsWith("HTTP/1.1 200")) return;
+      served++;
       if (sent >= count) return;
-      sendBatch();
+      socket.write(requestWith(sent++));
     }
   }
   await Promise.allSettled(Array.from({ length: connections }, sendOnOneConnection));
