@@ -294,6 +294,16 @@ describe("typed forms for an edge", function () {
       });
     });
 
+    it("gives the server no other spelling of the headers that describe the request", async () => {
+      const names = ["x_original_url", "x.original.uri", "x_original_method", "x.forwarded.host", "x.real.ip"];
+      const forged = Object.fromEntries(names.map((name) => [name, "forged"]));
+      await ask("auth", "/", { headers: { cookie: "202", x_tenant: "shop", ...forged } });
+      assert.deepEqual(
+        [...names, "x_tenant"].filter((name) => name in asked.headers),
+        ["x_tenant"],
+      );
+    });
+
     it("allows any 2xx, passes cookies on, and takes the listed headers only from the server", async () => {
       for (const cookie of ["200", "202", "204"]) {
         const answer = await ask("auth", "/", {

@@ -17,12 +17,20 @@ end
 -- The server gets these even if it replaces them: credentials, and what Envoy has set.
 local needed = {authorization = true, cookie = true, ["x-forwarded-for"] = true, ["x-forwarded-proto"] = true, ["x-request-id"] = true}
 
+-- A server may read another spelling of these in place of the header that we set.
+local ours = {
+  ["x-original-url"] = true, ["x-original-uri"] = true, ["x-original-method"] = true, ["x-real-ip"] = true,
+  ["x-forwarded-host"] = true, ["x-forwarded-uri"] = true, ["x-forwarded-method"] = true,
+}
+
 local function headers_for_server(handle, context, variables)
   local request = handle:headers()
   local headers, reserved = end_to_end(request), {}
   for _, name in ipairs(context:get("responseHeaders")) do reserved[name:gsub("[_.]", "-")] = true end
   for name in pairs(headers) do
-    if reserved[name:gsub("[_.]", "-")] then
+    local normal = name:gsub("[_.]", "-")
+    if ours[normal] then headers[name] = nil end
+    if reserved[normal] then
       request:remove(name)
       -- A server that echoes what it gets would vouch for the client's value.
       if not needed[name] then headers[name] = nil end
