@@ -29,4 +29,26 @@ describe("the routes of a host", () => {
     for (const { name } of routes.slice(16))
       assert.ok(refusing.has(name) || checked.values().some((pattern) => pattern.includes(`${name}(`)), name);
   });
+
+  it("remove the headers that a guarded rule removes, where a rewrite borrows its filters", () => {
+    const removing = (name: string) => ({ requestHeaders: { set: [], add: [], remove: [name] } });
+    const admin = { ...routeAt({ kind: "prefix", value: "/admin" }, "GET", true), ...removing("x-client") };
+    const german: Route = {
+      ...routeAt({ kind: "prefix", value: "/de" }, "GET", false),
+      ...removing("x-debug"),
+      action: {
+        kind: "forward",
+        backends: [{ cluster: "a/app|80", weight: 1 }],
+        mirrors: [],
+        rewrite: { path: { kind: "prefix", value: "/" } },
+      },
+    };
+    const routes = [admin, german];
+    const planned = planRoutes({ proxy: configurationOf("a/gw"), routeTable: "table", host: "*", routes });
+    assert.deepEqual(Object.fromEntries(planned.map(({ route }) => [route.name, route.requestHeaders?.remove])), {
+      "/admin": ["x-client"],
+      "/de like /admin": ["x-debug", "x-client"],
+      "/de": ["x-debug"],
+    });
+  });
 });

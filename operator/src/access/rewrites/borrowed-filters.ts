@@ -30,7 +30,14 @@ export const withBorrowed = (own: Route, guarded: Route, { base, added }: Borrow
   extensions: [...base.extensions, ...added.map((each) => ({ origin: guarded.origin, ...each }))],
   ...(base.filters && { filters: base.filters }),
   ...(base.extensionNamespaces && { extensionNamespaces: base.extensionNamespaces }),
+  ...withRemovalsOf(base, own),
 });
+
+/** A guarded rule may remove a header so that no client can forge it. That must hold wherever its filters serve. */
+function withRemovalsOf(base: Route, { requestHeaders: own = { set: [], add: [], remove: [] } }: Route) {
+  const more = (base.requestHeaders?.remove ?? []).filter((name) => !own.remove.includes(name));
+  return more.length === 0 ? {} : { requestHeaders: { ...own, remove: [...own.remove, ...more] } };
+}
 
 const isAmong = (filters: Filters, own?: RequestFilter): boolean =>
   filters.some((each) => deepEqual(each.origin ?? each, own?.origin ?? own));
