@@ -16,6 +16,16 @@ const routeAt = (path: PathMatch, method: string, isGuarded: boolean): Route => 
   extensions: isGuarded ? [login] : [],
 });
 
+const german: Route = {
+  ...routeAt({ kind: "prefix", value: "/de" }, "GET", false),
+  action: {
+    kind: "forward",
+    backends: [{ cluster: "a/app|80", weight: 1 }],
+    mirrors: [],
+    rewrite: { path: { kind: "prefix", value: "/" } },
+  },
+};
+
 describe("the routes of a host", () => {
   it("grow with the number of its rules, and not with that of their pairs", () => {
     const routes = [
@@ -33,22 +43,27 @@ describe("the routes of a host", () => {
   it("remove the headers that a guarded rule removes, where a rewrite borrows its filters", () => {
     const removing = (name: string) => ({ requestHeaders: { set: [], add: [], remove: [name] } });
     const admin = { ...routeAt({ kind: "prefix", value: "/admin" }, "GET", true), ...removing("x-client") };
-    const german: Route = {
-      ...routeAt({ kind: "prefix", value: "/de" }, "GET", false),
-      ...removing("x-debug"),
-      action: {
-        kind: "forward",
-        backends: [{ cluster: "a/app|80", weight: 1 }],
-        mirrors: [],
-        rewrite: { path: { kind: "prefix", value: "/" } },
-      },
-    };
-    const routes = [admin, german];
+    const routes = [admin, { ...german, ...removing("x-debug") }];
     const planned = planRoutes({ proxy: configurationOf("a/gw"), routeTable: "table", host: "*", routes });
     assert.deepEqual(Object.fromEntries(planned.map(({ route }) => [route.name, route.requestHeaders?.remove])), {
       "/admin": ["x-client"],
       "/de like /admin": ["x-debug", "x-client"],
       "/de": ["x-debug"],
     });
+  });
+
+  it("serve a rewrite to two rules that offer a choice of guards with the filters of each", () => {
+    const byPassword = routeAt({ kind: "prefix", value: "/api" }, "GET", true);
+    const byToken: Route = {
+      ...byPassword,
+      name: "token",
+      origin: { ...byPassword.origin, name: "token" },
+      match: { ...byPassword.match, headers: [{ name: "x-token", kind: "regex", value: ".+" }] },
+      extensions: [{ ...login, origin: { ...login.origin, name: "token" } }],
+    };
+    const routes = [byToken, byPassword, german];
+    const planned = planRoutes({ proxy: configurationOf("a/gw"), routeTable: "table", host: "*", routes });
+    const rewritten = planned.filter(({ index }) => index === 2).map(({ route, refusal }) => refusal ?? route.name);
+    assert.deepEqual([...new Set(rewritten)], ["/de like token", "/de like /api", "/de"]);
   });
 });

@@ -161,13 +161,16 @@ function remedyOf(
 
 /**
  * A case-sensitive backend may treat `/admin/HELP` as a page of `/admin`. So the filters of `/admin/help` are not enough
- * if `/admin` has other guards.
+ * if `/admin` has other guards. Two rules that differ only in headers or parameters have no such paths.
  */
 function refusedBelowStricter(bypass: Bypass, later: readonly Bypass[]): Bypass {
   const { borrowed, ...rest } = bypass;
   const pathsOf = ({ guarded }: Bypass) => lower(backendPathsOf(guarded.route) ?? allPaths);
+  const targetOf = ({ guarded: { route } }: Bypass) => [route.match.path, route.match.method, pathChangeOf(route)];
   const isStricter = (wider: Bypass) =>
-    overlap(pathsOf(wider), pathsOf(bypass)) && admitsOthers(bypass.guarded.guards, wider.guarded.guards);
+    !deepEqual(targetOf(wider), targetOf(bypass)) &&
+    overlap(pathsOf(wider), pathsOf(bypass)) &&
+    admitsOthers(bypass.guarded.guards, wider.guarded.guards);
   if (bypass.remedy !== "borrow" || !later.some(isStricter)) return bypass;
   return { ...rest, remedy: "refuse", ...(borrowed && bypass.isOpen && { borrowed }) };
 }
