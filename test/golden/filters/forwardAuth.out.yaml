@@ -97,7 +97,7 @@ each spec:
             name: gatewright.forward_auth
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, f32787fd)
+              default_source_code.inline_string: (long text, 2e664093)
               stat_prefix: forward_auth
               clear_route_cache: false
               filter_context:
@@ -130,7 +130,7 @@ each spec:
             name: gatewright.forward_auth
             typed_config:
               "@type": Lua
-              default_source_code: (as in forwardAuth, c62c814e)
+              default_source_code: (as in forwardAuth, 16339662)
               stat_prefix: forward_auth
               clear_route_cache: false
               filter_context:
@@ -163,7 +163,7 @@ the last spec with except:
         filter_chain.filters:
           - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
-          - (as in forwardAuth, b080328a)
+          - (as in forwardAuth, 0760d663)
           - (as in apiKeyAuth, 1961be33)
           - (as in basicAuth, af2c52ec)
           - (as in apiKeyAuth, f58f0584)
@@ -186,6 +186,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in forwardAuth, 173cc69d)
+      gatewright.listener.first: (as in forwardAuth, dc850fd6)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)
