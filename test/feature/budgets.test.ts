@@ -126,7 +126,8 @@ describe("The budget of a namespace", () => {
     const { budgets, xds, said } = open("6Mi", ...filters, ...onOneHost, shared, copied);
     assert.equal(budgets?.costs.get("team-a/gw|team-a")?.excesses.size, 1);
     assert.match(said("copied"), /^False OverBudget/);
-    assert.ok(bytesIn(xds) < 2 ** 20);
+    // Each guarded route also lists the spellings of the override headers that it removes.
+    assert.ok(bytesIn(xds) < 1.05 * 2 ** 20);
   });
 
   it("has room for 10,000 plain routes on three listeners in a new installation", () => {

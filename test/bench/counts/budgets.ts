@@ -30,16 +30,16 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 /** The code that these files below operator/src load, with a margin of 5 %. */
 export const startBudgets = {
   "commands/cli/index.ts": code(
-    128,
-    202,
+    136,
+    204,
     "the options of all commands, the names of defaults, and the small modules of core",
   ),
   "commands/operator/index.ts": code(
-    1_825,
-    3_710,
-    "translation, Envoy's messages, the xDS server and the API's client",
+    1_919,
+    3_965,
+    "translation with all warnings, Envoy's messages, the xDS server and the API's client",
   ),
-  "commands/cli/run-check.ts": code(1_460, 3_312, "translation, Envoy's messages, YAML, and the schemas of the CRDs"),
+  "commands/cli/run-check.ts": code(1_532, 3_493, "translation, Envoy's messages, YAML, and the schemas of the CRDs"),
 };
 
 const change = (computations: number, bytes: number, why: string) => ({
