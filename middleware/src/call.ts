@@ -11,7 +11,16 @@ import {
 } from "@gatewright/crd-types/proto/envoy/service/ext_proc/v3/external_processor_pb";
 import type { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import { Failure, statusOf } from "./failure.ts";
-import { buildHeader, buildMutation, type Head, type HeaderValues, parseHead, type Side, valuesOf } from "./headers.ts";
+import {
+  buildHeader,
+  buildMutation,
+  type Head,
+  type HeaderValues,
+  headersOf,
+  parseHead,
+  type Side,
+  valuesOf,
+} from "./headers.ts";
 import type { Middleware } from "./middleware.ts";
 import { SkippedBody } from "./skipped-body.ts";
 import { type Flow, StreamedBody } from "./streamed-body.ts";
@@ -181,20 +190,22 @@ export class Call {
 
   /** Lets the request or the response go on, with the handler's changes. */
   async #pass(side: Side, original: Original, changed: Request | Response, status?: number): Promise<void> {
-    const headerMutation = buildMutation(side, original.values, changed.headers);
+    const headerMutation = buildMutation(side, original.values, headersOf(changed));
     if (status !== undefined) headerMutation.setHeaders.push(buildHeader(":status", String(status)));
     const body = this.#bodies[side];
     const isStreamed = body instanceof StreamedBody;
     if (isStreamed && changed.bodyUsed)
       throw new Failure(503, `the handler has used up the ${side}'s body; read a clone(), or pass on a new body`);
     const own = isStreamed || changed.body === original.body ? undefined : await this.#readOwn(changed, body);
+    // Envoy would send the client a body for HEAD too. The client would take it for the start of its next response.
+    const isHead = side === "response" && this.#request?.pseudo[":method"] === "HEAD";
     const replacement = own && {
       status: ResponseStatus.CONTINUE_AND_REPLACE,
-      bodyMutation: { mutation: { case: "body", value: own } as const },
+      bodyMutation: { mutation: { case: "body", value: isHead ? new Uint8Array() : own } as const },
     };
     clearTimeout(this.#timer);
     void this.#send({ case: `${side}Headers`, value: { response: { headerMutation, ...replacement } } });
-    if (isStreamed) await this.#stream(side, body, changed.body);
+    if (isStreamed) await this.#stream(side, body, isHead ? null : changed.body);
   }
 
   async #stream(side: Side, from: StreamedBody, chunks: ReadableStream<Uint8Array> | null): Promise<void> {
@@ -238,7 +249,7 @@ export class Call {
 
   /** Responds in place of the backend. */
   async #respond(response: Response): Promise<void> {
-    const headers = buildMutation("response", new Map(), response.headers);
+    const headers = buildMutation("response", new Map(), headersOf(response));
     const body = (await this.#readOwn(response)) ?? new Uint8Array();
     void this.#send({ case: "immediateResponse", value: { status: buildStatus(response.status), headers, body } });
     this.#close(this.#awaited && ended, false);

@@ -19,6 +19,11 @@ const framing = /^(content-length|transfer-encoding|connection|keep-alive|proxy-
 const fixed =
   /^(host|authority|expect|http2-settings|proxy-authenticate|proxy-authorization|forwarded|x-real-ip|x-(forwarded|envoy|gatewright)-.*)$/;
 
+/** `Headers` takes most of these, but Envoy would fail the request, with no line in our log. */
+const controlCharacter = /[^\t -~\x80-\xff]/;
+/** The encodings that Node's `fetch` undoes. */
+const decoded = /^((x-)?gzip|deflate|br|zstd)(\s*,\s*((x-)?gzip|deflate|br|zstd))*$/i;
+
 export function parseHead({ headers, endOfStream }: HttpHeaders): Head {
   const pseudo: Record<string, string> = {};
   const fields: Head["fields"] = [];
@@ -34,6 +39,15 @@ export function valuesOf(headers: Headers): HeaderValues {
   const values = new Map<string, string[]>();
   for (const [name, value] of headers) values.set(name, [...(values.get(name) ?? []), value]);
   return values;
+}
+
+/** A response of `fetch`, which alone has a URL, keeps its `Content-Encoding` although its body is decoded. */
+export function headersOf(message: Request | Response): Headers {
+  if (!("status" in message && message.url && decoded.test(message.headers.get("content-encoding") ?? "")))
+    return message.headers;
+  const headers = new Headers(message.headers);
+  headers.delete("content-encoding");
+  return headers;
 }
 
 /** Envoy ignores `appendAction`, and reads only the deprecated `append`. */
@@ -52,6 +66,8 @@ export function buildMutation(side: Side, before: HeaderValues, headers: Headers
     if (before.get(name)?.join("\n") === values?.join("\n") || framing.test(name)) continue;
     if (side === "request" && fixed.test(name.replaceAll("_", "-")))
       throw new Failure(503, `the handler changed or dropped the header ${name}, which only the Gateway can set`);
+    if (values?.some((value) => controlCharacter.test(value)))
+      throw new Failure(503, `the handler put a control character into the header ${name}`);
     if (values === undefined) removeHeaders.push(name);
     else setHeaders.push(...values.map((value, index) => buildHeader(name, value, index > 0)));
   }

@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type IncomingMessage, request as httpRequest } from "node:http";
 import { connect, createServer, type OutgoingHttpHeaders } from "node:http2";
-import type { AddressInfo, Socket } from "node:net";
+import { type AddressInfo, connect as connectTcp, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { finished } from "node:stream/promises";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Handler, Middleware } from "@gatewright/middleware";
 import { until } from "../../lab/testing/until.ts";
+import { startHttpServer } from "../../support/http-server.ts";
 import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
 import { httpRoute, service } from "../support/manifests.ts";
 import {
@@ -213,6 +214,28 @@ describe("middleware", function () {
         for (const status of [204, 304, 999])
           assert.equal((await ask(host, { headers: { "x-status": String(status) } })).status, status);
         assert.partialDeepStrictEqual(await ask(host, { method: "HEAD" }), { status: 200, body: "", log: [] });
+      });
+
+      it("sends no body for HEAD if it replaces the response", async () => {
+        handler = async (_, next) => (await next(), new Response("fallback", { status: 202 }));
+        const socket = connectTcp(gateway.port, "127.0.0.1");
+        const head = `HEAD / HTTP/1.1\r\nhost: ${host}\r\n`;
+        socket.write(`${head}\r\n${head}connection: close\r\n\r\n`);
+        assert.match(await text(socket), /^(HTTP\/1.1 202 Accepted\r\n(.+\r\n)+\r\n){2}$/);
+        assert.partialDeepStrictEqual(await open(host, { ":method": "HEAD" }).end(), { ":status": 202, body: "" });
+      });
+
+      it("returns a response that fetch() has decoded, before or after next()", async () => {
+        const other = await startHttpServer((_, out) => out.setHeader("content-encoding", "gzip").end(gzipSync("far")));
+        const far = () => fetch(`http://127.0.0.1:${other.port}/`);
+        try {
+          for (handler of [far, (_, next) => next().then(far)] satisfies Handler[]) {
+            const { body, headers } = await ask(host);
+            assert.deepEqual([body, headers["content-encoding"]], ["far", undefined]);
+          }
+        } finally {
+          other.close();
+        }
       });
 
       it("takes a GET over HTTP/2 whose empty body ends later", async () =>
@@ -455,6 +478,11 @@ describe("middleware", function () {
         "drops a protected header",
         (request, next) => (request.headers.delete("x-forwarded-for"), next()),
         /x-forwarded-for/,
+      ],
+      [
+        "puts a control character into a header",
+        (request, next) => (request.headers.set("x-user", "a\u0001"), next()),
+        /control character into the header x-user$/,
       ],
       ["responds with too much", () => new Response("x".repeat(maxBodyBytes + 1)), /larger than maxBodyBytes/],
     ];
