@@ -36,6 +36,11 @@ const byLabel = ({ shop }: Shop) =>
     namespaces: kplus.Namespaces.select(shop, "edge", { names: ["edge"] }),
   });
 
+function addMiddleware({ shop, route, backends }: Shop, from: gw.MiddlewareFilterOptions["allowFrom"][number]) {
+  const filter = new gw.MiddlewareFilter(shop, "tenant", { middleware: {}, image: "tenant", allowFrom: [from] });
+  route.addRule({ matches: [gw.Match.prefix("/api")], filters: [filter], backends });
+}
+
 const cases: Record<string, [(shop: Shop) => unknown, ...string[]]> = {
   "an isolated backend": [({ front }) => front.connections.isolate(), fromBackend],
   "a backend that admits another workload": [
@@ -55,6 +60,12 @@ const cases: Record<string, [(shop: Shop) => unknown, ...string[]]> = {
   ],
   "the same with the isolation that the warning advises": [
     (shop) => shop.front.connections.allowFrom(byLabel(shop), { isolation: kplus.PodConnectionsIsolation.POD }),
+  ],
+  "middleware that admits the Gateway": [(shop) => addMiddleware(shop, shop.web)],
+  "middleware that admits a range of addresses": [(shop) => addMiddleware(shop, { cidr: "10.0.0.0/8" })],
+  "middleware that admits a Gateway of that name in its own namespace": [
+    (shop) => addMiddleware(shop, gw.Gateway.fromName("web")),
+    "keeps the Envoys of Gateway edge/web from Service shop/shop-tenant-service-c81ac6e1",
   ],
   "another isolated workload": [({ shop }) => new kplus.Deployment(shop, "other", { containers, isolate: true })],
   "a namespace that admits only its own pods": [

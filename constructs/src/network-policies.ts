@@ -136,8 +136,7 @@ export function blockedEnvoys(
         }),
       );
 
-  function ofBackend(route: Rendered, field: string): readonly Finding[] {
-    const reference = valueAt(route.object, field);
+  function ofBackend(route: Rendered, field: string, reference = valueAt(route.object, field)): readonly Finding[] {
     const { id, found } = targetOf(reference, route, "Service");
     if (found?.object.kind !== "Service") return [];
     const entry = listAt(found.object, "spec.ports").find(
@@ -161,6 +160,13 @@ export function blockedEnvoys(
     return findings.slice(0, 1);
   }
 
+  /** Envoy connects to an external processor as it does to a backend. */
+  function ofFilter(route: Rendered, field: string): readonly Finding[] {
+    const { found } = targetOf(valueAt(route.object, `${field}.extensionRef`), route, "HTTPFilter");
+    const server = valueAt(found?.object, "spec.externalProcessor.backendRef");
+    return server === undefined ? [] : ofBackend(route, field, server);
+  }
+
   function ofGateway(gateway: Rendered): readonly Finding[] {
     const to = { namespace: operatorNamespace, labels: {} };
     return envoysOf(gateway.object.metadata, gateway).flatMap((from) =>
@@ -177,13 +183,16 @@ export function blockedEnvoys(
   return rendered.filter(isServed).flatMap((each) => {
     if (each.object.kind === "Gateway") return ofGateway(each);
     if (!each.object.kind.endsWith("Route")) return [];
-    return listAt(each.object, "spec.rules").flatMap((rule, index) =>
-      listAt(rule, "backendRefs").flatMap((_, place) => ofBackend(each, `spec.rules[${index}].backendRefs[${place}]`)),
-    );
+    return listAt(each.object, "spec.rules").flatMap((rule, index) => [
+      ...listAt(rule, "filters").flatMap((_, place) => ofFilter(each, `spec.rules[${index}].filters[${place}]`)),
+      ...listAt(rule, "backendRefs").flatMap((_, place) =>
+        ofBackend(each, `spec.rules[${index}].backendRefs[${place}]`),
+      ),
+    ]);
   });
 }
 
 const hints: Readonly<Record<Direction, string>> = {
-  Ingress: `admit them with connections.allowFrom(gateway), or admit the pods with the label ${gatewayLabel}`,
+  Ingress: `admit them with connections.allowFrom(gateway) or the allowFrom of a MiddlewareFilter, or admit the pods with the label ${gatewayLabel}`,
   Egress: `allow their egress to DNS, the operator's port ${xdsPort} and each backend; if allowFrom of cdk8s-plus wrote the policy, pass it the Gateway, or isolation: PodConnectionsIsolation.POD`,
 };
