@@ -101,7 +101,7 @@ export { validateMeshConfig } from "./mesh-config.ts";
 export { patchRefusal } from "./proxy-patches.ts";
 export { addressRequest, assumedAddresses, authorityDataOf, firstToExpire, parseTlsSecret } from "./gateway/index.ts";
 export { problemsIn, problemsOf } from "./conditions.ts";
-export { describeProblem, type Problem, type Subject } from "./problem.ts";
+export { describeProblem, type Problem, type Subject, warningOf } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";
 export {
   comparePrecedence,
@@ -119,7 +119,6 @@ export { parseRouteKey, routeKey, type RouteKindName } from "./route-objects.ts"
 export { allowedAnywhere, describeLeaving, notAllowedWords, statusKey, withInvalidObjects } from "./status/index.ts";
 export {
   type BehindReason,
-  closedRuleWarnings,
   envoyFaultsIn,
   type RulesAtParent,
   type StuckReason,

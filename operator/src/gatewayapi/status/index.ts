@@ -3,4 +3,4 @@ export { withInvalidObjects } from "./invalid-objects.ts";
 export { createStatuses, statusKey } from "./statuses.ts";
 export { allowedAnywhere, notAllowedWords } from "./http-filter.ts";
 export { describeLeaving } from "./mtls.ts";
-export { closedRuleWarnings, createServedRules, type RulesAtParent, type ServedRules } from "./rules-at.ts";
+export { createServedRules, type RulesAtParent, type ServedRules } from "./rules-at.ts";

@@ -1,7 +1,6 @@
 import { PolicyReasonTargetNotFound } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import {
-  closedRuleWarnings,
   dataRefsOf,
   hasTargets,
   validateFilter,
@@ -14,6 +13,7 @@ import {
   remarkableFiltersOf,
   remarksAt,
   routeKey as keyOfRoute,
+  warningOf,
 } from "../../gatewayapi/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import type { StoredKind } from "../../core/store/index.ts";
@@ -62,7 +62,7 @@ function tellRoutes(translated: Translated, options: ConditionOptions): void {
       for (const problem of problemsOf(view)) reporter.tellProblem(kind, key, problem);
       // A MeshConfig that the files lack may lift a denial that is only the default.
       const denials = view.denials.filter(({ isByDefault }) => options.isComplete || !isByDefault);
-      for (const warning of closedRuleWarnings(denials)) reporter.tellProblem(kind, key, warning);
+      for (const { message } of denials) reporter.tellProblem(kind, key, warningOf("closed-rule", message));
       const group = translated.listenerGroups.get(parent.parent);
       const ofListeners = group ? remarksAt(view, parent, remarkableFiltersOf(group), translated.clientSettings) : [];
       // `tellFilterOrder` reports the order of filters.
