@@ -141,7 +141,10 @@ describe("hostOwners", () => {
       chains.map(({ serverNames, http }) => `${serverNames.join()} ${http?.routeTable}`),
       ["*.test team-a/gw|443|blog/set/l0", " team-a/gw|443|l0", `${host} team-a/gw|443|l0`],
     );
-    assert.match(JSON.stringify(statuses.get("Gateway team-a/gw")?.status), /"overlaps with 1 of ListenerSets"/);
+    assert.match(
+      JSON.stringify(statuses.get("Gateway team-a/gw")?.status),
+      /"overlaps with a listener of a ListenerSet"/,
+    );
     assert.match(JSON.stringify(statuses.get("ListenerSet blog/set")?.status), /"overlaps with l0 of the Gateway"/);
   });
 

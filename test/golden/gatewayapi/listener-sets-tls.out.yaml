@@ -353,7 +353,7 @@ statuses:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
           - ResolvedRefs=True ResolvedRefs
-          - "OverlappingTLSConfig=True OverlappingHostnames: overlaps with 2 of ListenerSets"
+          - "OverlappingTLSConfig=True OverlappingHostnames: overlaps with 2 listeners of ListenerSets"
           - Programmed=True Programmed
     attachedListenerSets: 1
   GatewayClass gatewright:

@@ -79,10 +79,10 @@ describe("createOverlaps()", () => {
       [setTwo]: [["one", "b.a.example.com"]],
     });
     assert.deepEqual(found, {
-      "infra/gw any": ["3 of ListenerSets"],
-      "ListenerSet apps/one wild": ["any of the Gateway", "deep", "1 of other ListenerSets"],
-      "ListenerSet apps/one deep": ["any of the Gateway", "wild", "1 of other ListenerSets"],
-      "ListenerSet apps/two one": ["any of the Gateway", "2 of other ListenerSets"],
+      "infra/gw any": ["3 listeners of ListenerSets"],
+      "ListenerSet apps/one wild": ["any of the Gateway", "deep", "a listener of another ListenerSet"],
+      "ListenerSet apps/one deep": ["any of the Gateway", "wild", "a listener of another ListenerSet"],
+      "ListenerSet apps/two one": ["any of the Gateway", "2 listeners of other ListenerSets"],
     });
   });
 });

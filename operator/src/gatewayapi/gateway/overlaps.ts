@@ -37,7 +37,9 @@ export function createOverlaps(groups: Table<ListenerGroup>, served: ServedHosts
           else others++;
         }
     const names = own.toSorted();
-    if (others > 0) names.push(`${others} of ${parseParentKey(parent).kind === "Gateway" ? "" : "other "}ListenerSets`);
+    const isOfSet = parseParentKey(parent).kind !== "Gateway";
+    if (others === 1) names.push(`a listener of ${isOfSet ? "another" : "a"} ListenerSet`);
+    if (others > 1) names.push(`${others} listeners of ${isOfSet ? "other " : ""}ListenerSets`);
     return names;
   };
 }
