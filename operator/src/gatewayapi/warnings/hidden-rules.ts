@@ -1,6 +1,7 @@
 // Finds the matches whose requests go to other rules, with the search that `exposure` uses for its classes. Each host has
 // a budget, and a match that the search cannot decide within it gets no warning.
 import {
+  exceptedRouteKey,
   formatOrigin,
   keyOfOrigin,
   hasValueConditions,
@@ -71,12 +72,14 @@ function neverApplies(rule: Rule, taking: readonly Rule[], rivals: readonly Rule
   const [{ route }, takers] = [rule, taking.map((each) => each.route)];
   const [guard] = taking.flatMap((taker) => guardsLostTo(taker, rule));
   const identity = identityOfMatch(route.match);
-  const isDuplicate = rivals.some(
-    (each) => isStatedMatch(each.route) && identityOfMatch(each.route.match) === identity,
-  );
+  const isEqual = (each: Rule) => isStatedMatch(each.route) && identityOfMatch(each.route.match) === identity;
+  const isDuplicate = rivals.some(isEqual);
   const isShadowed = route.match.path.kind === "prefix" && !isDuplicate && takers.some(takesAllPaths);
-  // A rule may repeat itself. An equal match has a warning of its own, which does not know of guards.
-  const isHarmless = isDuplicate || takers.some(({ origin }) => formatOrigin(origin) === formatOrigin(route.origin));
+  // An equal match has a warning of its own, which knows neither of guards nor of another object that hides both.
+  const isOwn = ({ origin }: Route) => exceptedRouteKey(origin) === exceptedRouteKey(route.origin);
+  const isTold = isDuplicate && (taking.some(isEqual) || takers.every(isOwn));
+  // A rule may repeat itself.
+  const isHarmless = isTold || takers.some(({ origin }) => formatOrigin(origin) === formatOrigin(route.origin));
   if (guard === undefined && !isShadowed && isHarmless) return undefined;
   const names = [...new Set(takers.map((taker) => nameOfTaker(taker, route)))];
   const cause =
