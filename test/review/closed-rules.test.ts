@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import { failsWith } from "../../constructs/src/strictness.ts";
 import { redactServed } from "../../operator/src/inspect/dashboard/exposure.ts";
 import { listServed } from "../../operator/src/inspect/review/index.ts";
+import { filterRef } from "../e2e/support/filters.ts";
 import { ask, askAbout, classWith, manifest, tablesOf } from "../explain/support/tables.ts";
 import { manifestText } from "../support/manifest.ts";
+import { warningsOfBoth } from "./support/same-warnings.ts";
 import { exposureOf, findingsOf } from "./support/versions.ts";
 
 const root = "gatewright-system";
@@ -63,6 +65,18 @@ describe("the cause of a closed rule", () => {
     assert.deepEqual(
       failing.map(({ kind }) => kind),
       ["EnvoyFilter"],
+    );
+  });
+
+  it("is a guard without claims too, where the rule is closed for another reason", () => {
+    const policies = [{ name: "guests", principals: [{ claim: { name: "role", value: "guest" } }] }];
+    const rules = [{ filters: [filterRef("deny")], backendRefs: [{ name: "app", port: 80, weight: 0 }] }];
+    const text = site({}, rules) + manifest("HTTPFilter", `${root}/deny`, { rbac: { action: "DENY", policies } });
+    assert.deepEqual(
+      warningsOfBoth(text).filter((each) => each.includes("claims")),
+      [
+        `HTTPRoute ${root}/shop spec.rules[0] [closed-rule] HTTPFilter ${root}/deny needs JWT claims, but no jwt or oidc runs before it`,
+      ],
     );
   });
 

@@ -5,6 +5,7 @@ import {
   causesOf,
   filtersOfRoute,
   gatewayOf,
+  isStandIn,
   keyOfOrigin,
   type Route,
   type VirtualHost,
@@ -23,6 +24,8 @@ export type ClosedRule = {
   readonly status: number;
   /** Set if a filter refuses the requests, and not the route. */
   readonly isOfFilter?: true;
+  /** Set if the rule is closed even without that filter, whose own status then says nothing of it. */
+  readonly isClosedAnyway?: true;
 };
 
 const distinct = (all: readonly ClosedRule[]): readonly ClosedRule[] => [
@@ -48,6 +51,7 @@ function closedRulesOf({ proxy, routeTable }: VirtualHost, route: Route): readon
       cause: { ...cause, field: at.rule },
       status: 500,
       isOfFilter: true as const,
+      ...(isStandIn(action) && { isClosedAnyway: true as const }),
     })),
   ];
 }

@@ -19,6 +19,8 @@ export type RulesAtParent = RulesView & {
   readonly otherCauses: readonly Failure[];
   /** Why the Gateway's Envoys do not get some of the rules' clusters. */
   readonly denials: readonly Denial[];
+  /** The causes among `problems` that lie in an HTTPFilter whose own status lacks them. */
+  readonly causesInFilters: readonly Problem[];
 };
 
 export type ServedRules = {
@@ -82,7 +84,10 @@ export function createServedRules(
           ? []
           : { ...cause, status },
       );
-      return { ...view, otherCauses: distinctCauses(others), denials };
+      const causesInFilters = distinctCauses(
+        closed.flatMap(({ cause, isClosedAnyway }) => (isClosedAnyway ? cause : [])),
+      );
+      return { ...view, otherCauses: distinctCauses(others), denials, causesInFilters };
     },
   };
 }

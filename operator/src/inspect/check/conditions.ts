@@ -62,7 +62,8 @@ function tellRoutes(translated: Translated, options: ConditionOptions): void {
       for (const problem of problemsOf(view)) reporter.tellProblem(kind, key, problem);
       // A MeshConfig that the files lack may lift a denial that is only the default.
       const denials = view.denials.filter(({ isByDefault }) => options.isComplete || !isByDefault);
-      for (const { message } of denials) reporter.tellProblem(kind, key, warningOf("closed-rule", message));
+      for (const { message, field } of [...denials, ...view.causesInFilters])
+        reporter.tellProblem(kind, key, warningOf("closed-rule", message, field));
       const group = translated.listenerGroups.get(parent.parent);
       const ofListeners = group ? remarksAt(view, parent, remarkableFiltersOf(group), translated.clientSettings) : [];
       // `tellFilterOrder` reports the order of filters.
