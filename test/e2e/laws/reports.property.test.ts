@@ -9,6 +9,7 @@ import { options } from "../../review/support/versions.ts";
 import { freePort } from "../../support/free-port.ts";
 import { send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
+import { until } from "../../../operator/src/serve/ads/testing/until.ts";
 import { assertNone, numberedInputs, startGateway } from "../support/law-gateway.ts";
 import {
   asksFor,
@@ -192,6 +193,8 @@ describe(`reports (seed ${seed})`, function () {
       for (const round of inRounds(own)) {
         const objects = [...shared, ...round.flatMap((site) => objectsOf(site, port))];
         const { translation, store, xds } = await serve(objects, port);
+        // A starting Envoy lists a listener before it accepts connections.
+        await until(() => send({ port, host: "none.test" }, "/").then(Boolean, () => false), 60_000);
         const [files, settings] = [[{ name: "all.json", values: objects }], { ...options, isComplete: true }];
         const reports = {
           tables: { ...translation, store, xds },
