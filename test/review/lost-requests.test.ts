@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
-import { manifest } from "../explain/support/tables.ts";
+import { classWith, manifest } from "../explain/support/tables.ts";
+import { acknowledging } from "./support/acknowledged.ts";
 import { warningsOfBoth } from "./support/same-warnings.ts";
 import {
   allowing,
   basicAuth,
   connections,
+  filter,
   gateway,
   gatewayWith,
   jwt,
@@ -35,6 +37,11 @@ const only = (sectionName: string) => ({ parentRefs: [{ ...parentRefs[0], sectio
 const anyHost = { hostnames: undefined };
 const wild = at("wild", "*.shop.io");
 const first = route("shop/app", [rule("=/x")]);
+const misordered =
+  classWith("gatewright", { extensionFilters: { ordering: "AsWritten" } }) +
+  filter("gone", { directResponse: { status: 410 } }) +
+  filter("login", basicAuth) +
+  route("shop/copy", [rule("=/x", "", ["gone", "login"])]);
 
 describe("a match that loses all its requests", () => {
   describeCases(/\[(duplicate-match|hidden-rule|shadowed-rule)\]/, {
@@ -50,6 +57,17 @@ describe("a match that loses all its requests", () => {
       gateway + route("shop/app", [rule("~/(.*)")]) + route("team/two", [rule("/a")]),
       /^HTTPRoute team\/two .*: HTTPRoute shop\/app takes all its requests/,
     ],
+    "the regex that hides both of two equal matches": [
+      gateway + route("shop/a", [rule("/x")]) + route("shop/b", [rule("/x")]) + route("team/c", [rule("~/x.*")]),
+      /^HTTPRoute shop\/a .*\[hidden-rule\] .*: HTTPRoute team\/c takes all its requests/,
+      /^HTTPRoute shop\/b .*\[duplicate-match\] .* HTTPRoute shop\/a /,
+      /^HTTPRoute shop\/b .*\[hidden-rule\] .*: HTTPRoute team\/c takes all its requests/,
+    ],
+    "an equal match in a route whose filters are in a wrong order": [
+      gateway + first + misordered,
+      /^HTTPRoute shop\/copy .*\[duplicate-match\] .* HTTPRoute shop\/app /,
+    ],
+    "that match once it is acknowledged": [acknowledging(gateway + first + misordered, "duplicate-match")],
     "equal matches on different hosts": [gateway + first + route("shop/copy", [rule("=/x")], "blog.io")],
     "equal paths with different methods": [
       gateway + first + route("shop/copy", [rule({ path: { type: "Exact", value: "/x" }, method: "GET" })]),

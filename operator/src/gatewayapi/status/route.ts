@@ -11,6 +11,7 @@ import type { UnservedRule } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { AttachmentView, DesiredCondition, ParentView, RulesView } from "../views.ts";
+import { isLoss } from "../warnings/index.ts";
 import { affectedConditions } from "./affected.ts";
 
 /** The conditions of a route for one of its parents. */
@@ -60,7 +61,7 @@ function conditionsOf(
   const { resolvedRefs = { kind: "ok" }, accepted = { kind: "ok" }, remarks = [] } = rules ?? {};
   const resolved = verdict(RouteConditionResolvedRefs, resolvedRefs.kind === "ok" ? undefined : resolvedRefs);
   if (attached.status !== "True") return [attached, resolved];
-  if (accepted.kind === "problem") return [isFalse(RouteConditionAccepted, accepted), resolved];
+  if (accepted.kind === "problem") return [rejected(accepted, warnings), resolved];
   const ofRules = remarks.map(({ rule = "no-effect", ...remark }) => ({ reason: rule, ...remark }));
   const taken = withWarnings(saying(isTrue(RouteConditionAccepted, attached.reason), ofRules), [
     ...(attached.warnings ?? []),
@@ -70,6 +71,16 @@ function conditionsOf(
   return accepted.kind === "partial"
     ? [taken, resolved, isTrue(RouteConditionPartiallyInvalid, accepted.reason, droppedRule(accepted.message))]
     : [taken, resolved];
+}
+
+/**
+ * A wrong order of filters shows only while the rule's guards are usable. `check` makes up the Secrets that they lack,
+ * so a cluster may accept a route that `check` rejects. Such a route therefore keeps the warnings of its lost requests.
+ */
+function rejected(problem: Problem, all: readonly Problem[]): DesiredCondition {
+  const isKept = (warning: Problem) => isLoss(warning) || warning.reason === "owned-hostname";
+  const warnings = problem.reason === "IncompatibleFilters" ? all.filter(isKept) : [];
+  return { ...saying(isFalse(RouteConditionAccepted, problem), warnings), ...(warnings.length > 0 && { warnings }) };
 }
 
 const droppedPrefix = "Dropped Rule";

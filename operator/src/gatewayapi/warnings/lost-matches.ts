@@ -16,7 +16,8 @@ type RouteHost = {
   readonly found: readonly Problem[];
 };
 
-const isLoss = ({ reason }: Problem): boolean =>
+/** Whether a warning says that other rules take the requests of a match. */
+export const isLoss = ({ reason }: Problem): boolean =>
   reason === "hidden-rule" || reason === "shadowed-rule" || reason === "duplicate-match";
 
 /** The warnings of a route on the hosts of a parent: its lost matches, and the others. */
