@@ -127,7 +127,9 @@ function ruleNode(path: Path, end: RuleEnd, { tables, problems, period }: Scene)
         {object.kind !== "HTTPRoute" && object.kind} rule {rule.name}
       </span>
       {rule.answers !== undefined && <span>answers {rule.answers}</span>}
-      {rule.causes && <span title={rule.causes.join("\n")}>fails closed</span>}
+      {rule.causes && (
+        <span title={rule.causes.join("\n")}>{rule.answers === undefined ? "some requests fail" : "fails closed"}</span>
+      )}
       {filtersOf(end).map((filter, at) => (
         <FilterChip key={at} filter={filter} />
       ))}
