@@ -93,10 +93,10 @@ describe("an HTTPFilter with oidc", () => {
   it("is printed by translate as a configuration that Envoy accepts, with and without its secrets", async function () {
     this.timeout(60_000);
     for (const flags of [[], ["--show-secrets"]]) {
-      const whole = await printed(["translate", "-o", "json", ...flags], {
-        clientAuthentication: "Basic",
-        cookieDomain: "a.io",
-      });
+      const io = captureIo(base + login({ clientAuthentication: "Basic", cookieDomain: "a.io" }), {});
+      await runCli(["translate", "-o", "json", ...flags, "-"], io);
+      assert.match(io.complaints(), /^warning: .* browsers keep its cookies only over HTTPS[^\n]*\n$/);
+      const whole = io.written().replaceAll(/\s+/g, " ");
       assert.deepEqual([whole.includes("hmac_secret"), whole.includes("hunter2")], [true, flags.length > 0]);
       await promisify(execFile)(await envoyBinary(), ["--mode", "validate", "--config-yaml", whole]);
     }
