@@ -80,7 +80,7 @@ describe("explain --context", () => {
   it("fails if a list fails, or no Gateway may be read", async () => {
     for (const [status, message] of [
       [500, /cannot read gateways: 500/],
-      [403, /may not list Gateways/],
+      [403, /you lack the right to list gateways\S+ in namespace team-a/],
     ] as const) {
       const stop = answerWith(status, /\/gateways$/);
       const { code, err } = await run(asking("http://a.io"));

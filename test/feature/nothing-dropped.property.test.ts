@@ -232,7 +232,7 @@ describe("Each field of the API", () => {
           );
           const findings = findingsFor(healthyObjects.map((each) => (each === subject ? object : each)));
           assert.ok(
-            findings.some((finding) => finding.message.includes(words)),
+            findings.some((finding) => `${finding.message} (${finding.hint})`.includes(words)),
             `check: ${message}`,
           );
         }
