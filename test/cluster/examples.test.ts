@@ -24,6 +24,7 @@ const inGate = [
   "ip-allowlist",
   "mirror",
   "tcp-udp",
+  "teams",
   "tls-passthrough",
 ];
 
