@@ -165,6 +165,30 @@ describe("forwardAuth on a rule with a rewrite", function () {
   });
   asks("whole", "follows a match by header", { "/page": "401 /page /admin/page" }, { headers: { "x-beta": "1" } });
 
+  filter("read-only", { directResponse: { status: 405 }, except: [{ methods: ["GET"] }] });
+  route("copy", [admin, rule("/de", "app", ["login", to("/"), "read-only"])]);
+  asks("copy", "asks again for a request that skips a fixed response", { "/de/admin": "401 /de/admin /admin" });
+
+  cases.listener("gated", { protocol: "HTTP", tls: undefined });
+  filter("of-gated", { forwardAuth, targetRefs: [{ kind: "Gateway", name: "gw", sectionName: "gated" }] });
+  route("gated", [
+    rule("/admin", "app", ["read-only"]),
+    rule("/de", "app", [to("/")]),
+    rule("/fr", "app", [to("/"), "read-only"]),
+  ]);
+  asks("gated", "asks again as the filter of a listener, before a request has skipped a fixed response", {
+    "/de/admin": "401 /de/admin /admin",
+    "/fr/admin": "401 /fr/admin /admin",
+    "/de/page": "200 /de/page",
+    "/fr/page": "200 /fr/page",
+  });
+  asks(
+    "gated",
+    "passes an entitled client that skips a fixed response",
+    { "/de/admin": "200 /de/admin /admin", "/fr/admin": "200 /fr/admin /admin" },
+    { headers: ann },
+  );
+
   cases.listener("sockets", { protocol: "HTTP", tls: undefined });
   const atSockets = { targetRefs: [{ kind: "Gateway", name: "gw", sectionName: "sockets" }] };
   filter("of-sockets", { forwardAuth, ...atSockets });

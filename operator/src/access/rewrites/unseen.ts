@@ -118,6 +118,9 @@ function askedRewriteOf(own: Rule, filter: RequestFilter, rules: Rules): AskedRe
   return { match: withoutRegex(own.route.match.path), ...replacementOf(own.route, change, rules.host), asked };
 }
 
+/** The name of a route's copy has more words, which the script ignores: a request may reach the copy only after it has run. */
+const originalNameOf = ({ name }: Route): string => name.replace(/ .*/, "");
+
 /** Tells each `forwardAuth` of a host about the rewrites that lead to another rule with that filter. */
 export function withAskedRewrites(host: VirtualHost): VirtualHost {
   const asking = (route: Route) => filtersOn(host, route).filter((each) => isOf(forwardAuth, each));
@@ -126,7 +129,7 @@ export function withAskedRewrites(host: VirtualHost): VirtualHost {
   const found = rules.all.map((own) =>
     (pathChangeOf(own.route) ? asking(own.route) : []).flatMap((filter) => {
       const rewrite = askedRewriteOf(own, filter, rules);
-      return rewrite ? { filter, name: own.route.name, rewrite } : [];
+      return rewrite ? { filter, name: originalNameOf(own.route), rewrite } : [];
     }),
   );
   function informed<F extends RequestFilter>(filter: F, among: (typeof found)[number]): F {

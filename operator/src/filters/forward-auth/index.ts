@@ -43,7 +43,7 @@ type ForwardAuth = ServerCall & {
   readonly responseHeaders: readonly string[];
   /** If set, the client is redirected to this URL instead of getting a 401. */
   readonly signInUrl?: string;
-  /** By the name of the route. Translation sets it, and never leaves it empty. */
+  /** By the first word of the route's name. Translation sets it, and never leaves it empty. */
   readonly rewrites?: Readonly<Record<string, AskedRewrite>>;
 };
 

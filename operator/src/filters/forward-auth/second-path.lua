@@ -42,10 +42,11 @@ local function is_asked(paths, path, methods)
   return may_match(paths.path, path)
 end
 
--- While the listener's filters run, an upgrade has a temporary route, so its path alone must tell which rules may get it.
+-- While the listener's filters run, a request may have a temporary route: that for upgrades, or a refusal that it will skip by an exception.
+-- Unlike the route of a rule, these have no slash in their name. The path alone must then tell which rules may get the request.
 local function rewrites_for(handle, path)
   local route, context = handle:streamInfo():routeName():match("^%S*"), handle:filterContext()
-  if route ~= "upgrade" then return {[route] = context:get("rewrite " .. route)} end
+  if route:find("/") then return {[route] = context:get("rewrite " .. route)} end
   local found = {}
   for key, rewrite in pairs(context) do
     local name = key:match("^rewrite (.*)")
