@@ -23,3 +23,19 @@ it("standalone mode limits Envoy's heap to 85 % of the memory limit", async func
     await gateway.close();
   }
 });
+
+it("standalone mode says which settings of the proxy a running Envoy does not get", async function () {
+  this.timeout(60_000);
+  const port = await freePort();
+  const withProxy = (proxy: object) => joinDocuments(classWithDefaults({ proxy }), httpGateway(port));
+  const gateway = await startStandalone({ files: { "all.yaml": withProxy({ logLevel: "debug" }) } });
+  try {
+    await gateway.outputWhen((text) => text.includes("ignores proxy.logLevel") && text.includes("Envoy is ready"));
+    assert.doesNotMatch(gateway.output(), /proxy.resources/);
+    await gateway.write("all.yaml", withProxy({ logLevel: "debug", resources: { limits: { memory: "200Mi" } } }));
+    await gateway.outputWhen((text) => text.includes("restart to apply proxy.resources"));
+    assert.equal(gateway.output().match(/ignores proxy.logLevel/g)?.length, 1);
+  } finally {
+    await gateway.close();
+  }
+});

@@ -18,6 +18,7 @@ import type { Display } from "./display.ts";
 import { createFleet, type Fleet } from "./fleet.ts";
 import { askAdmin, type Outputs, tryModule, type Watchdog } from "../../serve/envoy/index.ts";
 import { inspectHost } from "./host.ts";
+import { createIgnoredSettings } from "./ignored-settings.ts";
 import { keepModuleRecords } from "./module-records.ts";
 import type { Want } from "./placement.ts";
 import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
@@ -177,8 +178,14 @@ export async function startSession(options: SessionOptions): Promise<Session> {
 
   // The table shows each listener's filters, which can change without a change of status. So listeners are watched too.
   const changedListeners = reconciler.translation.listenerGroups.watch();
+  const changedProxies = reconciler.ir.proxies.watch();
+  const warnOfIgnored = createIgnoredSettings(logger);
   const stopRounds = reconciler.onRound(({ statuses }) => {
     fleet.refresh();
+    for (const key of changedProxies.take()) {
+      const proxy = reconciler.ir.proxies.get(key);
+      warnOfIgnored(key, proxy && (proxy.deployment ?? {}));
+    }
     feed.push([...statuses, ...changedListeners.take()]);
   });
 
