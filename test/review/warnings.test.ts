@@ -421,6 +421,16 @@ describeRule("literal-variable", {
   "a header's value": [setting("id-%REQ(x-b)%"), /set\[0\].value: %REQ\(x-b\)% is sent/],
   "the client's address": [setting("%DOWNSTREAM_REMOTE_ADDRESS%"), /headerMutation/],
   "encoded text": [setting("%C3%A9%EFBC%20 100%")],
+  "a group of a regex": [setting("/$1/x"), /set\[0\].value: \$1 is sent as literal text/],
+  "a group in headerMutation": [
+    shop(rule("/", "app")) +
+      manifest("HTTPFilter", "shop/prefix", {
+        targetRefs: [{ kind: "HTTPRoute", name: "shop" }],
+        headerMutation: { response: { add: [{ name: "x-a", value: "/$2" }] } },
+      }),
+    /response.add\[0\].value: \$2 is sent/,
+  ],
+  "prices and hashes": [setting("$10 $1.50 $2y$05$abc $1$salt")],
 });
 
 const withClass = (spec: object) =>

@@ -7,23 +7,25 @@ import { get } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { connect } from "node:tls";
-import { parse } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { manifestText } from "../../support/manifest.ts";
 import { needProgram } from "../../support/needs.ts";
-import { allowingClass, rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, filterRef, rules, typedFilter } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 
-/** The YAML that a page has in the pattern's group. */
-function recipe(page: string, pattern: RegExp) {
+/** The text that a page has in the pattern's group. */
+function textOf(page: string, pattern: RegExp) {
   const [, text] = pattern.exec(readFileSync(new URL(`../../../docs/${page}`, import.meta.url), "utf8")) ?? [];
   assert(text !== undefined, `${page} lacks ${pattern}`);
-  return parse(text);
+  return text;
 }
+
+const recipe = (page: string, pattern: RegExp) => parse(textOf(page, pattern));
 
 const policy = (name: string, spec: object) =>
   manifestText("config.aether.io/v1", "ServicePolicy", name, { spec: { targetRefs: [{ name }], ...spec } });
@@ -110,6 +112,23 @@ function byAddress() {
   ];
 }
 
+function capturedPrefix() {
+  const filters = parseAllDocuments(textOf("guides/rewrite.md", /# Put a part of the path.*?```yaml\n(.*?)```/s));
+  const specs = [
+    ...filters.map((each) => each.toJS().spec),
+    { pathRewrite: { pattern: "^/[^/]+/?(.*)", replacement: "/$1" } },
+  ];
+  const rule = { filters: specs.map((_, at) => filterRef(`prefix-${at}`)), ...to("app") };
+  return [...specs.map((spec, at) => typedFilter(`prefix-${at}`, spec)), httpRoute("prefix", "prefix", rules(rule))];
+}
+
+function paddedRegex() {
+  const matching = (value: string) => ({ matches: [{ path: { type: "RegularExpression", value } }] });
+  const padded = textOf("reference/gateway-api.md", /`(\(\?:\).*?)`/);
+  const wider = { ...matching("/api/v[0-9]+/[a-z]+/.*"), ...to("app") };
+  return httpRoute("regexes", "regexes", rules(wider, { ...matching(padded), ...to("canary") }));
+}
+
 const breakers = { active: { maxRequests: 1 }, pending: { maxConnections: 1, maxPendingRequests: 1 } };
 const format = "%REQ(:AUTHORITY)% %RESPONSE_FLAGS% %UPSTREAM_REQUEST_ATTEMPT_COUNT%";
 
@@ -138,7 +157,7 @@ function manifests(port: number, tlsPort: number) {
     }),
     ...secrets,
     httpRoute("app", undefined, rules(to("app"), canary, ...redirects)),
-    typedFilter("location", recipe("guides/rewrite.md", /```yaml\n(.*?)```/s).spec),
+    typedFilter("location", recipe("guides/rewrite.md", /# Rewrite Location.*?```yaml\n(.*?)```/s).spec),
     typedFilter("no-bots", below("filters/rbac.md", "Block bots by User-Agent").spec),
     httpRoute("retries", "retries", rules(...below("connections.md", "Retry GET but not POST").rules)),
     ...Object.entries(breakers).flatMap(([name, circuitBreaker]) => [
@@ -146,6 +165,8 @@ function manifests(port: number, tlsPort: number) {
       policy(name, { circuitBreaker }),
     ]),
     ...byAddress(),
+    ...capturedPrefix(),
+    paddedRegex(),
     typedFilter("gzip", {
       targetRefs: [{ kind: "Gateway", name: "gw" }],
       compression: {},
@@ -187,7 +208,8 @@ describe("recipes of the manual", function () {
     gateway = await startStandalone({
       args: ["--admin-port", `${adminPort}`],
       files: {
-        "class.yaml": allowingClass(["envoy.filters.http.rbac", "envoy.filters.http.ip_tagging"], {
+        "class.yaml": allowingClass([], {
+          extensionFilters: { ordering: "AsWritten", alsoAllowed: ["envoy.filters.http.ip_tagging"] },
           trafficExtensions: { luaNamespaces: ["team-a"] },
           backends: { unverifiedTLS: "Allow" },
           telemetry: { accessLog: { format } },
@@ -208,6 +230,21 @@ describe("recipes of the manual", function () {
     for (const [at, [, expected]] of locations.entries())
       assert.equal((await send(target, `/${at}`)).headers["location"], expected);
     assert.equal((await send(target, "/")).headers["location"], undefined);
+  });
+
+  it("tells the backend the prefix that a regex has stripped, whatever the client claims", async () => {
+    for (const [path, prefix, rest] of [
+      ["/shop/cart?a=/b", "/shop", "/cart?a=/b"],
+      ["/blog?a=/b", "/blog", "/?a=/b"],
+    ] as const) {
+      const { echo } = await send(on("prefix"), path, { headers: { "x-forwarded-prefix": "/forged" } });
+      assert.deepEqual([echo?.headers["x-forwarded-prefix"], echo?.path], [prefix, rest]);
+    }
+  });
+
+  it("lets a padded regex win against a wider one", async () => {
+    const backendOf = async (path: string) => (await send(on("regexes"), path)).echo?.backend;
+    assert.deepEqual([await backendOf("/api/v1/admin/x"), await backendOf("/api/v1/users/x")], ["canary", "app"]);
   });
 
   it("routes by a cookie, which the canary sets", async () => {

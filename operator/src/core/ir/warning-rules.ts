@@ -91,7 +91,8 @@ export const warningRules = {
   "unverified-header": "A filter copies parts of a client certificate that the listener does not verify.",
   "empty-fingerprint": "A filter uses a TLS fingerprint that its Gateway does not compute.",
   "unknown-logged-route": "An access log selects or excludes a route or rule that does not exist.",
-  "literal-variable": "A header modifier has an Envoy variable, which is sent as literal text.",
+  "literal-variable":
+    "A header modifier has an Envoy variable, or a header's value has `$1`. It is sent as literal text.",
   "fixed-header": "A script changes a header that it may not change, so its requests get 500.",
   "script-fails-open":
     "A script refuses requests, but has no phase, so requests pass while it is invalid or not allowed.",

@@ -45,6 +45,15 @@ export function whyLeftOut(
   return `${name} is left out, because Envoy manages this header for each connection; delete the entry`;
 }
 
+/** A group of a regex, as nginx's users write it. Prices and hashes of passwords, such as `$1.50` and `$2y$`, differ. */
+const groupPattern = /\$(?:[1-9](?![\w$]|[.,]\d)|\{[1-9]\})/;
+
+/** Returns the warning for a header's value with a group such as `$1`, which Envoy does not replace. */
+export function whyLiteral(value: string): string | undefined {
+  const [group] = groupPattern.exec(value) ?? [];
+  return group && `${group} is sent as literal text; to send a part of the path, capture it with header_to_metadata`;
+}
+
 /** The headers that an authorization server must not set, in lower case: https://gateway-api.sigs.k8s.io/geps/gep-1494/ */
 export const controlHeaders: readonly string[] = [
   ...framingHeaders,

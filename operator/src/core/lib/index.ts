@@ -35,7 +35,15 @@ export {
   removedFields,
   textOf,
 } from "./fields.ts";
-export { controlHeaders, framingHeaders, isFraming, isHeaderValue, isToken, whyLeftOut } from "./header-syntax.ts";
+export {
+  controlHeaders,
+  framingHeaders,
+  isFraming,
+  isHeaderValue,
+  isToken,
+  whyLeftOut,
+  whyLiteral,
+} from "./header-syntax.ts";
 export { type Backoff, type BackoffOptions, createBackoff, growingPause, pause, retry } from "./retry.ts";
 export { createFileMemory } from "./file-memory.ts";
 export { chooseProxy, coversServer, type ForwardProxy, type ProxyChoice, proxyFor, serverOf } from "./forward-proxy.ts";

@@ -1,11 +1,16 @@
 import type { HeaderChanges, NamedValue, ParameterChanges } from "@gatewright/crd-types/config/v1";
-import { whyLeftOut } from "../../core/lib/index.ts";
-import type { FormProblem, TypedForm } from "../kit/index.ts";
+import { whyLeftOut, whyLiteral } from "../../core/lib/index.ts";
+import type { FormProblem, FormWarning, TypedForm } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/header_mutation_filter */
 export const form: TypedForm<"headerMutation"> = {
   field: "headerMutation",
-  warnings: ({ request = {}, response = {} }) => [...leftOut(request, "request"), ...leftOut(response, "response")],
+  warnings: ({ request = {}, response = {} }) => [
+    ...leftOut(request, "request"),
+    ...leftOut(response, "response"),
+    ...literals(request, "request"),
+    ...literals(response, "response"),
+  ],
   config: ({ request, response, queryParameters }) => ({
     "@type": "type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute",
     mutations: {
@@ -44,6 +49,14 @@ const headerMutations = (changes: HeaderChanges, of: Direction): readonly object
 
 const leftOut = (changes: HeaderChanges, of: Direction): readonly FormProblem[] =>
   entriesOf(changes, of).flatMap(({ field, warning }) => (warning === undefined ? [] : [{ field, message: warning }]));
+
+const literals = (changes: HeaderChanges, of: Direction): readonly FormWarning[] =>
+  (["set", "add"] as const).flatMap((list) =>
+    (changes[list] ?? []).flatMap(({ value }, index) => {
+      const message = whyLiteral(value);
+      return message === undefined ? [] : { field: `${of}.${list}[${index}].value`, message, rule: "literal-variable" };
+    }),
+  );
 
 const append = ({ name, value }: NamedValue, appendAction: string) => ({
   append: { header: { key: name, value }, appendAction, ...(value === "" && { keepEmptyValue: true }) },

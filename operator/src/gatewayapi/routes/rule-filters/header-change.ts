@@ -1,6 +1,6 @@
 import type { HTTPHeader, HTTPHeaderFilter } from "@gatewright/crd-types/gateway/v1";
 import type { Header, HeaderChange } from "../../../core/ir/index.ts";
-import { isFraming, isHeaderValue, isToken, whyLeftOut } from "../../../core/lib/index.ts";
+import { isFraming, isHeaderValue, isToken, whyLeftOut, whyLiteral } from "../../../core/lib/index.ts";
 import type { RuleReport } from "../report.ts";
 
 /** A host, with a port or without. */
@@ -57,10 +57,10 @@ export function translateHeaderChange(
         return [];
       }
       const [variable] = variablePattern.exec(value) ?? [];
-      if (variable !== undefined) {
-        const message = `${variable} is sent as literal text; to send its value, use an HTTPFilter with headerMutation`;
-        report.remark(`${at}.value`, message, "literal-variable");
-      }
+      const literal = variable
+        ? `${variable} is sent as literal text; to send its value, use an HTTPFilter with headerMutation`
+        : whyLiteral(value);
+      if (literal !== undefined) report.remark(`${at}.value`, literal, "literal-variable");
       if (lower !== "host") return [{ name: lower, value }];
       if (!isAuthority(value)) report.refuse(`${at}.value`, `${JSON.stringify(value)} is not a host`);
       host = value;
