@@ -41,6 +41,13 @@ function addMiddleware({ shop, route, backends }: Shop, from: gw.MiddlewareFilte
   route.addRule({ matches: [gw.Match.prefix("/api")], filters: [filter], backends });
 }
 
+/** Attaches middleware that admits the Gateway, or else only another one. */
+function attach(chart: Chart, allowed: gw.Gateway | undefined, options: Partial<gw.MiddlewareFilterOptions>) {
+  const allowFrom = [allowed ?? gw.Gateway.fromName("other")];
+  return new gw.MiddlewareFilter(chart, "tenant", { middleware: {}, image: "tenant", allowFrom, ...options });
+}
+const fromMiddleware = "keeps the Envoys of Gateway edge/web from Service shop/shop-tenant-service-c81ac6e1";
+
 const cases: Record<string, [(shop: Shop) => unknown, ...string[]]> = {
   "an isolated backend": [({ front }) => front.connections.isolate(), fromBackend],
   "a backend that admits another workload": [
@@ -65,7 +72,36 @@ const cases: Record<string, [(shop: Shop) => unknown, ...string[]]> = {
   "middleware that admits a range of addresses": [(shop) => addMiddleware(shop, { cidr: "10.0.0.0/8" })],
   "middleware that admits a Gateway of that name in its own namespace": [
     (shop) => addMiddleware(shop, gw.Gateway.fromName("web")),
-    "keeps the Envoys of Gateway edge/web from Service shop/shop-tenant-service-c81ac6e1",
+    fromMiddleware,
+  ],
+  "middleware that targets a route, and admits its Gateway": [
+    ({ shop, web, route }) => attach(shop, web, { targets: [route] }),
+  ],
+  "middleware that targets a route": [
+    ({ shop, route }) => attach(shop, undefined, { targets: [route] }),
+    fromMiddleware,
+  ],
+  "middleware that targets a backend": [
+    ({ shop, backends }) => attach(shop, undefined, { targets: backends }),
+    fromMiddleware,
+  ],
+  "middleware that selects routes": [
+    ({ shop }) => attach(shop, undefined, { targetSelectors: [{ kind: "HTTPRoute" }] }),
+    fromMiddleware,
+  ],
+  "middleware that targets the Gateway": [
+    ({ edge, web }) => attach(edge, undefined, { targets: [web] }),
+    "keeps the Envoys of Gateway edge/web from Service edge/edge-tenant-service-c8f4d2a8",
+  ],
+  "an isolated authorization server": [
+    ({ shop, route }) => {
+      const name = new kplus.Deployment(shop, "login", { containers, isolate: true }).exposeViaService({
+        name: "login",
+      });
+      const filter = gw.FilterConfig.forwardAuth({ backendRef: { name, port: 8080 } });
+      return new gw.HttpFilter(shop, "guard", { filter, targets: [route] });
+    },
+    "keeps the Envoys of Gateway edge/web from Service shop/login",
   ],
   "another isolated workload": [({ shop }) => new kplus.Deployment(shop, "other", { containers, isolate: true })],
   "a namespace that admits only its own pods": [

@@ -1,11 +1,11 @@
-// Finds NetworkPolicies that keep a Gateway's Envoys from a backend or from the operator. What the app does not show,
-// such as addresses or the labels of a namespace, is assumed to match a rule.
+// Finds NetworkPolicies that keep a Gateway's Envoys from a backend, a filter's server or the operator. What the app
+// does not show, such as addresses or the labels of a namespace, is assumed to match a rule.
 // https://kubernetes.io/docs/concepts/services-networking/network-policies/
 import type { Finding } from "@gatewright/check";
 import { matchesSelector } from "@gatewright/crd-types/internal";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import { gatewayLabel } from "./envoy-pods.ts";
-import { entriesIn, listAt, textAt, valueAt } from "./json.ts";
+import { entriesIn, listAt, partsOf, textAt, valueAt } from "./json.ts";
 import { idOf, namespaceOf, type Rendered } from "./rendered.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -13,6 +13,7 @@ type Labels = Readonly<Record<string, string>>;
 /** The labels of pods or of a namespace. Unless `isComplete`, they may have others too. */
 type Labelled = { readonly labels: Labels; readonly isComplete?: boolean };
 type Pods = Labelled & { readonly namespace: string };
+type Envoys = Pods & { readonly id: string };
 type Connection = { readonly from: Pods; readonly to: Pods; readonly port: unknown };
 type Direction = "Ingress" | "Egress";
 
@@ -91,7 +92,7 @@ export function blockedEnvoys(
     return { id, namespace, name, found: byId.get(id) };
   };
 
-  function envoysOf(reference: unknown, owner: Rendered): readonly (Pods & { readonly id: string })[] {
+  function envoysOf(reference: unknown, owner: Rendered): readonly Envoys[] {
     const { id, namespace, name, found } = targetOf(reference, owner, "Gateway");
     if (found?.object.kind === "ListenerSet") {
       const parent = valueAt(found.object, "spec.parentRef");
@@ -136,19 +137,25 @@ export function blockedEnvoys(
         }),
       );
 
-  function ofBackend(route: Rendered, field: string, reference = valueAt(route.object, field)): readonly Finding[] {
-    const { id, found } = targetOf(reference, route, "Service");
+  /** The Envoys that serve a Gateway, a ListenerSet or a route. */
+  const envoysServing = (each: Rendered): readonly Envoys[] =>
+    isRoute(each)
+      ? listAt(each.object, "spec.parentRefs").flatMap((parent) => envoysOf(parent, each))
+      : envoysOf({ kind: each.object.kind, name: each.object.metadata.name }, each);
+
+  /** `field` of `owner` makes these Envoys connect to the Service of `reference`. */
+  function ofService(owner: Rendered, field: string, reference: unknown, envoys: readonly Envoys[]): Finding[] {
+    const { id, found } = targetOf(reference, owner, "Service");
     if (found?.object.kind !== "Service") return [];
     const entry = listAt(found.object, "spec.ports").find(
       (each) => valueAt(each, "port") === valueAt(reference, "port"),
     );
     const port = valueAt(entry, "targetPort") ?? valueAt(entry, "port");
-    const envoys = listAt(route.object, "spec.parentRefs").flatMap((parent) => envoysOf(parent, route));
     const findings = envoys.flatMap((from) =>
       podsOf(found).flatMap((to) =>
         (["Ingress", "Egress"] as const).flatMap((direction) =>
           finding(
-            route,
+            owner,
             field,
             blockers(policies, direction, { from, to, port }),
             `${from.id} from ${id}`,
@@ -160,11 +167,41 @@ export function blockedEnvoys(
     return findings.slice(0, 1);
   }
 
-  /** Envoy connects to an external processor as it does to a backend. */
-  function ofFilter(route: Rendered, field: string): readonly Finding[] {
-    const { found } = targetOf(valueAt(route.object, `${field}.extensionRef`), route, "HTTPFilter");
-    const server = valueAt(found?.object, "spec.externalProcessor.backendRef");
-    return server === undefined ? [] : ofBackend(route, field, server);
+  /** The backends of a route, and the servers of the filters that a route or a listener lists. */
+  function ofReferences(owner: Rendered): readonly Finding[] {
+    const envoys = envoysServing(owner);
+    return partsOf(valueAt(owner.object, "spec"), "spec").flatMap(({ field, value }) => {
+      if (backendField.test(field)) return ofService(owner, field, value, envoys);
+      if (!field.endsWith(".extensionRef")) return [];
+      const servers = serversOf(targetOf(value, owner, "HTTPFilter").found);
+      return servers.flatMap((server) => ofService(owner, field.replace(/\.\w+$/, ""), server.value, envoys));
+    });
+  }
+
+  const served = rendered.filter((each) => (isRoute(each) || hasListeners(each)) && isServed(each));
+
+  /** The Envoys that run the filters of a target. Those of a backend run wherever a route forwards to it. */
+  function envoysAt(target: unknown, filter: Rendered): readonly Envoys[] {
+    const { id, found } = targetOf(target, filter, "Service");
+    if (/^(Gateway|ListenerSet) /.test(id)) return envoysOf(target, filter);
+    const forwardsThere = (route: Rendered) =>
+      listAt(route.object, "spec.rules")
+        .flatMap((rule) => listAt(rule, "backendRefs"))
+        .some((backend) => targetOf(backend, route, "Service").id === id);
+    return served.filter((each) => each === found || forwardsThere(each)).flatMap(envoysServing);
+  }
+
+  function ofTargets(filter: Rendered): readonly Finding[] {
+    const servers = serversOf(filter);
+    if (servers.length === 0) return [];
+    const selected = listAt(filter.object, "spec.targetSelectors").flatMap((selector) =>
+      rendered
+        .filter((each) => each.object.kind === textAt(selector, "kind") && namespaceOf(each) === namespaceOf(filter))
+        .filter(({ object }) => matchesSelector(Object(selector), labelsAt(object, "metadata.labels")))
+        .map(({ object }) => ({ kind: object.kind, name: object.metadata.name })),
+    );
+    const envoys = [...listAt(filter.object, "spec.targetRefs"), ...selected].flatMap((each) => envoysAt(each, filter));
+    return servers.flatMap(({ field, value }) => ofService(filter, field, value, envoys));
   }
 
   function ofGateway(gateway: Rendered): readonly Finding[] {
@@ -180,17 +217,24 @@ export function blockedEnvoys(
     );
   }
 
-  return rendered.filter(isServed).flatMap((each) => {
-    if (each.object.kind === "Gateway") return ofGateway(each);
-    if (!each.object.kind.endsWith("Route")) return [];
-    return listAt(each.object, "spec.rules").flatMap((rule, index) => [
-      ...listAt(rule, "filters").flatMap((_, place) => ofFilter(each, `spec.rules[${index}].filters[${place}]`)),
-      ...listAt(rule, "backendRefs").flatMap((_, place) =>
-        ofBackend(each, `spec.rules[${index}].backendRefs[${place}]`),
-      ),
-    ]);
-  });
+  return [
+    ...served.filter(({ object }) => object.kind === "Gateway").flatMap(ofGateway),
+    ...served.flatMap(ofReferences),
+    ...rendered.flatMap(ofTargets),
+  ];
 }
+
+const isRoute = ({ object }: Rendered): boolean => object.kind.endsWith("Route");
+const hasListeners = ({ object }: Rendered): boolean => /^(Gateway|ListenerSet)$/.test(object.kind);
+const backendField = /\.backendRef(s\[\d+\])?$/;
+
+/** The references of an HTTPFilter to the Services that Envoy calls. The keys of `jwt` are fetched by the operator. */
+const serversOf = (filter: Rendered | undefined) =>
+  filter?.object.kind === "HTTPFilter"
+    ? partsOf(valueAt(filter.object, "spec"), "spec").filter(
+        ({ field }) => backendField.test(field) && !field.startsWith("spec.jwt."),
+      )
+    : [];
 
 const hints: Readonly<Record<Direction, string>> = {
   Ingress: `admit them with connections.allowFrom(gateway) or the allowFrom of a MiddlewareFilter, or admit the pods with the label ${gatewayLabel}`,
