@@ -161,6 +161,57 @@ describe("a hostname that a route loses to a listener", () => {
   });
 });
 
+describe("a route at a listener that is not served", () => {
+  const secret = JSON.stringify({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "broken", namespace: "edge" },
+    type: "kubernetes.io/tls",
+    stringData: { "tls.crt": "none", "tls.key": "none" },
+  });
+  const secure = at("secure", "shop.io", {
+    protocol: "HTTPS",
+    port: 443,
+    tls: { certificateRefs: [{ name: "broken" }] },
+  });
+  const broken = (...others: readonly object[]) => `${gatewayWith([secure, ...others])}\n---\n${secret}\n---\n`;
+
+  describeCases(/\[unserved-listener\]/, {
+    "its only listener, without the name of the Secret": [
+      broken() + first,
+      /^HTTPRoute shop\/app spec.parentRefs .* no traffic for shop.io from listener secure of Gateway edge\/web, which has no usable certificate$/,
+    ],
+    "a route without hostnames": [broken() + route("shop/app", [rule("/")], "", anyHost), /no traffic from listener/],
+    "the one hostname that no other listener serves": [
+      broken(at("plain", "blog.io")) + route("shop/app", [rule("/")], "", { hostnames: ["blog.io", "shop.io"] }),
+      /no traffic for shop.io from/,
+    ],
+    "a route that another listener serves": [broken(at("plain")) + first],
+    "a Gateway that is not accepted": [
+      gatewayWith([at("a")], { addresses: [{ type: "NamedAddress", value: "a" }] }) + first,
+      /from listener a of Gateway edge\/web, which is not served$/,
+    ],
+  });
+
+  it("stays accepted", () => {
+    const { parents } = translatedOf(broken() + first).statuses.get("HTTPRoute shop/app")?.status ?? {};
+    assert.match(JSON.stringify(parents), /"type":"Accepted","status":"True",[^}]*no usable certificate/);
+  });
+});
+
+it("names each backend of a route that its class denies", () => {
+  const names = ["one", "two"];
+  const text =
+    classWith("gatewright", { backends: { externalNames: "Deny" } }) +
+    gateway +
+    names
+      .map((name) => manifest("Service", `shop/${name}`, { type: "ExternalName", externalName: "a.test" }))
+      .join("") +
+    route("shop/app", [rule("/1", "one"), rule("/2", "two"), rule("/3", "one")]);
+  const { status } = translatedOf(text).statuses.get("HTTPRoute shop/app") ?? {};
+  assert.deepEqual(JSON.stringify(status).match(/(?<=such as Service shop\/)\w+/g), names);
+});
+
 describe("a listener that takes a host from a guarded one", () => {
   const on = (name: string, spec: object, ...sections: readonly (string | undefined)[]) =>
     manifest("HTTPFilter", `edge/${name}`, {

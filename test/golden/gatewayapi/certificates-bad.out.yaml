@@ -610,5 +610,6 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - Accepted=True Accepted
+          - "Accepted=True Accepted: spec.parentRefs: the route gets no traffic from listener mixed of Gateway infra/all-bad, which has no
+            usable certificate"
           - "ResolvedRefs=False BackendNotFound: spec.rules[0].backendRefs[0]: Service infra/does-not-exist does not exist"

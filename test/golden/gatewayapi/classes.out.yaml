@@ -274,7 +274,8 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.rules[0]: the route has no rule with a backend, so its requests get 500"
+          - "Accepted=True Accepted: spec.parentRefs: the route gets no traffic from listener web of Gateway infra/missing, which is not
+            served; spec.rules[0]: the route has no rule with a backend, so its requests get 500"
           - ResolvedRefs=True ResolvedRefs
   HTTPRoute infra/was-ours:
     parents: []

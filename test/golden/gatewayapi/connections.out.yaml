@@ -482,7 +482,8 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.hostnames[1]: connections to a.end.com at listener end go to TLSRoute infra/older"
+          - "Accepted=True Accepted: spec.parentRefs: the route gets no traffic for web.com from listener no-tls of Gateway infra/gw, which
+            has no usable certificate; spec.hostnames[1]: connections to a.end.com at listener end go to TLSRoute infra/older"
           - "ResolvedRefs=False UnsupportedProtocol: spec.rules[0].backendRefs[2]: port 53 of Service infra/app is UDP, not TCP;
             spec.rules[0].backendRefs[3]: no ReferenceGrant in namespace other permits TLSRoutes in infra to refer to Service app"
   UDPRoute infra/shared:

@@ -21,6 +21,7 @@ export const withoutCase = [
   "duplicate-match",
   "unmatched-hostname",
   "owned-hostname",
+  "unserved-listener",
   "redirect-loop",
   "closed-rule",
   "no-backend",

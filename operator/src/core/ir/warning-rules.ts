@@ -8,6 +8,7 @@ export const warningRules = {
   "unmatched-hostname": "A hostname of the route matches no listener that the route is attached to.",
   "owned-hostname":
     "Another listener of the port has precedence for the hostname, so the route gets no traffic for it.",
+  "unserved-listener": "The route gets no traffic from a listener that is not served, as for lack of a certificate.",
   "redirect-loop": "The rule redirects requests to their own URL.",
   "no-backend": "The rule has no backend and no filter that returns a response, or the route has no rule.",
   "literal-path":

@@ -37,11 +37,21 @@ export function parentConditions(
  * Adds a problem for each cluster that Envoy has rejected, which counts as an unresolved backend. Its requests get 503.
  */
 export const withRefusedClusters = (rules: RulesView, refused: Table<string> | undefined): RulesView =>
+  withLostBackends(
+    rules,
+    rules.clusters.flatMap(({ name, origin }) => {
+      const error = refused?.get(name);
+      if (error === undefined) return [];
+      const message = `Envoy rejects the configuration of ${formatOrigin(origin)}: ${error}`;
+      return { reason: "RefusedByEnvoy", message };
+    }),
+  );
+
+/** Fails `ResolvedRefs` with the messages of these problems, and the reason of the first. */
+export const withLostBackends = (rules: RulesView, problems: readonly Problem[]): RulesView =>
   withUnresolved(rules, () => {
-    const cluster = rules.clusters.find(({ name }) => refused?.get(name) !== undefined);
-    const message =
-      cluster && `Envoy rejects the configuration of ${formatOrigin(cluster.origin)}: ${refused?.get(cluster.name)}`;
-    return message === undefined ? undefined : { reason: "RefusedByEnvoy", message };
+    const [first] = problems;
+    return first && { ...first, message: listed([...new Set(problems.map(({ message }) => message))], "; ") };
   });
 
 /** Marks the rules that cannot be built for Envoy as invalid. */
@@ -78,7 +88,7 @@ function conditionsOf(
  * so a cluster may accept a route that `check` rejects. Such a route therefore keeps the warnings of its lost requests.
  */
 function rejected(problem: Problem, all: readonly Problem[]): DesiredCondition {
-  const isKept = (warning: Problem) => isLoss(warning) || warning.reason === "owned-hostname";
+  const isKept = (warning: Problem) => isLoss(warning) || /^(owned-hostname|unserved-listener)$/.test(warning.reason);
   const warnings = problem.reason === "IncompatibleFilters" ? all.filter(isKept) : [];
   return { ...saying(isFalse(RouteConditionAccepted, problem), warnings), ...(warnings.length > 0 && { warnings }) };
 }

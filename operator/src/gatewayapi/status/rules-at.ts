@@ -9,7 +9,7 @@ import { describeProblems, type Problem, warningOf } from "../problem.ts";
 import { dependsOnClass, rulesWhere, withMisorders } from "../routes/index.ts";
 import type { ParentView, RulesView } from "../views.ts";
 import { type ClosedRule, createClosedRules } from "./closed-rules.ts";
-import { withRefusedClusters, withUnservedRules } from "./route.ts";
+import { withLostBackends, withRefusedClusters, withUnservedRules } from "./route.ts";
 import type { StatusSources } from "./sources.ts";
 
 type Failure = Problem & { readonly status?: number };
@@ -73,7 +73,7 @@ export function createServedRules(
       const { gateway, listeners } = parent;
       const closed = closedRules.get(key)?.filter((each) => each.gateway === gateway) ?? [];
       const denials = deniedBackends(stated, backendLimits.get(gateway));
-      const named = withUnresolved(withRefusedClusters(withProblems(stated, []), refusedClusters), () => denials[0]);
+      const named = withLostBackends(withRefusedClusters(withProblems(stated, []), refusedClusters), denials);
       const allowed = stated.rules.some(dependsOnClass) ? rulesWhere(classFilters.get(gateway), named) : named;
       const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
       const built = withUnservedRules(withMistakesOnHosts(allowed, closed), unserved);

@@ -1,5 +1,10 @@
 // The hostnames of a route that get no traffic, although the route is accepted.
-import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
+import {
+  HTTPSProtocolType,
+  ListenerConditionConflicted,
+  type ParentReference,
+  TLSProtocolType,
+} from "@gatewright/crd-types/gateway/v1";
 import type { Table } from "../../core/lib/index.ts";
 import {
   anyHost,
@@ -10,8 +15,9 @@ import {
   type ServedHosts,
   widerHostnames,
 } from "../attach/index.ts";
+import { listed } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
-import type { ListenerGroup, ParentView } from "../views.ts";
+import type { ListenerGroup, ListenerView, ParentView } from "../views.ts";
 
 type RouteSpec = { readonly hostnames?: readonly string[]; readonly parentRefs?: readonly ParentReference[] };
 
@@ -38,8 +44,33 @@ export function createHostnameWarnings(groups: Table<ListenerGroup>, served: Ser
     });
   }
 
+  function unserved({ hostnames = [] }: RouteSpec, { parent, listeners }: ParentView): readonly Problem[] {
+    const stated = hostnames.length === 0 ? [anyHost] : hostnames.map(normalizeHostname);
+    const lost = stated.filter((host) => !listeners.some(({ statedHosts }) => statedHosts.includes(host)));
+    if (lost.length === 0) return [];
+    return listeners.flatMap(({ listener: name }) => {
+      const listener = groups.get(parent)?.listeners.find((each) => each.name === name);
+      const fault = listener && faultOf(listener);
+      const hosts = lost.filter((host) => intersectHostnames(host, listener?.hostname ?? anyHost));
+      if (fault === undefined || hosts.length === 0) return [];
+      const which = hostnames.length === 0 ? "" : ` for ${listed(hosts)}`;
+      const message = `the route gets no traffic${which} from listener ${name} of ${parent}, which ${fault}`;
+      return { ...warningOf("unserved-listener", message, "spec.parentRefs"), dependsOn: [parent] };
+    });
+  }
+
   return (spec: RouteSpec, parent: ParentView, parents: readonly ParentView[]): readonly Problem[] => [
     ...lostHostnames(groups, listenersFor, { parent, parents }, spec.hostnames ?? []),
     ...unmatched(spec, parents),
+    ...unserved(spec, parent),
   ];
+}
+
+/** Why a listener serves no route. It names no Secret, which may be another team's. `lostHostnames` reports conflicts. */
+function faultOf(listener: ListenerView): string | undefined {
+  const { programmable, isCopy, conditions, accepted, protocol, passthrough, certificates } = listener;
+  const hasConflict = conditions.some(({ type, status }) => type === ListenerConditionConflicted && status === "True");
+  if (programmable || isCopy || hasConflict) return undefined;
+  const endsTls = (protocol === HTTPSProtocolType || protocol === TLSProtocolType) && !passthrough;
+  return accepted && endsTls && certificates.length === 0 ? "has no usable certificate" : "is not served";
 }

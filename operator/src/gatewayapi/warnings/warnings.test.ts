@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { gatewayClass } from "../../../../test/e2e/support/manifests.ts";
 import { manifest } from "../../../../test/explain/support/tables.ts";
+import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
 import { createTranslation } from "../translate.ts";
 
@@ -59,6 +60,29 @@ describe("the warnings about lost requests", () => {
     const world = openWorld(1);
     world.apply(set("s0", "another") + set("next", "s0"));
     assert.match(JSON.stringify(world.statuses.get("HTTPRoute infra/c0")?.status), /ListenerSet apps\/next has/);
+  });
+
+  it("follow a listener's certificate, without an edit of the route", () => {
+    const world = openWorld(0);
+    const tls = { certificateRefs: [{ name: "late" }] };
+    const listeners = [{ name: "web", port: 8443, protocol: "HTTPS", tls }];
+    const parentRefs = [{ kind: "ListenerSet", name: "secure" }];
+    world.apply(
+      manifest("ListenerSet", "infra/secure", { parentRef: parent, listeners }) +
+        manifest("HTTPRoute", "infra/app", { parentRefs, rules }),
+    );
+    assert.deepEqual(warningsOf(world, "HTTPRoute infra/app"), ["unserved-listener"]);
+    const { certificate, privateKey } = makeCertificate({ dnsNames: ["shop.io"] });
+    world.apply(
+      JSON.stringify({
+        apiVersion: "v1",
+        kind: "Secret",
+        metadata: { name: "late", namespace: "infra" },
+        type: "kubernetes.io/tls",
+        stringData: { "tls.crt": certificate, "tls.key": privateKey },
+      }),
+    );
+    assert.deepEqual(warningsOf(world, "HTTPRoute infra/app"), []);
   });
 
   it("cost an edit of a route the same, however many other routes have lost requests", () => {
