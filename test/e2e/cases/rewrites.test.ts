@@ -107,6 +107,17 @@ describe("a rule that rewrites to the paths of another", function () {
   route("local-de", [rewriting("/de", "/")], { hostnames: ["local.example"] });
   gets("local", "serves the clients whom such a policy of its listener admits", { "/de/page": "/page", "/de/a": 403 });
 
+  filter("gone", { directResponse: { status: 404 } });
+  filter("own-key", { apiKeyAuth: { keysFrom: { name: "keys" } } });
+  route("island", [rule("/", "gone"), rule("/help", "no-metrics"), rewriting("/de", "/", "own-key")]);
+  gets(
+    "island",
+    "serves an open rule's paths beside a fixed refusal, with its own authentication",
+    { "/de/help/a": "/help/a", "/de/HELP": 403, "/de/help/%252e%252e/a": 403, "/de/a": 403 },
+    { headers: { "x-api-key": "example-key" } },
+  );
+  gets("island", "still needs that authentication there", { "/de/help/a": 401 });
+
   filter("closed", { directResponse: { status: 403 }, except: [{ path: { value: "/de/admin" } }] });
   route("closed", [rule("/", "closed"), rewriting("/de", "/")]);
   gets("closed", "cannot use the exception of another rule's fixed refusal", { "/de/admin": 403 });

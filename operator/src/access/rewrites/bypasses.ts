@@ -133,7 +133,8 @@ function closeBypass(
     isKnown && remedyOf(rewriting, guarded, asTheyAre, isAlternative ? [] : lacked, [...copied, ...policies]);
   const enforced = [...asTheyAre, ...(gaps?.enforced ?? [])];
   if (!remedy && !gaps?.refusesPreflights && enforced.length === 0) return undefined;
-  const open = gaps ? openRulesBefore(guarded, rewriting, rules) : [];
+  // A rule with authentication borrows nothing from an open rule, so no earlier route has taken the paths of that one.
+  const open = isKnown && rewriting.guards.isGuarded ? openRulesBefore(guarded, rewriting, rules) : [];
   return { ...gaps, ...remedy, guarded, enforced, exemptions: [...exemptionsOf(rewriting, guarded, rules), ...open] };
 }
 
