@@ -187,7 +187,7 @@ describe("the verdict on a rule", () => {
 describe("a rule that rewrites to the paths of another rule with its guard", () => {
   const toRoot = { type: "URLRewrite", urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch: "/" } } };
   const rules = (...guards: readonly (string | object)[]) =>
-    gateway + route("shop/shop", [rule("/admin", "app", guards), rule("/de", "app", [...guards, toRoot])]);
+    gateway + route("shop/shop", [rule("/", "app", guards), rule("/de", "app", [...guards, toRoot])]);
   const externalAuth = { protocol: "HTTP", backendRef: processor.backendRef, http: {} };
   const cases: Record<string, readonly [text: string, isAssumed: boolean]> = {
     ExternalAuth: [rules({ type: "ExternalAuth", externalAuth }), true],
@@ -211,10 +211,21 @@ describe("a rule that rewrites to the paths of another rule with its guard", () 
           /paths/.test(String(conditions)),
         ]),
         [
-          ["http://shop.io/admin", "guarded", false],
+          ["http://shop.io/", "guarded", false],
           ["http://shop.io/de", "guarded", isAssumed],
         ],
       ));
+
+  const german = rule("/de", "app", ["g", toRoot]);
+  const isAssumedWith = (guard: object, ...all: readonly object[]) =>
+    exposureOf(settings({}) + gateway + filter("g", guard) + route("shop/shop", all))
+      .lines.filter(({ url }) => url.endsWith("/de"))
+      .map(({ conditions }) => /paths/.test(String(conditions)));
+  it("has that condition with forwardAuth too, if it reaches paths that no rule has", () => {
+    assert.deepEqual(isAssumedWith({ forwardAuth: processor }, german), [true]);
+    assert.deepEqual(isAssumedWith({ forwardAuth: processor }, german, rule("/admin", "app", ["g"])), [true]);
+    assert.deepEqual(isAssumedWith(basicAuth, german), [false]);
+  });
 });
 
 describe("a route with a public and a guarded rule", () => {

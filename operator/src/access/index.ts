@@ -41,11 +41,17 @@ export {
 export { asksServer, reasonOfRemoval } from "./override-headers.ts";
 export { planRoutes } from "./plan/plan.ts";
 export { type PlannedRoute, refusals } from "./planned-route.ts";
-export { createBypassFinder } from "./rewrites/bypasses.ts";
+export { type Bypass, createBypassFinder } from "./rewrites/bypasses.ts";
 export { pathsAtBackend, pathsLeadingTo } from "./rewrites/paths.ts";
 export { warnOfRewrite } from "./rewrites/policy-warning.ts";
 export { routesServedOn } from "./rewrites/routes.ts";
-export { checksAs, mayDecideByPath, unseenRewritesOf, withAskedRewrites } from "./rewrites/unseen.ts";
+export {
+  checksAs,
+  guardsOfUnroutedPaths,
+  mayDecideByPath,
+  unseenRewritesOf,
+  withAskedRewrites,
+} from "./rewrites/unseen.ts";
 export { lostGuards, mayHaveGuards, onlyChanges } from "./rules/guards.ts";
 export { coversPaths, overlap, startOf, takesAll, takesPath } from "./rules/paths.ts";
 export { isClosedBy, type Rule, type Rules, rulesOf, sharesBackend } from "./rules/rules.ts";

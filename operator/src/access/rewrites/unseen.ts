@@ -163,6 +163,20 @@ function isShadowed(own: Rule, other: Rule, { near }: Rules): boolean {
   return paths !== undefined && near(own).some(({ index, route }) => index < own.index && takesAll(route.match, paths));
 }
 
+/**
+ * If a rewrite reaches paths that no rule sends to that backend unchanged, not even `forwardAuth` asks about them. The
+ * result is then the filters that may decide by the path, and otherwise undefined.
+ */
+export function guardsOfUnroutedPaths(host: VirtualHost, route: Route): Filters | undefined {
+  if (isDirect(route) || route.action.kind !== "forward") return undefined;
+  const deciding = filtersOn(host, route).filter(mayDecideByPath);
+  if (deciding.length === 0 && host.rerouting === undefined) return undefined;
+  const rules = rulesOfHost(host);
+  const [own, reach = allPaths] = [rules.all.find((each) => each.route.match === route.match), backendPathsOf(route)];
+  const takesReach = (other: Route) => takesAll(other.match, reach);
+  return own && reachedBy(own, targetsOf(rules).direct, takesReach).length === 0 ? deciding : undefined;
+}
+
 export function unseenRewritesOf(host: VirtualHost, route: Route): readonly UnseenRewrite[] {
   if (isDirect(route)) return [];
   const deciding = filtersOn(host, route).filter(mayDecideByPath);

@@ -6,6 +6,7 @@ import {
   circumstancesOf,
   type Effects,
   effectsOf,
+  guardsOfUnroutedPaths,
   knowsSentPaths,
   type Network,
   only,
@@ -101,11 +102,13 @@ const serversInPlaceOf = (other: Route, route: Route): readonly RequestFilter[] 
 /** Returns a function that adds an assumption to the guards that do not see to which paths a route rewrites. */
 export function assumingSentPaths(host: VirtualHost | undefined, route: Route): (filter: Filter) => Filter {
   const unseen = host ? unseenRewritesOf(host, route) : [];
+  const alone = host && guardsOfUnroutedPaths(host, route);
   const types = unseen
     .flatMap(({ other, shared, others }) => [...shared, ...others, ...serversInPlaceOf(other, route)])
+    .concat(alone ?? [])
     .map(({ filter }) => shortNameOf(filter));
   return (filter) =>
-    types.includes(filter.type) || (unseen.length > 0 && filter.type === "program")
+    types.includes(filter.type) || ((unseen.length > 0 || alone) && filter.type === "program")
       ? { ...filter, cases: filter.cases.map((each) => assuming([knowsSentPaths], each)) }
       : filter;
 }
