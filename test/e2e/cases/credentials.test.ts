@@ -1,6 +1,7 @@
 // What authorization servers, tokens and header changes let through to a backend, on a real Envoy.
 import assert from "node:assert/strict";
 import { generateKeyPairSync, hash, sign } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import { text } from "node:stream/consumers";
 import { describeWithHttp3, to, useCaseGateway } from "../support/case-gateway.ts";
@@ -234,6 +235,17 @@ describeWithHttp3("credentials", function (protocol) {
   object("v1", "ConfigMap", "keys", { data: { jwks } });
   const provider = { name: "id", issuer: "id", keysFrom: { kind: "ConfigMap", name: "keys", key: "jwks" } };
   filtered("token", { jwt: { providers: [provider] } });
+
+  const guide = readFileSync(new URL("../../../docs/guides/login.md", import.meta.url), "utf8");
+  const [, recipe] = /`Authorization` by the regex `(.+?)`/.exec(guide) ?? [];
+  const withToken = { headers: [{ name: "Authorization", type: "RegularExpression", value: recipe }] };
+  route("token-or-other", [{ matches: [withToken], filters: [filterRef("token")], ...app }, to("other")]);
+  it("the guide's rule for tokens takes their scheme in any case", async () => {
+    for (const scheme of ["Bearer", "bearer", "BEARER"]) {
+      const { echo } = await ask("token-or-other", "/", { headers: { authorization: `${scheme} ${tokenOf({})}` } });
+      assert.equal(echo?.backend, "app", scheme);
+    }
+  });
 
   const tokenFrom = { headers: [{ name: "X-Token", prefix: "Token " }], cookies: ["id"], queryParameters: ["t"] };
   filtered("elsewhere", { jwt: { providers: [{ ...provider, tokenFrom }] } });
