@@ -719,6 +719,15 @@ describeRule("guarded-rewrite", {
       hiding(rule("/admin", "app", ["own", "login"]), moving("/open", "/")),
     /returns 403/,
   ],
+  "a rewrite to several guarded rules": [
+    hiding(...["/a", "/b", "/c", "/d"].map((path) => rule(path, "app", ["login"])), moving("/open", "/")),
+    /rules\[0\] and .*rules\[1\] and .*rules\[2\] and 1 more rule guard at/,
+  ],
+  "a rewrite to rules that need different steps": [
+    filter("own", { directResponse: { status: 403 } }) +
+      hiding(rule("/aa", "app", ["login"]), rule("/b", "", ["own"]), moving("/open", "/"), rule("/")),
+    /^(?=.*rules\[0\] guards [^\n]*need that guard)(?=.*rules\[1\] guards [^\n]*returns 403)/s,
+  ],
   "a rewrite to a guarded path": [hiding(admin, moving("/open", "/shop/admin/a")), /without that guard/],
   "one pattern in an open and a guarded rule": [
     filter("strip", { pathRewrite: { pattern: "^/shop(/|$)(.*)", replacement: "/$2" } }) +

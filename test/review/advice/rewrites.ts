@@ -27,7 +27,10 @@ function site(guard: object) {
 function lacking(guard: object, isCopied: boolean): Case {
   const own = site(guard);
   const [words, added] = isCopied
-    ? ["give these paths a rule with that guard", moving("/de/admin", "/admin", own.listed)]
+    ? [
+        "give these paths a rule with that guard and a rewrite to the guarded ones",
+        moving("/de/admin", "/admin", own.listed),
+      ]
     : [
         "a copy of that guard would check the path before the rewrite, so give these paths a rule that redirects to the guarded ones",
         redirecting("/de/admin", "/admin"),
@@ -40,6 +43,42 @@ function lacking(guard: object, isCopied: boolean): Case {
     },
   };
 }
+
+function lenient(guard: object): Case {
+  const own = site(guard);
+  const warned = own.with(moving("/de", "/"));
+  return {
+    warned,
+    followed: {
+      "acknowledge this warning if you intend that": `\n---\n${acknowledging(warned, "guarded-rewrite")}`,
+      "narrow the rewrite": own.with(moving("/de/shop", "/shop")),
+    },
+  };
+}
+
+const fixed = site({ directResponse: { status: 403 } });
+const refused: Case = {
+  warned: fixed.with(moving("/de", "/")),
+  followed: {
+    "give these paths a rule that redirects to the guarded ones": fixed.with(
+      moving("/de", "/"),
+      redirecting("/de/admin", "/admin"),
+    ),
+    "narrow the rewrite": fixed.with(moving("/de/shop", "/shop")),
+  },
+};
+
+const withOps = (...rules: readonly object[]) => site(basicAuth).with(rule("/ops", "app", ["guard"]), ...rules);
+const twoRules: Case = {
+  warned: withOps(moving("/de", "/")),
+  followed: {
+    "give these paths a rule with that guard and a rewrite to the guarded ones": withOps(
+      moving("/de", "/"),
+      ...["/admin", "/ops"].map((path) => moving(`/de${path}`, path, "guard")),
+    ),
+    "narrow the rewrite": withOps(moving("/de/shop", "/shop")),
+  },
+};
 
 const redirect = "redirect these paths in place of the rewrite";
 const acknowledge = "make it check them as they are sent and acknowledge this warning";
@@ -84,7 +123,13 @@ export const rewriteCases = {
     ExternalAuth: lacking(externalAuth(), false),
     "a script that reads the path": lacking(lua(), false),
     "a processor": lacking({ externalProcessor: { backendRef: server } }, false),
-    "a policy for paths": lacking(policy("DENY", at("/admin/users")), false),
+    "a policy that admits some clients to some paths": lacking(
+      policy("ALLOW", { ...office, ...at("/admin/a") }),
+      false,
+    ),
+    "a deny list": lenient(policy("DENY", at("/admin/users"))),
+    "a fixed refusal": refused,
+    "two guarded rules": twoRules,
   },
   "unseen-rewrite": {
     ExternalAuth: copied(externalAuth()),

@@ -1,4 +1,5 @@
 import {
+  type Bypass,
   checksAs,
   createBypassFinder,
   lostGuards,
@@ -15,6 +16,7 @@ import {
   type RequestFilter,
   type VirtualHost,
 } from "../../core/ir/index.ts";
+import { more } from "../../core/lib/index.ts";
 import { forwardAuth, isOf } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
 import { type HostWarning, warn } from "./host-warning.ts";
@@ -26,25 +28,46 @@ function holdBehindRewrite(own: Rule, past: Rule): boolean {
   return lostGuards(own.guards, past.guards).every(({ filter }) => filter !== undefined && holds(filter));
 }
 
-/**
- * Warns about rules that rewrite to guarded paths. A bypass that stays open is reported in preference to one that is
- * refused.
- */
+function effectOf({ paths, remedy, borrowed, isOpen }: Bypass): string {
+  if (paths === undefined) return "and serves them without that guard";
+  return remedy === "refuse" && !(isOpen && borrowed)
+    ? "so it returns 403 for these requests"
+    : "so these requests need that guard";
+}
+
+function adviceFor(own: Rule, { guarded, borrowed, isOpen }: Bypass): string {
+  const redirect = "give these paths a rule that redirects to the guarded ones";
+  // The guards of an open rule already decide on these requests as they do on its own.
+  if (isOpen && borrowed) return "acknowledge this warning if you intend that";
+  if (guarded.guards.certain === undefined) return redirect;
+  return holdBehindRewrite(own, guarded)
+    ? "give these paths a rule with that guard and a rewrite to the guarded ones"
+    : `a copy of that guard would check the path before the rewrite, so ${redirect}`;
+}
+
+const maxNamed = 3;
+
+function nameRules(bypasses: readonly Bypass[]): string {
+  const names = [...new Set(bypasses.map(({ guarded }) => formatOrigin(guarded.route.origin)))];
+  const rest = names.length > maxNamed ? [more(names.length - maxNamed, "rule")] : [];
+  return `${[...names.slice(0, maxNamed), ...rest].join(" and ")} ${names.length > 1 ? "guard" : "guards"}`;
+}
+
+/** Warns about rules that rewrite to guarded paths, with a sentence for each effect and advice. What stays open comes first. */
 export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
   if (!host.routes.some(pathChangeOf)) return;
   const rules = rulesOf(host);
-  const detoursOf = createBypassFinder(rules);
+  const bypassesOf = createBypassFinder(rules);
   for (const rule of rules.all) {
-    const [{ origin }, detours] = [rule.route, detoursOf(rule)];
-    const detour = detours.find(({ paths }) => paths === undefined) ?? detours.find(({ isUnusual }) => !isUnusual);
-    if (detour === undefined) continue;
-    const closed =
-      detour.remedy === "refuse" ? "so it returns 403 for these requests" : "so these requests need that guard";
-    const effect = detour.paths ? closed : "and serves them without that guard";
-    const advice = holdBehindRewrite(rule, detour.guarded)
-      ? "give these paths a rule with that guard"
-      : "a copy of that guard would check the path before the rewrite, so give these paths a rule that redirects to the guarded ones";
-    const message = `this rule can rewrite requests to paths that ${formatOrigin(detour.guarded.route.origin)} guards at the same backend, ${effect}; ${advice}, or narrow the rewrite`;
+    const { origin } = rule.route;
+    const usual = bypassesOf(rule)
+      .filter(({ isUnusual }) => !isUnusual)
+      .toSorted((left, right) => Number(left.paths !== undefined) - Number(right.paths !== undefined));
+    if (usual.length === 0) continue;
+    const parts = [...Map.groupBy(usual, (each) => `${effectOf(each)}; ${adviceFor(rule, each)}`)].map(
+      ([ending, alike]) => `paths that ${nameRules(alike)} at the same backend, ${ending}, or narrow the rewrite`,
+    );
+    const message = `this rule can rewrite requests to ${parts.join(". It also reaches ")}`;
     yield warn(origin, warningOf("guarded-rewrite", message, origin.field));
   }
 }
