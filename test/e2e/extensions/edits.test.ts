@@ -77,6 +77,13 @@ describe("an edit of an extension that guards", function () {
       assert.deepEqual((await gateway.edit(setup)).served, new Set(), JSON.stringify(setup.guards));
   });
 
+  it("serves no guarded request if the module's build changes in that edit too", async () => {
+    const [strict, loose] = [setupOf({ form: "exemption" }), setupOf({ form: "override", build: 1 })];
+    await gateway.edit(strict);
+    for (const setup of [loose, strict, loose, strict])
+      assert.deepEqual((await gateway.edit(setup)).served, new Set(), JSON.stringify(setup.guards));
+  });
+
   it("changes no answer if a plugin is renamed together with a change of routes", async () => {
     await gateway.edit(setupOf({ form: "wasm" }));
     assert.deepEqual(await gateway.edit({ ...setupOf({ form: "wasm", alias: "b" }), routes: "two" }), none);

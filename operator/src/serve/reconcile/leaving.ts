@@ -68,8 +68,8 @@ export function withLeaving(edit: Edit): Extensions {
 }
 
 /**
- * Renames a leaving module that routes override after the edit. The new route table would otherwise replace it, by
- * its name, before the virtual hosts with the overrides have arrived.
+ * Renames a module, so that its default holds for all routes. Under its own name, the new route table would replace it
+ * before the virtual hosts with the overrides have arrived.
  */
 const renamed = (extension: TrafficExtension): TrafficExtension =>
   extension.code.kind === "native"
@@ -78,9 +78,10 @@ const renamed = (extension: TrafficExtension): TrafficExtension =>
 
 /**
  * Keeps the earlier build of a module with overrides for now, if its stage has other changes too. The new build would
- * make the stage wait for the routes, but those other changes must arrive before the routes.
+ * make the stage wait for the routes, but those other changes must arrive before the routes. A guard's new default is
+ * such a change, since the routes may drop an override that it replaces. So it comes first, under another name.
  */
-function withEarlierBuilds({ before, next, overridden }: Edit): Extensions {
+function withEarlierBuilds({ before, next, changesHosts, overridden }: Edit): Extensions {
   const earlierOf = (extension: TrafficExtension) => {
     const old = versionOf(extension, before);
     return extension.code.kind === "native" &&
@@ -91,5 +92,11 @@ function withEarlierBuilds({ before, next, overridden }: Edit): Extensions {
       : undefined;
   };
   const others = without(next, before).filter((each) => earlierOf(each) === undefined);
-  return next.map((each) => (others.some(({ stage }) => stage === each.stage) && earlierOf(each)) || each);
+  return next.flatMap((each) => {
+    const old = earlierOf(each);
+    if (old === undefined) return each;
+    if (changesHosts && overridden(old) === "throughout" && isGuardExtension(old) && changesDefault(old, each))
+      return [old, renamed(each)];
+    return others.some(({ stage }) => stage === each.stage) ? old : each;
+  });
 }
