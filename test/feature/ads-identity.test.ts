@@ -1,11 +1,12 @@
 // Operator and proxy prove to each other who they are, tried on a real Envoy whose certificates are mounted as a kubelet does it.
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import {
   type AdsServer,
   createAdsServer,
@@ -19,14 +20,22 @@ import {
   type SecretData,
 } from "../../operator/src/cluster/identity/index.ts";
 import { createFakeApiServer, createRecorder } from "../../operator/src/cluster/kubernetes/testing/index.ts";
-import { silentLogger } from "../../operator/src/core/lib/index.ts";
+import { askPeer } from "../../operator/src/commands/operator/peer-view.ts";
+import { viewMethods } from "../../operator/src/commands/operator/view-service.ts";
+import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { receiveRequests } from "../../operator/src/inspect/dashboard/kubernetes/requests.ts";
+import { askOperator } from "../../operator/src/mesh/node-identity/ask-operator.ts";
+import { readAccess } from "../../operator/src/serve/agent/operator-access.ts";
+import { connectToOperator } from "../../operator/src/serve/agent/operator-client.ts";
+import { getFromMirror } from "../../operator/src/serve/delivery/index.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { adsIdentityFiles, buildBootstrap, checkExtension } from "../../operator/src/xds/index.ts";
 import { changesOf } from "../e2e/support/control-plane.ts";
 import { envoyBinary } from "../support/envoy.ts";
+import { foreignAuthorities, opensslAuthority, secretDataOf } from "../support/foreign-authorities.ts";
 import { freePort } from "../support/free-port.ts";
 import { send } from "../support/http-client.ts";
+import { testProgram } from "../support/test-programs.ts";
 import { placed } from "../support/translation.ts";
 
 const proxy = "infra/gw";
@@ -70,9 +79,12 @@ type Operator = {
   readonly close: () => Promise<void>;
 };
 
-async function startOperator(port = 0, listenerPort = 0): Promise<Operator> {
+async function startOperator(port = 0, listenerPort = 0, authority?: SecretData): Promise<Operator> {
+  const api = createFakeApiServer();
+  if (authority)
+    api.put("/api/v1/namespaces/gatewright-system/secrets/gatewright-ca", { metadata: {}, data: authority });
   const identity = await createIdentity({
-    api: createFakeApiServer(),
+    api,
     logger: silentLogger,
     namespace: "gatewright-system",
     secretName: "gatewright-ca",
@@ -82,7 +94,8 @@ async function startOperator(port = 0, listenerPort = 0): Promise<Operator> {
   const ads = createAdsServer({
     logger: silentLogger,
     authorize: authorizeProxy,
-    methods: logs.methods,
+    methods: { ...logs.methods, ...viewMethods(() => true) },
+    findFile: async () => undefined,
   });
   const reconciler: Reconciler = createReconciler({
     logger: silentLogger,
@@ -193,6 +206,56 @@ describe("operator and proxy", function () {
     assert.match(metrics.body, /^envoy_server_live\S* 1$/m);
     for (const path of ["/", "/config_dump", "/ready/", "/quitquitquit", "/stats"])
       assert.equal((await probe(path)).status, 404, path);
+  });
+
+  for (const [name, make] of Object.entries(foreignAuthorities))
+    it(`connect with an admin's CA, and so do our other programs and Go: ${name}`, async () => {
+      const goClient = await testProgram("tlsClient");
+      operator = await startOperator(0, await freePort(), await make());
+      const { identity, port } = operator;
+      const proof = await identity.proxySecretData(proxy, undefined);
+      assert.deepEqual(await identity.proxySecretData(proxy, proof), proof, "the certificate is kept");
+      await startEnvoy(proof, port);
+      await until("the proxy is ready", isReady);
+
+      const access = readAccess({
+        adsName: serverName,
+        adsHost: "127.0.0.1",
+        adsPort: port,
+        identityFolder: join(folder, "secret"),
+      });
+      assert.equal(await askPeer(access, identity), true, "another replica");
+      assert.equal((await getFromMirror(access, "/none", AbortSignal.timeout(10_000))).status, 404);
+      const ended = Promise.withResolvers<string>();
+      const agent = connectToOperator(access, ended.resolve);
+      agent.open("/none", () => undefined);
+      assert.match(await ended.promise.finally(agent.close), /unknown method/);
+      const files = { authorities: String(access.ca), certificate: String(access.cert), key: String(access.key) };
+      const reply = await askOperator({ host: "127.0.0.1", port, serverName }, files, {
+        token: new Sensitive(""),
+        publicKey: "",
+      });
+      assert.deepEqual(reply, { kind: "earlier operator" }, "a node gets as far as the missing method");
+      // The API server verifies the webhook in this way.
+      assert.equal((await promisify(execFile)(goClient, [identity.bundle(), serverName, String(port)])).stdout, "ok\n");
+    });
+
+  it("do not trust the siblings of an intermediate CA whose root is not in ca.crt", async () => {
+    const issuer = opensslAuthority({ subject: "/CN=root" });
+    const below = () => secretDataOf(opensslAuthority({ issuer }), { chain: [issuer] });
+    const [own, other] = [below(), below()];
+    const sibling = await startOperator(0, 0, other);
+    const foreign = await sibling.identity.proxySecretData(proxy, undefined);
+    await sibling.close();
+    operator = await startOperator(0, 0, own);
+    const { identity, ads, port } = operator;
+    const chain = btoa(atob(foreign["tls.crt"] ?? "") + atob(other["tls.crt"] ?? ""));
+    await startEnvoy({ ...foreign, "tls.crt": chain, "ca.crt": btoa(identity.bundle()) }, port);
+    await until(
+      "the proxy is rejected",
+      () => ads.counters.failedHandshakes?.has("ClientCertificateUntrusted") === true,
+    );
+    assert.equal(ads.counters.streams.total, 0);
   });
 
   it("share failed requests for the dashboard, but only those of the proxy's own Gateway", async () => {

@@ -25,6 +25,8 @@ export const testPrograms = {
   manifestFiles: own("manifest-files", "../oracle/manifest-files"),
   /** Connects to servers with the defaults of Go's TLS client. */
   tlsClient: own("go-tls-client", "go-tls-client"),
+  /** Makes a CA as programs in Go do, such as cert-manager. */
+  goAuthority: own("go-authority", "go-authority"),
   wasmPlugin: {
     ...own("wasm-plugin", "wasm-plugin"),
     flags: ["-buildmode=c-shared", "-buildvcs=false", ...goBuildFlags],

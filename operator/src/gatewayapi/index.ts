@@ -98,6 +98,7 @@ export {
 } from "./extensions/index.ts";
 export { meshSettingsOf } from "./mesh/index.ts";
 export { validateMeshConfig } from "./mesh-config.ts";
+export { defaultTrustDomain } from "./mtls/index.ts";
 export { patchRefusal } from "./proxy-patches.ts";
 export { addressRequest, assumedAddresses, authorityDataOf, firstToExpire, parseTlsSecret } from "./gateway/index.ts";
 export { problemsIn, problemsOf } from "./conditions.ts";

@@ -1,5 +1,5 @@
 import "reflect-metadata";
-import { createPrivateKey, KeyObject, randomBytes, webcrypto } from "node:crypto";
+import { createPrivateKey, KeyObject, randomBytes, webcrypto, X509Certificate as NodeCertificate } from "node:crypto";
 import {
   AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,
@@ -12,7 +12,7 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from "@peculiar/x509";
-import { Sensitive, type Term, termOf } from "../../core/lib/index.ts";
+import { extensionsOf, Sensitive, type Term, termOf } from "../../core/lib/index.ts";
 
 export type KeyPair = {
   readonly certificate: string;
@@ -116,13 +116,28 @@ export async function signCertificate(
         new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
         new ExtendedKeyUsageExtension(usages),
         new SubjectAlternativeNameExtension(names),
-        await AuthorityKeyIdentifierExtension.create(issuer, false),
+        await keyIdentifierOf(issuer),
         await SubjectKeyIdentifierExtension.create(publicKey),
       ],
     },
     webcrypto,
   );
   return pemOf(certificate);
+}
+
+/** 2.5.29.14 */
+const subjectKeyIdentifier = "551d0e";
+
+/**
+ * Names the CA's key as the CA does, or verifiers would not find the issuer: openssl derives that identifier by SHA-1,
+ * and Go since 1.25 by SHA-256. https://www.rfc-editor.org/rfc/rfc5280#section-4.2.1.2
+ */
+async function keyIdentifierOf(issuer: X509Certificate): Promise<AuthorityKeyIdentifierExtension> {
+  // The library's `getExtension` decodes all extensions, and throws for a form of name that it does not know.
+  const stated = extensionsOf(new NodeCertificate(Buffer.from(issuer.rawData))).get(subjectKeyIdentifier)?.value;
+  return stated === undefined
+    ? await AuthorityKeyIdentifierExtension.create(issuer, false)
+    : new AuthorityKeyIdentifierExtension(stated.content.toString("hex"), false);
 }
 
 const pemOf = (certificate: X509Certificate): string => `${certificate.toString("pem").trim()}\n`;
@@ -140,7 +155,8 @@ async function pairOf(certificate: string, key: webcrypto.CryptoKey): Promise<Ke
 async function importSigningKey(pem: Sensitive) {
   const key = createPrivateKey(pem.reveal());
   const der = key.export({ format: "der", type: "pkcs8" });
-  const signing = signingAlgorithmOf(key.asymmetricKeyType, key.asymmetricKeyDetails?.namedCurve);
+  const signing = signingAlgorithmOf(key);
+  if (signing === undefined) throw new Error(`the CA's key ${keyProblemOf(pem)}`);
   return { key: await webcrypto.subtle.importKey("pkcs8", der, signing, false, ["sign"]), algorithm: signing };
 }
 
@@ -150,12 +166,19 @@ const curves: Readonly<Record<string, { namedCurve: string; hash: string }>> = {
   secp521r1: { namedCurve: "P-521", hash: "SHA-512" },
 };
 
-function signingAlgorithmOf(type: string | undefined, namedCurve: string | undefined) {
+function signingAlgorithmOf({ asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject) {
   if (type === "rsa") return { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256" };
   if (type === "ed25519") return { name: "Ed25519" };
-  const curve = type === "ec" && namedCurve !== undefined ? curves[namedCurve] : undefined;
-  if (curve === undefined) throw new Error(`CA keys of type ${namedCurve ?? type} are not supported`);
-  return { name: "ECDSA", ...curve };
+  const curve = curves[details?.namedCurve ?? ""];
+  return curve && { name: "ECDSA", ...curve };
+}
+
+/** Why we cannot sign with a CA's key, if we cannot. */
+export function keyProblemOf(pem: Sensitive): string | undefined {
+  const key = createPrivateKey(pem.reveal());
+  if (signingAlgorithmOf(key) !== undefined) return undefined;
+  const type = key.asymmetricKeyDetails?.namedCurve ?? key.asymmetricKeyType;
+  return `is of type ${type}; only RSA, P-256, P-384, P-521 and Ed25519 are supported`;
 }
 
 /** A positive random number of 127 bits, in hexadecimal. */

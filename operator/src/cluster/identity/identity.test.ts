@@ -198,6 +198,7 @@ describe("createIdentity()", () => {
   it("reports an invalid Secret, and keeps the last valid CA if the Secret breaks later", async () => {
     const good = makeCertificate({ dnsNames: ["ca"], authority: true });
     const leaf = makeCertificate({ dnsNames: ["leaf"] });
+    const odd = makeCertificate({ dnsNames: ["ca"], authority: true, key: { kind: "ec", curve: "secp256k1" } });
     const cases: readonly (readonly [Record<string, string>, RegExp])[] = [
       [{}, /it has no tls\.crt/],
       [{ "tls.crt": good.certificate }, /it has no tls\.key/],
@@ -205,6 +206,7 @@ describe("createIdentity()", () => {
       [{ "tls.crt": good.certificate, "tls.key": "x" }, /tls\.key cannot be read/],
       [{ "tls.crt": good.certificate, "tls.key": leaf.privateKey }, /tls\.key does not belong to tls\.crt/],
       [{ "tls.crt": leaf.certificate, "tls.key": leaf.privateKey }, /not a CA certificate/],
+      [{ "tls.crt": odd.certificate, "tls.key": odd.privateKey }, /tls\.key is of type secp256k1; only RSA/],
       [
         {
           "tls.crt": good.certificate,

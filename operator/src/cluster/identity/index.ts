@@ -1,10 +1,11 @@
-export { createAuthority, issueCertificate, type KeyPair, lifetimeFrom } from "./authority.ts";
+export { createAuthority, issueCertificate, type KeyPair, lifetimeFrom, type Subject } from "./authority.ts";
 export { nodeClusterOf } from "../../core/ir/index.ts";
 export { authorizeProxy, type ConnectingProxy } from "./authorize-proxy.ts";
 export { createIdentity, type Identity, type IdentityOptions } from "./identity.ts";
-export { isProxy, proxyTermOf } from "./proxy-identity.ts";
+export { isProxy, proxyTermOf, proxyUri } from "./proxy-identity.ts";
 export { isReplica } from "./replica-identity.ts";
 export type { ServerCredentials, ServerMaterial } from "./server-credentials.ts";
 export { ageOf, certificatesIn, isIssuedBy } from "../../core/lib/index.ts";
 export { type ObservedSecret, openStoredTrust, type SecretDamage, type TrustUpkeep } from "./stored-trust.ts";
-export type { SecretData, Trust } from "./trust.ts";
+export { parseTrust, type SecretData, type Trust } from "./trust.ts";
+export { tryAuthority } from "./try-authority.ts";

@@ -9,7 +9,7 @@ const proxyCertificateMs = 30 * 86_400_000;
 const renewAt = 2 / 3;
 
 /** The SPIFFE ID of the proxies with this configuration. */
-const proxyUri = (configuration: ConfigurationKey): string =>
+export const proxyUri = (configuration: ConfigurationKey): string =>
   configuration === nodesConfiguration
     ? "spiffe://gatewright.dev/nodes"
     : `spiffe://gatewright.dev/gateway/${gatewayOf(configuration)}`;

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { ageOf, certificatesIn, isIssuedBy, isValidAt, Sensitive, termOf } from "../../core/lib/index.ts";
-import { backdatingOf, createAuthority, type KeyPair, lifetimeFrom } from "./authority.ts";
+import { backdatingOf, createAuthority, type KeyPair, keyProblemOf, lifetimeFrom } from "./authority.ts";
 
 /** The CA of the operator and its proxies, with the next one while it is rotated. */
 export type Trust = {
@@ -87,7 +87,10 @@ export function parseTrust(data: SecretData): TrustReading {
   const bad = (message: string): TrustReading => ({ kind: "unusable", message });
   const signing = readPair(data, "tls");
   if (typeof signing === "string") return bad(signing);
-  if (!new X509Certificate(signing.certificate).ca) return bad("tls.crt is not a CA certificate");
+  if (!new X509Certificate(signing.certificate).ca)
+    return bad("tls.crt is not a CA certificate, or its key usage lacks keyCertSign");
+  const keyProblem = keyProblemOf(signing.privateKey);
+  if (keyProblem !== undefined) return bad(`tls.key ${keyProblem}`);
   const next = data["next.crt"] === undefined ? undefined : readPair(data, "next");
   if (typeof next === "string") return bad(next);
   const others = data["ca.crt"] === undefined ? [] : certificatesIn(fromBase64(data["ca.crt"]));

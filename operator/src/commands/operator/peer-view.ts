@@ -1,6 +1,7 @@
 // A replica that is cut off from the API server cannot learn the state of other replicas from it. So it asks them
 // directly, at the address to which its Envoys would reconnect.
 import { connect } from "node:http2";
+import { trustAnchorsOf } from "../../core/lib/index.ts";
 import type { Identity } from "../../cluster/identity/index.ts";
 import { frameMessage } from "../../serve/ads/index.ts";
 import { viewMethod } from "./view-service.ts";
@@ -20,7 +21,7 @@ export async function askPeer(
   identity: Pick<Identity, "bundle" | "replicaCertificate">,
 ): Promise<boolean> {
   const { certificate, privateKey } = await identity.replicaCertificate();
-  const tls = { servername, ca: identity.bundle(), cert: certificate, key: privateKey.reveal() };
+  const tls = { servername, ca: trustAnchorsOf(identity.bundle()), cert: certificate, key: privateKey.reveal() };
   const session = connect(`https://${address}`, tls);
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const fail = () => resolve(false);

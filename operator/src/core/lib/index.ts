@@ -1,5 +1,15 @@
 export { type AddressRules, createAddressGuard, loopbackDomains, metadataServers } from "./address-guard.ts";
-export { ageOf, certificatesIn, isIssuedBy, isValidAt, termOf } from "./certificates.ts";
+export {
+  ageOf,
+  certificatesIn,
+  type Extension,
+  extensionsIn,
+  extensionsOf,
+  isIssuedBy,
+  isValidAt,
+  termOf,
+  trustAnchorsOf,
+} from "./certificates.ts";
 export { isDue, onEachTick, type Term, tickMs } from "./tick.ts";
 export { claimPaths } from "./claim-paths.ts";
 export { isAnyAddress } from "./any-address.ts";

@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { extensionsOf } from "./certificates.ts";
 import { derElements } from "./der.ts";
 import { parsePem } from "./pem.ts";
 
@@ -60,22 +61,11 @@ function readEntry(label: string, block: string): X509Certificate | string {
 const maxLabel = 40;
 
 /** Whether the certificate has the CA bit. Node's `ca` also checks the key usage. */
-function isAuthority({ raw }: X509Certificate): boolean {
-  const [certificate] = derElements(raw);
-  const [toBeSigned] = derElements(certificate?.content);
-  const extensions = derElements(toBeSigned?.content).find(({ tag }) => tag === extensionsTag);
-  const [list] = derElements(extensions?.content);
-  for (const extension of derElements(list?.content)) {
-    const parts = derElements(extension.content);
-    if (parts[0]?.content.equals(basicConstraints) !== true) continue;
-    const [constraints] = derElements(parts.at(-1)?.content);
-    const [first] = derElements(constraints?.content);
-    return first?.tag === booleanTag && first.content[0] !== 0;
-  }
-  return false;
+function isAuthority(certificate: X509Certificate): boolean {
+  const [first] = derElements(extensionsOf(certificate).get(basicConstraints)?.value?.content);
+  return first?.tag === booleanTag && first.content[0] !== 0;
 }
 
-const extensionsTag = 0xa3;
 const booleanTag = 0x01;
 /** 2.5.29.19: https://www.rfc-editor.org/rfc/rfc5280#section-4.2.1.9 */
-const basicConstraints = Buffer.from([0x55, 0x1d, 0x13]);
+const basicConstraints = "551d13";

@@ -4,4 +4,4 @@ export { createEnrolments, type Enrolments } from "./enrolments.ts";
 export { createMeshNodes } from "./mesh-nodes.ts";
 export { withMtls, withReceivedImports } from "./mtls-backends.ts";
 export { createReceivers, type Receivers } from "./receivers.ts";
-export { peerBundleProblems } from "./trust.ts";
+export { defaultTrustDomain, peerBundleProblems } from "./trust.ts";

@@ -7,7 +7,7 @@ import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
 import type { Problem } from "../problem.ts";
 import { readClusterTrustBundle } from "../trust/index.ts";
 
-const defaultTrustDomain = "cluster.local";
+export const defaultTrustDomain = "cluster.local";
 
 /** The mesh's trust domain and roots, under the key `nodesConfiguration`, while the mesh is enabled. */
 export const createMeshTrust = (graph: Graph, { store, meshRoots }: Inputs, mesh: Table<MeshView>): Table<MeshTrust> =>

@@ -65,21 +65,3 @@ export function namesOf({ raw }: X509Certificate): Readonly<Record<"issuer" | "s
   const nameAt = (index: number) => fields[index]?.content.toString("base64") ?? "";
   return { issuer: nameAt(validityIndex - 1), subject: nameAt(validityIndex + 1), key: nameAt(validityIndex + 2) };
 }
-
-/** The extensions in a list, by their identifiers in hex. */
-export const extensionsIn = (list: DerElement | undefined): ReadonlyMap<string, Extension> =>
-  new Map(
-    derElements(list?.content).map(({ content }) => {
-      const [name, ...rest] = derElements(content);
-      const isCritical = rest.length > 1 && rest[0]?.content[0] !== 0;
-      return [name?.content.toString("hex") ?? "", { isCritical, value: derElements(rest.at(-1)?.content)[0] }];
-    }),
-  );
-
-export type Extension = { readonly isCritical: boolean; readonly value: DerElement | undefined };
-
-export function extensionsOf({ raw }: X509Certificate): ReadonlyMap<string, Extension> {
-  const [toBeSigned] = derElements(derElements(raw)[0]?.content);
-  const tagged = derElements(toBeSigned?.content).find(({ tag }) => tag === extensionsTag);
-  return extensionsIn(derElements(tagged?.content)[0]);
-}

@@ -1,8 +1,8 @@
 // What Envoy 1.40 demands of a certificate that it presents. It finds other faults itself, and the quarantine traces them.
 // https://github.com/envoyproxy/envoy/blob/v1.40.2/source/common/tls/server_context_impl.cc
 import type { X509Certificate } from "node:crypto";
-import { derElements } from "../../core/lib/index.ts";
-import { extensionsOf, namesOf } from "./form.ts";
+import { derElements, extensionsOf } from "../../core/lib/index.ts";
+import { namesOf } from "./form.ts";
 
 const identifiers = {
   commonName: "550403",

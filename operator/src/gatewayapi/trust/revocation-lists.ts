@@ -2,8 +2,8 @@
 // https://www.rfc-editor.org/rfc/rfc5280#section-5.1
 import { isUtf8 } from "node:buffer";
 import type { X509Certificate } from "node:crypto";
-import { type DerElement, derElements, parsePem } from "../../core/lib/index.ts";
-import { extensionsIn, namesOf, timeOf } from "./form.ts";
+import { type DerElement, derElements, extensionsIn, parsePem } from "../../core/lib/index.ts";
+import { namesOf, timeOf } from "./form.ts";
 import { describeMissingPem, strictPem } from "./pem-forms.ts";
 import { type ListScope, maySignLists, scopeOf } from "./revocation-scope.ts";
 import { isSignedBy, keyOf, readAlgorithm } from "./revocation-signature.ts";

@@ -1,8 +1,7 @@
 // Which certificates a revocation list is for, as BoringSSL sees it. Tried with Envoy 1.40.2.
 // https://www.rfc-editor.org/rfc/rfc5280#section-5.2
 import type { X509Certificate } from "node:crypto";
-import { type DerElement, derElements } from "../../core/lib/index.ts";
-import { type Extension, extensionsOf } from "./form.ts";
+import { type DerElement, derElements, type Extension, extensionsOf } from "../../core/lib/index.ts";
 
 export type ListScope = {
   readonly only?: "clients" | "authorities";

@@ -1,4 +1,5 @@
 import { Client, credentials, status } from "@grpc/grpc-js";
+import { trustAnchorsOf } from "../../core/lib/index.ts";
 import { certificateMethod, type CertificateRequest, formatRequest } from "./protocol.ts";
 
 export type OperatorAddress = {
@@ -30,7 +31,7 @@ export async function askOperator(
 ): Promise<Reply> {
   const client = new Client(
     `${host.includes(":") ? `[${host}]` : host}:${port}`,
-    credentials.createSsl(Buffer.from(authorities), Buffer.from(key), Buffer.from(certificate)),
+    credentials.createSsl(trustAnchorsOf(authorities), Buffer.from(key), Buffer.from(certificate)),
     {
       "grpc.ssl_target_name_override": serverName,
       "grpc.enable_retries": 0,

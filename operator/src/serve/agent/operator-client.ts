@@ -1,4 +1,5 @@
 import { Client, type ClientDuplexStream, credentials } from "@grpc/grpc-js";
+import { trustAnchorsOf } from "../../core/lib/index.ts";
 import type { OperatorAccess } from "../delivery/index.ts";
 
 export type ByteStream = ClientDuplexStream<Buffer, Buffer>;
@@ -18,7 +19,7 @@ export function connectToOperator(
   { address, servername, ca, key, cert }: OperatorAccess,
   onEnd: (reason: string) => void,
 ): OperatorClient {
-  const client = new Client(address, credentials.createSsl(ca, key, cert), {
+  const client = new Client(address, credentials.createSsl(trustAnchorsOf(ca), key, cert), {
     "grpc.ssl_target_name_override": servername,
     "grpc.max_receive_message_length": -1,
     // Keepalive pings detect that the operator's machine has died, which would not close the connection.

@@ -1,6 +1,6 @@
 import { connect } from "node:http2";
 import { PassThrough, pipeline } from "node:stream";
-import { messageOf } from "../../core/lib/index.ts";
+import { messageOf, trustAnchorsOf } from "../../core/lib/index.ts";
 import { type HttpResponse, ModuleFault } from "../../modules/index.ts";
 
 /** The operator's xDS port, and what a client needs for mTLS with it. */
@@ -31,7 +31,7 @@ export const getFromMirror = (
       reject(
         new ModuleFault("FetchFailed", `the operator cannot be reached: ${messageOf(error)}`, { isPassing: true }),
       );
-    const session = connect(`https://${address}`, tls).on("error", fail);
+    const session = connect(`https://${address}`, { ...tls, ca: trustAnchorsOf(tls.ca) }).on("error", fail);
     // Destroy the socket ourselves on an error: after a TLS alert, Node never closes it.
     session.on("connect", (_, socket) => socket.on("error", () => socket.destroy()));
     session.setTimeout(stallMs, () => session.destroy(new Error("timeout")));

@@ -12,7 +12,7 @@ import {
   resourcePath,
   retryWhenBusy,
 } from "../../../cluster/kubernetes/index.ts";
-import { fieldOf, listOf, messageOf, textOf } from "../../../core/lib/index.ts";
+import { fieldOf, listOf, messageOf, textOf, trustAnchorsOf } from "../../../core/lib/index.ts";
 import { bearerToken, type Handler, HttpError } from "../http.ts";
 import type { EnvoyItem } from "../items.ts";
 import { audience, authorityConfigMap, serverNameOf, viewerAccount } from "./contract.ts";
@@ -55,7 +55,7 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
         ...(path.startsWith("/api/") && { authorization: `Bearer ${await token()}` }),
       };
       const socket = await forwardPort(cluster, pod);
-      const createConnection = () => connect({ socket, ca, servername });
+      const createConnection = () => connect({ socket, ca: trustAnchorsOf(ca), servername });
       const request = get({ method, path, headers, createConnection, signal: closing.signal });
       request.setTimeout(30_000, () => request.destroy(new Error(`pod ${pod.name} does not answer`)));
       return await responseTo(request.on("close", () => socket.destroy()));

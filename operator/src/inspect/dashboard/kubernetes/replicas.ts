@@ -1,7 +1,7 @@
 import { get } from "node:https";
 import { networkInterfaces } from "node:os";
 import type { Identity } from "../../../cluster/identity/index.ts";
-import { fieldOf, type Logger, messageOf, parseJson } from "../../../core/lib/index.ts";
+import { fieldOf, type Logger, messageOf, parseJson, trustAnchorsOf } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import type { Report } from "../model/report.ts";
 import { operatorService, serverNameOf } from "./contract.ts";
@@ -24,7 +24,7 @@ export function askReplicas(store: Store, options: ReplicaOptions): readonly Pro
   return otherReplicas(store, namespace).map(async (host) => {
     try {
       const { certificate, privateKey } = await identity.replicaCertificate();
-      const tls = { ca: identity.bundle(), cert: certificate, key: privateKey.reveal(), servername };
+      const tls = { ca: trustAnchorsOf(identity.bundle()), cert: certificate, key: privateKey.reveal(), servername };
       const signal = AbortSignal.timeout(8_000);
       const request = get({ host, port, path: reportPath, headers: { host: servername }, signal, ...tls });
       const report = parseJson(await readBody(await responseTo(request)));

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { createServer } from "node:https";
 import { TLSSocket } from "node:tls";
+import { trustAnchorsOf } from "../../../core/lib/index.ts";
 import type { AdsClient, LogService } from "../../../serve/ads/index.ts";
 import { isReplica } from "../../../cluster/identity/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
@@ -48,7 +49,12 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
   });
   const context = () => {
     const { certificate, privateKey, authorities } = identity.credentials.material();
-    return { cert: certificate, key: privateKey.reveal(), ca: authorities, minVersion: "TLSv1.3" } as const;
+    return {
+      cert: certificate,
+      key: privateKey.reveal(),
+      ca: trustAnchorsOf(authorities),
+      minVersion: "TLSv1.3",
+    } as const;
   };
   const server = createServer(
     // The handshake does not require a client certificate, since users have none. `isFromReplica` checks it for the one

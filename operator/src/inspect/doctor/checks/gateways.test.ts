@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { makeCertificate } from "../../../../../test/support/certificates.ts";
 import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
 import { examine } from "../examine.ts";
@@ -224,18 +223,6 @@ describe("the doctor's checks of what a green status can hide", () => {
       "warning listener tls of Gateway shop/web: the list expires",
       "warning BackendTLSPolicy shop/app: the CA expired",
     ]);
-  });
-
-  it("name a CA of the operator that expires soon, or has expired", async () => {
-    const says = async (days: number) => {
-      const dates = { notBefore: new Date(-1e10), notAfter: new Date(days * 86_400_000) };
-      const data = { "tls.crt": btoa(makeCertificate({ dnsNames: ["ca"], ...dates }).certificate) };
-      const secret = { metadata: { namespace: "system", name: "gatewright-ca" }, data };
-      return (await diagnose({}, { checks: ["authorities"], objects: { "secrets/gatewright-ca": secret } })).join();
-    };
-    assert.match(await says(15), /^ok/);
-    assert.match(await says(13), /^warning the CA in the Secret system\/gatewright-ca expires at 1970-01-14/);
-    assert.match(await says(0), /^error .* expired at 1970-01-01/);
   });
 
   it("say that statuses are outdated if replicas are ready, but none renews the Lease", async () => {

@@ -1,6 +1,7 @@
 import type { Check } from "../cluster-facts.ts";
+import { checkAuthorities } from "./authorities.ts";
 import { checkBudgets } from "./budgets.ts";
-import { checkAuthorities, checkCertificates } from "./certificates.ts";
+import { checkCertificates } from "./certificates.ts";
 import { checkCrdOwners } from "./crd-owners.ts";
 import { checkDefaults } from "./defaults.ts";
 import { checkEnvoys } from "./envoys.ts";

@@ -10,7 +10,7 @@ import {
   type ServerHttp2Session,
 } from "node:http2";
 import { createServer as createSocketServer, type Socket, type Server as SocketServer } from "node:net";
-import { fieldOf, fieldsOf } from "../../../core/lib/index.ts";
+import { fieldOf, fieldsOf, trustAnchorsOf } from "../../../core/lib/index.ts";
 import { type Call, type CallHandlers, createCall, refuseCall } from "./call.ts";
 import type { TlsCredentials } from "./credentials.ts";
 import { type HandshakeFailure, handshakeFailureOf } from "./handshake-failure.ts";
@@ -60,7 +60,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
     if (credentials === undefined) return createServer({ settings });
     const context = () => {
       const { certificate, privateKey, authorities } = credentials.material();
-      return { cert: certificate, key: privateKey.reveal(), ca: authorities };
+      return { cert: certificate, key: privateKey.reveal(), ca: trustAnchorsOf(authorities) };
     };
     const server = createSecureServer({
       ...context(),

@@ -1,0 +1,45 @@
+// Node verifies a chain only in a handshake. That also finds what no comparison of signatures would: name constraints,
+// extended key usages, unknown critical extensions and weak keys.
+import { once } from "node:events";
+import { duplexPair } from "node:stream";
+import { connect, createServer, type TLSSocket } from "node:tls";
+import { messageOf, trustAnchorsOf } from "../../core/lib/index.ts";
+import { issueCertificate, lifetimeFrom, type Subject } from "./authority.ts";
+import type { Trust } from "./trust.ts";
+
+/**
+ * Signs certificates for a server and a client, and lets them verify each other in memory. Returns why that fails, if it
+ * does.
+ */
+export async function tryAuthority(trust: Trust, server: Subject, client: Subject): Promise<string | undefined> {
+  async function optionsOf(subject: Subject) {
+    const pair = await issueCertificate(trust.authority, subject, lifetimeFrom(Date.now(), 60_000));
+    const ca = trustAnchorsOf(trust.bundle);
+    // The verdicts are read below, where they have a cause.
+    return { cert: pair.certificate, key: pair.privateKey.reveal(), ca, rejectUnauthorized: false };
+  }
+  const [near, far] = duplexPair();
+  try {
+    const listener = createServer({ ...(await optionsOf(server)), requestCert: true });
+    const caller = connect({ ...(await optionsOf(client)), socket: near, checkServerIdentity: () => undefined });
+    const accepted = new Promise<TLSSocket>((resolve, reject) => {
+      listener.on("secureConnection", resolve).on("tlsClientError", reject).emit("connection", far);
+    });
+    const [callee] = await Promise.all([accepted, once(caller, "secureConnect")]);
+    return failureOf(caller, "server") ?? failureOf(callee, "client");
+  } catch (error) {
+    return messageOf(error);
+  } finally {
+    near.destroy();
+    far.destroy();
+  }
+}
+
+function failureOf({ authorized, authorizationError }: TLSSocket, peer: string): string | undefined {
+  if (authorized) return undefined;
+  const code = String(authorizationError);
+  // Node has no code for these causes.
+  const cause =
+    code === "UNSPECIFIED" ? "probably a name constraint, an unknown critical extension or a weak key" : code;
+  return `a ${peer}'s certificate is rejected (${cause})`;
+}

@@ -1,0 +1,95 @@
+import { X509Certificate } from "node:crypto";
+import { kinds } from "@gatewright/crd-types";
+import type { Secret } from "@gatewright/crd-types/core/v1";
+import { parseTrust, proxyUri, type Subject, type Trust, tryAuthority } from "../../../cluster/identity/index.ts";
+import { nodeId, nodesConfiguration } from "../../../core/ir/index.ts";
+import { certificatesIn, isIssuedBy, termOf } from "../../../core/lib/index.ts";
+import { defaultTrustDomain, titleOf, warningMs } from "../../../gatewayapi/index.ts";
+import { settingsOf } from "../class-settings.ts";
+import type { Check, ClusterFacts } from "../cluster-facts.ts";
+import { pathOf } from "../reader.ts";
+import { error, orOk, type Result, warning } from "../result.ts";
+
+/** What a CA is for: its Secret's name, typical holders of its certificates, and whom a forged one could pose as. */
+type Purpose = { readonly name: string; readonly server: Subject; readonly client: Subject; readonly holder: string };
+
+/** Checks the CAs with which the operator signs. No status has them. */
+export const checkAuthorities: Check = async (cluster) => {
+  const { reader, namespace, nowMs } = cluster;
+  const results = await Promise.all(
+    (await purposesOf(cluster)).map(async (purpose) => {
+      const secret = await reader.get<Secret>(pathOf(kinds.Secret, namespace, purpose.name));
+      return secret && (await problemsOf(secret, purpose, nowMs));
+    }),
+  );
+  const found = results.filter((each) => each !== undefined);
+  if (found.length === 0) return [];
+  return orOk(found.flat(), "the operator's CAs can sign, and are valid for more than 14 days");
+};
+
+async function purposesOf(cluster: ClusterFacts): Promise<readonly Purpose[]> {
+  const { flag } = (await cluster.installation()) ?? {};
+  if (flag === undefined) return [];
+  const commonName = "gatewright";
+  const ofOperator: Purpose = {
+    name: flag("--identity-secret")[0] ?? "gatewright-ca",
+    server: { commonName, dnsNames: [...flag("--ads-name"), `gatewright.${cluster.namespace}.svc`], use: "server" },
+    client: { commonName, uris: [proxyUri(nodesConfiguration)], use: "client" },
+    holder: "any Envoy and read its keys",
+  };
+  if (flag("--mesh-namespace").length === 0) return [ofOperator];
+  const { classes = [] } = (await cluster.served()) ?? {};
+  const settings = await Promise.all(classes.map((each) => settingsOf(each, cluster)));
+  const domain = settings.find(({ mesh }) => mesh?.enabled)?.mesh?.identity?.trustDomain ?? defaultTrustDomain;
+  const peer: Subject = { commonName, uris: [nodeId(domain, "test")], use: "both" };
+  return [ofOperator, { name: "gatewright-mesh-ca", server: peer, client: peer, holder: "any workload of the mesh" }];
+}
+
+async function problemsOf(
+  { metadata, data = {} }: Secret,
+  purpose: Purpose,
+  nowMs: number,
+): Promise<readonly Result[]> {
+  const what = `the CA in the Secret ${metadata.namespace}/${metadata.name}`;
+  const isOurs = metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
+  const advice = (action: string) =>
+    isOurs
+      ? "the operator renews it by itself, so read its log and check its clock"
+      : `${action} it: the operator never writes a Secret that you have created`;
+  const reading = parseTrust(data);
+  if (reading.kind === "unusable") return [error(`${what} cannot be used: ${reading.message}`, advice("replace"))];
+  const { trust } = reading;
+  const { fromMs, untilMs } = termOf(trust.authority.certificate);
+  const [from, until] = [fromMs, untilMs].map((ms) => new Date(ms).toISOString());
+  if (nowMs < fromMs) return [error(`${what} is not valid before ${from}`, advice("renew"))];
+  if (nowMs >= untilMs) return [error(`${what} expired at ${until}`, advice("renew"))];
+
+  const problems: Result[] = [];
+  const failure = await tryAuthority(trust, purpose.server, purpose.client);
+  if (failure !== undefined) {
+    const names = [...(purpose.server.dnsNames ?? []), ...(purpose.client.uris ?? [])].join(" and ");
+    const needs = `use a CA that may sign for servers and clients, with names such as ${names}; check its issuers in ca.crt too`;
+    problems.push(error(`${what} signs certificates that do not work: ${failure}`, needs));
+  }
+  if (nowMs + warningMs >= untilMs) problems.push(warning(`${what} expires at ${until}`, advice("renew")));
+  const issuer = trustedIssuerOf(trust, Buffer.from(data["tls.crt"] ?? "", "base64").toString());
+  if (issuer !== undefined)
+    problems.push(
+      warning(
+        `${what} has its issuer ${issuer} in ca.crt, so whoever gets a certificate from that issuer can pose as ${purpose.holder}`,
+        "remove the issuer from ca.crt; cert-manager would put it back, so there use a selfSigned Issuer",
+      ),
+    );
+  return problems;
+}
+
+/** The name of a trusted CA above the signing one. A copy of the signing CA, with the same key, is none. */
+function trustedIssuerOf({ authority, bundle }: Trust, chain: string): string | undefined {
+  const { publicKey } = new X509Certificate(authority.certificate);
+  const issuer = certificatesIn(bundle).find(
+    (pem) =>
+      !new X509Certificate(pem).publicKey.equals(publicKey) &&
+      certificatesIn(chain).some((each) => isIssuedBy(each, pem)),
+  );
+  return issuer && titleOf(new X509Certificate(issuer));
+}
