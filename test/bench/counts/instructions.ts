@@ -35,8 +35,6 @@ type Headers = Readonly<Record<string, string>>;
 /** With a list of `headers`, the requests take turns with them. */
 export type CountedRequest = Target & { readonly path?: string; readonly headers?: Headers | readonly Headers[] };
 
-const requests = 30;
-
 async function instrument(folder: string, state: "on" | "off"): Promise<void> {
   const pid = (await readFile(`${folder}/pid`, "utf8")).trim();
   await mustRun(["vgdb", `--vgdb-prefix=${folder}/vgdb`, `--pid=${pid}`, "instrumentation", state]);
@@ -45,15 +43,23 @@ async function instrument(folder: string, state: "on" | "off"): Promise<void> {
 /** Call it before a change of listeners, which takes Envoy much longer while it is counted. */
 export const stopCounting = (folder: string): Promise<void> => instrument(folder, "off");
 
+const createAgent = () => new Agent({ keepAlive: true, maxSockets: 1 });
+
 /**
- * Sends requests one at a time, and returns the count of the cheapest. A timer, a new connection or a garbage collection
- * only ever adds to a request. It destroys the agent.
+ * The count of the cheapest request, which hardly varies between runs: a timer or a garbage collection only ever adds to
+ * a request. It destroys the agent.
  */
-export async function countInstructions(
-  folder: string,
-  request: CountedRequest,
-  agent = new Agent({ keepAlive: true, maxSockets: 1 }),
-): Promise<number> {
+export const countInstructions = async (folder: string, request: CountedRequest, agent = createAgent()) =>
+  Math.min(...(await countEach(folder, request, agent, 30)));
+
+/** What a request costs on average, with its share of Lua's garbage collection. It destroys the agent. */
+export async function countMeanInstructions(folder: string, request: CountedRequest, agent = createAgent()) {
+  const counts = await countEach(folder, request, agent, 300);
+  return Math.round(counts.reduce((sum, count) => sum + count) / counts.length);
+}
+
+/** Sends requests one at a time. One more goes first and is not counted, since it opens the connections. */
+async function countEach(folder: string, request: CountedRequest, agent: Agent, requests: number): Promise<number[]> {
   const { host, path = "/" } = request;
   const turns = [request.headers ?? {}].flat();
   await instrument(folder, "on");
@@ -80,5 +86,5 @@ export async function countInstructions(
     const parts = (await text(createReadStream(file, { start, end: end - 1 }))).matchAll(/^totals: (\d+)$/gm);
     counts.push([...parts].reduce((sum, [, count]) => sum + Number(count), 0));
   }
-  return Math.min(...counts);
+  return counts;
 }

@@ -5,7 +5,7 @@ import { probeEdits } from "../cluster/probes.ts";
 import { until } from "../cluster/program.ts";
 import type { Session } from "../cluster/session.ts";
 import type { Workload } from "../cluster/workload.ts";
-import { countInstructions } from "../counts/instructions.ts";
+import { countMeanInstructions } from "../counts/instructions.ts";
 import { counted } from "../instructions/counted-envoy.ts";
 import { populate, untilServed } from "./populate.ts";
 import { acceptingGzip, askAsUser, createTlsAgent, password, serveBackend, verifyRoutes } from "./requests.ts";
@@ -74,7 +74,11 @@ export const productionRequest: Workload = {
     await verifySplit(session);
     await verifyRoutes(session, [0, 1]);
     const count = (headers: Readonly<Record<string, string>>) =>
-      countInstructions(session.bed.folder, { port: httpsPort, host: hostOf(routeName(1)), headers }, createTlsAgent());
+      countMeanInstructions(
+        session.bed.folder,
+        { port: httpsPort, host: hostOf(routeName(1)), headers },
+        createTlsAgent(),
+      );
     await record("production-request", { uncompressed: await count(password), compressed: await count(acceptingGzip) });
   },
 };
