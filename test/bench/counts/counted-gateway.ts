@@ -51,5 +51,13 @@ export async function startCountedGateway(
     countInstructions(folder, { port, host, ...more });
   /** Counts at a listener of the same Envoy that has Envoy's default settings and one route. */
   const countBare = () => count("bare.test", { port: barePort });
-  return { port, gateway, count, countBare, stopCounting: () => stopCounting(folder) };
+  return {
+    folder,
+    port,
+    backendPort: backend.port,
+    gateway,
+    count,
+    countBare,
+    stopCounting: () => stopCounting(folder),
+  };
 }

@@ -9,9 +9,19 @@ import { startHttpServer } from "../../support/http-server.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
 import { providerDocument } from "../filtered-hosts.ts";
 import { patience, startCountedGateway } from "./counted-gateway.ts";
+import { countRecommended } from "./recommended.ts";
 
 export type RequestKind =
-  "bare" | "plain" | "guarded" | "behindListener" | "withToken" | "loggedIn" | "traced" | "tracedWithParent";
+  | "bare"
+  | "plain"
+  | "guarded"
+  | "behindListener"
+  | "withToken"
+  | "loggedIn"
+  | "traced"
+  | "tracedWithParent"
+  | "recommended"
+  | "recommendedGuarded";
 
 const cookiesOf = ({ headers }: Answer) =>
   [headers["set-cookie"] ?? []]
@@ -89,7 +99,8 @@ export async function countRequests(commit?: string, users = 1): Promise<Readonl
     "class.yaml": allowingClass([]),
     "all.yaml": manifests(port, backendPort, provider.issuer),
   });
-  const { port, gateway, count, countBare, stopCounting } = await startCountedGateway(started, filesFor, commit);
+  const counted = await startCountedGateway(started, filesFor, commit);
+  const { port, gateway, count, countBare, stopCounting } = counted;
   const answer = (host: string, path: string, status: number, headers: Record<string, string>) =>
     eventually({ port, host }, path, (got) => got.status === status, { headers, ...patience });
 
@@ -123,5 +134,7 @@ export async function countRequests(commit?: string, users = 1): Promise<Readonl
   await gateway.write("class.yaml", tracingClass(collectorPort));
   await eventually({ port, host: "plain.test" }, "/headers", ({ body }) => body.includes("traceparent"), patience);
   const headers = { traceparent: `00-${"a".repeat(32)}-${"b".repeat(16)}-01` };
-  return { ...counts, traced: await count("plain.test"), tracedWithParent: await count("plain.test", { headers }) };
+  const traced = { traced: await count("plain.test"), tracedWithParent: await count("plain.test", { headers }) };
+  // A `commit` may lack the example's fields.
+  return { ...counts, ...traced, ...(commit === undefined && (await countRecommended(counted))) };
 }

@@ -9,7 +9,7 @@ export const bodySizeLimit = envoyFilter({
   does: "returns 413 if a request's body is too large, without buffering bodies",
   reason: "can only refuse requests",
   byDefault: true,
-  traits: { keepsPath: true, isGuard: true, limitsBody: true },
+  traits: { keepsPath: true, keepsHeaders: true, isGuard: true, limitsBody: true },
   perRoute: BodySizeLimitSchema,
   prepare: ({ maxRequestBytes }) => ({ maxBodyBytes: Number(maxRequestBytes ?? Infinity) }),
   form,

@@ -8,7 +8,7 @@ export const csrf = envoyFilter({
   does: "refuses state-changing requests that come from a page of another site",
   reason: "can only refuse requests",
   byDefault: true,
-  traits: { isInstant: true, isGuard: true },
+  traits: { isInstant: true, keepsHeaders: true, isGuard: true },
   perRoute: CsrfPolicySchema,
   replay: (_, { method }) =>
     ["POST", "PUT", "DELETE", "PATCH"].includes(method)

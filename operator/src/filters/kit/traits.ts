@@ -20,6 +20,11 @@ export type Traits = {
    */
   readonly keepsPath?: true;
   /**
+   * Neither the filter nor a helper of it adds, changes or removes a request header, so protected headers need not be
+   * restored after it. Check Envoy's source before you give a filter this trait.
+   */
+  readonly keepsHeaders?: true;
+  /**
    * The filter refuses or authenticates requests. If its configuration is invalid, the traffic that it should guard
    * fails closed.
    */

@@ -36,7 +36,12 @@ const traitsFor = remembering((typedConfig: ExtensionConfig): Traits => {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   if (config === undefined) return traits;
   const parts = config.rateLimits.flatMap(({ actions }) => actions).flatMap(keyPartOf);
-  return { ...traits, ...identityTraits(digestsOf(config)), ...keyTraits(parts) };
+  return {
+    ...traits,
+    ...(config.requestHeadersToAddWhenNotEnforced.length === 0 && { keepsHeaders: true }),
+    ...identityTraits(digestsOf(config)),
+    ...keyTraits(parts),
+  };
 });
 
 const helpersOf = (config: LocalRateLimit) => [

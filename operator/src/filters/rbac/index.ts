@@ -16,7 +16,8 @@ import { subjectTraitsOf } from "./subjects.ts";
 import { opaqueWarningsOf } from "./warnings.ts";
 
 const traits = { isInstant: true, isGuard: true } as const;
-/** The traits of `rbac` with a GeoIP lookup. It is not instant, because the lookup pauses the request. */
+const withoutLookup = { ...traits, keepsHeaders: true } as const;
+/** The traits of `rbac` with a GeoIP lookup, which pauses the request and puts its results into headers. */
 const withLookup = { keepsPath: true, isGuard: true } as const;
 
 const databasesOf = ({ value }: { readonly value: Uint8Array }) => databasesIn(resultsReadBy(value));
@@ -29,7 +30,7 @@ export const rbac = envoyFilter({
   byDefault: true,
   traits,
   traitsFor: (config) => ({
-    ...(databasesOf(config).length > 0 ? withLookup : traits),
+    ...(databasesOf(config).length > 0 ? withLookup : withoutLookup),
     ...claimTraitsOf(config.value),
     ...(config.typeUrl.endsWith(RBACPerRouteSchema.typeName) && subjectTraitsOf(config.value)),
   }),

@@ -16,6 +16,7 @@ import {
   headerModifier,
   headersOf,
   isLoginServer,
+  isReadable,
   keeping,
   needs,
   restrictsAccess,
@@ -48,9 +49,13 @@ export function withOwnedHeaders(
   return { ...route, action: { ...action, backends, mirrors } };
 }
 
+/** A guard with exceptions removes some headers from the requests that skip it. */
+const keepsHeaders = (filter: RequestFilter): boolean =>
+  filter.except === undefined && isReadable(filter) && traitsOf(filter).keepsHeaders === true;
+
 /**
  * Encloses the filters of the route's author in two others: one saves the protected headers, and one restores them
- * before the Service's last filters run.
+ * before the Service's last filters run. Filters that write no header need them only if a header must be hidden.
  */
 function enclosing(
   route: Route,
@@ -67,6 +72,7 @@ function enclosing(
   const kept = keptAmong([...new Set([...ofListener, ...ofGuards])], [...logins, ...serviceChecks], ofAuthor, route);
   if (kept.names.length === 0 || ofAuthor.length === 0) return backend;
   const hidden = [...additionsOf(foreignTo(namespace, serviceChecks)).named.keys()].toSorted();
+  if (hidden.length === 0 && ofAuthor.every(keepsHeaders)) return backend;
   const [note, restore] = keeping({ place: "route", ...kept, ...(hidden.length > 0 && { hidden }) });
   return withLists(backend, { serviceChecks: [...serviceChecks, note], backendRef: [...backendRef, restore] });
 }
@@ -138,7 +144,7 @@ export function keepingGatewayHeaders(
   const start = filters.findIndex(
     (filter) => filter.origin?.namespace !== namespace && !needs(traitsOf(filter), "wholeBody"),
   );
-  if (start === -1) return filters;
+  if (start === -1 || filters.slice(start).every(keepsHeaders)) return filters;
   const names = [...loginHeadersOf(filters.slice(0, start)), ...(forwardsCertificates ? [certificateHeader] : [])];
   if (names.length === 0) return filters;
   const [note, restore] = keeping({ place: "listener", names: names.toSorted() });

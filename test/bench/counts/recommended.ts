@@ -1,0 +1,72 @@
+// The instructions of a request in examples/production, with and without a guard on its rule.
+import assert from "node:assert/strict";
+import { Agent } from "node:http";
+import { connect } from "node:tls";
+import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
+import { joinDocuments, service } from "../../e2e/support/manifests.ts";
+import { freePort } from "../../support/free-port.ts";
+import { eventually, send } from "../../support/http-client.ts";
+import { gatewayClass, gatewayName, hostOf, type KubernetesObject } from "../cluster/objects.ts";
+import { allOfExample, commonObjects, exampleRoute, ofExample, wildcard, withSpec } from "../production/example.ts";
+import { password } from "../production/requests.ts";
+import { deniedAddress } from "../production/setups.ts";
+import { patience, type startCountedGateway } from "./counted-gateway.ts";
+import { countInstructions } from "./instructions.ts";
+
+type CountedGateway = Awaited<ReturnType<typeof startCountedGateway>>;
+
+const guard = {
+  ...ofExample("HTTPFilter", "limit"),
+  metadata: { name: "guard" },
+  spec: { rbac: { action: "DENY", policies: [{ name: "range", principals: [{ cidr: `${deniedAddress}/32` }] }] } },
+};
+const guardRef = {
+  type: "ExtensionRef",
+  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "guard" },
+};
+
+const newClass = {
+  ...gatewayClass("gatewright", "gatewright.dev/gateway-controller"),
+  metadata: { name: "gatewright", annotations: { [defaultsAnnotation]: latestDefaults } },
+};
+
+/** The Gateway keeps the name and namespace of the one that is running, and so its Envoy. */
+function manifests(httpPort: number, httpsPort: number, backendPort: number): string {
+  const gateway = ofExample<{ listeners: readonly { protocol: string }[] }>("Gateway", gatewayName);
+  const listeners = gateway.spec.listeners.map((each) =>
+    Object.assign({}, each, { port: each.protocol === "HTTPS" ? httpsPort : httpPort }),
+  );
+  const objects: readonly KubernetesObject[] = [
+    withSpec(gateway, { listeners }),
+    ...["MeshConfig", "HTTPFilter"].flatMap(allOfExample),
+    ...commonObjects,
+    guard,
+    exampleRoute("plain", []),
+    exampleRoute("guard", [guardRef]),
+  ];
+  return joinDocuments(
+    ...objects.map((each) => JSON.stringify({ ...each, metadata: { ...each.metadata, namespace: "team-a" } })),
+    ...["plain", "guard"].map((name) => service(name, [{ port: backendPort }])),
+  );
+}
+
+/** Replaces the files `class.yaml` and `all.yaml` of a Gateway, since another Envoy under Valgrind is slow to start. */
+export async function countRecommended({ folder, port: httpPort, backendPort, gateway, stopCounting }: CountedGateway) {
+  const [port, ca] = [await freePort(), wildcard.certificate];
+  await stopCounting();
+  await gateway.write("class.yaml", JSON.stringify(newClass));
+  await gateway.write("all.yaml", manifests(httpPort, port, backendPort));
+  const asUser = { headers: password, ...patience };
+  const [plain, guarded] = [hostOf("plain"), hostOf("guard")];
+  for (const host of [plain, guarded])
+    await eventually({ port, host, tls: { ca } }, "/headers", ({ body }) => body.includes('"x-user":"admin"'), asUser);
+  assert.equal((await send({ port, host: guarded, from: deniedAddress, tls: { ca } }, "/", asUser)).status, 403);
+
+  function count(host: string): Promise<number> {
+    const agent = Object.assign(new Agent({ keepAlive: true, maxSockets: 1 }), {
+      createConnection: () => connect({ host: "127.0.0.1", port, servername: host, ca }),
+    });
+    return countInstructions(folder, { port, host, headers: password }, agent);
+  }
+  return { recommended: await count(plain), recommendedGuarded: await count(guarded) };
+}
