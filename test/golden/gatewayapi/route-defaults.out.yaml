@@ -205,26 +205,6 @@ virtualHostsOf:
     - shop/web|80/app.example.com
     - shop/web|80/calls.example.com
 clusters:
-  shop/app|80:
-    name: shop/app|80
-    origin:
-      kind: Service
-      namespace: shop
-      name: app
-    endpoints:
-      kind: eds
-    protocol: http1
-    connectTimeoutMs: 5000
-  shop/app|80|h2c:
-    name: shop/app|80|h2c
-    origin:
-      kind: Service
-      namespace: shop
-      name: app
-    endpoints:
-      kind: eds
-    protocol: http2
-    connectTimeoutMs: 5000
   shop/app|80|h2c+rule-retries:
     name: shop/app|80|h2c+rule-retries
     origin:
@@ -250,12 +230,6 @@ clusters:
     ruleRetries:
       statsName: shop/app|80
 endpoints:
-  shop/app|80:
-    cluster: shop/app|80
-    addresses: []
-  shop/app|80|h2c:
-    cluster: shop/app|80|h2c
-    addresses: []
   shop/app|80|h2c+rule-retries:
     cluster: shop/app|80|h2c+rule-retries
     addresses: []

@@ -85,6 +85,23 @@ describe("createEndpointEvents()", () => {
     ]);
   });
 
+  it("warns the routes whose clusters a Gateway's default retry has replaced", async () => {
+    const { after } = open();
+    const parameters = "infrastructure: {parametersRef: {group: config.aether.io, kind: MeshConfig, name: own}}";
+    const retrying = `${ground.replace("listeners", `${parameters}, listeners`)}
+---
+apiVersion: config.aether.io/v1
+kind: MeshConfig
+metadata: {name: own, namespace: team-a}
+spec: {routeDefaults: {http: {retry: {attempts: 3}}}}`;
+    const backends = "backendRefs: [{name: app, port: 80}, {name: next, port: 80}]";
+    const sticky = httpRoute("two", undefined, `  rules: [{sessionPersistence: {}, ${backends}}]`);
+    assert.deepEqual(await after(60, joinDocuments(retrying, service("team-a", "next"), route("one"), sticky)), [
+      warning("one"),
+      warning("two", "Service team-a/app port 80, Service team-a/next port 80"),
+    ]);
+  });
+
   it("says whether a standby gets the requests, and nothing of a standby without endpoints", async () => {
     const { after } = open();
     const policy = `

@@ -7,7 +7,7 @@ import {
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { traitsOf } from "../../../filters/index.ts";
-import { type NamedClusters, presenting } from "../../backends/index.ts";
+import { backendOfCluster, type NamedClusters, presenting } from "../../backends/index.ts";
 import type { GatewaySide, RulesView } from "../../views.ts";
 import { clusterNamesOf, clustersWithSessions, withClusters } from "../forwarding/clusters-of.ts";
 import { withDefaults } from "../forwarding/defaults.ts";
@@ -50,6 +50,13 @@ export const presentingFilters = <F extends RequestFilter>(
       : filter,
   );
 
+/**
+ * Whether a Gateway's hosts use only the clusters that `withDefaults` names. With a budget for buffers, the cluster also
+ * depends on the filters that the class leaves out.
+ */
+const settlesClusters = (defaults: RouteDefaults | undefined): boolean =>
+  defaults !== undefined && Object.values(defaults).every((ofKind) => !ofKind?.countsBuffers);
+
 /** The clusters that each route uses at its Gateways, by `routeKey`. */
 export const createRouteClusters = (
   graph: Graph,
@@ -73,8 +80,14 @@ export const createRouteClusters = (
         return ofGateway ? stated.map((route) => withDefaults(route, ofGateway)) : [];
       });
       const sticky = [...stated, ...inheriting].flatMap(clustersWithSessions);
+      const isReplaced =
+        inheriting.length > 0 && parents.every(({ gateway }) => settlesClusters(defaults?.get(gateway)));
+      // The events about missing endpoints find a route's own cluster only by its stated name.
+      const kept = isReplaced
+        ? view.clusters.filter(({ name }) => backendOfCluster(name) === undefined)
+        : view.clusters;
       return {
-        clusters: variantsOf([...view.clusters.map(({ name }) => name), ...inheriting.flatMap(clusterNamesOf)]),
+        clusters: variantsOf([...kept.map(({ name }) => name), ...inheriting.flatMap(clusterNamesOf)]),
         ...(sticky.length > 0 && { withSessions: variantsOf(sticky) }),
         ...(view.weighted && { weighted: view.weighted }),
       };
