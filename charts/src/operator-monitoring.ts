@@ -120,7 +120,11 @@ const alerts: readonly Alert[] = [
     name: "GatewrightCertificateExpires",
     severity: "warning",
     for: "5m",
-    expression: "min by (secret) (gatewright_certificate_expiry_timestamp_seconds{OF}) - time() < 7 * 86400",
+    // A short-lived certificate never has a week left.
+    expression: [
+      "min by (secret) (gatewright_certificate_expiry_timestamp_seconds{OF}) - time() < 7 * 86400",
+      "min by (secret) (gatewright_certificate_overdue_timestamp_seconds{OF}) > time()",
+    ].join(" unless "),
     summary: "The certificate in the Secret {{ $labels.secret }} expires within a week, or has expired",
     description: "Renew it. Envoys take the new one without a restart.",
   },
@@ -209,7 +213,7 @@ export class OperatorAlerts extends Chart {
             name,
             rules: alerts.map((alert) => ({
               alert: alert.name,
-              expr: alert.expression.replace("OF", `namespace="${namespace}"`),
+              expr: alert.expression.replaceAll("OF", `namespace="${namespace}"`),
               for: alert.for,
               labels: { severity: alert.severity },
               annotations: { summary: alert.summary, description: alert.description },

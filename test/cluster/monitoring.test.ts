@@ -55,7 +55,10 @@ const shop = () => [
   clientAuthority(),
   own("MeshConfig", "proxies", { proxy: { replicas: 1 } }),
   own("MeshConfig", "host", { proxy: { replicas: 1, network: "Host" } }),
-  secret("old.tls", makeCertificate({ dnsNames: ["old.example"], notAfter: new Date(Date.now() + 86_400_000) })),
+  secret(
+    "old.tls",
+    makeCertificate({ dnsNames: ["old.example"], notBefore: new Date(0), notAfter: new Date(Date.now() + 86_400_000) }),
+  ),
   secret("new.tls", makeCertificate({ dnsNames: ["new.example"] })),
   secret("over.tls", makeCertificate({ dnsNames: ["over.example"], notAfter: new Date(Date.now() - 1_000) })),
   gateway("edge", [

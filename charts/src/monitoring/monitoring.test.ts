@@ -92,6 +92,18 @@ describe("the alerts", () => {
     return rules.find(({ alert }) => alert === name)?.expr ?? assert.fail(name);
   }
 
+  it("name a certificate in its last week, but not before its status warns", () => {
+    const hoursLeft = { new6: [144, 120], old6: [23, -1], old90: [167, -169], warned90: [200, -136], over: [-1, -25] };
+    const series = Object.entries(hoursLeft).flatMap(([secret, times]) =>
+      times.map((hours, index) => [
+        `gatewright_certificate_${index === 0 ? "expiry" : "overdue"}_timestamp_seconds{namespace="system", secret="${secret}"}`,
+        `${600 + hours * 3_600}x10`,
+      ]),
+    );
+    const firing = { old6: 23 * 3_600, old90: 167 * 3_600, over: -3_600 };
+    assertLines(expressionOf("GatewrightCertificateExpires"), "secret", Object.fromEntries(series), firing);
+  });
+
   it("name a filter with stale keys, also if only one replica cannot fetch them", () => {
     const series = {
       'gatewright_httpfilter_keys_stale{namespace="system", pod="a", object="shop/sso"}': "1x10",

@@ -146,7 +146,7 @@ export type { EnrolledPort, Enrolment } from "./enrolment.ts";
 export { publicLabel, type RuleAccess } from "./routes/index.ts";
 export { isDeclaredGuard } from "./extensions/index.ts";
 export { standInUid } from "./route-objects.ts";
-export { titleOf, warningMs } from "./trust/index.ts";
+export { titleOf, warningMs, warningTimeOf } from "./trust/index.ts";
 export { guardedTargetsOf, isKept, prunedGuardWarning } from "./warnings/index.ts";
 export { translateBuffers } from "./buffers.ts";
 export { budgetOf } from "./namespace-budget.ts";

@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { secretOfCertificate, type TlsCertificate } from "../../core/ir/index.ts";
 import { certificatesIn } from "../../core/lib/index.ts";
 import type { MetricDefinition, Sample } from "../../core/telemetry/index.ts";
-import { firstToExpire, titleOf } from "../../gatewayapi/index.ts";
+import { firstToExpire, titleOf, warningTimeOf } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
 type Tables = Pick<Reconciler, "ir"> & {
@@ -19,7 +19,14 @@ export const expiryMetrics = (tables: Tables, own: OwnAuthorities): readonly Met
     help: "When the certificate of a Secret that Envoys present expires, or an intermediate CA in its chain.",
     kind: "gauge",
     labels: ["secret"],
-    read: () => certificateEnds(tables),
+    read: () => certificateTimes(tables, "expiryMs"),
+  },
+  {
+    name: "gatewright_certificate_overdue_timestamp_seconds",
+    help: "When the renewal of such a certificate becomes overdue, and statuses start to warn of it.",
+    kind: "gauge",
+    labels: ["secret"],
+    read: () => certificateTimes(tables, "warningMs"),
   },
   {
     name: "gatewright_ca_expiry_timestamp_seconds",
@@ -44,22 +51,31 @@ export const expiryMetrics = (tables: Tables, own: OwnAuthorities): readonly Met
   },
 ];
 
-const parsedEnds = new WeakMap<TlsCertificate, number>();
+type Times = { readonly expiryMs: number; readonly warningMs: number };
 
-function endOf({ certificateChain }: TlsCertificate): number {
+const parsedTimes = new WeakMap<TlsCertificate, Times>();
+
+function timesOf({ certificateChain }: TlsCertificate): Times {
   const issuers = certificatesIn(certificateChain)
     .slice(1)
     .map((pem) => new X509Certificate(pem));
-  return firstToExpire(new X509Certificate(certificateChain), issuers).validToDate.getTime() / 1000;
+  const leaf = new X509Certificate(certificateChain);
+  const ending = firstToExpire(leaf, issuers);
+  const validity = {
+    notBeforeMs: leaf.validFromDate.getTime(),
+    notAfterMs: ending.validToDate.getTime(),
+    ...(ending !== leaf && { endingIssuer: titleOf(ending) }),
+  };
+  return { expiryMs: validity.notAfterMs, warningMs: warningTimeOf(validity) };
 }
 
-const certificateEnds = ({ ir: { secrets } }: Tables): readonly Sample[] =>
+const certificateTimes = ({ ir: { secrets } }: Tables, time: keyof Times): readonly Sample[] =>
   [...secrets.keys()].flatMap((name) => {
     const secret = secrets.get(name);
     if (secret === undefined) return [];
-    const value = parsedEnds.get(secret) ?? endOf(secret);
-    parsedEnds.set(secret, value);
-    return [{ labels: { secret: secretOfCertificate(name) }, value }];
+    const times = parsedTimes.get(secret) ?? timesOf(secret);
+    parsedTimes.set(secret, times);
+    return [{ labels: { secret: secretOfCertificate(name) }, value: times[time] / 1000 }];
   });
 
 const authorityEnds = ({ translation: { authorityDates } }: Tables): readonly Sample[] =>
@@ -77,7 +93,7 @@ const ownEnds = (own: OwnAuthorities): readonly Sample[] =>
     return { labels, value: authority.validToDate.getTime() / 1000 };
   });
 
-const listTimes = ({ translation: { listDates } }: Tables, time: "expiryMs" | "warningMs"): readonly Sample[] =>
+const listTimes = ({ translation: { listDates } }: Tables, time: keyof Times): readonly Sample[] =>
   [...(listDates?.keys() ?? [])].flatMap((object) => {
     const dates = listDates?.get(object);
     return dates === undefined ? [] : [{ labels: { object }, value: dates[time] / 1000 }];

@@ -18,8 +18,9 @@ spec:
   - {name: web, port: 80, protocol: HTTP}
   - {name: tls, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}`;
 
-function secret(notAfter: Date): string {
-  const { certificate, privateKey } = makeCertificate({ dnsNames: ["shop.test"], notAfter });
+function secret(notAfter: Date, days: number): string {
+  const notBefore = new Date(notAfter.getTime() - days * 86_400_000);
+  const { certificate, privateKey } = makeCertificate({ dnsNames: ["shop.test"], notBefore, notAfter });
   const data = { "tls.crt": btoa(certificate), "tls.key": btoa(privateKey) };
   const metadata = { name: "tls", namespace: "team-a" };
   return JSON.stringify({ apiVersion: "v1", kind: "Secret", type: "kubernetes.io/tls", metadata, data });
@@ -40,9 +41,12 @@ describe("objectMetrics()", () => {
       "Gateway team-a/gw ListenersNotResolved 1",
       "HTTPRoute team-a/shop BackendNotFound 1",
     ]);
-    for (const seconds of [2_400_000_000, 2_500_000_000]) {
-      world.apply(joinDocuments(route("{}"), secret(new Date(seconds * 1000))));
-      assert.deepEqual(samples(), [`team-a/tls ${seconds}`]);
+    for (const [seconds, days, overdueDays] of [
+      [2_400_000_000, 90, 14],
+      [2_500_000_000, 6, 1],
+    ] as const) {
+      world.apply(joinDocuments(route("{}"), secret(new Date(seconds * 1000), days)));
+      assert.deepEqual(samples(), [`team-a/tls ${seconds}`, `team-a/tls ${seconds - overdueDays * 86_400}`]);
     }
   });
 

@@ -6,7 +6,7 @@ import type { Inputs } from "../inputs.ts";
 import { certificatesIn, recall, type UsableCertificate } from "../memory.ts";
 import { formatTime } from "../messages.ts";
 import { certificateSuspect, type CertificateUse, envoysWords } from "../rejections.ts";
-import { warningMs } from "../trust/index.ts";
+import { warningTimeOf } from "../trust/index.ts";
 import type { Admission } from "./admissions.ts";
 import { type CertificateView, parseTlsSecret } from "./certificate.ts";
 import { secretsOf } from "./secret-refs.ts";
@@ -117,10 +117,6 @@ export function createCertificates(
     ),
   };
 }
-
-/** ACME clients and cert-manager renew well before the last sixth of a certificate's lifetime, however short it is. */
-const warningTimeOf = ({ notBeforeMs, notAfterMs, endingIssuer }: UsableCertificate): number =>
-  notAfterMs - Math.min(warningMs, endingIssuer === undefined ? Math.floor((notAfterMs - notBeforeMs) / 6) : Infinity);
 
 function ageOf(view: UsableCertificate, nowMs: number): string | undefined {
   const { notBeforeMs, notAfterMs, endingIssuer } = view;

@@ -11,5 +11,5 @@ export { readCertificates } from "./certificates.ts";
 export { keyUsageProblem, serverCertificateProblem } from "./leaf.ts";
 export { currentBundle, deadlineOfBundle, faultsOfBundle } from "./loose-bundle.ts";
 export { describeMissingPem, strictPem } from "./pem-forms.ts";
-export { titleOf, warningMs } from "./validity.ts";
+export { titleOf, warningMs, warningTimeOf } from "./validity.ts";
 export { readClusterTrustBundle } from "./sources.ts";

@@ -24,6 +24,16 @@ export const warningMs = 14 * 86_400_000;
 /** How long before a CA expires a renewed copy replaces it, so that Envoys get the change in time. */
 const handoverMs = 3_600_000;
 
+/** The period in which a certificate works, and the intermediate CA that ends it early, if one does. */
+type Validity = { readonly notBeforeMs: number; readonly notAfterMs: number; readonly endingIssuer?: string };
+
+/**
+ * When statuses begin to warn of a certificate that Envoys present. ACME clients and cert-manager renew well before the
+ * last sixth of its lifetime, however short that is.
+ */
+export const warningTimeOf = ({ notBeforeMs, notAfterMs, endingIssuer }: Validity): number =>
+  notAfterMs - Math.min(warningMs, endingIssuer === undefined ? Math.floor((notAfterMs - notBeforeMs) / 6) : Infinity);
+
 export const titleOf = ({ subject }: X509Certificate): string => (subject ?? "").replaceAll("\n", ", ");
 
 export function datesOf(certificate: X509Certificate): DatedAuthority {
