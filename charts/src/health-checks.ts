@@ -49,13 +49,36 @@ const luaTable = (entries: readonly string[]): string => `{${entries.join(", ")}
 
 const luaSet = (names: readonly string[]): string => luaTable(names.map((name) => `${name} = true`));
 
+/**
+ * Formats seconds since 1970 as Kubernetes does, until the year 2100. Argo CD's `os.date` ignores the "!" for UTC if it
+ * is given a time, and a correction by the zone's offset would fail when daylight saving time begins or ends. Scripts
+ * have neither `math` nor `string` there.
+ */
+const luaUtcText = `\
+local function utcText(seconds)
+  local function take(unit)
+    local count = (seconds - seconds % unit) / unit
+    seconds = seconds % unit
+    return count
+  end
+  local function two(number) return (number < 10 and "0" or "") .. number end
+  local year, month = 1970 + 4 * take(1461 * 86400), 1
+  local day = take(86400)
+  while true do
+    local days = ({31, year % 4 == 0 and 29 or 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31})[month]
+    if day < days then break end
+    day, year, month = day - days, month == 12 and year + 1 or year, month % 12 + 1
+  end
+  return year .. "-" .. two(month) .. "-" .. two(day + 1) .. "T" .. two(take(3600)) .. ":" .. two(take(60)) .. ":" .. two(take(1)) .. "Z"
+end`;
+
 const luaFor = (kind: KindName): string => `\
 local problems = ${luaTable(Object.entries(problems).map(([type, status]) => `${type} = "${status}"`))}
 local waiting = ${luaSet(waiting)}
 local lackingTarget = ${luaSet(lackingTarget)}
 local hasWave = (obj.metadata.annotations or {})["${argoSyncWave}"] ~= nil
-local os = require("os")
-local graceStart = os.date("!%Y-%m-%dT%H:%M:%SZ", os.time() - ${targetGraceSeconds})
+${luaUtcText}
+local graceStart = utcText(require("os").time() - ${targetGraceSeconds})
 local isJustEdited = false
 for _, entry in ipairs(obj.metadata.managedFields or {}) do
   if entry.subresource == nil and (entry.time or "") > graceStart then isJustEdited = true end

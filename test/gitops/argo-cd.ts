@@ -94,10 +94,16 @@ async function configure(lab: Lab): Promise<void> {
   await lab.kubectl(["--namespace=argocd", "patch", "configmap/argocd-cm", `--patch=${patch}`]);
 }
 
+/** Returns the folder with `argocd` and `redis-server`. */
+export function argoPrograms(): Promise<string> {
+  needProgram("micromamba");
+  return fromCondaForge(["argocd-cli=3.4.3", "redis-server"]);
+}
+
 /** The logs are in `folder`. */
 export async function startArgoCd(lab: Lab, folder: string, closing: AsyncDisposableStack): Promise<ArgoCd> {
-  for (const name of ["micromamba", "git"]) needProgram(name);
-  const programs = await fromCondaForge(["argocd-cli=3.4.3", "redis-server"]);
+  needProgram("git");
+  const programs = await argoPrograms();
   const argocd = path.join(programs, "argocd");
   const env = {
     PATH: process.env["PATH"],

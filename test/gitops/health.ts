@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { healthChecks, targetGraceSeconds } from "../../charts/src/health-checks.ts";
 import { reportedKinds } from "../../charts/src/operator-roles.ts";
 import { charts } from "../conformance/charts-command.ts";
@@ -14,7 +14,7 @@ import { inferencePoolCrd, mustRun } from "../lab/index.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
 import { needProgram } from "../support/needs.ts";
-import { type ArgoCd, patienceMs, startArgoCd } from "./argo-cd.ts";
+import { type ArgoCd, argoPrograms, patienceMs, startArgoCd } from "./argo-cd.ts";
 import { asDocuments, type Manifest, openFlux } from "./flux.ts";
 
 const written = await readFile(path.join(import.meta.dirname, "health.yaml"), "utf8");
@@ -84,6 +84,46 @@ describe("the guide's patches for Kustomize", () => {
       assert.deepEqual([data.url, Object.keys(data).length - 1], ["kept", reportedKinds.length]);
       assert.deepEqual([spec.path, spec.healthCheckExprs.length], ["kept", reportedKinds.length]);
     }).timeout(60_000);
+});
+
+describe("Argo CD's patience with a guard that lacks its target", function () {
+  this.timeout(10 * 60_000);
+
+  /** The health of a guard that was applied `ageSeconds` ago. `at` replaces the time that the script reads. */
+  async function healthOf(zone: string, ageSeconds: number, at?: string): Promise<string | undefined> {
+    const argocd = path.join(await argoPrograms(), "argocd");
+    await using closing = new AsyncDisposableStack();
+    const folder = await mkdtemp(path.join(tmpdir(), "gatewright-zones-"));
+    closing.defer(() => rm(folder, { recursive: true }));
+    const nowMs = at === undefined ? Date.now() : Date.parse(at);
+    const time = new Date(nowMs - ageSeconds * 1000).toISOString().replace(/\.\d+/, "");
+    const conditions = [{ type: "Accepted", status: "False", reason: "TargetNotFound", lastTransitionTime: time }];
+    const metadata = { name: "staff", annotations: { "argocd.argoproj.io/sync-wave": "-1" } };
+    const guard = { apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata, status: { conditions } };
+    const checks = parse(healthChecks().get("health/argocd.yaml") ?? "");
+    if (at !== undefined)
+      for (const key of Object.keys(checks.data))
+        checks.data[key] = `require("os").time = function() return ${nowMs / 1000} end\n${checks.data[key]}`;
+    const [guardFile, checksFile] = [path.join(folder, "guard.json"), path.join(folder, "checks.json")];
+    await writeFile(guardFile, JSON.stringify(guard));
+    await writeFile(checksFile, JSON.stringify(checks));
+    const command = [argocd, "admin", "settings", "resource-overrides", "health", guardFile];
+    const output = await mustRun(["env", `TZ=${zone}`, `HOME=${folder}`, ...command, `--argocd-cm-path=${checksFile}`]);
+    return /^STATUS: (\w+)/m.exec(output)?.[1];
+  }
+
+  for (const zone of ["UTC", "Europe/Berlin", "America/New_York"])
+    it(`lasts two minutes in the time zone ${zone}`, async () => {
+      assert.equal(await healthOf(zone, 0), "Healthy");
+      assert.equal(await healthOf(zone, targetGraceSeconds + 1), "Degraded");
+    });
+
+  // A new year, a leap day, and an hour that Berlin's clocks skip.
+  for (const at of ["2029-01-01T00:01:00Z", "2028-03-01T00:01:00Z", "2027-03-28T02:30:00Z"])
+    it(`is exact at ${at}`, async () => {
+      assert.equal(await healthOf("Europe/Berlin", targetGraceSeconds - 1, at), "Healthy");
+      assert.equal(await healthOf("Europe/Berlin", targetGraceSeconds, at), "Degraded");
+    });
 });
 
 describe("the health checks", function () {
