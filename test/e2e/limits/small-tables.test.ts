@@ -64,6 +64,7 @@ describe("a limit by client, after many other clients", function () {
       service("owned", [backend]),
       ...["plain", "slots", "door", "login", "first"].map((name) => limit(name)),
       limit("audit", { mode: "AUDIT" }),
+      limit("daily", { per: "24h" }),
       limit("odd", { per: "47m" }),
       limit("total", { requests: 1_000, keys: undefined, status: 503 }),
       limit("sides", {}, { targetRefs: [{ name: "owned" }] }),
@@ -79,7 +80,7 @@ describe("a limit by client, after many other clients", function () {
         "shop",
         "shop.test",
         rules(
-          ...["plain", "audit", "odd"].map((name) => rule(`/${name}`, name)),
+          ...["plain", "audit", "daily", "odd"].map((name) => rule(`/${name}`, name)),
           rule("/slots", "size", "slots"),
           rule("/login", "login", "basic"),
           rule("/first", "first", "total"),
@@ -103,6 +104,7 @@ describe("a limit by client, after many other clients", function () {
     ["on a listener", "door", "door.test/", 100],
     ["before a login", "login", "shop.test/login", 100],
     ["with a fill time that no backstop has", "odd", "shop.test/odd", 10_000],
+    ["with a fill time in which a neighbour's clients can fill the pool", "daily", "shop.test/daily", 10_000],
     ["before another limit", "first", "shop.test/first", 10_000],
     ["before another limit on only one of its rules", "sides", "shop.test/alone", 10_000, "shop.test/followed"],
   ] as const)

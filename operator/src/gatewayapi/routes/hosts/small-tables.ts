@@ -11,7 +11,7 @@ import {
   waysOf,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
-import { countingIn, differenceFromBackstop, traitsOf } from "../../../filters/index.ts";
+import { countingIn, differenceFromBackstop, fillTimeOf, traitsOf } from "../../../filters/index.ts";
 import { isOvertaken, sidesIn } from "./shared-limits.ts";
 import { type ChainSources, secondChainOf } from "./split-tables.ts";
 
@@ -58,6 +58,12 @@ function usesIn(filters: readonly RequestFilter[], route?: Route, ofListener: re
   });
 }
 
+/**
+ * A pool forgets a client once others have pushed it out, which matters only if they come within one fill time. Within
+ * a day, the ordinary traffic of another namespace can do that, so limits with longer fill times keep their tables.
+ */
+const maxFillSeconds = 3600;
+
 /** The limits that get a small table. A key is that of the route table, a blank, and the limit's `counter`. */
 export function createSmallTables(
   graph: Graph,
@@ -67,7 +73,8 @@ export function createSmallTables(
     limitUsesOf(host).flatMap(({ filter, backstop, isFollowed }) => {
       const counting = countingIn(filter);
       if (!counting?.hasUsualTable) return [];
-      const isExact = isFollowed && differenceFromBackstop(counting) === undefined;
+      const isExact =
+        isFollowed && differenceFromBackstop(counting) === undefined && fillTimeOf(counting) <= maxFillSeconds;
       return `${host.routeTable} ${filter.counter}\n${isExact ? backstop : ""}`;
     }),
   );
