@@ -115,10 +115,8 @@ it("keeps the pods whose probe port reads no PROXY header yet", () => {
   assert.deepEqual(deploymentWith(earlier), deploymentWith(files));
 });
 
-for (const more of [{}, { watchesCgroup: true }] as const)
-  it(`keeps the pods that release 0.6.0 has started, with ${JSON.stringify(more)}`, () => {
-    const files = proxyFiles({ ...proxy, ...more }, { name: operator, port: 1 });
-    assert.equal(files["bootstrap.json"]?.includes("CgroupMemoryConfig"), "watchesCgroup" in more);
-    const objects = desiredInfra(proxy, { controllerName: "example.com/a", files, identity: {} });
-    assert.match(JSON.stringify(objects), /"gatewright.dev\/config":"59f956ccb753e882"/);
-  });
+it("keeps the pods that release 0.6.0 has started", () => {
+  const files = proxyFiles(proxy, { name: operator, port: 1 });
+  const objects = desiredInfra(proxy, { controllerName: "example.com/a", files, identity: {} });
+  assert.match(JSON.stringify(objects), /"gatewright.dev\/config":"59f956ccb753e882"/);
+});

@@ -1,33 +1,64 @@
-// Which Envoys may judge their memory by their cgroup. One that writes files would seem to be full for good.
+// Which Envoys may judge their memory by their cgroup. One that writes files would seem to be full for good, and one
+// that sees no cgroup would not start.
 import assert from "node:assert/strict";
+import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
 import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
+import { httpGateway, joinDocuments } from "../e2e/support/manifests.ts";
 import { classWithDefaults } from "../e2e/support/measured-gateway.ts";
-import { gatewayClass, httpGateway, joinDocuments } from "../e2e/support/manifests.ts";
+import { warningsOfBoth } from "./support/same-warnings.ts";
 import { translatedOf } from "./support/versions.ts";
 
-const limited = (memory: string) => classWithDefaults({ proxy: { resources: { limits: { memory } } } });
+const watching = (proxy: object = {}, more: object = {}) =>
+  classWithDefaults({ proxy: { watchContainerMemory: true, ...proxy }, ...more });
+const limited = (memory: string) => watching({ resources: { limits: { memory } } });
 const patched = (spec: object) =>
-  classWithDefaults({ proxy: { patches: [{ kind: "Deployment", value: { spec: { template: { spec } } } }] } });
+  watching({ patches: [{ kind: "Deployment", value: { spec: { template: { spec } } } }] });
 const volume = { volumes: [{ name: "logs", emptyDir: {} }], volumeMounts: [{ name: "logs", mountPath: "/logs" }] };
+const logFile = { telemetry: { accessLog: { path: "/tmp/access.log" } } };
+const modules = { modules: { enabled: true } };
+
+function envoysWith(settings: string) {
+  const text = joinDocuments(settings, httpGateway(80));
+  const proxy = translatedOf(text).ir.proxies.get("team-a/gw");
+  assert(proxy);
+  const files = proxyFiles(proxy, { name: "operator", port: 1 });
+  const objects = desiredInfra(proxy, { controllerName: "example.com/a", files, identity: {} });
+  return {
+    watches: files["bootstrap.json"]?.includes("CgroupMemoryConfig"),
+    warnings: warningsOfBoth(text).filter((each) => each.includes("[futile-setting]")),
+    deployment: objects.find(({ kind }) => kind === "Deployment"),
+  };
+}
 
 describe("the Envoys of a Gateway", () => {
-  for (const [title, settings, watches] of [
-    ["the named defaults", classWithDefaults(), true],
-    ["a limit of 512 MiB", limited("512Mi"), true],
-    ["a log on the standard output", classWithDefaults({ telemetry: { accessLog: {} } }), true],
-    ["modules from an agent", classWithDefaults({ modules: { enabled: true, delivery: "Agent" } }), true],
-    ["a patched pull policy", patched({ containers: [{ name: "envoy", imagePullPolicy: "Always" }] }), true],
-    ["no memory limit", gatewayClass, false],
-    ["a limit of 256 MiB", limited("256Mi"), false],
-    ["a log in a file", classWithDefaults({ telemetry: { accessLog: { path: "/tmp/access.log" } } }), false],
-    ["a volume", classWithDefaults({ proxy: volume }), false],
-    ["modules that they download", classWithDefaults({ modules: { enabled: true } }), false],
-    ["a patched runtime", patched({ runtimeClassName: "gvisor" }), false],
+  it("do not watch their cgroup unless they are told to", () => {
+    const { watches, warnings } = envoysWith(classWithDefaults());
+    assert.deepEqual({ watches, warnings }, { watches: false, warnings: [] });
+  });
+
+  for (const [title, settings, obstacle] of [
+    ["the named defaults", watching()],
+    ["a limit of 512 MiB", limited("512Mi")],
+    ["a log on the standard output", watching({}, { telemetry: { accessLog: {} } })],
+    ["modules from an agent", watching({}, { modules: { enabled: true, delivery: "Agent" } })],
+    ["a patched pull policy", patched({ containers: [{ name: "envoy", imagePullPolicy: "Always" }] })],
+    ["no memory limit", limited("0"), /without a memory limit/],
+    ["a limit of 256 MiB", limited("256Mi"), /at least 512Mi/],
+    ["a log in a file", watching({}, logFile), /access log/],
+    ["a volume", watching(volume), /volumeMounts/],
+    ["modules that they download", watching({}, modules), /with modules/],
+    ["a patched runtime", patched({ runtimeClassName: "gvisor" }), /with a patch/],
   ] as const)
-    it(`${watches ? "watch" : "do not watch"} their cgroup with ${title}`, () => {
-      const proxy = translatedOf(joinDocuments(settings, httpGateway(80))).ir.proxies.get("team-a/gw");
-      assert(proxy);
-      const bootstrap = proxyFiles(proxy, { name: "operator", port: 1 })["bootstrap.json"];
-      assert.equal(bootstrap?.includes("CgroupMemoryConfig"), watches);
+    it(`${obstacle ? "say why they do not watch" : "watch"} their cgroup with ${title}`, () => {
+      const { watches, warnings } = envoysWith(settings);
+      assert.equal(watches, obstacle === undefined);
+      assert.match(warnings.join(), obstacle ?? /^$/);
     });
+
+  it("are replaced when they must stop watching it, and otherwise stay", () => {
+    for (const writing of [logFile, modules]) {
+      assert.notDeepEqual(envoysWith(watching({}, writing)).deployment, envoysWith(watching()).deployment);
+      assert.deepEqual(envoysWith(classWithDefaults(writing)).deployment, envoysWith(classWithDefaults()).deployment);
+    }
+  });
 });

@@ -89,6 +89,12 @@ type Proxy struct {
 	// +kubebuilder:validation:XValidation:message="POD_NAME, POD_NAMESPACE and TMPDIR are reserved",rule="!('POD_NAME' in self || 'POD_NAMESPACE' in self || 'TMPDIR' in self)"
 	Env map[string]string `json:"env,omitempty"`
 
+	// WatchContainerMemory lets Envoy end paused downloads before the kernel's buffers get its container killed. Envoy then
+	// does not start in a container that sees no memory cgroup of its own, as in some sandboxes. Default: false.
+	//
+	// +optional
+	WatchContainerMemory *bool `json:"watchContainerMemory,omitempty"`
+
 	// DrainSeconds is how long a terminating Envoy still serves, while it asks clients to reconnect. Load balancers must remove
 	// it within this time. With 0 it exits at once and aborts its requests. Default: 30.
 	//

@@ -80,8 +80,6 @@ const improvements: readonly (readonly [part: RegExp, earlier?: string])[] = [
   [/(?<="overload_manager":\{"refresh_interval":")[^"]+/, "0.250s"],
   [/\{"name":"heap_and_reserve","typed_config":\{.*?\}\},/],
   [/,\{"name":"[\w.]+reset_high_memory_stream".*?"buffer_factory_config":\{.*?\}/, "]"],
-  // Since 0.8.0, it watches the cgroup.
-  [/,\{"name":"[\w.]+cgroup_memory","\w+":\{.*?\}\}/g],
   // Since 0.8.0, Envoy ends its calls to external processors without a reset.
   [/,"envoy\.reloadable_features\.ext_proc_graceful_grpc_close":true/],
 ];

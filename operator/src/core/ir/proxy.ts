@@ -90,6 +90,7 @@ export type ProxyDeployment = {
   readonly splitRouteTables?: { readonly minHosts?: number };
   /** Environment variables of Envoy, for the code of extensions. */
   readonly env?: Readonly<Record<string, string>>;
+  readonly watchContainerMemory?: boolean;
   readonly drainSeconds?: number;
   readonly minReadySeconds?: number;
   readonly logLevel?: string;

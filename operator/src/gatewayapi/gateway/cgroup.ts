@@ -9,13 +9,19 @@ import { givesRights } from "../proxy-patches.ts";
 /** The page cache can hold all 102 MiB of Envoy's binary, which would be too much of a lower limit. */
 const minLimitBytes = 512 * 1024 ** 2;
 
-export function canWatchCgroup(deployment: ProxyDeployment, mesh: MeshConfig | undefined): boolean {
+/** What keeps an Envoy from watching its cgroup, as part of a sentence. */
+export function cgroupObstacle(deployment: ProxyDeployment, mesh: MeshConfig | undefined): string | undefined {
   const { resources, volumeMounts = [], patches = [] } = deployment;
   const { telemetry, modules } = mesh?.spec ?? {};
-  const logsToFile = !(telemetry?.accessLog?.path ?? "/dev/stdout").startsWith("/dev/std");
-  const downloadsModules = modules?.enabled === true && modules.delivery !== "Agent";
+  if ((parseQuantity(resources?.limits?.["memory"] ?? "") ?? 0) < minLimitBytes)
+    return "without a memory limit of at least 512Mi";
+  if (volumeMounts.length > 0) return "with proxy.volumeMounts";
+  if (!(telemetry?.accessLog?.path ?? "/dev/stdout").startsWith("/dev/std")) return "with an access log in a file";
+  if (modules?.enabled === true && modules.delivery !== "Agent") return "with modules, unless their delivery is Agent";
   // A patch can add a volume. It can also choose a runtime or privileges with which a container sees no cgroup of its own.
   const isPatched = patches.some((patch) => /^(Deployment|DaemonSet)$/.test(patch.kind) && givesRights(patch));
-  const limit = parseQuantity(resources?.limits?.["memory"] ?? "") ?? 0;
-  return limit >= minLimitBytes && volumeMounts.length === 0 && !logsToFile && !downloadsModules && !isPatched;
+  return isPatched ? "with a patch of more than the pod's metadata, probes, resources and pull policy" : undefined;
 }
+
+export const canWatchCgroup = (deployment: ProxyDeployment, mesh: MeshConfig | undefined): boolean =>
+  cgroupObstacle(deployment, mesh) === undefined;

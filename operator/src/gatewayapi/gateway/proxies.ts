@@ -64,7 +64,7 @@ export function createProxies(
         ...(addresses && { addresses }),
         deployment: withinGrant(deployment, view.namespace, mesh),
         ...(needsAgent(mesh) && { hasAgent: true }),
-        ...(canWatchCgroup(deployment, mesh) && { watchesCgroup: true }),
+        ...(deployment.watchContainerMemory && canWatchCgroup(deployment, mesh) && { watchesCgroup: true }),
         ...(clients && { clients }),
         ...backendIdleTimeout(mesh),
         ...inFlightBudgetOf(mesh?.spec),

@@ -12,6 +12,7 @@ import {
 } from "../../core/ir/index.ts";
 import { formatMebibytes, type Graph, parseQuantity, sumOf } from "../../core/lib/index.ts";
 import { clientsIn, connectionBufferBytes, storedBytesIn, traitsOf } from "../../filters/index.ts";
+import { cgroupObstacle } from "../gateway/index.ts";
 import { listed } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { FilterView } from "../views.ts";
@@ -49,8 +50,16 @@ export function createMemoryWarnings(graph: Graph, sources: StatusSources): Memo
     });
     return [ofWorkers, bufferWarning(limit, clientSettings?.get(key)?.buffers?.connectionBytes)];
   }
+  function ofCgroup(key: string): Problem | undefined {
+    const proxy = proxies.get(key);
+    if (!proxy?.deployment.watchContainerMemory || proxy.watchesCgroup) return undefined;
+    const obstacle = cgroupObstacle(proxy.deployment, classes.get(proxy.className)?.mesh);
+    const effect = "so paused downloads can get Envoy killed";
+    return warningOf("futile-setting", `proxy.watchContainerMemory has no effect ${obstacle}, ${effect}`);
+  }
   return {
-    ofGateway: (key) => [...ofSettings(key), tablesWarning(excesses.get(key))].filter((each) => each !== undefined),
+    ofGateway: (key) =>
+      [...ofSettings(key), ofCgroup(key), tablesWarning(excesses.get(key))].filter((each) => each !== undefined),
     ofFilter: (key) =>
       [...(caused.get(key) ?? [])].toSorted().flatMap((gateway) => {
         const share = excesses.get(gateway)?.causes.find(({ filter }) => filter === key);

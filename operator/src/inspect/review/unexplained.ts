@@ -14,9 +14,9 @@ import type { Version } from "./versions.ts";
 
 /** The members that the classes compare, that are only names, or that decide nothing about a request. */
 const explained = {
-  proxy: "namespace name uid generation className ports deployment clients hasAgent",
+  proxy: "namespace name uid generation className ports deployment clients hasAgent watchesCgroup",
   deployment:
-    "kind replicas autoscaling rollingUpdate disruption resources concurrency splitRouteTables drainSeconds minReadySeconds logLevel scheduling service",
+    "kind replicas autoscaling rollingUpdate disruption resources concurrency splitRouteTables watchContainerMemory drainSeconds minReadySeconds logLevel scheduling service",
   listener: "proxy name port bind filterChains udp accessLog clients captures extensions awaits",
   // The classes of requests already reflect the route defaults, in the timeouts and retries of their rules.
   clients: "ignoresPathCase routeDefaults",
