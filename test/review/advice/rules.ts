@@ -19,6 +19,11 @@ const guarded = (...rules: readonly object[]) => gateway + login + shop(...rules
 const asRegex = "regex matches take precedence over all prefixes, so write this path as a longer regex";
 const longer = rule("~/admin(/.*)?", "app", ["login"]);
 
+const withTesters = (sectionName?: string) =>
+  gateway +
+  filter("login", { ...basicAuth, targetRefs: [{ kind: "HTTPRoute", name: "shop", sectionName }] }) +
+  shop(rule("/", "app", [], { name: "main" }), rule({ headers: [{ name: "x-canary", value: "yes" }] }));
+
 const toHttps = [rule("/", "", [{ type: "RequestRedirect", requestRedirect: { scheme: "https" } }])];
 const redirect =
   both +
@@ -117,6 +122,10 @@ export const ruleCases = {
     "a regex that leads past a guard": {
       warned: guarded(rule(String.raw`~.*\.php`), admin),
       followed: { [asRegex]: guarded(rule(String.raw`~.*\.php`), longer) },
+    },
+    "a header that leads past a guard": {
+      warned: withTesters("main"),
+      followed: { "apply the filter to the whole route": withTesters() },
     },
   },
   "shadowed-rule": {

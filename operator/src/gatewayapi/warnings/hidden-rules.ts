@@ -42,7 +42,10 @@ export function* hiddenRules(host: VirtualHost): Generator<HostWarning> {
     space.budget.steps -= rivals.length * stepsOfRival;
     if (space.budget.steps < 0) return;
     const takers = takersOf(rule, rivals, space);
-    const problem = takers.length > 0 ? neverApplies(rule, takers, rivals) : bypassOf(rule, rivals, space);
+    const problem =
+      takers.length > 0
+        ? neverApplies(rule, takers, rivals)
+        : (bypassOf(rule, rivals, space) ?? unguardedCopyOf(rule, rivals, space));
     if (problem) yield warn(rule.route.origin, problem);
   }
 }
@@ -121,6 +124,30 @@ function bypassOf(rule: Rule, rivals: readonly Rule[], space: Space): Problem | 
   return undefined;
 }
 
+/**
+ * Finds a match of the same route that differs only by headers or query parameters, which any client can send, and lacks
+ * a guard. Argo Rollouts makes such copies under a new name. A match with a guard of its own is a choice of methods.
+ */
+function unguardedCopyOf(rule: Rule, rivals: readonly Rule[], space: Space): Problem | undefined {
+  const { route } = rule;
+  const { path, method, headers, queryParams } = route.match;
+  const stated = new Set([...headers, ...queryParams].map(({ name }) => name));
+  for (const [index, rival] of rivals.entries()) {
+    const { match, origin } = rival.route;
+    if (exceptedRouteKey(origin) !== exceptedRouteKey(route.origin)) continue;
+    if (match.method !== method || match.path.kind !== path.kind || match.path.value !== path.value) continue;
+    const added = [...match.headers, ...match.queryParams].find(({ name }) => !stated.has(name));
+    const [guard] = clientGuardsLostTo(rival, rule);
+    if (added === undefined || guard === undefined || clientGuardsLostTo(rule, rival).length > 0) continue;
+    const taken = all([requestsOf(rule), requestsOf(rival), ...rivals.slice(0, index).map(requestsOf).map(not)]);
+    if (typeof tryFindRequest(taken, space) === "string") continue;
+    const kind = match.headers.includes(added) ? "header" : "query parameter";
+    const message = `any client can send the ${kind} ${added.name}, and ${nameOfTaker(rival.route, route)} then takes its request without ${titleOf(guard)}; apply the filter to the whole route`;
+    return warningOf("hidden-rule", message, fieldOfMatch(route));
+  }
+  return undefined;
+}
+
 const titleOf = ({ origin, filter }: RequestFilter): string =>
   origin ? `HTTPFilter ${keyOfOrigin(origin)}` : `its ${shortNameOf(filter)}`;
 
@@ -128,3 +155,10 @@ const guardsLostTo = (taker: Rule, { guards }: Rule): readonly RequestFilter[] =
   (taker.route.action.kind === "forward" ? lostGuards(taker.guards, guards) : []).flatMap(({ filter }) =>
     filter && restrictsAccess(traitsOf(filter)) ? filter : [],
   );
+
+/** Leaves out limits, which decide only how often or how much. */
+const clientGuardsLostTo = (taker: Rule, rule: Rule): readonly RequestFilter[] =>
+  guardsLostTo(taker, {
+    ...rule,
+    guards: { ...rule.guards, possible: rule.guards.possible.filter(({ choosesClients }) => choosesClients) },
+  });
