@@ -30,6 +30,13 @@ export type ProxyResource = Encoded & {
   readonly name: string;
 };
 
+export function resourceOf(encoded: Encoded, place: Omit<ProxyResource, keyof Encoded>): ProxyResource {
+  if (encoded.compact === undefined) return { ...place, ...encoded };
+  // A spread would make a host build its whole `body`, so the getter is copied over this placeholder.
+  const blank = { ...place, version: "", typeUrl: "", body: new Uint8Array() };
+  return Object.defineProperties(blank, Object.getOwnPropertyDescriptors(encoded));
+}
+
 /** Something that Envoy would reject, and what is served in its place. */
 export type XdsProblem = {
   readonly type: ResourceType;

@@ -29,6 +29,7 @@ import {
   type Encoded,
   equalBuilds,
   type ProxyResource,
+  resourceOf,
   type ResourceType,
   type XdsProblem,
 } from "./resource.ts";
@@ -95,7 +96,7 @@ export function createXdsTables(
       compute: (key) => {
         const { proxy, name } = parseUseKey(key);
         const encoded = encodedOf(name, key);
-        return encoded && { proxy, type, name, ...encoded };
+        return encoded && resourceOf(encoded, { proxy, type, name });
       },
       equal: (left, right) => left.version === right.version,
     });

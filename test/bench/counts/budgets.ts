@@ -114,11 +114,11 @@ const ofHost = (routes: number, bytes: number, encodedMessages: number, decodedF
   routes: built(routes, why),
   expressions: built(0, "Envoy compiles a header's expression again for each route, so the table has it"),
   bytes: sent(bytes, why),
-  encodedMessages: built(encodedMessages, "the host, and its compact form if it has one"),
+  encodedMessages: built(encodedMessages, "the host without its listener's lists, and its compact form if it has one"),
   decodedFields: {
     figure: decodedFields,
     margin: Math.round(decodedFields / 10),
-    why: "the host, for its compact form",
+    why: "the host without its listener's lists, for its compact form",
   },
 });
 
@@ -128,7 +128,7 @@ export const featureBudgets = {
   retry: ofHost(2, 881, 1, 0, "the route and its copy for uploads, each with a policy and a header"),
   backendRequest: ofHost(1, 265, 1, 0, "a policy and a header"),
   redirectToHttps: ofHost(1, 82, 1, 0, "the redirect states its host"),
-  gatewayLimit: ofHost(1, 1_021, 2, 39, "the names of two lists in the table, and the cuts of idle backstops"),
-  gatewayGzip: ofHost(1, 274, 2, 23, "the name of a list in the table"),
-  gatewayLimitLoginGzip: ofHost(1, 947, 2, 39, "the names of two lists in the table, and the cuts of idle backstops"),
+  gatewayLimit: ofHost(1, 1_021, 2, 29, "the names of two lists in the table, and the cuts of idle backstops"),
+  gatewayGzip: ofHost(1, 274, 2, 18, "the name of a list in the table"),
+  gatewayLimitLoginGzip: ofHost(1, 947, 2, 29, "the names of two lists in the table, and the cuts of idle backstops"),
 };

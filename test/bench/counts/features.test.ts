@@ -51,8 +51,8 @@ function countsOf({ rule, ofGateway = [] }: Feature) {
   const [table = assert.fail()] = [...world.xds.route.keys()].flatMap((key) => world.xds.route.get(key) ?? []);
   function bodyOf(name: string): Uint8Array {
     const key = [...world.xds.virtualHost.keys()].find((each) => each.endsWith(`/${name}.test`));
-    const { body, compact } = world.xds.virtualHost.get(key ?? "") ?? assert.fail(`there is no host ${name}`);
-    return compact?.bodyWith(table.compact?.lists ?? []) ?? body;
+    const host = world.xds.virtualHost.get(key ?? "") ?? assert.fail(`there is no host ${name}`);
+    return host.compact?.bodyWith(table.compact?.lists ?? []) ?? host.body;
   }
   bodyOf("app0");
 

@@ -17,7 +17,7 @@ export type Resource = {
   /** A short hash of the content. Resources of the same name and version have the same content. */
   readonly version: string;
   readonly typeUrl: string;
-  /** The encoded message, as the value of an `Any`. */
+  /** The encoded message, as the value of an `Any`. With a `compact` form, it may be built only when it is first read. */
   readonly body: Uint8Array;
   /** Set for a route table that only draining connections use. */
   readonly isDraining?: true;

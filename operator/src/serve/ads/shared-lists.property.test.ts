@@ -142,4 +142,16 @@ describe("the lists that hosts share", () => {
     });
     fc.assert(property, fuzzSettings(300));
   });
+
+  it("reach a new client without anybody reading the whole hosts", () => {
+    const proxy = new ScriptedProxy();
+    const client = new Client(proxy);
+    const changes = [table, ...hosts].map((name) => change(name, { lists: ["x"], isBad: false }));
+    for (const { name, resource } of changes.slice(1))
+      Object.defineProperty(resource, "body", { get: () => assert.fail(`the body of ${name} is read`) });
+    proxy.publish(...changes);
+    client.connect(types);
+    while (client.answer());
+    for (const name of hosts) assert.deepEqual(client.listsOf(name), ["x"]);
+  });
 });

@@ -32,7 +32,11 @@ function compactForm(resource: Resource, lists: Lists): Resource {
   const version = `${lists.join(separator)}${separator}${resource.version}`;
   const known = forms.get(resource);
   if (known?.version === version) return known;
-  const form = { ...resource, version, body: resource.compact?.bodyWith(lists) ?? resource.body };
+  const { name, typeUrl, compact } = resource;
+  // A spread would make a host build its whole `body`.
+  const { body: _, version: __, ...others } = Object.getOwnPropertyDescriptors(resource);
+  const own = { name, typeUrl, version, body: compact?.bodyWith(lists) ?? resource.body };
+  const form = Object.defineProperties(own, others);
   forms.set(resource, form);
   return form;
 }

@@ -1,6 +1,6 @@
 // The compact forms of hosts and route tables, in which lists of filters that many hosts have are stored once, in the
 // table: docs/adr/0131-shared-filters-stand-once.md
-import { create, fromBinary } from "@bufbuild/protobuf";
+import { create } from "@bufbuild/protobuf";
 import {
   RouteMatchSchema,
   type VirtualHost,
@@ -8,9 +8,10 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import { compareText, deepEqual } from "../../core/lib/index.ts";
-import { encode } from "../../core/proto/index.ts";
-import { type FilterConfigs, inTable, listsOfListener, movableLists, type NamedFilter } from "../filters/index.ts";
-import type { Encoded } from "../resource.ts";
+import { encode, typeUrl } from "../../core/proto/index.ts";
+import { inTable, movableLists, type NamedFilter } from "../filters/index.ts";
+import { type Encoded, encodeResource } from "../resource.ts";
+import { HostBytes } from "./host-bytes.ts";
 import { catchAllRoute } from "./listener-filters.ts";
 import { methodCaseFilter, methodCaseRoute } from "./method-case.ts";
 import { everyPath } from "./route-init.ts";
@@ -19,7 +20,7 @@ import { everyPath } from "./route-init.ts";
 export type Offer = {
   readonly ids: readonly string[];
   readonly savedBytes: number;
-  readonly host: { readonly body: Uint8Array; readonly keepsRoute: boolean; readonly shared?: FilterConfigs };
+  readonly host: { readonly bytes: HostBytes; readonly keepsRoute: boolean };
   /** Which of the host's lists it is. */
   readonly index: number;
 };
@@ -52,27 +53,34 @@ export class CompactForm {
   }
 }
 
-/** Adds its compact form to an encoded host. It keeps the host's bytes and shared lists in memory, and not its message. */
-export function withOffers(encoded: Encoded, message: VirtualHost, keepsRoute: boolean): Encoded & EncodedHost {
-  const host = { body: encoded.body, keepsRoute, shared: listsOfListener(message) };
-  const offers = listsOf(message, keepsRoute).map(({ ids, savedBytes }, index) => ({ ids, savedBytes, host, index }));
-  if (offers.length === 0) return encoded;
-  const lists = offers.flatMap(({ ids }) => ids);
-  return { ...encoded, offers, compact: new CompactForm(lists, (ids) => compactHost(host, ids)) };
+/** Encodes a host that may have a compact form. It keeps the host's bytes and shared lists in memory, and not its message. */
+export function encodeWithOffers(message: VirtualHost, keepsRoute: boolean): Encoded & EncodedHost {
+  const found = listsOf(message, keepsRoute);
+  if (found.length === 0) return encodeResource(VirtualHostSchema, message);
+  const host = { bytes: new HostBytes(message), keepsRoute };
+  const offers = found.map(({ ids, savedBytes }, index) => ({ ids, savedBytes, host, index }));
+  return lazyHost(host, offers);
 }
 
-/** The decoded host gets its shared lists back, since what is known of them would be lost with a copy. */
-function decode({ body, shared }: Offer["host"]): VirtualHost {
-  const host = fromBinary(VirtualHostSchema, body);
-  Object.assign(host.typedPerFilterConfig, shared);
-  return host;
+/** A function of its own, so that its closures do not keep the message alive. */
+function lazyHost(host: Offer["host"], offers: readonly Offer[]): Encoded & EncodedHost {
+  const lists = offers.flatMap(({ ids }) => ids);
+  return {
+    version: host.bytes.version,
+    typeUrl: typeUrl(VirtualHostSchema),
+    get body() {
+      return host.bytes.whole();
+    },
+    offers,
+    compact: new CompactForm(lists, (ids) => compactHost(host, ids)),
+  };
 }
 
 const filtersOf = ({ host, index }: Offer): readonly NamedFilter[] =>
-  listsOf(decode(host), host.keepsRoute)[index]?.filters ?? [];
+  listsOf(host.bytes.decode(), host.keepsRoute)[index]?.filters ?? [];
 
 function compactHost(encoded: Offer["host"], inItsTable: readonly string[]): Uint8Array {
-  const host = decode(encoded);
+  const host = encoded.bytes.decode();
   for (const { ids, hasFirst, move } of listsOf(host, encoded.keepsRoute)) {
     const id = ids.find((each) => inItsTable.includes(each));
     if (id === undefined) continue;

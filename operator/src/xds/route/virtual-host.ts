@@ -13,7 +13,7 @@ import {
 import { admitting } from "../mesh/index.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type XdsProblem } from "../resource.ts";
-import { type EncodedHost, withOffers } from "./compact.ts";
+import { type EncodedHost, encodeWithOffers } from "./compact.ts";
 import { dotSegmentsCheck } from "./dot-segments.ts";
 import { withRoomForPages } from "./error-pages.ts";
 import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
@@ -39,12 +39,13 @@ export function buildVirtualHost(
   const layout = currentLayout(host, hasBackstops);
   const { message, problems } = layOutHost(host, tableName, layout, routeAttributes);
   shareFilters(message);
-  const encoded = encodeResource(VirtualHostSchema, message);
   // An early extension can move a request to another host, which would not disable the check of this host's shared
   // list.
   const mayShare = canShareLists(host.proxy) && host.rerouting !== "early";
   return {
-    encoded: mayShare ? withOffers(encoded, message, !layout.reroutes && host.rerouting === undefined) : encoded,
+    encoded: mayShare
+      ? encodeWithOffers(message, !layout.reroutes && host.rerouting === undefined)
+      : encodeResource(VirtualHostSchema, message),
     problems,
   };
 }

@@ -1,0 +1,44 @@
+import assert from "node:assert/strict";
+import { create, fromBinary } from "@bufbuild/protobuf";
+import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { listenerEntryName } from "../filters/index.ts";
+import { HostBytes } from "./host-bytes.ts";
+
+const config = (text: string, typeUrl = "type") => ({ typeUrl, value: new TextEncoder().encode(text) });
+const usual = { before: config("a"), [listenerEntryName]: config("b"), after: config("c") };
+const hostWith = (typedPerFilterConfig: Readonly<Record<string, ReturnType<typeof config>>>, name = "host") =>
+  create(VirtualHostSchema, {
+    name,
+    routes: [{ name: "route" }],
+    typedPerFilterConfig,
+    includeRequestAttemptCount: true,
+  });
+
+const hosts = [
+  hostWith(usual),
+  hostWith(usual, "other"),
+  ...Object.keys(usual).flatMap((name) => [
+    hostWith({ ...usual, [name]: config("changed") }),
+    hostWith({ ...usual, [name]: { ...config(""), ...usual[name], typeUrl: "other" } }),
+    hostWith(Object.fromEntries(Object.entries(usual).filter(([each]) => each !== name))),
+  ]),
+  hostWith({ before: config("a"), [listenerEntryName]: config("b"), renamed: config("c") }),
+  hostWith({}),
+];
+
+describe("HostBytes", () => {
+  it("gives back the whole host, as bytes and as a message, in either order", () => {
+    for (const host of hosts) {
+      const bytes = new HostBytes(host);
+      assert.deepEqual(bytes.decode(), host);
+      assert.deepEqual(fromBinary(VirtualHostSchema, bytes.whole()), host);
+      assert.deepEqual(bytes.decode(), host);
+      assert.equal(bytes.whole(), bytes.whole());
+    }
+  });
+
+  it("has another version after any change, and the same for an equal host", () => {
+    assert.equal(new Set(hosts.map((host) => new HostBytes(host).version)).size, hosts.length);
+    for (const host of hosts) assert.equal(new HostBytes(structuredClone(host)).version, new HostBytes(host).version);
+  });
+});
