@@ -97,6 +97,19 @@ describe("an honest request", function () {
     { method: "POST", headers: { "x-http-method-override": "DELETE" } },
   );
 
+  filter("but-feeds", { basicAuth, except: [{ path: { value: "/feeds" } }] });
+  route("same-guard", [
+    rule({ ...regex("/[A-Z]+(/.*)?"), method: "POST" }, "app", "but-feeds"),
+    rule("/feeds", "app", "but-feeds", prefix("/admin")),
+    rule("/admin", "app", "but-feeds"),
+  ]);
+  gets(
+    "same-guard",
+    "keeps its override where it passes the same guard as the other method",
+    { "/FEEDS/a": "app /FEEDS/a" },
+    { method: "POST", headers: { ...password(), "x-http-method-override": "DELETE" } },
+  );
+
   /** A route of another namespace, which has no grant. */
   const neighbour = (name: string, rules: readonly object[], namespace = "team-b") =>
     cases.add(

@@ -128,6 +128,17 @@ function possibleReadings({ rules }: Host, own: Rule, request: Request): readonl
   return [...direct, ...detours];
 }
 
+/** Whether a third rule has opened this part of a guarded rule, so that anybody can get the same page through it. */
+function isOpenedElsewhere(host: Host, own: Rule, { method, path, rule }: Reading): boolean {
+  return host.rules.some((each) => {
+    const [{ type, value }, start] = [each.match.path, startOf(each)];
+    if (each === own || each.to !== own.to || !opensPartOf(each, rule) || !takesPath({ type, value: start }, path))
+      return false;
+    const way = { method, path: type === "Exact" ? value : replacePrefix(path, start, value) };
+    return each.rewrite?.path && ruleFor(host.rules, way) === each && attachedTo(host, each).length === 0;
+  });
+}
+
 /** The readings that count beyond doubt: those for which the host itself has a plain way to the same backend. */
 function certainReadings(host: Host, own: Rule, request: Request): readonly Reading[] {
   const [{ rules }, { path: sent }] = [host, request];
@@ -148,7 +159,9 @@ function certainReadings(host: Host, own: Rule, request: Request): readonly Read
       const hasOwnLogin = attachedTo(host, own).some(
         (each) => each === own.guard || (!isExcepted(each, own) && isExcepted(each, rule)),
       );
-      return own.rewrite?.path === undefined || (isCovered && !hasOwnLogin) ? [{ method, path, rule }] : [];
+      const reading = { method, path, rule };
+      if (own.rewrite?.path === undefined) return [reading];
+      return isCovered && !hasOwnLogin && !isOpenedElsewhere(host, own, reading) ? [reading] : [];
     }),
   );
 }

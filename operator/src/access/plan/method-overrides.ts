@@ -7,7 +7,7 @@ import { pathIsIn, type PlannedRoute, requiring, staysWithin, unchanged, without
 import { admitsOthers } from "../rules/guards.ts";
 import { coversPaths } from "../rules/paths.ts";
 import { bypasses, type Rule, type Rules, sharesBackend } from "../rules/rules.ts";
-import { canServeFor, hasVariants, routeForVariants } from "./path-variants.ts";
+import { canServeFor, hasVariants, routeForVariants, whereSkipped } from "./path-variants.ts";
 import { forAnyRequest, limitedTo, maxPairs, type MethodGuard, type Planner } from "./planner.ts";
 
 /** The rules that would guard the requests of `matched` if these had another method. */
@@ -43,7 +43,7 @@ export function routesForOverrides(matched: Rule, planner: Planner): readonly Pl
       .filter(({ index }) => index < guarded.index && index > (guards[at - 1]?.guarded.index ?? -1))
       .map(({ route: { match } }) => requiring(unchanged(matched), pathIsIn(match.path), staysWithin(match.path)));
     const overriding = routesOfGuarded(guarded, matched, planner).flatMap((each) =>
-      charge(matched, withEachOverride(each, pattern)),
+      charge(matched, withEachOverride(requiring(each, ...whereSkipped(matched, guarded)), pattern)),
     );
     return [...charge(matched, staying), ...overriding.flatMap((each) => limitedTo(matched, each, rules))].flatMap(
       protect,
