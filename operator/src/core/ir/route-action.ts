@@ -51,6 +51,11 @@ export type ForwardAction = {
     readonly total: number;
     readonly status?: number;
     readonly causes?: readonly Cause[];
+    /**
+     * With `hashBy`: how much of `weight` stands directly before each of `backends`, so that their users stay with them.
+     * The rest comes last.
+     */
+    readonly before?: readonly number[];
   };
   /**
    * The values whose hash chooses among the backends. If undefined, or if a request has none of them, the choice is

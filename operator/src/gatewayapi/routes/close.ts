@@ -45,8 +45,23 @@ export function closedShare(
   { status, causes = [] }: ClosedAction,
   weight: number,
   total: number,
+  order?: readonly OrderedShare[],
 ): Pick<ForwardAction, "failing"> {
-  return weight > 0 ? { failing: { weight, total, ...(status !== 500 && { status }), causes } } : {};
+  if (weight <= 0) return {};
+  const before = order && failingBefore(order);
+  return { failing: { weight, total, ...(status !== 500 && { status }), causes, ...(before && { before }) } };
+}
+
+/** A share of a rule whose hash chooses by the order of the shares. */
+type OrderedShare = { readonly weight: number; readonly isServed: boolean };
+
+function failingBefore(order: readonly OrderedShare[]): readonly number[] {
+  let failing = 0;
+  return order.flatMap(({ weight, isServed }) => {
+    const before = failing;
+    failing = isServed ? 0 : failing + weight;
+    return isServed ? before : [];
+  });
 }
 
 /** A cause that concerns a whole rule. */

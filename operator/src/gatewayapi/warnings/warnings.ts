@@ -17,6 +17,7 @@ import { createConnectionWarnings } from "./connections.ts";
 import { openDefault } from "./default-gateways.ts";
 import { guardedRewrites, unseenRewrites } from "./detours.ts";
 import { duplicateMatches } from "./duplicates.ts";
+import { earlyHashes } from "./early-hashes.ts";
 import { exceptionMistakes } from "./exception-mistakes.ts";
 import { createExceptionWarnings } from "./exceptions.ts";
 import { uncopiedHeaders } from "./external-auth.ts";
@@ -61,6 +62,7 @@ const finders = [
   refusedChallenges,
   refusedPreflights,
   futileExceptions,
+  earlyHashes,
 ];
 
 const findOn = (host: VirtualHost): readonly HostWarning[] => finders.flatMap((find) => [...find(host)]);

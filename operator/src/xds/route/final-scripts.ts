@@ -17,6 +17,7 @@ import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildScript, type FinalScript, finalScriptName, finalScriptsOf } from "../../filters/index.ts";
 import { type FilterConfigs, type Layout, list, stageName } from "../filters/index.ts";
 import { labelHeader } from "../upstream-filters/index.ts";
+import { nowhere } from "../unresolved-backend.ts";
 import { changesAny, copyingOriginals, type ResponseEdits } from "./original-headers.ts";
 import type { RouteInit } from "./route-init.ts";
 
@@ -95,7 +96,9 @@ export function withFinalScripts(
     const { $typeName: _, ...forward } = each.action.value;
     const to = forward.clusterSpecifier;
     if (to?.case !== "weightedClusters") return adding(each, to?.value, 0);
-    const clusters = (to.value.clusters ?? []).map((share, index) => adding(share, share.name, index));
+    const shares = to.value.clusters ?? [];
+    const served = shares.filter(({ name }) => name !== nowhere);
+    const clusters = shares.map((share) => adding(share, share.name, served.indexOf(share)));
     const { $typeName: _weighted, ...weighted } = to.value;
     const clusterSpecifier = { case: to.case, value: { ...weighted, clusters } };
     return { ...each, action: { case: "route", value: { ...forward, clusterSpecifier } } };

@@ -76,15 +76,22 @@ function destination(action: ForwardAction, headers: HeaderChange | undefined, o
   if (isPlain && others.length + (failing?.weight ?? 0) === 0) {
     return { clusterSpecifier: { case: "cluster", value: first.cluster }, ...rewrite };
   }
-  const clusters = backends.map((backend) => ({
-    ...(byBackend ? ownRequest(backend, splitHost(headers).rest, host) : {}),
-    ...weighted(backend),
-    typedPerFilterConfig: ofShare(backend.filters),
-  }));
   // The share of invalid backends is a weighted cluster too, not an earlier route that matches at random. Envoy uses
   // one random number for all decisions about a request, so after such a route, the backends would see only part of the
   // range, and some would get no requests.
-  if (failing !== undefined) clusters.push({ name: nowhere, weight: failing.weight, typedPerFilterConfig: ofShare() });
+  const failingShare = (weight = 0) => (weight > 0 ? [{ name: nowhere, weight, typedPerFilterConfig: ofShare() }] : []);
+  const { weight: failingWeight = 0, before = [] } = failing ?? {};
+  const clusters = [
+    ...backends.flatMap((backend, index) => [
+      ...failingShare(before[index]),
+      {
+        ...(byBackend ? ownRequest(backend, splitHost(headers).rest, host) : {}),
+        ...weighted(backend),
+        typedPerFilterConfig: ofShare(backend.filters),
+      },
+    ]),
+    ...failingShare(before.reduce((rest, weight) => rest - weight, failingWeight)),
+  ];
   const byHash = action.hashBy && { randomValueSpecifier: { case: "useHashPolicy", value: { value: true } } as const };
   return {
     clusterSpecifier: { case: "weightedClusters", value: { clusters, ...byHash } },

@@ -9,13 +9,17 @@ export type Candidate = { readonly field: string; readonly cluster: string; read
 const unhashed =
   "the hash in this backend's ServicePolicy chooses only the pod, so a client moves between the rule's backends: set loadBalancing.hashAcrossBackends to true, or to false if that is intended";
 
-/** What the rule hashes to choose a backend: the `hashBy` of the first backend whose policy asks for that. */
+/**
+ * What the rule hashes to choose a backend: the `hashBy` of the first backend whose policy asks for that. Beside an
+ * invalid backend, even a single one needs the hash, or its users would get the other's failures at random.
+ */
 export function hashOfBackends(
   candidates: readonly Candidate[],
+  hasInvalid: boolean,
   report: RuleReport,
 ): readonly HashSource[] | undefined {
-  if (new Set(candidates.map(({ cluster }) => cluster)).size < 2) return undefined;
   const [first, ...others] = candidates.filter(({ traffic }) => traffic.hashesBackends);
+  if (new Set(candidates.map(({ cluster }) => cluster)).size < 2) return hasInvalid ? first?.traffic.hashBy : undefined;
   if (first === undefined) {
     const silent = candidates.find(({ traffic }) => traffic.hashBy && traffic.hashesBackends === undefined);
     if (silent) report.remark(silent.field, unhashed, "unhashed-backends");

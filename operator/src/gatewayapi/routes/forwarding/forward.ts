@@ -96,13 +96,15 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   );
   const { host, mirrors } = filters;
   const rewrite = { ...(host !== undefined && { host }), ...(path !== undefined && { path }) };
+  const hash = hashOf(used, context);
+  const order = hash.hashBy && used.map(({ weight, backend }) => ({ weight, isServed: backend !== undefined }));
   const action: ForwardAction = {
     kind: "forward",
     backends: retry === undefined ? backends : backends.map(retriedByRule),
     mirrors,
     // If no backend has a weight, every request without a session fails.
-    ...(total === 0 ? closedShare(closed, 1, 1) : closedShare(closed, total - served, total)),
-    ...hashOf(used, context),
+    ...(total === 0 ? closedShare(closed, 1, 1) : closedShare(closed, total - served, total, order)),
+    ...hash,
     ...((host ?? path) !== undefined && { rewrite }),
     ...timeouts,
     ...(retry !== undefined && { retry }),
@@ -150,7 +152,7 @@ function tellDelayedFailover(
 /** With session persistence, the session chooses the backend, so no hash is needed. */
 function hashOf(shares: readonly Share[], { sessionOwner, report }: RuleContext): Pick<ForwardAction, "hashBy"> {
   const candidates = sessionOwner === undefined ? shares.flatMap(({ candidate }) => candidate ?? []) : [];
-  const hashBy = hashOfBackends(candidates, report);
+  const hashBy = hashOfBackends(candidates, candidates.length < shares.length, report);
   return hashBy ? { hashBy } : {};
 }
 

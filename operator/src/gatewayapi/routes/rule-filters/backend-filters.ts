@@ -110,8 +110,14 @@ export function withoutFilters(
   );
   if (served.length === 0) return closed;
   const weightOf = (backends: ForwardAction["backends"]) => sumOf(backends, ({ weight }) => weight);
-  const { weight: failing = 0, total = weightOf(action.backends) } = action.failing ?? {};
+  const { weight: failing = 0, total = weightOf(action.backends), before = [] } = action.failing ?? {};
   const weight = failing + weightOf(action.backends) - weightOf(served);
+  const order =
+    action.hashBy &&
+    action.backends.flatMap((backend, index) => [
+      { weight: before[index] ?? 0, isServed: false },
+      { weight: backend.weight, isServed: served.includes(backend) },
+    ]);
   return {
     ...action,
     backends: served.map(({ filters, ...backend }) => ({
@@ -121,6 +127,6 @@ export function withoutFilters(
           list.flatMap((filter) => (missed(filter, "filter") ? inPlaceOf(filter, missing) : [filter])),
         )),
     })),
-    ...closedShare(closed, weight, total),
+    ...closedShare(closed, weight, total, order),
   };
 }
