@@ -137,6 +137,7 @@ spec:
   errorPages:
     backendRef: { name: app, port: 80 }
     statuses: [503]
+    statusCode: 502
     host: pages.example.com
     path: /error
     timeout: 5s

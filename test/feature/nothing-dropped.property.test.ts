@@ -154,6 +154,8 @@ describe("Each field of the API", () => {
     /^ServicePolicy .*targetRefs\[0\]\.kind$/,
     // This cluster has neither an access log nor metrics by route.
     /^MeshConfig .* spec\.telemetry\.(failureDetails|dropIdleMetrics)$/,
+    // The Gateway of this MeshConfig has no tracing.
+    /^MeshConfig shop\/own spec\.telemetry\.untracedRoutes\[0\]\.sectionName$/,
     // This cluster has no built-in error page.
     /^MeshConfig .* spec\.clients\.errorPageSkipsPrograms$/,
     // No listener has the port, which the status says.

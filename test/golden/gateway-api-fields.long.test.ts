@@ -147,11 +147,14 @@ describe("The fields of the Gateway API", function () {
   it("are also translated in the telemetry of a MeshConfig", () => {
     const logged = (namespace: string, name: string) => [{ kind: "HTTPRoute", namespace, name, sectionName: "0" }];
     const accessLog = { only: { routes: logged("shop", "roaming") }, exceptRoutes: logged("other", "foreign") };
-    const subject = withValue(subjectOf("MeshConfig"), ["spec", "telemetry"], { accessLog, routeMetrics: true });
+    const telemetry = { accessLog, untracedRoutes: logged("shop", "roaming"), routeMetrics: true };
+    const subject = withValue(subjectOf("MeshConfig"), ["spec", "telemetry"], telemetry);
     const outcomeOf = openTrials(subject);
     const paths = leavesOf(schemaAt(subject.kind, ["spec", "telemetry"]), ["spec", "telemetry"]);
     // Envoy's names of routes have no kind. So a reference's kind decides only whether its status says that it is missing.
-    const onlyChecked = ["exceptRoutes", "only.routes"].map((list) => `telemetry.accessLog.${list}[].kind`);
+    const onlyChecked = ["accessLog.exceptRoutes", "accessLog.only.routes", "untracedRoutes"].map(
+      (list) => `telemetry.${list}[].kind`,
+    );
     assert.deepEqual(
       paths.filter((path) => verdictOn(subject, path, outcomeOf) !== "translated").map(fieldAt),
       onlyChecked,

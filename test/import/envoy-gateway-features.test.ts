@@ -125,6 +125,37 @@ describe("import from Envoy Gateway asks", () => {
     it(`${expected ? "about" : "nothing about"} ${title}`, () =>
       assert.match(imported(documents).questions, expected ?? /^$/));
 
+  it("nothing about a route that samples no request, which becomes an untraced route", () => {
+    const sampling = (name: string, numerator: number) =>
+      policy("BackendTrafficPolicy", name, { telemetry: { tracing: { samplingFraction: { numerator } } } });
+    const { questions, text } = imported([route("a"), route("b"), route("c"), sampling("a", 0), sampling("b", 5)]);
+    assert.match(text, /"untracedRoutes":\[{"namespace":"team-a","name":"a"}\]/);
+    assert.doesNotMatch(questions, /team-a\/a/);
+  });
+
+  it("nothing about the logs of listeners and of attempts, which add lines", () => {
+    const withTypes = (...types: readonly string[]) =>
+      imported([proxy({ accessLog: { settings: types.map((type) => ({ type, sinks: [stdout] })) } })]);
+    const { questions, text } = withTypes("Route", "Listener", "Upstream");
+    assert.equal(questions, "");
+    assert.match(text, /"failedHandshakes":true,"attempts":true/);
+    assert.doesNotMatch(withTypes("Route").text, /failedHandshakes|"attempts"/);
+  });
+
+  it("for errorPages if a page has an error status, and for custom_response if it turns errors into successes", () => {
+    const page = manifest("v1", "ConfigMap", "page", { data: { "response.body": "sorry" } });
+    const body = { type: "ValueRef", valueRef: { kind: "ConfigMap", name: "page" } };
+    const withStatus = (statusCode: number) =>
+      imported([
+        page,
+        ...traffic({
+          responseOverride: [{ match: { statusCodes: [{ value: 502 }] }, response: { body, statusCode } }],
+        }),
+      ]).text;
+    assert.match(withStatus(503), /"errorPages":{"statuses":\[502\],"statusCode":503/);
+    assert.doesNotMatch(withStatus(200), /errorPages/);
+  });
+
   it("about a cookie if the cluster has the standard CRDs", () => {
     const { questions, text } = imported([route("a"), hashing("a", byCookie)], "standard");
     assert.match(questions, /the standard channel has no sessions/);

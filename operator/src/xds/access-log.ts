@@ -8,7 +8,7 @@ import type { AccessLog, Collector } from "../core/ir/index.ts";
 import { compareText } from "../core/lib/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { textFormat } from "../filters/index.ts";
-import { buildLogFilter } from "./log-filter.ts";
+import { buildLogFilter, failedHandshake } from "./log-filter.ts";
 
 const details = "response.code_details";
 
@@ -44,7 +44,9 @@ const defaultFormat = [
  */
 type Batching = { readonly batchBytes?: number };
 
-export function buildAccessLog(log: AccessLog & Batching, isTraced = false): Init<typeof AccessLogSchema> {
+type Logger = Init<typeof AccessLogSchema>;
+
+export function buildAccessLog(log: AccessLog & Batching, isTraced = false): Logger {
   const usual = [
     defaultFormat,
     isTraced && "%TRACE_ID%",
@@ -57,6 +59,29 @@ export function buildAccessLog(log: AccessLog & Batching, isTraced = false): Ini
     filter: buildLogFilter(log),
   };
 }
+
+/**
+ * Adds fields to the lines of a log. The user's layout stays, because it may mask the client's address, and because
+ * programs parse it.
+ */
+function withFields(log: AccessLog, fields: Readonly<Record<string, string>>): AccessLog {
+  if (log.json) return { ...log, json: { ...log.json, ...fields } };
+  const added = Object.entries(fields).map(([name, value]) => `${name}="${value}"`);
+  return { ...log, format: [(log.format ?? defaultFormat).trimEnd(), ...added].join(" ") };
+}
+
+const handshakeFields = {
+  sni: "%REQUESTED_SERVER_NAME%",
+  failed_handshake: `%CEL(has(connection.transport_failure_reason) ? connection.transport_failure_reason : 'no_matching_listener')%`,
+};
+
+/** The logs of a listener itself. Envoy consults them when a connection ends. */
+export const buildHandshakeLogs = (log: AccessLog | undefined): Logger[] =>
+  log?.logsFailedHandshakes ? [{ ...buildAccessLog(withFields(log, handshakeFields)), filter: failedHandshake }] : [];
+
+/** The logs of the router. In their lines, the status, flags, duration and pod are those of one attempt. Envoy does not give them the attempt's number. */
+export const buildAttemptLogs = (log: AccessLog | undefined): Logger[] =>
+  log?.logsEachAttempt ? [buildAccessLog(withFields(log, { attempted_pod: "%UPSTREAM_HOST%" }))] : [];
 
 function loggerOf(
   { path, collector, serviceName, json, batchBytes }: AccessLog & Batching,

@@ -79,7 +79,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       ...(isReceiver ? [callersEntry] : []),
       ...refuseUnreadable(clients.trustedProxies, isFromTrusted),
       ...refuseAmbiguous(http, clients),
-      ...buildHttpFilters(http, statPrefix),
+      ...buildHttpFilters({ ...http, accessLog }, statPrefix),
     ],
     accessLog: [
       ...(accessLog === undefined ? [] : [buildAccessLog(accessLog, http.tracing !== undefined)]),

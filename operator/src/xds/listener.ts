@@ -4,6 +4,7 @@ import type { ListenerFilterSchema } from "@gatewright/crd-types/proto/envoy/con
 import { TlsInspectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/tls_inspector/v3/tls_inspector_pb";
 import { computesFingerprints, type FilterChain, type Listener, parseConfigurationKey } from "../core/ir/index.ts";
 import { connectionBufferBytes } from "../filters/index.ts";
+import { buildHandshakeLogs } from "./access-log.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type ChainBuild, isEncrypted, matchesOf } from "./filter-chain.ts";
 import { type Init, packAny, typeUrl } from "../core/proto/index.ts";
@@ -32,14 +33,13 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
   if (listener.udp !== undefined) return buildOf(ListenerSchema, buildUdpListener(listener, listener.udp));
   const { chains, problems } = fittingChains(listener, chainOf);
   if (chains.length === 0) return { encoded: undefined, problems };
+  const hasTls = listener.receives !== undefined || listener.filterChains.some(isEncrypted);
   const head = encodeResource(ListenerSchema, {
     name: listener.name,
     statPrefix: listener.name,
     address: boundAddress(listener.bind),
-    listenerFilters: [
-      ...proxyProtocol(listener.clients?.proxyProtocol),
-      ...(listener.receives || listener.filterChains.some(isEncrypted) ? [tlsInspector(listener)] : []),
-    ],
+    listenerFilters: [...proxyProtocol(listener.clients?.proxyProtocol), ...(hasTls ? [tlsInspector(listener)] : [])],
+    ...(hasTls && !listener.quic && { accessLog: buildHandshakeLogs(listener.accessLog) }),
     perConnectionBufferLimitBytes: listener.clients?.buffers?.connectionBytes ?? connectionBufferBytes,
     // A listener for captured connections has no socket, and that of QUIC is not TCP.
     ...(!isHandedOver(listener) && !listener.quic && tcpOptions(listener)),

@@ -63,6 +63,17 @@ export const cutResponse: Filter = allOf([
   byExpression("response.code >= 200 && response.code < 400 && !('grpc-status' in response.headers)"),
 ]);
 
+/**
+ * Matches the connections whose TLS handshake failed, or that no filter chain took. Envoy reports the socket's errors,
+ * such as a reset, in the same way as those of TLS, and also long after the handshake.
+ */
+export const failedHandshake: Filter = anyOf([
+  byFlags("NR"),
+  byExpression(
+    "connection.transport_failure_reason != '' && !connection.transport_failure_reason.contains('system library')",
+  ),
+]);
+
 /** The threshold is capped, because Envoy's field has 32 bits. */
 const slowerThan = (ms: number): Filter => ({
   filterSpecifier: { case: "durationFilter", value: atLeast(Math.min(ms, 2 ** 32 - 1)) },

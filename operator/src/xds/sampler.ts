@@ -8,6 +8,9 @@
 // A CEL sampler on the request ID would drop `tracestate`, and IDs that begin with a timestamp would be sampled either
 // always or never. `random_sampling` cannot overrule a parent, and ignores IDs that are not UUIDs. Envoy cannot fill in
 // `http.route`, so each route carries it, and switching tracing on or off sends all routes again.
+//
+// A route's own sampling rates have no effect beside a sampler. So routes are excepted by a CEL sampler, which gets only
+// the requests without a parent: those have no `tracestate` to lose.
 import { fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
@@ -15,16 +18,19 @@ import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensio
 import type { Tracing } from "../core/ir/index.ts";
 import { packAny, protoRegistry } from "../core/proto/index.ts";
 import { removeHeader, writeHeader } from "../filters/index.ts";
+import { attribute, call, either, has, method, parsed, text } from "./cel-tree.ts";
 
 /**
  * Builds Envoy's sampler. A request with a parent span follows the parent's flag, which `decideForParents` has set. Any
  * other request is sampled by its trace ID, which Envoy has drawn at random.
  */
-export function buildSampler({ rate }: Tracing) {
+export function buildSampler({ rate, exceptRoutes }: Tracing) {
   const numerator = rate > 0 ? Math.max(Math.round(Math.min(rate, 1) * 1_000_000), 1) : 0;
-  const wrappedSampler = sampler("trace_id_ratio_based", "TraceIdRatioBased", {
-    samplingPercentage: { numerator, denominator: "MILLION" },
-  });
+  const wrappedSampler = exceptRoutes
+    ? samplerExcept(exceptRoutes)
+    : sampler("trace_id_ratio_based", "TraceIdRatioBased", {
+        samplingPercentage: { numerator, denominator: "MILLION" },
+      });
   return fromJson(TypedExtensionConfigSchema, sampler("parent_based", "ParentBased", { wrappedSampler }), {
     registry: protoRegistry(),
   });
@@ -37,6 +43,19 @@ const sampler = (name: string, type: string, config: JsonObject): JsonObject => 
     ...config,
   },
 });
+
+/**
+ * CEL can neither draw a random number nor read the trace ID. So `decideForParents` puts its decision for a request
+ * without a parent into `tracestate`, which the tracer ignores for such a request, and replaces for the backend.
+ */
+const drawn = { yes: "gatewright=1", no: "gatewright=0" };
+
+function samplerExcept(prefixes: readonly string[]): JsonObject {
+  const isDrawn = call("_==_", call("_[_]", attribute("request", "headers"), text("tracestate")), text(drawn.yes));
+  const isListed = either(prefixes.map((prefix) => method(attribute("xds", "route_name"), "startsWith", text(prefix))));
+  const isExcepted = call("_&&_", has("xds", "route_name"), isListed);
+  return sampler("cel", "CEL", { expression: parsed(call("_&&_", isDrawn, call("!_", isExcepted))) });
+}
 
 /** The name of the early header mutation. */
 export const parentDecision = "gatewright.traceparent";
@@ -84,11 +103,12 @@ const set = (key: string, value: string, how: Append = Append.OVERWRITE_IF_EXIST
  * Builds the header mutation that samples requests with a parent, before the tracer runs. It writes the decision into a
  * valid `traceparent`. It removes an invalid one, for which Envoy would start no trace.
  */
-export function decideForParents({ rate, parentRate }: Tracing) {
+export function decideForParents({ rate, parentRate, exceptRoutes }: Tracing) {
   const share = parentRate ?? rate;
   const isTraced = parentRate === undefined ? forShare(share) : `${isSampled} && ${forShare(share)}`;
-  const needsChance = share > 0 && share < 1;
-  // Even the shortest CEL expression adds 4 % to the cost of a request, so these mutations use only one.
+  const needsChance = [share, ...(exceptRoutes ? [rate] : [])].some((each) => each > 0 && each < 1);
+  const forNewTrace = `"traceparent" in request.headers ? "" : (${forShare(rate)} ? "${drawn.yes}" : "${drawn.no}")`;
+  // Even the shortest CEL expression adds 4 % to the cost of a request, so these mutations use only one, unless routes are excepted.
   const mutations = [
     ...(needsChance ? [set(chance, "%UNIQUE_ID%")] : []),
     removeHeader(spare),
@@ -97,6 +117,7 @@ export function decideForParents({ rate, parentRate }: Tracing) {
     removeHeader("traceparent"),
     set("traceparent", `%REQ(${spare})%`),
     removeHeader(spare),
+    ...(exceptRoutes ? [set("tracestate", `%CEL(${forNewTrace})%`)] : []),
     ...(needsChance ? [removeHeader(chance)] : []),
   ];
   return { name: parentDecision, typedConfig: packAny(HeaderMutationSchema, { mutations }) };

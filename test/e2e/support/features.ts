@@ -63,6 +63,7 @@ const samples: readonly (readonly [path: RegExp, values: readonly unknown[]])[] 
   [/^retry\.attempts$/, [0, 1, 1, 3]],
   [/^retry\.backoff$/, ["20ms"]],
   [/^retry\.codes$|^errorPages\.statuses$/, [[503]]],
+  [/^errorPages\.statusCode$/, [503]],
   [/^healthCheck\.http\.statuses$/, [[200]]],
   [/^healthCheck\.timeout$/, ["5s"]],
   [/interval$|ejectionTime$/, ["1s"]],

@@ -9,3 +9,8 @@ errorPages:
   path: /sorry
   setHeaders: [{name: x-shop, value: a}]
   timeout: 2s
+---
+errorPages:
+  backendRef: {name: server, port: 80}
+  statuses: [404]
+  statusCode: 200

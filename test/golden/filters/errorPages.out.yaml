@@ -118,6 +118,48 @@ each spec:
                 shared_vm_id: gatewright
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
+  - HTTPFilter Accepted: True Accepted
+    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
+    cluster shop/server|80: (as in errorPages, e6f3f857)
+    endpoint shop/server|80: (as in errorPages, 12bc4004)
+    virtualHost shop/web|80+host/shop.example.com.routes:
+      - (as in errorPages, b678aaad)
+      - match.prefix: /
+        route:
+          cluster: shop/app|80
+          timeout: 0s
+          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        typed_per_filter_config.gatewright.route.list:
+          "@type": FilterChainConfigPerRoute
+          filter_chain.filters:
+            - (as in errorPages, 50cbbeb8)
+            - name: gatewright.error_pages
+              typed_config:
+                "@type": Lua
+                default_source_code.inline_string: (long text, 9fab09b2)
+                stat_prefix: error_pages
+                clear_route_cache: false
+                filter_context:
+                  path: /
+                  headers: {}
+                  timeoutMs: 5000
+                  statuses.404: true
+                  statusCode: 200
+                  cluster: shop/server|80
+                  maxBytes: 262144
+                shared_vm_id: gatewright
+            - name: envoy.filters.http.header_mutation
+              typed_config:
+                "@type": HeaderMutation
+                mutations.response_mutations.0:
+                  append:
+                    header:
+                      key: x-gatewright-details
+                      value: by %RESPONSE_CODE_DETAILS%
+                    append_action: OVERWRITE_IF_EXISTS_OR_ADD
+        name: shop/app/0/0
+        request_body_buffer_limit: "262144"
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: True Accepted
@@ -143,7 +185,8 @@ the last spec with except:
           - (as in cache, 758a311a)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in errorPages, 50cbbeb8)
-          - (as in errorPages, 6f9d0a63)
+          - (as in errorPages, 384b1597)
+          - (as in errorPages, 48ded4b5)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
@@ -154,6 +197,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in errorPages, ec084840)
+      gatewright.listener.first: (as in errorPages, 3f83892c)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -155,6 +155,14 @@ type ErrorPages struct {
 	// +kubebuilder:validation:items:Maximum=599
 	Statuses []int32 `json:"statuses"`
 
+	// StatusCode is the status that the client gets with the page: 400 or more, or 200. With 200, `statuses` must be `[404]`, and
+	// the page replaces only a backend's response to GET or HEAD, never a guard's refusal. Default: the original status.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=200
+	// +kubebuilder:validation:Maximum=599
+	StatusCode *int32 `json:"statusCode,omitempty"`
+
 	// Path is the path that the server gets. It may use the variable `{status}`, as in `/{status}.html`.
 	//
 	// +optional

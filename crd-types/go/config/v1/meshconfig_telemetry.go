@@ -17,6 +17,15 @@ type Telemetry struct {
 	// +optional
 	Tracing *gatewayx.TracingConfig `json:"tracing,omitempty"`
 
+	// UntracedRoutes are the routes whose requests start no trace, whether `tracing` or an XTelemetryPolicy turns tracing on.
+	// A request that continues its caller's trace is sampled as on any other route.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=64
+	UntracedRoutes []LoggedRoute `json:"untracedRoutes,omitempty"`
+
 	// RouteMetrics makes Envoys count and time the requests of each rule. Default: true if the dashboard
 	// or the Helm value `monitoring` is on.
 	//
@@ -93,6 +102,18 @@ type AccessLog struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
 	ExceptRoutes []LoggedRoute `json:"exceptRoutes,omitempty"`
+
+	// FailedHandshakes adds a line for each TLS handshake that Envoy or the client refuses, with its SNI and the reason,
+	// whatever `only` selects. It does not cover HTTP/3. Default: false.
+	//
+	// +optional
+	FailedHandshakes *bool `json:"failedHandshakes,omitempty"`
+
+	// Attempts adds a line for each attempt to send an HTTP request to a backend, with its pod and status. `only` and
+	// `exceptRoutes` apply to each attempt. Default: false.
+	//
+	// +optional
+	Attempts *bool `json:"attempts,omitempty"`
 }
 
 // LoggedRequests selects the requests that meet any of its conditions.

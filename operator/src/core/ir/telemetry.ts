@@ -38,6 +38,10 @@ export type AccessLog = {
   };
   /** The routes that are never logged, named as in `only`. */
   readonly exceptRoutes?: readonly string[];
+  /** Each failed TLS handshake gets a line. */
+  readonly logsFailedHandshakes?: boolean;
+  /** Each attempt to send a request to a backend gets a line. */
+  readonly logsEachAttempt?: boolean;
   /** The default line ends with the number of attempts. */
   readonly hasAttempts?: true;
   /** The MeshConfig that configures the log, if any. */
@@ -61,6 +65,8 @@ export type Tracing = {
    * the parent does not matter.
    */
   readonly parentRate?: number;
+  /** Prefixes of the names of the Envoy routes whose requests start no trace. */
+  readonly exceptRoutes?: readonly string[];
 };
 
 /** If a listener has this, Envoy counts and times its requests by route. */

@@ -1,6 +1,7 @@
 // One script fetches the error page, and a second one replaces the response's body with it. One script cannot do both:
 // after waiting for the page, it could replace the body only by buffering it, which fails for large bodies.
 import { isUtf8 } from "node:buffer";
+import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type * as api from "@gatewright/crd-types/config/v1";
 import { fieldsOf } from "../../core/lib/index.ts";
 import { type FilterReplay, passes } from "../../core/replay/index.ts";
@@ -10,17 +11,20 @@ import {
   callProblems,
   contextOf,
   type Filter,
+  type FormProblem,
   luaFiles,
+  mutatingResponse,
   type ServerCall,
   serverOf,
   typedForm,
   type ValueReader,
+  writeHeader,
 } from "../kit/index.ts";
 
 type FixedPage = { readonly page: string; readonly contentType: string };
 
 /** A server or a ConfigMap provides the bodies of responses with these statuses. */
-type ErrorPages = (ServerCall | FixedPage) & { readonly statuses: readonly number[] };
+type ErrorPages = (ServerCall | FixedPage) & { readonly statuses: readonly number[]; readonly statusCode?: number };
 
 /**
  * The largest error page. A page must fit into the buffer of its request, and most routes have one of this size for
@@ -40,16 +44,36 @@ function fixedPage(from: api.ConfigMapKeyReference, contentType: string | undefi
   return { page: bytes.toString(), contentType: contentType ?? "text/html; charset=utf-8" };
 }
 
+/** A backend's 401, 403 or 429 may come from a guard in the mesh or in another Gateway, so only 404 can become 200. */
+function statusProblem({ statusCode, statuses }: Pick<ErrorPages, "statusCode" | "statuses">): FormProblem | undefined {
+  if (statusCode === undefined || statusCode >= 400) return undefined;
+  if (statusCode !== 200) return { field: "statusCode", message: "must be 200, or 400 or more" };
+  return statuses.every((status) => status === 404)
+    ? undefined
+    : { field: "statusCode", message: "can be 200 only if statuses is [404], since other errors may be refusals" };
+}
+
+/** Tells the script who made the response, which Lua cannot ask. */
+const withDetails = () =>
+  mutatingResponse(
+    writeHeader("x-gatewright-details", "by %RESPONSE_CODE_DETAILS%", Append.OVERWRITE_IF_EXISTS_OR_ADD),
+  );
+
 const fetchSource = luaFiles("kit/server-call.lua", "error-pages/fetch.lua");
+const statusSource = luaFiles("kit/server-call.lua", "error-pages/fetch.lua", "error-pages/status.lua");
 const bodySource = luaFiles("error-pages/body.lua");
 
 const replay: FilterReplay = (config) => {
   const context = contextOf(config);
   const statuses = Object.keys(fieldsOf(context["statuses"])).join(", ");
-  if ("page" in context) return { text: `replaces the body with a fixed page, if the response is ${statuses}` };
+  const { statusCode } = context;
+  const status = typeof statusCode === "number" ? ` with the status ${statusCode}` : "";
+  const response = statusCode === 200 ? "the backend's response to GET or HEAD" : "the response";
+  const how = `${status}, if ${response} is ${statuses}`;
+  if ("page" in context) return { text: `replaces the body with a fixed page${how}` };
   return {
     text: "replaces error pages",
-    branches: [{ on: "server", text: `the server's page, if the response is ${statuses}` }],
+    branches: [{ on: "server", text: `the server's page${how}` }],
   };
 };
 
@@ -58,22 +82,25 @@ export const errorPages: Filter<ErrorPages> = {
   traits: { keepsPath: true, replacesResponses: true },
   form: typedForm({
     field: "errorPages",
-    problem: (pages) => callProblems(pages, ["{status}"])[0],
+    problem: (pages) => callProblems(pages, ["{status}"])[0] ?? statusProblem(pages),
     servers: ({ backendRef, bodyFrom }) =>
       bodyFrom ? [] : [{ field: "backendRef", ref: backendRef, purpose: "errorPages", isForClients: true }],
     config: (pages, values): ErrorPages => ({
       ...(pages.bodyFrom ? fixedPage(pages.bodyFrom, pages.contentType, values) : callOf(pages)),
       statuses: pages.statuses,
+      ...(pages.statusCode !== undefined && { statusCode: pages.statusCode }),
     }),
   }),
   build: (filter) => {
     const statuses = Object.fromEntries(filter.config.statuses.map((status) => [status, true]));
     const server = "page" in filter.config ? {} : { cluster: serverOf(filter).cluster };
     const context = { ...filter.config, statuses, ...server, maxBytes: Number(maxPageBytes) };
+    const { statusCode } = filter.config;
+    const script = buildScript("error_pages", statusCode === undefined ? fetchSource : statusSource, context);
     // Responses pass these filters from last to first.
     return {
       before: [buildScript("error_page_body", bodySource)],
-      filters: [buildScript("error_pages", fetchSource, context)],
+      filters: statusCode === 200 ? [script, withDetails()] : [script],
     };
   },
   replays: { error_pages: replay, error_page_body: passes },

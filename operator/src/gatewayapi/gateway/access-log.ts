@@ -1,8 +1,9 @@
-import type { LoggedRoute, MeshConfig } from "@gatewright/crd-types/config/v1";
+import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { AccessLog } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import type { Settings } from "../inputs.ts";
 import { accessLogProblem } from "../mesh-config.ts";
+import { routePrefixes } from "../route-prefixes.ts";
 
 const defaultPath = "/dev/stdout";
 
@@ -29,18 +30,23 @@ export function accessLogOf(mesh: MeshConfig | undefined, { accessLogPath }: Set
   };
 }
 
-/** Which requests the access log of a MeshConfig selects. */
-export function loggedRequestsOf({ metadata, spec }: MeshConfig): Pick<AccessLog, "only" | "exceptRoutes"> {
-  const { only, exceptRoutes } = spec?.telemetry?.accessLog ?? {};
+type Selection = Pick<AccessLog, "only" | "exceptRoutes" | "logsFailedHandshakes" | "logsEachAttempt">;
+
+/** What gets a line in the access log of a MeshConfig. A stated `false` is kept, since it overrides the class's `true`. */
+export function loggedRequestsOf(mesh: MeshConfig): Selection {
+  const { only, exceptRoutes, failedHandshakes, attempts } = mesh.spec?.telemetry?.accessLog ?? {};
   const { errors, slowerThan = "", routes, percent } = only ?? {};
   const slowerThanMs = parseDurationMs(slowerThan);
-  const prefixOf = ({ namespace = metadata.namespace, name, sectionName }: LoggedRoute) =>
-    `${[namespace, name, sectionName ?? []].flat().join("/")}/`;
   const conditions = {
     ...(errors === true && { errors }),
     ...(slowerThanMs !== undefined && { slowerThanMs }),
-    ...(routes && { routes: routes.map(prefixOf) }),
+    ...(routes && { routes: routePrefixes(mesh, routes) }),
     ...(percent !== undefined && { percent }),
   };
-  return { ...(only && { only: conditions }), ...(exceptRoutes && { exceptRoutes: exceptRoutes.map(prefixOf) }) };
+  return {
+    ...(only && { only: conditions }),
+    ...(exceptRoutes && { exceptRoutes: routePrefixes(mesh, exceptRoutes) }),
+    ...(failedHandshakes !== undefined && { logsFailedHandshakes: failedHandshakes }),
+    ...(attempts !== undefined && { logsEachAttempt: attempts }),
+  };
 }

@@ -25,6 +25,7 @@ import type { Inputs } from "../inputs.ts";
 import type { MeshView } from "../mesh/index.ts";
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
+import { routePrefixes } from "../route-prefixes.ts";
 import { unreadProblem } from "../unread.ts";
 import type { ClassView, TelemetryView } from "../views.ts";
 import { resolveCollector } from "./collector.ts";
@@ -126,7 +127,7 @@ function translate(
   const accessLog = logOf(tracing?.serviceName);
   for (const config of configs) noting(config, { warnings: unknownLoggedRoutes(config, inputs.store) });
   return {
-    ...(tracing && { tracing }),
+    ...(tracing && { tracing: { ...tracing, ...untracedRoutesOf(configs) } }),
     ...(accessLog && {
       accessLog: {
         ...inheritedSelection(configs),
@@ -152,6 +153,12 @@ const switchOf = (
   configs: readonly MeshConfig[],
   field: "routeMetrics" | "backendResponseMetrics" | "failureDetails" | "dropIdleMetrics",
 ) => configs.map(({ spec }) => spec?.telemetry?.[field]).find((stated) => stated !== undefined);
+
+function untracedRoutesOf(configs: readonly MeshConfig[]) {
+  const config = configs.find(({ spec }) => spec?.telemetry?.untracedRoutes);
+  const routes = config?.spec?.telemetry?.untracedRoutes;
+  return config && routes && { exceptRoutes: routePrefixes(config, routes) };
+}
 
 const inheritedSelection = ([, ofClass]: readonly MeshConfig[]) =>
   ofClass?.spec?.gatewayOverrides === "Merge" ? loggedRequestsOf(ofClass) : {};

@@ -29,6 +29,8 @@ const prefix = /^(?:(?:\[pod\/\S+\]|\w[\w.:+-]*) ){1,4}(?=[[{])/;
 
 /** Parses a line of an access log. Returns undefined if it is not that of an HTTP request. */
 export function parseLogLine(saved: string): Logged | undefined {
+  // The line of an attempt repeats its request, with a status that the client may not have got.
+  if (/[{,]"attempted_pod":/.test(saved)) return undefined;
   const logged = readLogLine(saved);
   return logged.method !== "" && logged.authority !== "" && logged.path.startsWith("/") ? logged : undefined;
 }

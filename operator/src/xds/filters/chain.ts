@@ -4,7 +4,7 @@ import { FilterConfigSchema } from "@gatewright/crd-types/proto/envoy/config/rou
 import { FilterChainConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
 import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
-import type { HttpConnectionManager } from "../../core/ir/index.ts";
+import type { AccessLog, HttpConnectionManager } from "../../core/ir/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
 import { adsConfigSource, type Init, packAny, typeUrl } from "../../core/proto/index.ts";
 import { typed } from "../typed-config.ts";
@@ -12,14 +12,16 @@ import type { Limit } from "./limits.ts";
 
 export type HttpFilterInit = Init<typeof HttpFilterSchema>;
 
+export type ChainSettings = HttpConnectionManager & {
+  readonly hasExactName?: boolean;
+  readonly accessLog?: AccessLog | undefined;
+};
+
 /**
  * Builds the chain entries for one row of `chainOrder` in `order.ts`. They must not depend on routes, HTTPFilters or
  * filters of listeners: open connections keep their original chain but still get new routes.
  */
-export type ChainBuilder = (
-  http: HttpConnectionManager & { readonly hasExactName?: boolean },
-  listener: string,
-) => readonly HttpFilterInit[];
+export type ChainBuilder = (http: ChainSettings, listener: string) => readonly HttpFilterInit[];
 
 /** An entry that does nothing unless a route or a virtual host configures it. */
 export const disabledEntry = (name: string, value: Any): HttpFilterInit => ({ ...typed(name, value), disabled: true });

@@ -1,5 +1,4 @@
-import type { HttpConnectionManager } from "../../core/ir/index.ts";
-import type { ChainBuilder, HttpFilterInit } from "./chain.ts";
+import type { ChainBuilder, ChainSettings, HttpFilterInit } from "./chain.ts";
 import { corsEntry } from "./cors.ts";
 import { dotSegmentsEntry } from "./dot-segments.ts";
 import { routerEntry } from "./router.ts";
@@ -26,5 +25,5 @@ const chainOrder: readonly { readonly build: ChainBuilder; readonly reason: stri
   { build: routerEntry, reason: "ends the chain: Envoy refuses a filter after it" },
 ];
 
-export const buildHttpFilters = (http: HttpConnectionManager, listener: string): readonly HttpFilterInit[] =>
+export const buildHttpFilters = (http: ChainSettings, listener: string): readonly HttpFilterInit[] =>
   chainOrder.flatMap(({ build }) => build(http, listener));

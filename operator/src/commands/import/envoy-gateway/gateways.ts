@@ -13,7 +13,7 @@ import { featuresOf, type Policies } from "./policies.ts";
 import { proxiesOf } from "./proxies.ts";
 import { routeSettingsOf } from "./route-defaults.ts";
 import { metadataInPlaceOf } from "./routes.ts";
-import { telemetryOf } from "./telemetry.ts";
+import { telemetryOf, untracedRoutesOf } from "./telemetry.ts";
 import type { Listener } from "./topology.ts";
 
 /** The defaults of Envoy Gateway that differ from ours. */
@@ -149,6 +149,7 @@ export function addGateway(
     routeSettingsOf(placing, gateway, backend),
     clientSettingsOf(placing, listeners, client),
     proxySettingsOf(placing, gateway, proxies),
+    untracedRoutesOf(placing, gateway, backend),
     ...patches.map((policy) => convertPatches(placing, policy, gateway)),
   ];
   const settings = withoutRejected("MeshConfig", fieldsOf(parts.reduce(merged)), (path, why) => {

@@ -4,7 +4,9 @@ import { keyOf, type SourceObject, textsOf } from "../input/objects.ts";
 import { resolveBackend, type Service } from "./backends.ts";
 import { type Conversion, isGranted } from "./conversion.ts";
 import { type Field, unlessEmpty } from "./field.ts";
-import { isOfEnvoyGateway } from "./topology.ts";
+import type { Placing } from "./placement.ts";
+import { featuresOf, type Policies } from "./policies.ts";
+import { isHttpKind, isOfEnvoyGateway } from "./topology.ts";
 
 /** The members of Envoy Gateway's default access log, on which dashboards may rely. */
 const defaultLog = {
@@ -77,7 +79,9 @@ function accessLog(conversion: Conversion, gateway: SourceObject, { items: logs 
     if (collector || sink.at("file.path").text !== "/dev/stdout")
       conversion.notes.confirm(sink.subject, `it is left out: a Gateway has one log, which goes to ${destination}`);
   const only = logs.length > 0 && logs.every(logsOnlyErrors) ? { errors: true } : undefined;
-  return { ...layoutOf(remote?.log ?? logs[0]), only, collector };
+  const hasType = (type: string) => logs.some((log) => log.at("type").text === type) || undefined;
+  const added = { failedHandshakes: hasType("Listener"), attempts: hasType("Upstream") };
+  return { ...layoutOf(remote?.log ?? logs[0]), only, collector, ...added };
 }
 
 /** The attributes of spans. `tags` replace the `customTags` of their names, and can have commands such as `%REQ(name)%`. */
@@ -121,3 +125,24 @@ export const telemetryOf = (conversion: Conversion, gateway: SourceObject, field
     : accessLog(conversion, gateway, field.at("accessLog.settings")),
   tracing: tracing(conversion, gateway, field.at("tracing")),
 });
+
+/** The settings for the routes and rules of a Gateway whose BackendTrafficPolicy samples no request. */
+export function untracedRoutesOf({ routes }: Placing, gateway: SourceObject, policies: Policies): Fields {
+  const untracedRoutes = routes.flatMap((route) => {
+    const listeners = route.listeners.filter((listener) => listener.gateway === gateway);
+    if (listeners.length === 0 || !isHttpKind(route.source.kind)) return [];
+    const isUntraced = (rule: Field) =>
+      listeners.every((listener) => {
+        const chain = policies.chain(route, rule, listener);
+        return (
+          featuresOf(chain, chain.at(-1) ?? gateway)("telemetry").at("tracing.samplingFraction.numerator").value === 0
+        );
+      });
+    const whole = { namespace: route.source.namespace, name: route.name };
+    const rules = route.rules.flatMap((rule, index) =>
+      isUntraced(rule) ? { ...whole, sectionName: rule.at("name").text ?? String(index) } : [],
+    );
+    return rules.length > 0 && rules.length === route.rules.length ? [whole] : rules;
+  });
+  return untracedRoutes.length === 0 ? {} : { telemetry: { untracedRoutes } };
+}

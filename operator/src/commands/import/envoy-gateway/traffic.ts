@@ -16,7 +16,7 @@ import {
   textIn,
 } from "./conversion.ts";
 import { checkClaimReader } from "./claim-readers.ts";
-import { type Field, specOf, unlessEmpty } from "./field.ts";
+import { compact, type Field, specOf, unlessEmpty } from "./field.ts";
 import type { Converters } from "./policies.ts";
 import { rateLimit } from "./rate-limits.ts";
 
@@ -90,16 +90,23 @@ const statusPattern = (code: Field): string =>
 
 /**
  * Converts `responseOverride` to `errorPages`, which follows later edits of the ConfigMap. That works only for a single
- * override that replaces just the body, and has no command operators.
+ * override that replaces just the body, or also sets an error status, and has no command operators.
  */
 function errorPage(conversion: Conversion, { items: [only, ...others] }: Field) {
   if (only === undefined || others.length > 0 || only.at("response.body.type").text !== "ValueRef") return undefined;
   const { from: bodyFrom, text } = entryIn(conversion, only.at("response.body.valueRef"), "response.body");
-  const doesMore = ["match.requestHeaders", "match.responseHeaders", "response.statusCode", "response.header"];
+  const doesMore = ["match.requestHeaders", "match.responseHeaders", "response.header"];
   if (text === undefined || text.includes("%") || doesMore.some((name) => only.at(name).isSet)) return undefined;
+  const statusCode = only.at("response.statusCode").value;
+  if (Number(statusCode) < 400) return undefined;
   const statuses = [...new Set(only.at("match.statusCodes").items.flatMap(statusesOf))];
   const spec = {
-    errorPages: { statuses, bodyFrom, contentType: only.at("response.contentType").text ?? "text/plain" },
+    errorPages: compact({
+      statuses,
+      statusCode,
+      bodyFrom,
+      contentType: only.at("response.contentType").text ?? "text/plain",
+    }),
   };
   return rejectionOf(manifest("HTTPFilter", { name: "imported" }, spec)) || Buffer.byteLength(text) > maxFixedBytes
     ? undefined

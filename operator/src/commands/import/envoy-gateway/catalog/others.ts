@@ -107,7 +107,7 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   same("telemetry.accessLog.disable", "no access log"),
   differs(
     "telemetry.accessLog.settings.*",
-    "telemetry.accessLog; a Gateway has one log, without metadata, which goes to the first OpenTelemetry sink or else to the standard output. Matches for error statuses become only.errors; with other matches, all requests are logged",
+    "telemetry.accessLog; a Gateway has one log, without metadata, which goes to the first OpenTelemetry sink or else to the standard output. Matches for error statuses become only.errors; with other matches, all requests are logged. The type Listener adds failedHandshakes, and Upstream adds attempts",
   ),
   differs(
     `${tracing}.provider.{type=OpenTelemetry,host,port,backendRefs[].{group,kind,name,namespace,port}}`,

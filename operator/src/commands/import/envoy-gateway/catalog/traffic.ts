@@ -102,10 +102,8 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     `${override}.match.{request,response}Headers[].{name,value.{type=Exact|Prefix|Suffix|RegularExpression,value}}`,
     "custom_response",
   ),
-  same(
-    `${override}.response.{statusCode,contentType,header.{set,add}[].{name,value}} ${override}.source=All`,
-    "custom_response",
-  ),
+  same(`${override}.response.statusCode`, "custom_response, or errorPages.statusCode for an error status"),
+  same(`${override}.response.{contentType,header.{set,add}[].{name,value}} ${override}.source=All`, "custom_response"),
   differs(
     `${override}.response.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}`,
     "custom_response gets a copy of the body; errorPages reads it from the ConfigMap",
@@ -221,7 +219,14 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   leftOut("useClientProtocol http3.*", "the appProtocol of the Service's port decides, or protocol in a ServicePolicy"),
   differs("dns.* connection.preconnect.*", "Envoy's default applies"),
   same("routingType=Endpoint|Service", "routeTo"),
-  leftOut("telemetry.*", "telemetry is set in the MeshConfig, for all routes"),
+  same(
+    "telemetry.tracing.samplingFraction.{numerator=0,denominator}",
+    "telemetry.untracedRoutes, for the routes in the input",
+  ),
+  leftOut(
+    "telemetry.tracing.{samplingFraction.numerator,{client,overall}SamplingFraction.*,customTags.*,tags.*,spanName.*} telemetry.metrics.*",
+    "telemetry is set in the MeshConfig, for all routes",
+  ),
 ]);
 
 const validation = "tls.clientValidation";
