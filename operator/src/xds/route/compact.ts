@@ -11,7 +11,7 @@ import { compareText, deepEqual } from "../../core/lib/index.ts";
 import { encode, typeUrl } from "../../core/proto/index.ts";
 import { inTable, movableLists, type NamedFilter } from "../filters/index.ts";
 import { type Encoded, encodeResource } from "../resource.ts";
-import { HostBytes } from "./host-bytes.ts";
+import { decodeHost, HostBytes, type HostParts } from "./host-bytes.ts";
 import { catchAllRoute } from "./listener-filters.ts";
 import { methodCaseFilter, methodCaseRoute } from "./method-case.ts";
 import { everyPath } from "./route-init.ts";
@@ -20,7 +20,7 @@ import { everyPath } from "./route-init.ts";
 export type Offer = {
   readonly ids: readonly string[];
   readonly savedBytes: number;
-  readonly host: { readonly bytes: HostBytes; readonly keepsRoute: boolean };
+  readonly host: HostParts & { readonly keepsRoute: boolean };
   /** Which of the host's lists it is. */
   readonly index: number;
 };
@@ -57,19 +57,19 @@ export class CompactForm {
 export function encodeWithOffers(message: VirtualHost, keepsRoute: boolean): Encoded & EncodedHost {
   const found = listsOf(message, keepsRoute);
   if (found.length === 0) return encodeResource(VirtualHostSchema, message);
-  const host = { bytes: new HostBytes(message), keepsRoute };
+  const host = Object.assign(new HostBytes(message), { keepsRoute });
   const offers = found.map(({ ids, savedBytes }, index) => ({ ids, savedBytes, host, index }));
   return lazyHost(host, offers);
 }
 
 /** A function of its own, so that its closures do not keep the message alive. */
-function lazyHost(host: Offer["host"], offers: readonly Offer[]): Encoded & EncodedHost {
+function lazyHost(host: HostBytes & Offer["host"], offers: readonly Offer[]): Encoded & EncodedHost {
   const lists = offers.flatMap(({ ids }) => ids);
   return {
-    version: host.bytes.version,
+    version: host.version,
     typeUrl: typeUrl(VirtualHostSchema),
     get body() {
-      return host.bytes.whole();
+      return host.whole();
     },
     offers,
     compact: new CompactForm(lists, (ids) => compactHost(host, ids)),
@@ -77,10 +77,10 @@ function lazyHost(host: Offer["host"], offers: readonly Offer[]): Encoded & Enco
 }
 
 const filtersOf = ({ host, index }: Offer): readonly NamedFilter[] =>
-  listsOf(host.bytes.decode(), host.keepsRoute)[index]?.filters ?? [];
+  listsOf(decodeHost(host), host.keepsRoute)[index]?.filters ?? [];
 
 function compactHost(encoded: Offer["host"], inItsTable: readonly string[]): Uint8Array {
-  const host = encoded.bytes.decode();
+  const host = decodeHost(encoded);
   for (const { ids, hasFirst, move } of listsOf(host, encoded.keepsRoute)) {
     const id = ids.find((each) => inItsTable.includes(each));
     if (id === undefined) continue;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { listenerEntryName } from "../filters/index.ts";
-import { HostBytes } from "./host-bytes.ts";
+import { decodeHost, HostBytes } from "./host-bytes.ts";
 
 const config = (text: string, typeUrl = "type") => ({ typeUrl, value: new TextEncoder().encode(text) });
 const usual = { before: config("a"), [listenerEntryName]: config("b"), after: config("c") };
@@ -30,9 +30,9 @@ describe("HostBytes", () => {
   it("gives back the whole host, as bytes and as a message, in either order", () => {
     for (const host of hosts) {
       const bytes = new HostBytes(host);
-      assert.deepEqual(bytes.decode(), host);
+      assert.deepEqual(decodeHost(bytes), host);
       assert.deepEqual(fromBinary(VirtualHostSchema, bytes.whole()), host);
-      assert.deepEqual(bytes.decode(), host);
+      assert.deepEqual(decodeHost(bytes), host);
       assert.equal(bytes.whole(), bytes.whole());
     }
   });

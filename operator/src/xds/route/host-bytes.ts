@@ -14,39 +14,46 @@ import { contentVersion } from "../version.ts";
 /** The hosts of a listener have the same objects as their lists, so each list is hashed once. */
 const hashOf = remembering(({ typeUrl, value }: Any) => [typeUrl, contentVersion(value)]);
 
-export class HostBytes {
+/** A host in two parts. */
+export type HostParts = {
+  /** The encoded host, without `shared`. */
+  readonly body: Uint8Array;
+  /** The configurations of its last filters: the listener's first list, and all after it. */
+  readonly shared?: FilterConfigs;
+};
+
+/** The message has the listener's lists themselves, since what is known of them would be lost with a copy. */
+export function decodeHost({ body, shared }: HostParts): VirtualHost {
+  const host = fromBinary(VirtualHostSchema, body);
+  Object.assign(host.typedPerFilterConfig, shared);
+  return host;
+}
+
+export class HostBytes implements HostParts {
   /** Covers the whole host. */
   readonly version: string;
-  #start: Uint8Array;
-  /** The configurations of filters that `#start` lacks: the listener's first list, and all after it. */
-  readonly #rest: FilterConfigs;
+  body: Uint8Array;
+  readonly shared: FilterConfigs;
   #whole: Uint8Array | undefined;
 
   constructor(host: VirtualHost) {
     const [configs, lists] = [Object.entries(host.typedPerFilterConfig), listsOfListener(host)];
     const first = configs.findIndex(([name]) => name in lists);
     const rest = first === -1 ? [] : configs.splice(first);
-    this.#start = encode(VirtualHostSchema, { ...host, typedPerFilterConfig: Object.fromEntries(configs) });
-    this.#rest = Object.fromEntries(rest);
+    this.body = encode(VirtualHostSchema, { ...host, typedPerFilterConfig: Object.fromEntries(configs) });
+    this.shared = Object.fromEntries(rest);
     const hashes = rest.map(([name, config]) => [name, hashOf(config)]);
-    this.version = contentVersion(JSON.stringify([contentVersion(this.#start), hashes]));
+    this.version = contentVersion(JSON.stringify([contentVersion(this.body), hashes]));
   }
 
   /** Always returns the same object, by which readers cache what they have decoded. */
   whole(): Uint8Array {
     if (this.#whole) return this.#whole;
-    const rest = encode(VirtualHostSchema, create(VirtualHostSchema, { typedPerFilterConfig: this.#rest }));
-    this.#whole = new Uint8Array(this.#start.length + rest.length);
-    this.#whole.set(this.#start);
-    this.#whole.set(rest, this.#start.length);
-    this.#start = this.#whole.subarray(0, this.#start.length);
+    const rest = encode(VirtualHostSchema, create(VirtualHostSchema, { typedPerFilterConfig: this.shared }));
+    this.#whole = new Uint8Array(this.body.length + rest.length);
+    this.#whole.set(this.body);
+    this.#whole.set(rest, this.body.length);
+    this.body = this.#whole.subarray(0, this.body.length);
     return this.#whole;
-  }
-
-  /** The message has the listener's lists themselves, since what is known of them would be lost with a copy. */
-  decode(): VirtualHost {
-    const host = fromBinary(VirtualHostSchema, this.#start);
-    Object.assign(host.typedPerFilterConfig, this.#rest);
-    return host;
   }
 }
