@@ -40,7 +40,7 @@ export const warningRules = {
   "cache-key": "A filter tells the backend about the client in a header that is not part of the cache key.",
   "unprotected-header": "A client or another team can choose the value of a header that a filter is meant to set.",
   "session-affinity": "A Service has `sessionAffinity`, which Envoy does not apply.",
-  "unhashed-backends": "A hash chooses the pod of a Service, but the rule's backend is chosen at random.",
+  "unhashed-backends": "A hash does not keep a client at one of the rule's backends.",
 
   // Settings of classes and Gateways
   "dropped-protection":
@@ -68,7 +68,7 @@ export const warningRules = {
   "ipv6-prefix": "A limit by client address does not say which IPv6 addresses count as one client.",
   "limit-fails-open": "The only limit on guessing passwords lets all requests pass while its service is down.",
   "shadowed-rule": "The match never applies, because an earlier match covers all paths.",
-  "hidden-rule": "Other rules shadow the match, or a regex match lets some of its requests bypass its guard.",
+  "hidden-rule": "Other rules shadow the match, or a regex or header match lets requests bypass its guard.",
   "skipped-redirect": "A route without sectionName is served over plain HTTP, in spite of a redirect to HTTPS.",
   "plain-password": "Clients are asked for a password over plain HTTP, although the listener redirects to HTTPS.",
   "open-over-http": "A rule has a guard over HTTPS, and none over plain HTTP at the same Gateway.",
