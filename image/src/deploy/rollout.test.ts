@@ -8,8 +8,21 @@ describe("the wait for the operator's pods", () => {
     let looks = 0;
     const kubectl = ([command]: readonly string[]) =>
       command === "get" || ++looks === 3 ? Promise.resolve(pods) : Promise.reject(new Error("timed out"));
-    return untilRolledOut(kubectl, { namespace: "edge", image: "localhost/operator:2", loader });
+    return untilRolledOut(kubectl, { namespace: "edge", image: "localhost/operator:2", loader }, async (ms) =>
+      pauses.push(ms),
+    );
   }
+
+  let pauses: number[];
+  beforeEach(() => (pauses = []));
+
+  it("waits out each step if kubectl fails at once", async () => {
+    await wait("");
+    assert.deepEqual(
+      pauses.map((ms) => Math.ceil(ms / 5000)),
+      [2, 2],
+    );
+  });
 
   it("fails at once if a node lacks the image that was loaded", async () => {
     for (const reason of ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"])
